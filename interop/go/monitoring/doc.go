@@ -1,0 +1,4 @@
+// Package monitoring shows that the dashboard and the alerts of dist/share, and
+// the dashboard that etcd publishes, work on what a real Prometheus scrapes from
+// a cluster. Skipped where Prometheus is not installed.
+package monitoring
