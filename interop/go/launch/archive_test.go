@@ -52,17 +52,23 @@ func sh(t *testing.T, script string, arguments ...string) string {
 	return string(out)
 }
 
-// unpacked is the program out of the archive, in a directory with a space in
-// its name.
-func unpacked(t *testing.T) string {
+// archive is what the build has left.
+func archive(t *testing.T) string {
 	t.Helper()
 	archives, err := filepath.Glob(filepath.Join(harness.Root(), "dist", "target", "kvorum-*.tar.gz"))
 	must(t, err)
 	if len(archives) != 1 {
 		t.Skipf("mvn package makes one archive; there are %d", len(archives))
 	}
+	return archives[0]
+}
+
+// unpacked is the program out of the archive, in a directory with a space in
+// its name.
+func unpacked(t *testing.T) string {
+	t.Helper()
 	dir := openDir(t)
-	sh(t, `tar -xzf "$1" -C "$2"`, archives[0], dir)
+	sh(t, `tar -xzf "$1" -C "$2"`, archive(t), dir)
 	homes, err := filepath.Glob(filepath.Join(dir, "*"))
 	must(t, err)
 	if len(homes) != 1 {
