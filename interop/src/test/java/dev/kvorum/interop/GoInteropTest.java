@@ -31,7 +31,7 @@ class GoInteropTest {
     assumeTrue(go.isPresent(), "Go is not installed");
     return Stream.of(
             "harness", "launch", "cases", "differential", "gateway", "proxy", "ctl", "clientv3", "boltfiles", "datadir",
-            "kill", "cluster", "secure", "abuse", "utl")
+            "kill", "cluster", "secure", "abuse", "utl", "monitoring", "patroni")
         .map(name -> DynamicTest.dynamicTest(name, () -> passes(name)));
   }
 
