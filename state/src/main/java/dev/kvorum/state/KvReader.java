@@ -25,17 +25,22 @@ public final class KvReader {
     return txn(view, txn, use -> {});
   }
 
-  /// @param used hears what it has asked of the store, before the answer
+  /// @param used hears what it has asked of the store, before the answer or the refusal
   public static Response.Txn txn(KvView view, Request.Txn txn, Consumer<KvUse> used) throws CorruptionException {
     Invariant.check(txn.readOnly(), "a txn that writes must go through the log");
     KvReads reads = KvReads.of(view);
     TxnPath path = TxnPath.evaluate(reads, txn);
     boolean succeeded = path.walk().succeeds();
     List<Op> ops = succeeded ? txn.success() : txn.failure();
-    for (Op op : ops) {
-      reads.checkRevision(((Request.Range) op).revision());
+    int ranges = path.guards();
+    try {
+      for (Op op : ops) {
+        reads.checkRevision(((Request.Range) op).revision());
+      }
+      ranges += ops.size();
+    } finally {
+      used.accept(KvUse.ofReads(ranges));
     }
-    used.accept(KvUse.ofReads(path.guards() + ops.size()));
     List<Response.Op> responses = new ArrayList<>(ops.size());
     for (Op op : ops) {
       responses.add(range(view, (Request.Range) op));
