@@ -270,6 +270,22 @@ final class MemberObserver implements Lifecycle, Meters, WatchMetrics {
   }
 
   @Override
+  public void batchSent(int events, long tookNanos) {
+    metrics.watchSendDuration.observeNanos(tookNanos);
+    metrics.watchSendDurationPerEvent.observeNanos(tookNanos / events);
+  }
+
+  @Override
+  public void requestAnswered(long tookNanos) {
+    metrics.watchControlSendDuration.observeNanos(tookNanos);
+  }
+
+  @Override
+  public void progressTold(long tookNanos) {
+    metrics.watchProgressDuration.observeNanos(tookNanos);
+  }
+
+  @Override
   public void behind(int watchers) {
     metrics.slowWatchers.set(watchers);
   }
@@ -295,6 +311,7 @@ final class MemberObserver implements Lifecycle, Meters, WatchMetrics {
             return view.count(KeyRange.all(), 0);
           }
         });
+    metrics.watchEventsPending.readFrom(member.watches()::pendingEvents);
     metrics.dbReadTransactions.readFrom(member::backendReads);
     metrics.dbSize.readFrom(() -> member.backendSize().bytes());
     metrics.dbSizeInUse.readFrom(() -> member.backendSize().inUseBytes());

@@ -66,7 +66,7 @@ public final class EtcdMetrics {
   public final Histogram watchControlSendDuration =
       registry.histogram(
           "etcd_debugging_server_watch_send_loop_control_stream_duration_seconds",
-          "Time of sending one answer to a create or cancel request.", DISK);
+          "Time of answering one request to create, to cancel or for progress.", DISK);
   public final Histogram watchProgressDuration =
       registry.histogram(
           "etcd_debugging_server_watch_send_loop_progress_duration_seconds",
@@ -74,11 +74,11 @@ public final class EtcdMetrics {
   public final Histogram watchSendDuration =
       registry.histogram(
           "etcd_debugging_server_watch_send_loop_watch_stream_duration_seconds",
-          "Time of sending one response with events.", DISK);
+          "Time of handing one batch of new events to the streams that watch them.", DISK);
   public final Histogram watchSendDurationPerEvent =
       registry.histogram(
           "etcd_debugging_server_watch_send_loop_watch_stream_duration_per_event_seconds",
-          "Time of sending one response with events, divided by its events.", DISK);
+          "Time of handing one batch of new events to streams, divided by its events.", DISK);
 
   // Leases
   public final Counter leasesGranted =
@@ -214,7 +214,7 @@ public final class EtcdMetrics {
   public final MetricFamily<Counter> streamFailures =
       registry.counters(
           "etcd_network_server_stream_failures_total",
-          "Failures of streams that were not the client's doing.", "Type", "API");
+          "Streams ended over a request that could not be taken in.", "Type", "API");
 
   // Health
   public final Counter healthSuccesses =

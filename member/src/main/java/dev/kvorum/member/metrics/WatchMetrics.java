@@ -16,4 +16,16 @@ public interface WatchMetrics {
 
   /// @param watchers that are not current
   default void behind(int watchers) {}
+
+  /// One batch of new changes went to the outboxes of all who watch them. Not timed for each watcher: that would cost
+  /// about as much as serving him.
+  ///
+  /// @param events that the batch has, at least one
+  default void batchSent(int events, long tookNanos) {}
+
+  /// A stream's request was dealt with: to create, to cancel, or for progress.
+  default void requestAnswered(long tookNanos) {}
+
+  /// The idle watchers of one stream were told how far they are.
+  default void progressTold(long tookNanos) {}
 }

@@ -7,6 +7,7 @@ import dev.kvorum.api.WatchCancelReason;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest.FilterType;
 import dev.kvorum.env.Bytes;
+import dev.kvorum.env.Clock;
 import dev.kvorum.env.Failpoint;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.Loop;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -51,6 +53,7 @@ public final class WatchHub {
   /// A response may be larger by this than a request may be, before it is cut: etcd's number.
   public static final int FRAGMENT_OVERHEAD_BYTES = 512 * 1024;
 
+  private final Clock clock;
   private final Failpoints failpoints;
   private final Supplier<KvView> views;
   private final Supplier<AuthView> rights;
@@ -65,6 +68,9 @@ public final class WatchHub {
 
   private final IntervalTree<Watcher> current = new IntervalTree<>();
   private final Set<WatchSession> sessions = new LinkedHashSet<>();
+  /// The same sessions, for other threads, in no order.
+  private final Set<WatchSession> shown = ConcurrentHashMap.newKeySet();
+
   /// Streams opened and not closed yet; also asked by the apply loop.
   private final AtomicInteger streams = new AtomicInteger();
   /// Of events published and not matched yet.
@@ -92,6 +98,7 @@ public final class WatchHub {
       BatchSizes batches,
       long startRevision,
       Consumer<Throwable> onFailure) {
+    this.clock = world.clock();
     this.failpoints = world.failpoints();
     this.views = views;
     this.rights = rights;
@@ -120,9 +127,15 @@ public final class WatchHub {
             catchUpWithView();
           }
           sessions.add(session);
+          shown.add(session);
           metrics.streamOpened();
         });
     return session;
+  }
+
+  /// Events that wait for their clients to read. Counted when asked for, so that sending pays nothing. Any thread.
+  public long pendingEvents() {
+    return shown.stream().mapToLong(WatchSession::pendingEvents).sum();
   }
 
   /// Whether streams wait for memory that others hold: whoever does not read for long is better given up. Any thread.
@@ -184,6 +197,7 @@ public final class WatchHub {
 
   private void live(List<Event> events, long upTo) {
     if (!events.isEmpty() && !current.isEmpty()) {
+      long begun = clock.nanos();
       if (matchAll(events)) {
         for (Watcher watcher : touched) {
           deliverLive(watcher);
@@ -191,6 +205,9 @@ public final class WatchHub {
       } else {
         touched.forEach(watcher -> watcher.matched.clear());
         jumpedNow(upTo);
+      }
+      if (!touched.isEmpty()) {
+        metrics.batchSent(events.size(), clock.nanos() - begun);
       }
       touched.clear();
       responses.endBatch();
@@ -343,20 +360,12 @@ public final class WatchHub {
 
   void create(
       WatchSession session, WatchCreateRequest request, Login login, Consumer<EtcdException> forbidden) {
-    loop.execute(
-        () -> {
-          createNow(session, request, login, forbidden);
-          handled(session);
-        });
+    answer(session, () -> createNow(session, request, login, forbidden));
   }
 
   void refuse(WatchSession session, EtcdException why) {
     EtcdError error = why.error() == null ? EtcdError.PERMISSION_DENIED : why.error();
-    loop.execute(
-        () -> {
-          session.send(responses.refused(revision, WatchCancelReason.ofAuthRefusal(error).text()));
-          handled(session);
-        });
+    answer(session, () -> session.send(responses.refused(revision, WatchCancelReason.ofAuthRefusal(error).text())));
   }
 
   /// Users or roles have changed: watchers end whose owners may not read their keys any more. Called by the apply loop,
@@ -385,12 +394,18 @@ public final class WatchHub {
     return new Judgement(rights, login.in(rights), Judgement.Attached.UNKNOWN).reading(keys);
   }
 
-  /// The front may wait to hear that there is room for another request.
-  private void handled(WatchSession session) {
-    session.handled();
-    if (!session.closed) {
-      toFlush.add(session);
-    }
+  /// Deals with a request of `session`, on the loop. The front may wait to hear that there is room for another.
+  private void answer(WatchSession session, Runnable request) {
+    loop.execute(
+        () -> {
+          long begun = clock.nanos();
+          request.run();
+          metrics.requestAnswered(clock.nanos() - begun);
+          session.handled();
+          if (!session.closed) {
+            toFlush.add(session);
+          }
+        });
   }
 
   private void createNow(
@@ -479,7 +494,8 @@ public final class WatchHub {
   }
 
   void cancel(WatchSession session, long id) {
-    loop.execute(
+    answer(
+        session,
         () -> {
           if (!session.closed && session.watchers.containsKey(id)) {
             Watcher watcher = session.watchers.remove(id);
@@ -488,7 +504,6 @@ public final class WatchHub {
             }
             session.send(responses.cancelled(id, revision));
           }
-          handled(session);
         });
   }
 
@@ -507,13 +522,13 @@ public final class WatchHub {
   }
 
   void progress(WatchSession session) {
-    loop.execute(
+    answer(
+        session,
         () -> {
           failpoints.reach(Failpoint.BEFORE_PROGRESS_IF_SYNC);
           if (!session.closed && allCurrent(session)) {
             session.send(responses.progress(-1, revision));
           }
-          handled(session);
         });
   }
 
@@ -539,6 +554,7 @@ public final class WatchHub {
           }
           session.closed = true;
           sessions.remove(session);
+          shown.remove(session);
           streams.decrementAndGet();
           toFlush.remove(session);
           metrics.streamClosed();
@@ -566,6 +582,7 @@ public final class WatchHub {
           if (session.closed) {
             return;
           }
+          long begun = clock.nanos();
           for (Watcher watcher : session.watchers.values()) {
             if (watcher == null || !watcher.progressNotify) {
               continue;
@@ -576,6 +593,7 @@ public final class WatchHub {
             }
             watcher.heardFrom = false;
           }
+          metrics.progressTold(clock.nanos() - begun);
           scheduleProgress(session);
         });
   }

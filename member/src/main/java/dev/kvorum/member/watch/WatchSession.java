@@ -1,8 +1,10 @@
 package dev.kvorum.member.watch;
 
 import dev.kvorum.api.Encoded;
+import dev.kvorum.api.EncodedFields;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
+import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.member.call.Login;
 import java.util.Map;
 import java.util.TreeMap;
@@ -142,6 +144,11 @@ public final class WatchSession {
     queued.incrementAndGet();
     queuedBytes.addAndGet(response.size());
     outbox.add(response);
+  }
+
+  /// In the outbox. Any thread.
+  long pendingEvents() {
+    return outbox.stream().mapToLong(one -> EncodedFields.count(one, WatchResponse.EVENTS_FIELD_NUMBER)).sum();
   }
 
   /// Nobody will take what is left.

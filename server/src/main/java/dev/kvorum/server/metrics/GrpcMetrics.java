@@ -9,6 +9,9 @@ import dev.kvorum.server.grpc.RpcObserver;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServiceDescriptor;
+import io.grpc.Status;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,14 @@ public final class GrpcMetrics implements RpcObserver {
     "PermissionDenied", "ResourceExhausted", "FailedPrecondition", "Aborted", "OutOfRange", "Unimplemented",
     "Internal", "Unavailable", "DataLoss", "Unauthenticated"
   };
+
+  /// The streams whose failures etcd counts, and what it calls them there.
+  private static final Map<String, String> STREAM_APIS =
+      Map.of("etcdserverpb.Watch/Watch", "watch", "etcdserverpb.Lease/LeaseKeepAlive", "lease-keepalive");
+
+  /// How those end over a request that is no message, or finds no room.
+  private static final Set<Integer> NOT_RECEIVED =
+      Set.of(Status.Code.INTERNAL.value(), Status.Code.RESOURCE_EXHAUSTED.value());
 
   private final EtcdMetrics metrics;
   private final MetricFamily<Counter> started;
@@ -96,6 +107,7 @@ public final class GrpcMetrics implements RpcObserver {
     private final Counter[] handledCounts = new Counter[CODES.length];
     private final @Nullable Histogram seconds;
     private final String clientType;
+    private final @Nullable String streamApi;
     private final ConcurrentHashMap<String, Counter> byVersion = new ConcurrentHashMap<>();
 
     private Method(MethodDescriptor<?, ?> descriptor) {
@@ -110,6 +122,7 @@ public final class GrpcMetrics implements RpcObserver {
       }
       seconds = duration == null ? null : duration.labels(type, service, method);
       clientType = descriptor.getType() == MethodType.UNARY ? "unary" : "stream";
+      streamApi = STREAM_APIS.get(descriptor.getFullMethodName());
     }
 
     CallObserver started(String clientApiVersion) {
@@ -150,6 +163,9 @@ public final class GrpcMetrics implements RpcObserver {
     @Override
     public void ended(int code) {
       method.handledCounts[code >= 0 && code < CODES.length ? code : 2].increment();
+      if (method.streamApi != null && NOT_RECEIVED.contains(code)) {
+        metrics.streamFailures.labels("receive", method.streamApi).increment();
+      }
       if (method.seconds != null) {
         method.seconds.observeNanos(nanos.getAsLong() - startedNanos);
       }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +29,7 @@ final class DatabaseFile {
   private int batchBytes;
   private List<ByteBuf> writing = List.of();
   private @Nullable Runnable next;
-  private @Nullable LongConsumer onKept;
+  private @Nullable Kept onKept;
   private boolean busy;
   private boolean over;
 
@@ -41,6 +40,12 @@ final class DatabaseFile {
   @FunctionalInterface
   interface Opening {
     SnapStore.Receipt open() throws IOException;
+  }
+
+  /// Hears that the file will last, and how long the disk took for that.
+  @FunctionalInterface
+  interface Kept {
+    void accept(long sizeBytes, long syncNanos);
   }
 
   @FunctionalInterface
@@ -77,8 +82,8 @@ final class DatabaseFile {
     }
   }
 
-  /// Makes it last, once all is written. `kept` hears of its size.
-  void keep(LongConsumer kept) {
+  /// Makes it last, once all is written.
+  void keep(Kept kept) {
     onKept = kept;
     if (!busy && !over) {
       goOn();
@@ -124,19 +129,22 @@ final class DatabaseFile {
         this::goOn);
   }
 
-  private void keepNow(LongConsumer kept) {
+  private void keepNow(Kept kept) {
     long[] size = new long[1];
+    long[] syncNanos = new long[1];
     onDisk(
         () -> {
           size[0] = opened().size();
           if (size[0] == 0) {
             throw new IOException("no database behind the message");
           }
+          long begun = System.nanoTime();
           opened().keep();
+          syncNanos[0] = System.nanoTime() - begun;
         },
         () -> {
           over = true;
-          kept.accept(size[0]);
+          kept.accept(size[0], syncNanos[0]);
         });
   }
 

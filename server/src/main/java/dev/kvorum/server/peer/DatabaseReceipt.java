@@ -33,6 +33,9 @@ final class DatabaseReceipt implements HttpExchange.BodyReader {
   private @Nullable Transfer transfer;
   private boolean answered;
 
+  /// Read so far of the message, behind the length that it begins with.
+  private long messageBytes = -Long.BYTES;
+
   /// Once the message is there.
   private record Transfer(Message.InstallSnapshot message, String sender, DatabaseFile file) {}
 
@@ -60,7 +63,9 @@ final class DatabaseReceipt implements HttpExchange.BodyReader {
   /// Takes of `piece` what belongs to the message.
   private void readMessage(ByteBuf piece) {
     try {
+      int readable = piece.readableBytes();
       Message message = decoder.decodeOne(piece);
+      messageBytes += readable - piece.readableBytes();
       if (message instanceof Message.InstallSnapshot snapshot) {
         begin(snapshot);
       } else if (message != null) {
@@ -84,7 +89,10 @@ final class DatabaseReceipt implements HttpExchange.BodyReader {
             () -> local.member().receiveDatabase(index), local.workers(), exchange.query().home(), this::notSaved);
     transfer = new Transfer(message, sender, file);
     metrics.snapshotReceivesInflight.labels(sender).increment();
-    describe(LOG.atInfo(), transfer).log("receiving database snapshot");
+    describe(LOG.atInfo(), transfer)
+        .addKeyValue("incoming-snapshot-message-size-bytes", messageBytes)
+        .addKeyValue("incoming-snapshot-message-size", ByteSize.text(messageBytes))
+        .log("receiving database snapshot");
   }
 
   @Override
@@ -138,7 +146,7 @@ final class DatabaseReceipt implements HttpExchange.BodyReader {
     answer(HttpAnswer.error(500, "failed to save KV snapshot (" + why.getMessage() + ")"));
   }
 
-  private void saved(long sizeBytes) {
+  private void saved(long sizeBytes, long syncNanos) {
     Transfer done = Objects.requireNonNull(transfer);
     Duration took = Duration.ofNanos(System.nanoTime() - begunNanos);
     describe(LOG.atInfo(), done)
@@ -150,6 +158,7 @@ final class DatabaseReceipt implements HttpExchange.BodyReader {
     metrics.snapshotReceivesInflight.labels(done.sender()).decrement();
     metrics.snapshotsReceived.labels(done.sender()).increment();
     metrics.snapshotReceiveDuration.labels(done.sender()).observeNanos(took.toNanos());
+    metrics.snapDbSyncDuration.observeNanos(syncNanos);
     metrics.snapDbSaveDuration.observeNanos(took.toNanos());
     local.receive(done.message());
     answer(HttpAnswer.empty(204));

@@ -2,10 +2,12 @@ package dev.kvorum.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.metrics.MetricsRegistry;
 import dev.kvorum.server.grpc.RpcObserver.CallObserver;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.health.v1.HealthGrpc;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicLong;
@@ -111,6 +113,16 @@ class MetricsPageTest {
             "grpc_server_handling_seconds_bucket{" + labels + ",le=\"0.025\"} 1\n",
             "etcd_network_client_grpc_sent_bytes_total 20\n",
             "etcd_server_client_requests_total{client_api_version=\"3.7.1\",type=\"unary\"} 1\n");
+  }
+
+  @Test
+  void aStreamHasFailedWhenARequestCouldNotBeTakenInButNotWhenItsClientLeft() {
+    EtcdMetrics metrics = new EtcdMetrics();
+    GrpcMetrics grpc = new GrpcMetrics(metrics, false, () -> 0);
+    grpc.started(WatchGrpc.getWatchMethod(), "").ended(Status.Code.CANCELLED.value());
+    grpc.started(WatchGrpc.getWatchMethod(), "").ended(Status.Code.INTERNAL.value());
+    assertThat(page(metrics.registry()))
+        .contains("etcd_network_server_stream_failures_total{API=\"watch\",Type=\"receive\"} 1\n");
   }
 
   @Test
