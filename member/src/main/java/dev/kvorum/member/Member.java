@@ -24,7 +24,6 @@ import dev.kvorum.member.watch.WatchHub;
 import dev.kvorum.state.alarm.AlarmMember;
 import dev.kvorum.state.backend.BackendSize;
 import dev.kvorum.state.keys.KvView;
-import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.state.membership.MembershipView;
 import dev.kvorum.state.schema.Version;
 import java.io.IOException;
@@ -112,23 +111,14 @@ public final class Member {
       MemberConfig bounded = config.withRaft(raft -> raft.withLimits(raft.limits().withUncommittedBytes(uncommitted)));
       Bootstrap boot = Bootstrap.run(around.world(), bounded, firstStart);
       LOG.atInfo().addKeyValue("current-rev", boot.machine().keys().currentRevision()).log("kvstore restored");
+      LOG.info("bootstrap successfully");
       Member member = new Member(around, bounded, boot);
-      member.tellStart();
       member.replica.start(boot.log(), member.peers, boot.fresh());
       return member;
     } catch (IOException | RuntimeException e) {
       memory.leave();
       throw e;
     }
-  }
-
-  private void tellStart() {
-    Version version = replica.state.clusterVersion();
-    LOG.atInfo()
-        .addKeyValue("local-member-id", MemberIds.toHex(memberId()))
-        .addKeyValue("local-server-version", config.serverVersion())
-        .addKeyValue("cluster-version", version == null ? "to_be_decided" : version.major() + "." + version.minor())
-        .log("starting etcd server");
   }
 
   // ---- Services ----

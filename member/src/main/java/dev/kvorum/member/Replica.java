@@ -10,6 +10,7 @@ import dev.kvorum.member.apply.Waiters;
 import dev.kvorum.member.auth.AuthLog;
 import dev.kvorum.member.bootstrap.Bootstrap;
 import dev.kvorum.member.call.Headers;
+import dev.kvorum.member.cluster.MembershipLog;
 import dev.kvorum.member.cluster.Roster;
 import dev.kvorum.member.cluster.Versions;
 import dev.kvorum.member.config.MemberConfig;
@@ -88,6 +89,7 @@ final class Replica {
   private final AutoCompactor autoCompactor;
   private final CorruptionChecks corruption;
   private final Roster roster;
+  private final MembershipLog membershipLog;
   private final AtomicBoolean halted = new AtomicBoolean();
 
   Replica(Surroundings around, MemberConfig config, Bootstrap boot) {
@@ -98,6 +100,7 @@ final class Replica {
     this.around = around;
     this.machine = boot.machine();
     this.state = new AppliedState(machine, memberId);
+    this.membershipLog = new MembershipLog(boot.clusterId(), memberId);
     this.waiters = new Waiters(world.clock(), config.requestTimeoutNanos());
     this.tokens = new SimpleTokens(world.clock(), around.credentials().tokenNanos());
     this.times = new RequestTimes(world.clock(), config.requests().slowNanos(), around.meters());
@@ -112,7 +115,7 @@ final class Replica {
     this.upkeep =
         new Upkeep(
             world, config, machine, applyLoop, backendLoop, logLoop, boot.snapStore(), new LogInMemory(),
-            around.memory(), around.meters(), boot.snapshotIndex());
+            around.memory(), around.meters(), memberId, boot.snapshotIndex());
     this.snapshotSending =
         new SnapshotSending(world, machine, applyLoop, backendLoop, upkeep.commits(), links);
     this.raftLoop =
@@ -126,11 +129,11 @@ final class Replica {
     this.leaseKeeper =
         new LeaseKeeper(
             world, config, applyLoop, proposals, raftLoop.readIndex(), around.meters(), leaseExpiry(world));
-    this.autoCompactor = new AutoCompactor(config.compaction().auto(), applyLoop, proposals);
+    this.autoCompactor = new AutoCompactor(world.clock(), config.compaction().auto(), applyLoop, proposals);
     this.versions =
         new Versions(
             world.failpoints(), config, applyLoop, machine, proposals, links, upkeep.snapshots(), upkeep.commits(),
-            memberId, around.lifecycle()::ready);
+            memberId, membershipLog, around.lifecycle()::ready);
     this.keyHasher = new KeyHasher(state, world, around.meters());
     this.corruption =
         new CorruptionChecks(
@@ -149,6 +152,8 @@ final class Replica {
   /// @param service what the others may do with this member
   /// @param fresh whether it has never started before
   void start(LogStorage log, PeerService service, boolean fresh) {
+    membershipLog.recovered(state.membership());
+    membershipLog.starting(config, state.membership());
     tellClusterVersion();
     around.tap().logBegins(log.firstIndex() - 1, log.term(log.firstIndex() - 1));
     around.tap().logged(log.entries(log.firstIndex(), log.lastIndex() + 1, RaftConfig.UNLIMITED));
@@ -245,10 +250,14 @@ final class Replica {
         case Effect.SignedIn signedIn -> tokens.add(signedIn.user(), signedIn.token());
         case Effect.SignedOut signedOut -> tokens.removeAllOf(signedOut.user());
         case Effect.AlarmsChanged _ -> state.publishAlarms();
-        case Effect.MembershipChanged changed -> roster.changed(changed.view());
+        case Effect.MembershipChanged changed -> {
+          membershipLog.changed(state.membership(), changed.change());
+          roster.changed(changed.view());
+        }
         case Effect.MembershipUpdated updated -> state.publish(updated.view());
         case Effect.LogNeeds needs -> versions.handle(needs);
         case Effect.ClusterVersionChanged changed -> {
+          membershipLog.versionChanged(state.membership(), changed.view());
           state.publish(changed.view());
           versions.handle(changed);
           tellClusterVersion();
@@ -293,11 +302,7 @@ final class Replica {
 
     @Override
     public void install(Snapshot snapshot, Consumer<StateMachine> loaded) {
-      LOG.atInfo()
-          .addKeyValue("current-applied-index", applyLoop.appliedIndex())
-          .addKeyValue("incoming-leader-snapshot-index", snapshot.index())
-          .addKeyValue("incoming-leader-snapshot-term", snapshot.term())
-          .log("applying snapshot");
+      tell(snapshot, "applying snapshot");
       around.meters().installingSnapshot(true);
       upkeep.replace(snapshot.index(), loaded);
     }
@@ -310,13 +315,21 @@ final class Replica {
       rightsChanged(state.rights());
       state.publishAlarms();
       roster.changed(machine.membership().view());
+      membershipLog.recovered(state.membership());
       versions.replaced();
       tellClusterVersion();
       around.meters().installingSnapshot(false);
+      tell(snapshot, "applied snapshot");
+    }
+
+    private void tell(Snapshot snapshot, String message) {
       LOG.atInfo()
+          .addKeyValue("current-snapshot-index", upkeep.snapshots().lastIndex())
+          .addKeyValue("current-applied-index", applyLoop.appliedIndex())
           .addKeyValue("incoming-leader-snapshot-index", snapshot.index())
+          .addKeyValue("incoming-leader-snapshot-term", snapshot.term())
           .addKeyValue("current-rev", machine.keys().currentRevision())
-          .log("applied snapshot");
+          .log(message);
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.kvorum.server.config.Usage;
 import dev.kvorum.server.config.ValueException;
 import dev.kvorum.server.log.LogMarkers;
 import dev.kvorum.server.log.Logs;
+import dev.kvorum.server.metrics.Descriptors;
 import dev.kvorum.server.net.NameCache;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -122,6 +123,7 @@ public final class Main {
     }
     signals.started();
     OldGeneration.keepSmall();
+    Descriptors.watch();
     // a member alone in its cluster may wait for ready forever: a signal must reach it then, too
     CompletableFuture<Object> end = CompletableFuture.anyOf(signals.came(), server.whenRemoved());
     CompletableFuture.anyOf(server.whenReady(), end).join();

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The log on disk. Owned by the log loop, except where a method says otherwise.
@@ -63,6 +64,7 @@ public final class Wal implements AutoCloseable {
   private HardState saved;
   private long lastIndex;
   private boolean needsSync;
+  private Consumer<Path> onNewSegment = path -> {};
 
   /// The newest snapshot recorded since opening.
   private long markedIndex;
@@ -254,6 +256,7 @@ public final class Wal implements AutoCloseable {
     zeroWrittenTo = next.zeroWritten() ? options.segmentBytes() : 0;
     syncedTo = writer.offset();
     needsSync = false;
+    onNewSegment.accept(directory.resolve(name.file()));
   }
 
   /// Lets [WalReading#purge] have the segments that a start from a snapshot at `index` does not need.
@@ -328,6 +331,11 @@ public final class Wal implements AutoCloseable {
     if (e != null) {
       throw e;
     }
+  }
+
+  /// @param listener hears, on the writer's thread, of each segment that follows a full one
+  public void onNewSegment(Consumer<Path> listener) {
+    onNewSegment = listener;
   }
 
   /// Bytes of frames written since opening.

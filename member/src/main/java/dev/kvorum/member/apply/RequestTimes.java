@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// How long requests take, told to whoever counts, and the slow ones to the log. Any thread.
+/// How long requests take, told to whoever counts, the slow and the failed ones to the log. Any thread.
 public final class RequestTimes {
   private static final Logger LOG = LoggerFactory.getLogger(RequestTimes.class);
 
@@ -48,6 +48,14 @@ public final class RequestTimes {
     EtcdException refusal = outcome.refusal();
     boolean fits = refusal == null || refusal.error() == EtcdError.COMPACTED; // which etcd takes for success
     meters.applied(nameOf(proposal.request()), fits, took);
+    if (refusal != null && !fits) {
+      LOG.atWarn()
+          .addKeyValue("took", Duration.ofNanos(took))
+          .addKeyValue("request", () -> RequestText.of(proposal.header(), proposal.request()))
+          .addKeyValue("response", "")
+          .addKeyValue("error", refusal.getMessage())
+          .log("failed to apply request");
+    }
     if (took > slowNanos) {
       Response response = outcome.response();
       slow(

@@ -6,6 +6,7 @@ import dev.kvorum.env.Disk;
 import dev.kvorum.env.World;
 import dev.kvorum.member.apply.Memberships;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.maintenance.BackendLog;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
@@ -80,6 +81,10 @@ public record Bootstrap(
       List<WalSnapshot> marks = Wal.validSnapshots(disk, config.walDir());
       WalSnapshot start = marks.isEmpty() ? WalSnapshot.EMPTY : marks.getLast();
       if (start.index() > machine.backend().committedIndex()) {
+        LOG.atInfo()
+            .addKeyValue("consistent-index", machine.backend().committedIndex())
+            .addKeyValue("snapshot-index", start.index())
+            .log("Recovering from snapshot backend");
         requireReceivedDatabase(disk, config, snapStore, machine.backend().committedIndex(), start.index());
         requireReadable(disk, config, start);
         machine.close();
@@ -125,7 +130,7 @@ public record Bootstrap(
         .addKeyValue("took", Duration.ofNanos(world.clock().nanos() - begun))
         .log("opened backend db");
     try {
-      defragment(config, machine);
+      defragment(world, config, machine);
       return machine;
     } catch (IOException | RuntimeException e) {
       machine.close();
@@ -135,18 +140,21 @@ public record Bootstrap(
 
   /// `--bootstrap-defrag-threshold-megabytes`: while nobody is served, a file that is mostly free pages costs nothing to
   /// copy but the time.
-  private static void defragment(MemberConfig config, StateMachine machine) throws IOException {
-    BackendSize size = machine.backend().size();
-    long free = size.bytes() - size.inUseBytes();
-    if (config.backend().defragmentFreeBytes() <= 0 || free < config.backend().defragmentFreeBytes()) {
+  private static void defragment(World world, MemberConfig config, StateMachine machine) throws IOException {
+    long thresholdBytes = config.backend().defragmentFreeBytes();
+    if (thresholdBytes <= 0) {
       return;
     }
+    BackendSize size = machine.backend().size();
+    if (size.bytes() - size.inUseBytes() < thresholdBytes) {
+      BackendLog.notDefragmenting(size, thresholdBytes);
+      return;
+    }
+    BackendLog.defragmenting(config.dbFile(), size);
+    long begun = world.clock().nanos();
     BackendCommit commit = machine.backend().defragment();
     machine.keys().committed(commit);
-    LOG.atInfo()
-        .addKeyValue("current-db-size-bytes-diff", commit.size().bytes() - size.bytes())
-        .addKeyValue("current-db-size-bytes", commit.size().bytes())
-        .log("defragmented the backend at start");
+    BackendLog.defragmented(config.dbFile(), size, commit.size(), world.clock().nanos() - begun);
   }
 
   private static StateOptions options(World world, MemberConfig config) {

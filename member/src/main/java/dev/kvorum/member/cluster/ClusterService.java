@@ -56,6 +56,7 @@ public final class ClusterService {
   private final Proposals proposals;
   private final LeaderCalls leader;
   private final StrictReconfig strict;
+  private final ReconfigLog log;
   private final Supplier<MembershipView> membership;
   private final Headers headers;
   private final Meters meters;
@@ -79,6 +80,7 @@ public final class ClusterService {
     this.proposals = proposals;
     this.leader = leader;
     this.strict = new StrictReconfig(world.clock(), headers.memberId(), links);
+    this.log = new ReconfigLog(headers.memberId());
     this.membership = membership;
     this.headers = headers;
     this.meters = meters;
@@ -153,6 +155,7 @@ public final class ClusterService {
         change,
         outcome -> {
           if (outcome.refusal() == null) {
+            log.applied(change);
             reply.complete(Encoded.wrap(answer.get().toByteArray()));
           } else {
             reply.refuse(outcome.refusal());
@@ -230,10 +233,12 @@ public final class ClusterService {
       reply.refuse(EtcdException.of(refusal));
       return;
     }
+    MembershipChange change = MembershipChange.promote(0, id);
     proposals.reconfigure(
-        MembershipChange.promote(0, id),
+        change,
         outcome -> {
           if (outcome.refusal() == null) {
+            log.applied(change);
             reply.complete(membership.get().members());
           } else {
             reply.refuse(outcome.refusal());
@@ -248,7 +253,11 @@ public final class ClusterService {
     if (learner == null || leader == null) {
       return EtcdError.MEMBER_NOT_FOUND;
     }
-    return learner.match() < READY_SHARE * leader.match() ? EtcdError.LEARNER_NOT_READY : null;
+    if (learner.match() < READY_SHARE * leader.match()) {
+      log.learnerNotReady((double) learner.match() / leader.match(), READY_SHARE);
+      return EtcdError.LEARNER_NOT_READY;
+    }
+    return null;
   }
 
   private List<dev.kvorum.api.etcdserverpb.Member> members() {

@@ -20,11 +20,13 @@ final class StrictReconfig {
   private final Clock clock;
   private final long self;
   private final PeerLinks links;
+  private final ReconfigLog log;
 
   StrictReconfig(Clock clock, long self, PeerLinks links) {
     this.clock = clock;
     this.self = self;
     this.links = links;
+    this.log = new ReconfigLog(self);
   }
 
   /// @return why `added` must not be; null when it may
@@ -35,9 +37,11 @@ final class StrictReconfig {
     // from one to two is how every cluster begins to grow
     boolean second = started == 1 && votersAfter == 2;
     if (!added.isLearner() && !second && started < quorum(votersAfter)) {
+      log.tooFewStartedToAdd(added);
       return EtcdError.MEMBER_NOT_ENOUGH_STARTED;
     }
     if (voters.size() > 1 && connected(voters) < quorum(votersAfter)) {
+      log.tooFewConnectedToAdd(added);
       return EtcdError.UNHEALTHY;
     }
     return null;
@@ -52,12 +56,18 @@ final class StrictReconfig {
     List<ClusterMember> voters = view.voters();
     long started = voters.stream().filter(member -> member.id() != id && member.isStarted()).count();
     if (started < quorum(voters.size() - 1)) {
+      log.tooFewStartedToRemove(id);
       return EtcdError.MEMBER_NOT_ENOUGH_STARTED;
     }
     if (id != self && links.activeSinceNanos(id) == PeerLinks.INACTIVE) {
       return null; // it is out of reach: the rest works without it, or nothing does
     }
-    return connected(voters) - 1 < 1 + (voters.size() - 1) / 2 ? EtcdError.UNHEALTHY : null;
+    long connected = connected(voters);
+    if (connected - 1 < quorum(voters.size() - 1)) {
+      log.tooFewConnectedToRemove(id, connected);
+      return EtcdError.UNHEALTHY;
+    }
+    return null;
   }
 
   /// @return why learner `id` must not vote; null when it may
@@ -68,7 +78,11 @@ final class StrictReconfig {
     if (learner != null && learner.isStarted()) {
       started++;
     }
-    return started < quorum(voters.size() + 1) ? EtcdError.MEMBER_NOT_ENOUGH_STARTED : null;
+    if (started < quorum(voters.size() + 1)) {
+      log.tooFewStartedToPromote(id);
+      return EtcdError.MEMBER_NOT_ENOUGH_STARTED;
+    }
+    return null;
   }
 
   private static int quorum(int voters) {

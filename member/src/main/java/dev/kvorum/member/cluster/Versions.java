@@ -49,6 +49,7 @@ public final class Versions {
   private final SnapshotJob snapshots;
   private final BackendCommits commits;
   private final long memberId;
+  private final MembershipLog log;
   private final Runnable ready;
   /// What reading the log takes, by the entry that takes it.
   private final TreeMap<Long, Version> logNeeds = new TreeMap<>();
@@ -71,6 +72,7 @@ public final class Versions {
       SnapshotJob snapshots,
       BackendCommits commits,
       long memberId,
+      MembershipLog log,
       Runnable ready) {
     this.failpoints = failpoints;
     this.config = config;
@@ -81,6 +83,7 @@ public final class Versions {
     this.snapshots = snapshots;
     this.commits = commits;
     this.memberId = memberId;
+    this.log = log;
     this.ready = ready;
     this.storage = machine.schema().recorded();
   }
@@ -106,12 +109,7 @@ public final class Versions {
         Login.MEMBER,
         new Request.MemberAttributesSet(memberId, config.name(), config.advertised().client()),
         outcome -> {
-          LOG.atInfo()
-              .addKeyValue("local-member-id", Long.toHexString(memberId))
-              .addKeyValue(
-                  "local-member-attributes",
-                  "{Name:" + config.name() + " ClientURLs:" + config.advertised().client() + "}")
-              .log("published local member to cluster through raft");
+          log.published(config);
           isPublished = true;
           tellReady();
         },

@@ -11,7 +11,6 @@ import dev.kvorum.raft.Message;
 import dev.kvorum.raft.Snapshot;
 import dev.kvorum.wal.SnapStore;
 import dev.kvorum.wal.Wal;
-import dev.kvorum.wal.WalReading;
 import dev.kvorum.wal.WalSnapshot;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,10 +32,8 @@ public final class LogLoop {
   /// How far the tail's blocks are zero-written ahead, a step at a time, on a worker.
   private static final int WRITE_AHEAD_BYTES = 4 << 20;
 
-  private static final long PURGE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(30);
-
   private final World world;
-  private final MemberConfig config;
+  private final Purge purge;
   private final Wal wal;
   private final SnapStore snapStore;
   private final Meters meters;
@@ -49,17 +46,19 @@ public final class LogLoop {
 
   public LogLoop(World world, MemberConfig config, Wal wal, SnapStore snapStore, Meters meters, Halt halt) {
     this.world = world;
-    this.config = config;
+    this.purge = new Purge(world.disk(), config, snapStore);
     this.wal = wal;
     this.snapStore = snapStore;
     this.meters = meters;
+    wal.onNewSegment(path -> LOG.atInfo().addKeyValue("path", path.toString()).log("created a new WAL segment"));
     this.loop =
         world.loops().loop("log", Integer.MAX_VALUE, this::syncBatch, failure -> halt.because("log loop", failure));
   }
 
   public void start() {
     loop.execute(this::prepareSegments);
-    loop.schedule(PURGE_EVERY_NANOS, this::purge);
+    purge.announce();
+    loop.schedule(Purge.EVERY_NANOS, this::purge);
   }
 
   /// @param decides whether its commit index, which alone would not be synced, is to be durable, too
@@ -221,16 +220,8 @@ public final class LogLoop {
     if (closed) {
       return;
     }
-    onWorker(
-        () -> {
-          try {
-            WalReading.purge(world.disk(), config.walDir(), config.log().walFilesMax());
-            snapStore.purge(config.log().snapshotFilesMax());
-          } catch (IOException e) {
-            // files stay and the next pass tries again
-          }
-        });
-    loop.schedule(PURGE_EVERY_NANOS, this::purge);
+    onWorker(purge);
+    loop.schedule(Purge.EVERY_NANOS, this::purge);
   }
 
   /// Ends the loop after what it was given is durable. The log is closed by [#close] once the loop has ended.

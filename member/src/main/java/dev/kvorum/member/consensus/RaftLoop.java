@@ -30,8 +30,6 @@ import dev.kvorum.raft.Ready;
 import dev.kvorum.raft.SoftState;
 import dev.kvorum.raft.Status;
 import dev.kvorum.raft.StepResult;
-import dev.kvorum.state.membership.MemberIds;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,8 +38,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Owns the raft node and nothing else.
 ///
@@ -49,8 +45,6 @@ import org.slf4j.LoggerFactory;
 /// load, and a lone request never waits. Storage is asynchronous (Raft thesis §10.2.1): appends go to [LogLoop],
 /// committed entries to [ApplyLoop], and what they answer comes back through the inbox.
 public final class RaftLoop implements ApplyLoop.Source {
-  private static final Logger LOG = LoggerFactory.getLogger(RaftLoop.class);
-
   /// Messages of others that may wait for a turn.
   private static final int RECEIVED_MAX = 8_192;
 
@@ -87,6 +81,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final Heartbeats heartbeats;
   private final ConfChangeFence fence;
   private final Vacancy vacancy;
+  private final LeadershipLog leadershipLog;
   private final Loop loop;
   private final Consumer<List<Message.StorageAppend>> whenDurable;
   private final Queue<Long> appending = new ArrayDeque<>(); // since when, for each append that is not durable yet
@@ -137,6 +132,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     this.tap = around.tap();
     this.snapshots = snapshots;
     this.waiters = waiters;
+    this.leadershipLog = new LeadershipLog(node.id());
     this.timeoutCause = new TimeoutCause(config, node, links);
     this.heartbeats = new Heartbeats(world.clock(), config.raft().tickNanos(), around.meters()::heartbeatLate);
     this.whenDurable = done -> loop().execute(() -> persisted(done));
@@ -176,7 +172,9 @@ public final class RaftLoop implements ApplyLoop.Source {
                   .filter(id -> id != node.id() && links.activeSinceNanos(id) != PeerLinks.INACTIVE)
                   .count();
           if (active > 1) {
-            for (int i = 0; i < config.raft().electionTicks() - 2; i++) {
+            int ticks = config.raft().electionTicks() - 2;
+            leadershipLog.fastForwarding(config.raft(), ticks, active);
+            for (int i = 0; i < ticks; i++) {
               node.tick();
             }
           } else if (tries > 1) {
@@ -318,20 +316,11 @@ public final class RaftLoop implements ApplyLoop.Source {
             return;
           }
           long begun = world.clock().nanos();
-          LOG.atInfo()
-              .addKeyValue("local-member-id", MemberIds.toHex(node.id()))
-              .addKeyValue("current-leader-member-id", MemberIds.toHex(node.id()))
-              .addKeyValue("transferee-member-id", MemberIds.toHex(heir))
-              .log("leadership transfer starting");
+          leadershipLog.transferring(heir);
           node.transferLeader(heir);
           Runnable finished =
               () -> {
-                LOG.atInfo()
-                    .addKeyValue("local-member-id", MemberIds.toHex(node.id()))
-                    .addKeyValue("old-leader-member-id", MemberIds.toHex(node.id()))
-                    .addKeyValue("new-leader-member-id", MemberIds.toHex(heir))
-                    .addKeyValue("took", Duration.ofNanos(world.clock().nanos() - begun))
-                    .log("leadership transfer finished");
+                leadershipLog.transferred(heir, world.clock().nanos() - begun);
                 done.run();
               };
           awaitLeader(heir, begun + config.requestTimeoutNanos(), finished, refused);
@@ -359,13 +348,7 @@ public final class RaftLoop implements ApplyLoop.Source {
         () -> {
           long heir = node.isLeader() && !soleVoter ? longestActiveVoter() : 0;
           if (heir == 0) {
-            LOG.atInfo()
-                .addKeyValue("local-member-id", MemberIds.toHex(node.id()))
-                .addKeyValue("current-leader-member-id", MemberIds.toHex(node.lead()))
-                .log(
-                    soleVoter
-                        ? "skipped leadership transfer for single voting member cluster"
-                        : "skipped leadership transfer; local server is not leader");
+            leadershipLog.transferSkipped(node.lead(), soleVoter);
             done.run();
           } else {
             transferLeader(heir, done, why -> done.run());
@@ -470,10 +453,7 @@ public final class RaftLoop implements ApplyLoop.Source {
       node.tick();
     } else if (!resigning) {
       resigning = true;
-      LOG.atWarn()
-          .addKeyValue("local-member-id", MemberIds.toHex(node.id()))
-          .addKeyValue("took", Duration.ofNanos(world.clock().nanos() - oldest))
-          .log("the disk of this leader hangs; it stops leading");
+      leadershipLog.resigning(world.clock().nanos() - oldest);
       long heir = longestActiveVoter();
       if (heir != 0) {
         node.transferLeader(heir);
@@ -612,6 +592,7 @@ public final class RaftLoop implements ApplyLoop.Source {
       if (now.lead() != 0) {
         timeoutCause.elected(world.clock().nanos());
       }
+      leadershipLog.changed(before.lead(), now.lead(), now.term());
       lifecycle.leaderChanged(before.lead(), now.lead(), now.term());
       readIndex.leaderChanged();
       heartbeats.leaderChanged();

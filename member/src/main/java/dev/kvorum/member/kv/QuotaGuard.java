@@ -2,6 +2,7 @@ package dev.kvorum.member.kv;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
+import dev.kvorum.env.ByteSize;
 import dev.kvorum.member.call.Login;
 import dev.kvorum.member.consensus.Proposals;
 import dev.kvorum.state.Quota;
@@ -37,6 +38,7 @@ public final class QuotaGuard {
     BackendSize size = machine.backend().size();
     LOG.atWarn()
         .addKeyValue("quota-size-bytes", quota.bytesMax())
+        .addKeyValue("quota-size", ByteSize.text(quota.bytesMax()))
         .addKeyValue("db-size-bytes", size.bytes())
         .addKeyValue("db-size-in-use-bytes", size.liveBytes())
         .addKeyValue("error", refusal().text())

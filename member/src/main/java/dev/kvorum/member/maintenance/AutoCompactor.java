@@ -1,5 +1,6 @@
 package dev.kvorum.member.maintenance;
 
+import dev.kvorum.env.Clock;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.call.Login;
 import dev.kvorum.member.config.AutoCompaction;
@@ -10,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /// `--auto-compaction-*`: forgets history by age or by count, on the leader only. Owned by the apply loop.
 ///
@@ -22,6 +24,7 @@ public final class AutoCompactor {
   private static final long REVISION_PERIOD_NANOS = TimeUnit.MINUTES.toNanos(5);
   private static final int SAMPLES_PER_PERIOD = 10;
 
+  private final Clock clock;
   private final AutoCompaction rule;
   private final ApplyLoop applyLoop;
   private final Proposals proposals;
@@ -30,7 +33,8 @@ public final class AutoCompactor {
   private long lastCompacted;
   private boolean leads;
 
-  public AutoCompactor(AutoCompaction rule, ApplyLoop applyLoop, Proposals proposals) {
+  public AutoCompactor(Clock clock, AutoCompaction rule, ApplyLoop applyLoop, Proposals proposals) {
+    this.clock = clock;
     this.rule = rule;
     this.applyLoop = applyLoop;
     this.proposals = proposals;
@@ -40,9 +44,9 @@ public final class AutoCompactor {
     switch (rule) {
       case AutoCompaction.Off() -> {}
       case AutoCompaction.ByCount(long revisions) ->
-          every(REVISION_PERIOD_NANOS, () -> compactTo(revision() - revisions));
+          every(intervalNanos(), () -> compactTo(revision() - revisions));
       case AutoCompaction.ByAge(long nanos) -> {
-        long interval = Math.max(1, Math.min(nanos, PERIOD_MAX_NANOS) / SAMPLES_PER_PERIOD);
+        long interval = intervalNanos();
         // one more than intervals: from the oldest to the newest sample it is the whole retention, never less
         long samplesMax = nanos / interval + 1;
         applyLoop.loop().execute(() -> samples.addLast(revision()));
@@ -85,12 +89,9 @@ public final class AutoCompactor {
     if (!leads || revision <= 0 || revision == lastCompacted) {
       return;
     }
-    boolean byAge = rule instanceof AutoCompaction.ByAge;
-    String mode = byAge ? "periodic" : "revision";
-    LOG.atInfo()
-        .addKeyValue("revision", revision)
-        .addKeyValue(byAge ? "compact-period" : "revision-compaction-retention", retention())
-        .log("starting auto {} compaction", mode);
+    String mode = rule instanceof AutoCompaction.ByAge ? "periodic" : "revision";
+    long begun = clock.nanos();
+    describe(LOG.atInfo(), revision).log("starting auto {} compaction", mode);
     proposals.propose(
         Login.MEMBER,
         new Request.Compact(revision, false),
@@ -98,20 +99,30 @@ public final class AutoCompactor {
           // refused means that somebody else compacted as far already
           lastCompacted = revision;
           samplesSinceCompaction = 0;
-          LOG.atInfo().addKeyValue("revision", revision).log("completed auto {} compaction", mode);
+          describe(LOG.atInfo(), revision)
+              .addKeyValue("took", Duration.ofNanos(clock.nanos() - begun))
+              .log("completed auto {} compaction", mode);
         },
         why ->
-            LOG.atWarn()
-                .addKeyValue("revision", revision)
+            describe(LOG.atWarn(), revision)
+                .addKeyValue("retry-interval", Duration.ofNanos(intervalNanos()))
                 .addKeyValue("error", why.text())
                 .log("failed auto {} compaction", mode));
   }
 
-  private Object retention() {
+  /// From one look at the revision to the next.
+  private long intervalNanos() {
+    return rule instanceof AutoCompaction.ByAge(long nanos)
+        ? Math.max(1, Math.min(nanos, PERIOD_MAX_NANOS) / SAMPLES_PER_PERIOD)
+        : REVISION_PERIOD_NANOS;
+  }
+
+  private LoggingEventBuilder describe(LoggingEventBuilder empty, long revision) {
+    LoggingEventBuilder line = empty.addKeyValue("revision", revision);
     return switch (rule) {
-      case AutoCompaction.Off() -> 0;
-      case AutoCompaction.ByAge(long nanos) -> Duration.ofNanos(nanos);
-      case AutoCompaction.ByCount(long revisions) -> revisions;
+      case AutoCompaction.Off() -> line;
+      case AutoCompaction.ByAge(long nanos) -> line.addKeyValue("compact-period", Duration.ofNanos(nanos));
+      case AutoCompaction.ByCount(long revisions) -> line.addKeyValue("revision-compaction-retention", revisions);
     };
   }
 }

@@ -8,19 +8,14 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.backend.Backend;
-import dev.kvorum.state.backend.BackendSize;
 import dev.kvorum.state.keys.Compaction;
-import java.time.Duration;
+import dev.kvorum.state.keys.KvHash;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Carries out accepted compactions, one after another, in steps between which others are served. Owned by the apply
 /// loop.
 public final class CompactionJob {
-  private static final Logger LOG = LoggerFactory.getLogger(CompactionJob.class);
-
   private final Clock clock;
   private final MemberConfig config;
   private final StateMachine machine;
@@ -66,9 +61,7 @@ public final class CompactionJob {
   void resume() {
     Compaction interrupted = machine.keys().compaction();
     if (interrupted != null) {
-      LOG.atInfo()
-          .addKeyValue("scheduled-compact-revision", interrupted.revision())
-          .log("resume scheduled compaction");
+      BackendLog.resuming(interrupted);
       proceed();
     }
   }
@@ -91,6 +84,7 @@ public final class CompactionJob {
     if (phase == Phase.IDLE) {
       phase = Phase.COMPACTING_INDEX;
       begunNanos = clock.nanos();
+      BackendLog.compacting(compaction);
       compactIndex();
     }
     if (phase == Phase.AWAITING_RECORD && compaction.isReady()) {
@@ -129,7 +123,7 @@ public final class CompactionJob {
                   meters.compactionStepped(clock.nanos() - begun);
                   if (compaction.isFinished()) {
                     phase = Phase.IDLE;
-                    tellFinished(compaction, clock.nanos() - begun);
+                    tellFinished(compaction, clock.nanos() - begunNanos);
                     proceed();
                   } else {
                     applyLoop.loop().schedule(config.compaction().pauseNanos(), () -> deleteMore(compaction));
@@ -145,26 +139,13 @@ public final class CompactionJob {
 
   private void tellFinished(Compaction compaction, long tookNanos) {
     long unixSeconds = TimeUnit.MILLISECONDS.toSeconds(clock.wallMillis());
-    meters.compacted(compaction.deleted(), clock.nanos() - begunNanos, unixSeconds);
-    BackendSize size = machine.backend().size();
-    LOG.atInfo()
-        .addKeyValue("compact-revision", compaction.revision())
-        .addKeyValue("took", Duration.ofNanos(tookNanos))
-        .addKeyValue("number-of-keys-compacted", compaction.deleted())
-        .addKeyValue("current-db-size-bytes", size.bytes())
-        .addKeyValue("current-db-size-in-use-bytes", size.inUseBytes())
-        .log("finished scheduled compaction");
-    machine.keys().compactionHashes().stream()
-        .filter(hash -> hash.revision() == compaction.revision())
-        .findFirst()
-        .ifPresentOrElse(
-            hash ->
-                LOG.atInfo()
-                    .addKeyValue("hash", Integer.toUnsignedLong(hash.hash()))
-                    .addKeyValue("revision", hash.revision())
-                    .addKeyValue("compact-revision", hash.compactRevision())
-                    .log("storing new hash"),
-            () -> LOG.info("previous compaction was interrupted, skip storing compaction hash value"));
+    meters.compacted(compaction.deleted(), tookNanos, unixSeconds);
+    KvHash hash =
+        machine.keys().compactionHashes().stream()
+            .filter(one -> one.revision() == compaction.revision())
+            .findFirst()
+            .orElse(null);
+    BackendLog.compacted(compaction, hash, machine.backend().size(), tookNanos);
   }
 
   /// Another state has taken the place of the one that was compacted.

@@ -11,16 +11,11 @@ import dev.kvorum.state.backend.BackendCommit;
 import dev.kvorum.state.backend.BackendSize;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Defragments the db file while everything goes on. One at a time: what it brings is what all have asked for who come
 /// meanwhile. Owned by the apply loop.
 final class DefragmentationJob {
-  private static final Logger LOG = LoggerFactory.getLogger(DefragmentationJob.class);
-
   private final Clock clock;
   private final Path file;
   private final StateMachine machine;
@@ -71,6 +66,7 @@ final class DefragmentationJob {
     long begun = clock.nanos();
     Backend backend = machine.backend();
     BackendSize before = backend.size();
+    BackendLog.defragmenting(file, before);
     backendLoop.defragment(
         backend,
         new BackendLoop.DefragmentationEnd() {
@@ -102,14 +98,7 @@ final class DefragmentationJob {
     machine.keys().committed(commit);
     long tookNanos = clock.nanos() - begunNanos;
     meters.defragmentationEnded(tookNanos);
-    BackendSize after = commit.size();
-    LOG.atInfo()
-        .addKeyValue("path", file.toString())
-        .addKeyValue("current-db-size-bytes-diff", after.bytes() - before.bytes())
-        .addKeyValue("current-db-size-bytes", after.bytes())
-        .addKeyValue("current-db-size-in-use-bytes", after.inUseBytes())
-        .addKeyValue("took", Duration.ofNanos(tookNanos))
-        .log("finished defragmenting directory");
+    BackendLog.defragmented(file, before, commit.size(), tookNanos);
     waiters.done();
     finished.run();
   }

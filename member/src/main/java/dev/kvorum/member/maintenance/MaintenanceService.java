@@ -211,8 +211,7 @@ public final class MaintenanceService {
       reply.refuse(MemoryBudget.refusal());
       return;
     }
-    long begun = clock.nanos();
-    Runnable sent = () -> meters.backendSent(clock.nanos() - begun);
-    commits.flush(() -> backendLoop.openSnapshot(file -> new SnapshotStreamer(file, workers, reply, sent).start()));
+    commits.flush(
+        () -> backendLoop.openSnapshot(file -> new SnapshotStreamer(file, workers, reply, clock, meters).start()));
   }
 }

@@ -12,6 +12,7 @@ import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Snapshot;
 import dev.kvorum.state.StateMachine;
+import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.wal.SnapStore;
 import dev.kvorum.wal.WalSnapshot;
 import org.slf4j.Logger;
@@ -36,6 +37,7 @@ public final class SnapshotJob {
   private final BackendCommits commits;
   private final SnapStore snapStore;
   private final MemoryBudget memory;
+  private final long memberId;
   private Phase phase = Phase.IDLE;
   /// Whether the next is to be taken however few entries there are.
   private boolean forced;
@@ -61,6 +63,7 @@ public final class SnapshotJob {
       BackendCommits commits,
       SnapStore snapStore,
       MemoryBudget memory,
+      long memberId,
       long lastIndex) {
     this.clock = clock;
     this.meters = meters;
@@ -72,6 +75,7 @@ public final class SnapshotJob {
     this.commits = commits;
     this.snapStore = snapStore;
     this.memory = memory;
+    this.memberId = memberId;
     this.lastIndex = lastIndex;
   }
 
@@ -101,6 +105,7 @@ public final class SnapshotJob {
   private void take(long index) {
     phase = Phase.SAVING;
     LOG.atInfo()
+        .addKeyValue("local-member-id", MemberIds.toHex(memberId))
         .addKeyValue("local-member-applied-index", index)
         .addKeyValue("local-member-snapshot-index", lastIndex)
         .addKeyValue("local-member-snapshot-count", options.snapshotEntries())

@@ -6,17 +6,22 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.etcdserverpb.SnapshotResponse;
+import dev.kvorum.env.ByteSize;
+import dev.kvorum.env.Clock;
 import dev.kvorum.member.call.PacedAnswer;
 import dev.kvorum.member.call.StreamReply;
+import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.state.backend.BackendSnapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /// Streams the db file to a client in blobs of 32 KiB and ends with their SHA-256, as fast as the peer reads.
 ///
@@ -30,15 +35,20 @@ final class SnapshotStreamer {
 
   private final BackendSnapshot file;
   private final StreamReply<Encoded> reply;
-  private final Runnable sent;
+  private final Clock clock;
+  private final Meters meters;
+  private final long begunNanos;
+  private final long sizeBytes;
   private final MessageDigest digest;
   private final PacedAnswer pace;
   private String version = "";
 
-  /// @param sent runs once all of it has been handed on
-  SnapshotStreamer(BackendSnapshot file, Executor workers, StreamReply<Encoded> reply, Runnable sent) {
+  SnapshotStreamer(BackendSnapshot file, Executor workers, StreamReply<Encoded> reply, Clock clock, Meters meters) {
     this.file = file;
-    this.sent = sent;
+    this.clock = clock;
+    this.meters = meters;
+    this.begunNanos = clock.nanos();
+    this.sizeBytes = file.sizeBytes();
     this.reply = reply;
     this.pace = new PacedAnswer(workers, this::sendOn, () -> reply.isReady() || reply.isCancelled(), this::refuse);
     try {
@@ -62,10 +72,7 @@ final class SnapshotStreamer {
     try {
       if (version.isEmpty()) {
         version = file.storageVersion();
-        LOG.atInfo()
-            .addKeyValue("total-bytes", file.sizeBytes())
-            .addKeyValue("storage-version", version)
-            .log("sending database snapshot to client");
+        line().log("sending database snapshot to client");
       }
       while (!pace.hasEnded() && reply.isReady() && !reply.isCancelled()) {
         sendBlob();
@@ -83,15 +90,28 @@ final class SnapshotStreamer {
     byte[] blob = new byte[BLOB_BYTES];
     int length = file.read(ByteBuffer.wrap(blob));
     if (length < 0) {
-      send(digest.digest(), 0);
-      end();
-      reply.complete();
-      sent.run();
-      LOG.atInfo().addKeyValue("storage-version", version).log("successfully sent database snapshot to client");
+      finish();
       return;
     }
     digest.update(blob, 0, length);
     send(length == blob.length ? blob : Arrays.copyOf(blob, length), file.remainingBytes());
+  }
+
+  private void finish() {
+    line().addKeyValue("checksum-size", digest.getDigestLength()).log("sending database sha256 checksum to client");
+    send(digest.digest(), 0);
+    end();
+    long tookNanos = clock.nanos() - begunNanos;
+    meters.backendSent(tookNanos);
+    reply.complete();
+    line().addKeyValue("took", Duration.ofNanos(tookNanos)).log("successfully sent database snapshot to client");
+  }
+
+  private LoggingEventBuilder line() {
+    return LOG.atInfo()
+        .addKeyValue("total-bytes", sizeBytes)
+        .addKeyValue("size", ByteSize.text(sizeBytes))
+        .addKeyValue("storage-version", version);
   }
 
   private void send(byte[] blob, long remaining) {

@@ -65,6 +65,7 @@ public final class Upkeep {
       RaftLog raftLog,
       MemoryBudget budget,
       Meters meters,
+      long memberId,
       long snapshotIndex) {
     this.failpoints = world.failpoints();
     this.machine = machine;
@@ -82,7 +83,7 @@ public final class Upkeep {
     this.snapshots =
         new SnapshotJob(
             world.clock(), meters, config.log(), machine, applyLoop, backendLoop, logLoop, commits, snapStore, budget,
-            snapshotIndex);
+            memberId, snapshotIndex);
     this.logRoom =
         new LogRoom(
             config.log().catchupEntries(),
@@ -154,6 +155,7 @@ public final class Upkeep {
         machine,
         snapStore.databaseFile(index),
         fresh -> {
+          BackendLog.receivedOpened();
           arriving = fresh;
           loaded.accept(fresh);
         });

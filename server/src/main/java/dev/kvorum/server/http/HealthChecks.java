@@ -85,8 +85,9 @@ final class HealthChecks {
   }
 
   private static HttpAnswer unhealthy(String reason) {
-    LOG.atWarn().addKeyValue("status-code", 503).addKeyValue("reason", reason).log("/health error");
-    return HttpAnswer.error(503, "{\"health\":\"false\",\"reason\":\"" + reason + "\"}");
+    String output = "{\"health\":\"false\",\"reason\":\"" + reason + "\"}";
+    LOG.atWarn().addKeyValue("output", output).addKeyValue("status-code", 503).log("/health error");
+    return HttpAnswer.error(503, output);
   }
 
   void kubernetes(HttpQuery query, Caller caller, Consumer<HttpAnswer> reply) {
@@ -104,6 +105,7 @@ final class HealthChecks {
       }
     }
     if (!query.isGet()) {
+      LOG.atWarn().addKeyValue("path", query.path()).addKeyValue("status-code", 405).log("Health request error");
       reply.accept(HttpAnswer.methodNotAllowed("GET"));
       return;
     }

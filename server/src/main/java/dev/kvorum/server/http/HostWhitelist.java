@@ -2,6 +2,8 @@ package dev.kvorum.server.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Answers who asks for one of the names in `--host-whitelist` only: a web page may have its own name lead here
 /// ("DNS rebinding", CVE-2018-5702). Over TLS it would have to show a certificate, too: there all names will do.
@@ -9,6 +11,7 @@ import java.util.List;
 /// @param names with `*` among them, or none at all, any will do
 /// @param then answers whom it lets through
 public record HostWhitelist(List<String> names, HttpHandler then) implements HttpHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(HostWhitelist.class);
   private static final String REFUSAL =
       """
 
@@ -28,6 +31,9 @@ public record HostWhitelist(List<String> names, HttpHandler then) implements Htt
     if (exchange.isSecure() || names.isEmpty() || names.contains("*") || names.contains(withoutPort(host))) {
       then.handle(exchange);
     } else {
+      LOG.atWarn()
+          .addKeyValue("host", withoutPort(host))
+          .log("rejecting HTTP request to prevent DNS rebinding attacks");
       exchange.answer(HttpAnswer.plain(421, REFUSAL));
     }
   }

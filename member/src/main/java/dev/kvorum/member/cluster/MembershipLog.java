@@ -1,0 +1,89 @@
+package dev.kvorum.member.cluster;
+
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.state.membership.ClusterMember;
+import dev.kvorum.state.membership.MemberIds;
+import dev.kvorum.state.membership.MembershipEffect;
+import dev.kvorum.state.membership.MembershipView;
+import dev.kvorum.state.schema.Version;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/// Tells the log who belongs to the cluster and which version it speaks, as this member learns it, in etcd's words.
+public record MembershipLog(long clusterId, long memberId) {
+  private static final Logger LOG = LoggerFactory.getLogger(MembershipLog.class);
+
+  /// @param stored by the database that this member starts on, or was sent
+  public void recovered(MembershipView stored) {
+    for (ClusterMember member : stored.members()) {
+      peer("recovered", member).log("recovered/added member from store");
+    }
+    if (stored.clusterVersion() != null) {
+      line().addKeyValue("cluster-version", versionOf(stored)).log("set cluster version from store");
+    }
+  }
+
+  public void starting(MemberConfig config, MembershipView stored) {
+    line()
+        .addKeyValue("local-server-version", config.serverVersion())
+        .addKeyValue("cluster-version", versionOf(stored))
+        .log("starting etcd server");
+  }
+
+  void published(MemberConfig config) {
+    String urls = String.join(" ", config.advertised().client());
+    line()
+        .addKeyValue("local-member-attributes", "{Name:" + config.name() + " ClientURLs:[" + urls + "]}")
+        .addKeyValue("publish-timeout", Duration.ofNanos(config.requestTimeoutNanos()))
+        .log("published local member to cluster through raft");
+  }
+
+  /// @param before the change: nothing else knows where a removed member was
+  public void changed(MembershipView before, MembershipEffect change) {
+    switch (change) {
+      case MembershipEffect.Added(ClusterMember member) ->
+          line()
+              .addKeyValue("added-peer-id", MemberIds.toHex(member.id()))
+              .addKeyValue("added-peer-peer-urls", member.peerUrlsOrNone())
+              .addKeyValue("added-peer-is-learner", member.isLearner())
+              .log("added member");
+      case MembershipEffect.Promoted(ClusterMember member) ->
+          line().addKeyValue("promoted-member-id", MemberIds.toHex(member.id())).log("promote member");
+      case MembershipEffect.Updated(ClusterMember member) -> peer("updated", member).log("updated member");
+      case MembershipEffect.Removed(long id) -> {
+        ClusterMember member = before.member(id);
+        if (member != null) { // else a restart replays what was told before it
+          peer("removed", member).log("removed member");
+        }
+      }
+    }
+  }
+
+  public void versionChanged(MembershipView before, MembershipView now) {
+    if (before.clusterVersion() == null) {
+      line().addKeyValue("cluster-version", versionOf(now)).log("set initial cluster version");
+    } else {
+      line().addKeyValue("from", versionOf(before)).addKeyValue("to", versionOf(now)).log("updated cluster version");
+    }
+  }
+
+  private static String versionOf(MembershipView view) {
+    Version version = view.clusterVersion();
+    return version == null ? "to_be_decided" : version.major() + "." + version.minor();
+  }
+
+  private LoggingEventBuilder peer(String how, ClusterMember member) {
+    return line()
+        .addKeyValue(how + "-remote-peer-id", MemberIds.toHex(member.id()))
+        .addKeyValue(how + "-remote-peer-urls", member.peerUrlsOrNone())
+        .addKeyValue(how + "-remote-peer-is-learner", member.isLearner());
+  }
+
+  private LoggingEventBuilder line() {
+    return LOG.atInfo()
+        .addKeyValue("cluster-id", MemberIds.toHex(clusterId))
+        .addKeyValue("local-member-id", MemberIds.toHex(memberId));
+  }
+}

@@ -1,0 +1,53 @@
+package dev.kvorum.member.consensus;
+
+import dev.kvorum.env.Disk;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.wal.SnapStore;
+import dev.kvorum.wal.WalReading;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Removes the segments and snapshot files beyond `--max-wals` and `--max-snapshots`. On a worker: it waits for the
+/// disk, and touches nothing that the log still holds.
+record Purge(Disk disk, MemberConfig config, SnapStore snapStore) implements Runnable {
+  static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private static final Logger LOG = LoggerFactory.getLogger(Purge.class);
+
+  void announce() {
+    announce(config.snapDir(), "snap", config.log().snapshotFilesMax());
+    announce(config.walDir(), "wal", config.log().walFilesMax());
+  }
+
+  private static void announce(Path directory, String suffix, int filesMax) {
+    if (filesMax > 0) {
+      LOG.atInfo()
+          .addKeyValue("dir", directory.toString())
+          .addKeyValue("suffix", suffix)
+          .addKeyValue("max", filesMax)
+          .addKeyValue("interval", Duration.ofNanos(EVERY_NANOS))
+          .log("started to purge file");
+    }
+  }
+
+  @Override
+  public void run() {
+    try {
+      tell(config.walDir(), WalReading.purge(disk, config.walDir(), config.log().walFilesMax()));
+      tell(config.snapDir(), snapStore.purge(config.log().snapshotFilesMax()));
+    } catch (IOException e) {
+      LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to purge files; the next pass tries again");
+    }
+  }
+
+  private static void tell(Path directory, List<String> removed) {
+    for (String name : removed) {
+      LOG.atInfo().addKeyValue("path", directory.resolve(name).toString()).log("purged");
+    }
+  }
+}
