@@ -3,11 +3,13 @@ package dev.kvorum.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kvorum.api.etcdserverpb.MemberAddRequest;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.RealDisk;
 import dev.kvorum.member.bootstrap.StartupException;
+import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.raft.ConfChange;
@@ -319,6 +321,22 @@ class BootstrapTest {
       assertThat(live.member.membership().members()).extracting(ClusterMember::id).containsExactly(self);
       assertThat(live.all().getCount()).isEqualTo(3);
       live.put("b", "2");
+    }
+  }
+
+  @Test
+  void aForcedClusterLeavesNoLearnerBehind() throws Exception {
+    try (LiveMember live = LiveMember.start(directory)) {
+      MemberAddRequest add = MemberAddRequest.newBuilder().addPeerURLs("http://b:1").setIsLearner(true).build();
+      LiveMember.await(LiveMember.call(reply -> live.member.cluster().memberAdd(add, Caller.LOCAL, reply)));
+      assertThat(live.member.membership().members()).hasSize(2);
+    }
+    for (boolean force : List.of(true, false)) {
+      try (LiveMember live = LiveMember.start(forcing(force), disk)) {
+        assertThat(live.member.membership().members())
+            .extracting(ClusterMember::id)
+            .containsExactly(live.member.memberId());
+      }
     }
   }
 

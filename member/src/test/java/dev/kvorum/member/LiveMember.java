@@ -37,6 +37,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// A member under test, on a real directory, without sockets.
@@ -203,6 +204,15 @@ final class LiveMember implements AutoCloseable {
   AlarmResponse alarm(AlarmRequest request) throws Exception {
     return AlarmResponse.parseFrom(
         await(call(reply -> member.maintenance().alarm(request, Caller.LOCAL, reply))));
+  }
+
+  /// For what no answer tells.
+  static void awaitThat(String what, BooleanSupplier holds) {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
+    while (!holds.getAsBoolean()) {
+      assertThat(deadline - System.nanoTime()).as(what).isPositive();
+      Thread.yield();
+    }
   }
 
   static ByteString bytes(String text) {

@@ -1,0 +1,91 @@
+package dev.kvorum.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.kvorum.api.Encoded;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
+import dev.kvorum.env.Bytes;
+import dev.kvorum.env.RealDisk;
+import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.state.Request;
+import dev.kvorum.state.keys.KeyRange;
+import dev.kvorum.state.keys.KvView;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A member that applies more slowly than it should.
+class SlowApplyTest {
+  private static final int LAG_MAX = 5_000;
+  private static final long LEASE = 7;
+
+  @TempDir Path directory;
+
+  @Test
+  void theWarningOfASlowWriteSurvivesOneThatHasNoAnswer() throws Exception {
+    MemberConfig allIsSlow = LiveMember.config(directory).withRequests(requests -> requests.withSlowNanos(0));
+    try (LiveMember live = LiveMember.start(allIsSlow, new RealDisk())) {
+      assertThatThrownBy(() -> live.put("k", "v", LEASE)).hasMessageContaining("lease not found");
+      assertThatThrownBy(() -> live.compact(99, false)).hasMessageContaining("future revision");
+      assertThat(live.put("k", "v")).isEqualTo(2);
+      assertThat(live.halts).isEmpty();
+    }
+  }
+
+  @Test
+  void leasesAreRevokedWhileOtherWritesAreTurnedAway() throws Exception {
+    MemberConfig config = LiveMember.config(directory).withLeases(leases -> leases.withRevokeFirst(true));
+    try (LiveMember live = LiveMember.start(config, new RealDisk())) {
+      Member member = live.member;
+      live.grant(LEASE, 3_600);
+      live.put("leased", "v", LEASE);
+      try (Hold hold = new Hold()) {
+        member.kv().put(Request.Put.of(Bytes.utf8("k"), Bytes.EMPTY), Caller.LOCAL, hold);
+        hold.begun.get(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS);
+        for (int i = 0; i <= LAG_MAX; i++) {
+          var _ = live.putSoon("k", "v");
+        }
+        LiveMember.awaitThat("applying lags", () -> member.committedIndex() - member.appliedIndex() > LAG_MAX);
+
+        assertThatThrownBy(() -> live.put("k", "v")).hasMessageContaining("too many requests");
+        LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(LEASE).build();
+        var _ = LiveMember.call(reply -> member.leases().revoke(revoke, Caller.LOCAL, reply));
+      }
+      LiveMember.awaitThat("the lease's key is gone", () -> keys(member) == 1);
+    }
+  }
+
+  private static long keys(Member member) {
+    try (KvView view = member.view()) {
+      return view.count(KeyRange.all(), 0);
+    }
+  }
+
+  /// Keeps the apply loop, which brings the answer, until it is closed.
+  private static final class Hold implements Reply<Encoded>, AutoCloseable {
+    final CompletableFuture<Encoded> begun = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+
+    @Override
+    public void complete(Encoded answer) {
+      begun.complete(answer);
+      closed.join();
+    }
+
+    @Override
+    public void refuse(EtcdException why) {
+      begun.completeExceptionally(why);
+    }
+
+    @Override
+    public void close() {
+      closed.complete(true);
+    }
+  }
+}
