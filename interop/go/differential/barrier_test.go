@@ -215,9 +215,7 @@ func (p *pair) inStep(s *watchPair) {
 					side.name, p.witness.revision(), strings.Join(left, "\n"))
 				return
 			}
-			if err := side.stream.Send(progressRequest); err != nil {
-				p.t.Fatal(err)
-			}
+			side.askAgain(p.t)
 		}
 	}
 	p.compareStream(s)
@@ -236,6 +234,15 @@ func (p *pair) startsLater(s *watchPair) bool {
 
 var progressRequest = &pb.WatchRequest{
 	RequestUnion: &pb.WatchRequest_ProgressRequest{ProgressRequest: &pb.WatchProgressRequest{}},
+}
+
+// askAgain sends a progress request to one side alone, which has not answered yet.
+func (w *watchSide) askAgain(t *testing.T) {
+	t.Helper()
+	w.server.askedAgain++
+	if err := w.stream.Send(progressRequest); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // requestProgress asks for one progress notification and judges it by the
@@ -258,9 +265,7 @@ func (p *pair) requestProgress(s *watchPair) {
 			if side.await(250*time.Millisecond, answered) {
 				break
 			}
-			if err := side.stream.Send(progressRequest); err != nil {
-				p.t.Fatal(err)
-			}
+			side.askAgain(p.t)
 		}
 		if !side.await(0, answered) {
 			p.mismatch("%s never answered a progress request though no watcher is behind", side.name)

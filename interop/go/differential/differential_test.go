@@ -1,10 +1,10 @@
 package differential
 
 import (
-	"context"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -39,16 +39,15 @@ func startRun(t *testing.T, seed int64) *run {
 }
 
 // awaitClusterVersion waits for the last thing a start brings into the log.
+// It asks by HTTP, where it is not counted how often.
 func awaitClusterVersion(t *testing.T, s *side) {
 	for deadline := time.Now().Add(callTimeout); ; time.Sleep(10 * time.Millisecond) {
-		ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
-		m, err := s.maintenance.Status(ctx, &pb.StatusRequest{})
-		cancel()
-		if err == nil && m.StorageVersion == "3.7.0" {
+		versions := fetch(t, s.member, "/version")
+		if strings.Contains(versions, `"storage":"3.7.0"`) {
 			return
 		}
 		if time.Now().After(deadline) {
-			t.Fatalf("%s has no storage version: %v, %v", s.name, m, err)
+			t.Fatalf("%s has no storage version: %s", s.name, versions)
 		}
 	}
 }
@@ -277,6 +276,7 @@ func (r *run) reopenWatch() {
 	at := r.world.IntN(len(r.watches))
 	k := r.watches[at].kind
 	r.barrier(r.watches[at])
+	r.fence(r.watches[at]) // both have read, and counted, all that was sent
 	r.watches[at].close()
 	r.watches[at] = r.openWatch(r.t, k)
 }

@@ -194,7 +194,7 @@ func (l *life) logs(m *harness.Member, messages ...string) {
 func (l *life) counts(m *harness.Member, series string) {
 	l.t.Helper()
 	l.insist(func() error {
-		if scrape(l.t, &side{name: m.Name, member: m}).values[series] == 0 {
+		if scrape(l.t, m).values[series] == 0 {
 			return fmt.Errorf("%s stays at 0", series)
 		}
 		return nil

@@ -10,6 +10,9 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
+
+	"google.golang.org/protobuf/proto"
 
 	"kvorum.dev/interop/harness"
 )
@@ -21,9 +24,9 @@ type page struct {
 	values map[string]float64
 }
 
-func scrape(t *testing.T, s *side) page {
+func fetch(t *testing.T, m *harness.Member, path string) string {
 	t.Helper()
-	answer, err := http.Get("http://" + s.member.Endpoint() + "/metrics")
+	answer, err := http.Get("http://" + m.Endpoint() + path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,8 +35,13 @@ func scrape(t *testing.T, s *side) page {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return string(text)
+}
+
+func scrape(t *testing.T, m *harness.Member) page {
+	t.Helper()
 	p := page{map[string]string{}, map[string]float64{}}
-	for line := range strings.Lines(string(text)) {
+	for line := range strings.Lines(fetch(t, m, "/metrics")) {
 		words := strings.Fields(line)
 		switch at := strings.LastIndex(line, " "); {
 		case strings.HasPrefix(line, "# TYPE "):
@@ -41,11 +49,21 @@ func scrape(t *testing.T, s *side) page {
 		case !strings.HasPrefix(line, "#"):
 			value, err := strconv.ParseFloat(strings.TrimSpace(line[at:]), 64)
 			if err != nil {
-				t.Fatalf("%s shows %q: %v", s.name, line, err)
+				t.Fatalf("%s shows %q: %v", m.Name, line, err)
 			}
 			p.values[line[:at]] = value
 		}
 	}
+	return p
+}
+
+// scrapeShared leaves out the requests that only this side was sent.
+func scrapeShared(t *testing.T, s *side) page {
+	t.Helper()
+	const watch = `{grpc_method="Watch",grpc_service="etcdserverpb.Watch",grpc_type="bidi_stream"}`
+	p := scrape(t, s.member)
+	p.values["grpc_server_msg_received_total"+watch] -= float64(s.askedAgain)
+	p.values["etcd_network_client_grpc_received_bytes_total"] -= float64(s.askedAgain * proto.Size(progressRequest))
 	return p
 }
 
@@ -88,13 +106,27 @@ func TestTheSameRequestsAreCountedAlike(t *testing.T) {
 		r.step()
 	}
 	r.finish()
-	real, ours := scrape(t, r.real), scrape(t, r.ours)
-	for _, name := range slices.Sorted(maps.Keys(real.types)) {
-		if ours.types[name] != real.types[name] && name != "etcd_debugging_server_alarms" { // shown while there are some
-			t.Errorf("%s is a %q, not a %s", name, ours.types[name], real.types[name])
+	// a server may count a call after it has answered it
+	again, deadline := time.Tick(100*time.Millisecond), time.Now().Add(callTimeout)
+	for ; ; <-again {
+		equal, differences := compareCounts(scrapeShared(t, r.real), scrapeShared(t, r.ours))
+		if len(differences) == 0 {
+			fmt.Printf("%d series are equal after %d operations\n", equal, ops)
+			return
+		}
+		if time.Now().After(deadline) {
+			t.Fatal(strings.Join(differences, "\n"))
 		}
 	}
-	equal := 0
+}
+
+func compareCounts(real, ours page) (equal int, differences []string) {
+	differ := func(format string, args ...any) { differences = append(differences, fmt.Sprintf(format, args...)) }
+	for _, name := range slices.Sorted(maps.Keys(real.types)) {
+		if ours.types[name] != real.types[name] && name != "etcd_debugging_server_alarms" { // shown while there are some
+			differ("%s is a %q, not a %s", name, ours.types[name], real.types[name])
+		}
+	}
 	all := maps.Clone(real.values)
 	maps.Copy(all, ours.values)
 	for _, series := range slices.Sorted(maps.Keys(all)) {
@@ -104,10 +136,10 @@ func TestTheSameRequestsAreCountedAlike(t *testing.T) {
 		want, shown := real.values[series]
 		got, shownToo := ours.values[series]
 		if got != want || shown != shownToo {
-			t.Errorf("%s: real %v (%v), ours %v (%v)", series, want, shown, got, shownToo)
+			differ("%s: real %v (%v), ours %v (%v)", series, want, shown, got, shownToo)
 		} else {
 			equal++
 		}
 	}
-	fmt.Printf("%d series are equal after %d operations\n", equal, ops)
+	return equal, differences
 }

@@ -30,6 +30,7 @@ type side struct {
 	maintenance pb.MaintenanceClient
 	cluster     pb.ClusterClient
 	auth        pb.AuthClient
+	askedAgain  int // progress requests whose number depends on its speed
 }
 
 func newSide(t *testing.T, m *harness.Member) *side {

@@ -22,6 +22,7 @@ const (
 // watcher. Everything in it is guarded by mutex.
 type watchSide struct {
 	name   string
+	server *side
 	stream pb.Watch_WatchClient
 	cancel context.CancelFunc
 
@@ -49,7 +50,7 @@ func openWatchSide(t *testing.T, s *side) *watchSide {
 		t.Fatalf("%s: opening a watch stream: %v", s.name, err)
 	}
 	w := &watchSide{
-		name: s.name, stream: stream, cancel: cancel,
+		name: s.name, server: s, stream: stream, cancel: cancel,
 		changed:  make(chan struct{}),
 		canceled: map[int64][]*pb.WatchResponse{}, events: map[int64][]*mvccpb.Event{},
 		taken: map[int64]int{}, fragments: map[int64]int{}, fragmented: map[int64]int64{},
