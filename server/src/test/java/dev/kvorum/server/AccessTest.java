@@ -391,6 +391,7 @@ class AccessTest {
     heard(MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance(), tokens.get(Who.OWNER));
     heard(AuthGrpc.getAuthenticateMethod(), AuthenticateRequest.newBuilder().setName("owner").build(), null);
     heard(KVGrpc.getPutMethod(), put, "forged");
+    heard(KVGrpc.getCompactMethod(), CompactionRequest.newBuilder().setRevision(2).build(), tokens.get(Who.ROOT));
     server.stop();
     List<String> lines = Files.readAllLines(log);
     String lastLogin = lines.stream().filter(line -> line.contains("\"name\":\"root\"")).toList().getLast();
@@ -408,7 +409,8 @@ class AccessTest {
             "user:owner,method:etcdserverpb.Maintenance/Snapshot,code:PermissionDenied,error:" + DENIED,
             "method:etcdserverpb.Auth/Authenticate,name:owner,code:InvalidArgument,"
                 + "error:etcdserver: authentication failed, invalid user ID or password",
-            "method:etcdserverpb.KV/Put,key:b,code:Unauthenticated,error:etcdserver: invalid auth token");
+            "method:etcdserverpb.KV/Put,key:b,code:Unauthenticated,error:etcdserver: invalid auth token",
+            "user:root,method:etcdserverpb.KV/Compact,compact_revision:2,code:OK");
   }
 
   @Test

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.AlarmRequest;
 import dev.kvorum.api.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.kvorum.api.etcdserverpb.AuthenticateRequest;
+import dev.kvorum.api.etcdserverpb.CompactionRequest;
 import dev.kvorum.api.etcdserverpb.DowngradeRequest;
 import dev.kvorum.api.etcdserverpb.DowngradeRequest.DowngradeAction;
 import dev.kvorum.api.etcdserverpb.HashKVRequest;
@@ -76,7 +77,7 @@ final class RequestFields {
   private void describe(Map<String, Object> to, Object request) {
     switch (request) {
       case Request.Op op -> describe(to, op);
-      case Request.Compact compact -> to.put("compact_revision", compact.revision());
+      case CompactionRequest compact -> to.put("compact_revision", compact.getRevision());
       case AuthRequest auth -> describe(to, auth);
       case AuthenticateRequest login -> to.put("name", login.getName());
       case WatchCreateRequest watch -> range(to, bytes(watch.getKey()), bytes(watch.getRangeEnd()));
