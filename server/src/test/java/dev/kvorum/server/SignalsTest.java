@@ -40,7 +40,9 @@ class SignalsTest {
   private record Running(Process process, BufferedReader output) implements AutoCloseable {
     static Running of(String shellBefore, String phase) throws IOException {
       Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-      List<String> words = new ArrayList<>(List.of("sh", "-c", shellBefore + "exec \"$@\"", "sh", java.toString()));
+      // whoever runs the tests may ignore some, as nohup does
+      List<String> words = new ArrayList<>(List.of("env", "--default-signal"));
+      words.addAll(List.of("sh", "-c", shellBefore + "exec \"$@\"", "sh", java.toString()));
       words.addAll(
           List.of(
               "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xlog:disable", "--enable-native-access=ALL-UNNAMED",
