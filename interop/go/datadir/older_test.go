@@ -2,7 +2,6 @@ package datadir
 
 import (
 	"context"
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -11,13 +10,9 @@ import (
 )
 
 // TestTheWayBackToEtcd36 goes it twice, stopped and killed as soon as the
-// server says that it may be. It takes a program that this module cannot
-// build, for it has etcd 3.7 itself.
+// server says that it may be.
 func TestTheWayBackToEtcd36(t *testing.T) {
-	older := os.Getenv("KVORUM_ETCD36")
-	if older == "" {
-		t.Skip("KVORUM_ETCD36 does not name an etcd 3.6")
-	}
+	older := harness.Tool("etcd-3.6")
 	m := harness.NewMember(t, "ours", harness.Subject())
 	ctl := func(arguments ...string) string {
 		t.Helper()

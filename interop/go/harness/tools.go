@@ -66,7 +66,7 @@ func buildTools(dir string) error {
 		return err
 	}
 	complete := true
-	for _, name := range []string{"etcd", "etcdctl", "etcdutl", "bbolt"} {
+	for _, name := range []string{"etcd", "etcd-3.6", "etcdctl", "etcdutl", "bbolt"} {
 		if _, err := os.Stat(filepath.Join(dir, name)); err != nil {
 			complete = false
 		}
@@ -74,15 +74,23 @@ func buildTools(dir string) error {
 	if complete {
 		return nil
 	}
-	build := exec.Command("go", append([]string{"build", "-buildvcs=false", "-o", dir + "/"}, programs...)...)
-	build.Dir = filepath.Join(Root(), "interop", "go")
+	if err := goBuild(".", dir+"/", programs...); err != nil {
+		return err
+	}
+	// one module cannot have two versions of etcd
+	return goBuild("etcd36", filepath.Join(dir, "etcd-3.6"), "go.etcd.io/etcd/server/v3")
+}
+
+func goBuild(module, output string, packages ...string) error {
+	build := exec.Command("go", append([]string{"build", "-buildvcs=false", "-o", output}, packages...)...)
+	build.Dir = filepath.Join(Root(), "interop", "go", module)
 	if out, err := build.CombinedOutput(); err != nil {
 		return fmt.Errorf("building the Go programs: %w\n%s", err, out)
 	}
 	return nil
 }
 
-// Tool is the path of a real Go binary: etcd, etcdctl, etcdutl or bbolt.
+// Tool is the path of a real Go binary: etcd, etcd-3.6, etcdctl, etcdutl or bbolt.
 func Tool(name string) string { return filepath.Join(tools(), name) }
 
 // Reference is the path of the real etcd server.

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// The `go` command, and running it in our Go module.
 public record GoProgram(Path executable) {
 
-  /// Builds the real etcd, etcdctl, etcdutl and bbolt, unless that was done before.
+  /// Builds the real etcd, etcd-3.6, etcdctl, etcdutl and bbolt, unless that was done before.
   ///
   /// @return the directory they are in; nothing where there is no Go
   public static Optional<Path> realPrograms() throws IOException, InterruptedException {
@@ -23,22 +23,19 @@ public record GoProgram(Path executable) {
     }
     Path binaries = Repository.root().resolve("interop/target/go/bin");
     Files.createDirectories(binaries);
-    Result result =
-        go.get()
-            .run(
-                line -> false,
-                "build",
-                "-buildvcs=false",
-                "-o",
-                binaries + "/",
-                "./cmd/etcd",
-                "go.etcd.io/bbolt/cmd/bbolt",
-                "go.etcd.io/etcd/etcdctl/v3",
-                "go.etcd.io/etcd/etcdutl/v3");
+    go.get().build(
+        ".", binaries + "/", "./cmd/etcd", "go.etcd.io/bbolt/cmd/bbolt", "go.etcd.io/etcd/etcdctl/v3",
+        "go.etcd.io/etcd/etcdutl/v3");
+    go.get().build("etcd36", binaries + "/etcd-3.6", "go.etcd.io/etcd/server/v3");
+    return Optional.of(binaries);
+  }
+
+  private void build(String module, String output, String... packages) throws IOException, InterruptedException {
+    Stream<String> words = Stream.of("build", "-C", module, "-buildvcs=false", "-o", output);
+    Result result = run(line -> false, Stream.concat(words, Stream.of(packages)).toArray(String[]::new));
     if (result.status() != 0) {
       throw new IOException(result.text());
     }
-    return Optional.of(binaries);
   }
 
   /// What a finished run has shown.

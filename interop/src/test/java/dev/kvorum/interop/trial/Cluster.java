@@ -2,6 +2,8 @@ package dev.kvorum.interop.trial;
 
 import dev.kvorum.api.etcdserverpb.ClusterGrpc;
 import dev.kvorum.api.etcdserverpb.ClusterGrpc.ClusterBlockingStub;
+import dev.kvorum.api.etcdserverpb.DowngradeRequest;
+import dev.kvorum.api.etcdserverpb.DowngradeRequest.DowngradeAction;
 import dev.kvorum.api.etcdserverpb.HashKVRequest;
 import dev.kvorum.api.etcdserverpb.HashKVResponse;
 import dev.kvorum.api.etcdserverpb.MaintenanceGrpc;
@@ -180,6 +182,21 @@ final class Cluster implements AutoCloseable {
         node + " is removed",
         stub -> stub.memberRemove(MemberRemoveRequest.newBuilder().setID(node.id()).build()),
         members -> members.stream().noneMatch(member -> member.getID() == node.id()));
+  }
+
+  /// Validates, enables or cancels a downgrade to `version`.
+  void downgrade(DowngradeAction action, String version) {
+    DowngradeRequest request = DowngradeRequest.newBuilder().setAction(action).setVersion(version).build();
+    insist(
+        "downgrade " + action,
+        () ->
+            MaintenanceGrpc.newBlockingStub(anyUp().channel())
+                .withDeadlineAfter(10, TimeUnit.SECONDS)
+                .downgrade(request),
+        () -> {
+          StatusResponse status = anyUp().status();
+          return status != null && status.getDowngradeInfo().getEnabled() == (action != DowngradeAction.CANCEL);
+        });
   }
 
   private void change(String what, Function<ClusterBlockingStub, Object> ask, Predicate<List<Member>> isDone) {

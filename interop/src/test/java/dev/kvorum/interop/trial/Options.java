@@ -33,6 +33,7 @@ record Options(
     GROWTH(new Growth(), 5, 1, "members are added, removed, replaced and promoted"),
     EXCHANGES(new Walk(Walk.Way.EXCHANGE), 3, 6, "members of etcd and ours take turns on their directories"),
     REPLACEMENTS(new Walk(Walk.Way.REPLACE), 3, 6, "members of etcd are removed and ours added, and back"),
+    DOWNGRADES(new Downgrades(), 3, 2, "down to the etcd 3.6 of --etcd and up again, beside the etcd of --tools"),
     RESTORES(new Restores(), 3, 1, "a snapshot becomes a new cluster, by etcd's own tools"),
     PARTITIONS(new Partitions(), 3, 20, "the leader's network fails, both ways, one way, or again and again"),
     CLIENTS(new Clients(false), 3, 20, "members are killed and stand still while our Java client is in use"),
@@ -52,7 +53,7 @@ record Options(
 
     /// Whether both kinds of server are in it at once; else they have one each.
     boolean isMixed() {
-      return trial instanceof Walk;
+      return trial instanceof Walk || trial instanceof Downgrades;
     }
 
     String word() {
@@ -73,7 +74,7 @@ record Options(
           --seed N            draws what the clients ask and when harm is done
           --server PATH       the server on trial (bin/etcd)
           --etcd PATH         an etcd to compare with, or to mix with
-          --tools DIRECTORY   where etcdctl and etcdutl are
+          --tools DIRECTORY   where etcd 3.7, etcdctl and etcdutl are
           --directory PATH    for data and logs, kept when something is found (build/trial)
         """;
   }
