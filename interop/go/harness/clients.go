@@ -32,10 +32,12 @@ func (m *Member) Dial(tb testing.TB) *grpc.ClientConn {
 }
 
 // Client opens a Go client.
-func (m *Member) Client(tb testing.TB) *clientv3.Client {
+func (m *Member) Client(tb testing.TB) *clientv3.Client { return clientOf(tb, m.Endpoint()) }
+
+func clientOf(tb testing.TB, endpoint string) *clientv3.Client {
 	tb.Helper()
 	client, err := clientv3.New(clientv3.Config{
-		Endpoints:            []string{m.Endpoint()},
+		Endpoints:            []string{endpoint},
 		DialTimeout:          10 * time.Second,
 		DialKeepAliveTime:    10 * time.Second,
 		DialKeepAliveTimeout: 5 * time.Second,

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -15,24 +14,6 @@ import (
 )
 
 const patience = 30 * time.Second
-
-// start runs a service of the subject in front of a member, and returns where it listens.
-func start(t *testing.T, m *harness.Member, service string) string {
-	t.Helper()
-	address := fmt.Sprintf("127.0.0.1:%d", harness.FreePort(t))
-	dir := t.TempDir()
-	commandLine := []string{harness.Subject(), service, "start", "--listen-addr=" + address, "--endpoints=" + m.Endpoint()}
-	ready := "ready to proxy client requests"
-	if service == "grpc-proxy" {
-		commandLine = append(commandLine, "--data-dir="+filepath.Join(dir, "data"))
-		ready = "started gRPC proxy"
-	}
-	process := harness.Launch(t, commandLine, nil, filepath.Join(dir, "log"))
-	if err := process.AwaitLog(ready, patience); err != nil {
-		t.Fatalf("%s: %v\n%s", service, err, process.Output())
-	}
-	return address
-}
 
 func etcdctl(t *testing.T, address string, words ...string) string {
 	t.Helper()
@@ -49,7 +30,7 @@ func TestClientsAreServedThroughBoth(t *testing.T) {
 	for _, service := range []string{"gateway", "grpc-proxy"} {
 		t.Run(service, func(t *testing.T) {
 			m := harness.StartSubject(t, "--bcrypt-cost=4")
-			address := start(t, m, service)
+			address := m.StartProxy(t, service).Endpoint
 			client, err := clientv3.New(clientv3.Config{Endpoints: []string{address}, DialTimeout: patience})
 			if err != nil {
 				t.Fatal(err)

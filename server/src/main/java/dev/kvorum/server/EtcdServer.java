@@ -28,6 +28,7 @@ import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.ServerConfig.Limits;
 import dev.kvorum.server.debug.DebugPages;
 import dev.kvorum.server.gateway.Gateway;
+import dev.kvorum.server.grpc.CallTracer;
 import dev.kvorum.server.grpc.FirstRequest;
 import dev.kvorum.server.grpc.GrpcFront;
 import dev.kvorum.server.grpc.GrpcLimits;
@@ -42,10 +43,11 @@ import dev.kvorum.server.http.HttpRoutes;
 import dev.kvorum.server.metrics.GrpcMetrics;
 import dev.kvorum.server.metrics.ProcessMetrics;
 import dev.kvorum.server.net.EventLoops;
+import dev.kvorum.server.peer.Dialling;
 import dev.kvorum.server.peer.HttpLinks;
 import dev.kvorum.server.peer.LinkSettings;
-import dev.kvorum.server.tls.ClientTls;
 import dev.kvorum.server.tls.MemberTls;
+import dev.kvorum.server.tracing.Tracing;
 import io.grpc.health.v1.HealthGrpc;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -89,6 +91,7 @@ public final class EtcdServer {
   private final HttpFront http;
   private final HttpFront clientHttp;
   private final GrpcServer grpc;
+  private final CallTracer tracer;
 
   /// Hears that a running server cannot go on. Called once, on a loop of the member.
   @FunctionalInterface
@@ -113,7 +116,7 @@ public final class EtcdServer {
     this.observer = new MemberObserver(metrics, onHalt);
     MemberConfig settings = MemberSettings.of(config);
     World world = shared.world();
-    ClientTls dialling = tls.dialling();
+    Dialling dialling = new Dialling(tls.dialling(), Dialling.localAddress(config));
     HttpLinks links =
         new HttpLinks(
             world,
@@ -135,7 +138,8 @@ public final class EtcdServer {
     HttpRoutes pages =
         new HttpRoutes(
             member, new MetricsSource(metrics, member)::answer, shared.loops().workers(), metrics,
-            new DebugPages(member, config.monitoring().pprof()));
+            DebugPages.ofMember(member, config.monitoring().pprof()));
+    this.tracer = config.tracing().enabled() ? Tracing.start(config.tracing(), shared.connections()) : CallTracer.NONE;
     GrpcFront calls = grpcFront(stallNanos);
     this.http = httpFront(pages);
     this.clientHttp = config.listeners().grpcGateway() ? httpFront(gateway(calls, pages)) : http;
@@ -240,7 +244,7 @@ public final class EtcdServer {
     }
   }
 
-  private LinkSettings linkSettings(MemberConfig settings, ClientTls dialling) {
+  private LinkSettings linkSettings(MemberConfig settings, Dialling dialling) {
     return new LinkSettings(
         settings.advertised().peer(),
         DIAL_NANOS + settings.raft().electionNanos(),
@@ -311,7 +315,7 @@ public final class EtcdServer {
   private GrpcFront grpcFront(long stallNanos) {
     GrpcFront calls =
         new GrpcFront(
-            member, requestBytesMax(), grpcMetrics(), config.limits().warningUnaryRequestNanos(), stallNanos);
+            member, requestBytesMax(), grpcMetrics(), tracer, config.limits().warningUnaryRequestNanos(), stallNanos);
     observer.onLeaderLost(calls::leaderLost);
     return calls;
   }
@@ -353,6 +357,7 @@ public final class EtcdServer {
       LOG.atWarn().setCause(e).log("closing was not clean");
     }
     stopPeers();
+    tracer.end();
     if (audit != null) {
       audit.end();
     }

@@ -75,6 +75,9 @@ final class ProxyProcess {
   }
 
   static Runnable proxy(ProxyConfig config, EventLoops loops, Connections connections) throws IOException {
+    if (config.diagnosis().debug()) {
+      Logs.setLevel("debug");
+    }
     GrpcProxy proxy = new GrpcProxy(config, loops, connections);
     proxy.start();
     return proxy::stop;

@@ -8,6 +8,10 @@ import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.ServerConfig.Backend;
 import dev.kvorum.server.config.ServerConfig.Discovery;
 import dev.kvorum.server.config.ServerConfig.Listeners;
+import dev.kvorum.server.peer.Dialling;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -25,14 +29,14 @@ final class StartReport {
 
   /// @param initialized true when a member has lived in the data directory: the bootstrap settings then mean nothing
   static void log(ServerConfig config, boolean initialized) {
-    for (String flag : config.pendingFlags()) {
-      LOG.atInfo().addKeyValue("flag", flag).log("flag accepted; its function is not available yet");
+    for (String flag : config.inertFlags()) {
+      LOG.atInfo().addKeyValue("flag", flag).log("flag accepted; it has no effect here");
     }
     StartReport report = new StartReport();
     report.program();
     report.directories(config, initialized);
     report.raft(config);
-    report.listeners(config.listeners());
+    report.listeners(config.listeners(), Dialling.localAddress(config));
     report.bootstrap(config, initialized);
     report.limits(config);
     report.compaction(config);
@@ -46,6 +50,10 @@ final class StartReport {
   }
 
   private static void warn(ServerConfig config) {
+    if (config.gates().isOn(Gate.SetMemberLocalAddr) && Dialling.localAddress(config) == null) {
+      LOG.atWarn().addKeyValue("advertise-peer-urls", GoUrl.texts(config.listeners().advertisePeer()))
+          .log("unable to set a member local address due to lack of suitable local addresses");
+    }
     if (config.backend().batchIntervalGiven()) {
       LOG.atInfo().addKeyValue("batch interval", GoDuration.format(config.backend().batchIntervalNanos()))
           .log("setting backend batch interval");
@@ -114,13 +122,13 @@ final class StartReport {
     add("snapshot-catchup-entries", config.raft().snapshotCatchupEntries());
   }
 
-  private void listeners(Listeners listeners) {
+  private void listeners(Listeners listeners, @Nullable InetAddress local) {
     add("initial-advertise-peer-urls", GoUrl.texts(listeners.advertisePeer()));
     add("listen-peer-urls", GoUrl.texts(listeners.peer()));
     add("advertise-client-urls", GoUrl.texts(listeners.advertiseClient()));
     add("listen-client-urls", GoUrl.texts(listeners.client()));
     add("listen-metrics-urls", GoUrl.texts(listeners.metrics()));
-    add("local-address", "");
+    add("local-address", local == null ? "" : NetUtil.toAddressString(local));
   }
 
   private void bootstrap(ServerConfig config, boolean initialized) {

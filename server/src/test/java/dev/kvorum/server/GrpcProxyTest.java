@@ -213,18 +213,21 @@ class GrpcProxyTest {
         assertThat(event.getEvents(0).getKv().getKey().toStringUtf8()).isEqualTo("k" + i);
       }
     }
-    try (JsonClient client = new JsonClient("http://127.0.0.1:" + server.clientAddresses().getFirst().getPort())) {
-      assertThat(client.ask("/metrics", "").body()).contains("\netcd_debugging_mvcc_watch_stream_total 1\n");
+    assertThat(page("/metrics")).as("the member's").contains("\netcd_debugging_mvcc_watch_stream_total 1\n");
+    assertThat(page("/proxy/metrics"))
+        .contains("\netcd_grpc_proxy_watchers_coalescing_total 4\n")
+        .containsPattern("\ngrpc_server_handled_total.*OK.*Put.* 3\n");
+  }
+
+  private String page(String path) throws Exception {
+    try (JsonClient client = new JsonClient("http://127.0.0.1:" + proxies.getFirst().address().getPort())) {
+      return client.ask(path, "").body();
     }
   }
 
-  /// He is given a watch of his own, from where he stands.
-  @Test
-  void whoDoesNotReadHoldsUpNobodyAndMissesNothing() throws Exception {
-    Channel channel = through();
-    await(channel);
-    LinkedBlockingQueue<WatchResponse> reader = watchAll(channel);
-    LinkedBlockingQueue<WatchResponse> late = new LinkedBlockingQueue<>();
+  /// A watch of all keys on a connection of its own, which has begun, and reads no more until it is told to.
+  private ClientCall<WatchRequest, WatchResponse> idleWatch(LinkedBlockingQueue<WatchResponse> late)
+      throws InterruptedException {
     ClientCall<WatchRequest, WatchResponse> idle =
         to(proxies.getFirst().address()).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
     idle.start(
@@ -239,12 +242,41 @@ class GrpcProxyTest {
     idle.sendMessage(WatchRequest.newBuilder().setCreateRequest(all).build());
     idle.request(1);
     assertThat(late.poll(20, TimeUnit.SECONDS)).isNotNull().matches(WatchResponse::getCreated);
+    return idle;
+  }
 
-    int puts = 40;
+  private static void putLarge(Channel channel, int puts) {
     ByteString value = ByteString.copyFrom(new byte[200_000]);
     for (int i = 0; i < puts; i++) {
       KVGrpc.newBlockingStub(channel).put(put("k" + i).toBuilder().setValue(value).build());
     }
+  }
+
+  @Test
+  void whoJoinsOneThatHasStoppedReadingDoesNotWaitForHim() throws Exception {
+    Channel channel = through();
+    await(channel);
+    idleWatch(new LinkedBlockingQueue<>());
+    putLarge(channel, 20);
+    LinkedBlockingQueue<WatchResponse> reader = watchAll(channel);
+    long last = KVGrpc.newBlockingStub(channel).put(put("last")).getHeader().getRevision();
+    WatchResponse heard;
+    do {
+      heard = reader.poll(20, TimeUnit.SECONDS);
+      assertThat(heard).isNotNull();
+    } while (heard.getEventsList().getLast().getKv().getModRevision() < last);
+  }
+
+  /// He is given a watch of his own, from where he stands.
+  @Test
+  void whoDoesNotReadHoldsUpNobodyAndMissesNothing() throws Exception {
+    Channel channel = through();
+    await(channel);
+    LinkedBlockingQueue<WatchResponse> reader = watchAll(channel);
+    LinkedBlockingQueue<WatchResponse> late = new LinkedBlockingQueue<>();
+    ClientCall<WatchRequest, WatchResponse> idle = idleWatch(late);
+    int puts = 40;
+    putLarge(channel, puts);
     hearsAll(reader, puts);
     idle.request(2 * puts);
     hearsAll(late, puts);

@@ -53,6 +53,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Several servers in this process, which reach each other over sockets.
 class SeveralMembersTest {
@@ -183,6 +185,18 @@ class SeveralMembersTest {
     for (EtcdServer asked : servers.values()) {
       servers.values().forEach(told -> mustHave(asked, "told to " + told.member().memberId()));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"unix", "unixs"})
+  void membersReachEachOtherByFiles(String scheme) throws Exception {
+    Map<String, String> urls =
+        Map.of("a", scheme + "://" + directory.resolve("a.sock"), "b", scheme + "://" + directory.resolve("b.sock"));
+    String tls = "--peer-auto-tls=" + scheme.equals("unixs");
+    urls.forEach((name, url) -> start(config(name, url, tls, "--initial-cluster=" + text(urls))));
+    awaitReady();
+    put(server("a"), "key");
+    mustHave(server("b"), "key");
   }
 
   /// Has a learner join the first member.

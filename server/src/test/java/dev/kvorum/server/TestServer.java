@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// Whole servers in this process, on free ports of the loopback.
-final class TestServer {
+public final class TestServer {
   private static final String ANY_PORT = "http://127.0.0.1:0";
 
   private TestServer() {}
@@ -42,7 +42,7 @@ final class TestServer {
     return ((StartRequest.Serve) request).config();
   }
 
-  static EtcdServer start(Path directory, String... more) throws Exception {
+  public static EtcdServer start(Path directory, String... more) throws Exception {
     return start(config(directory, more));
   }
 

@@ -290,6 +290,12 @@ public final class EtcdMetrics {
           "etcd_network_snapshot_send_total_duration_seconds",
           "Time of sending one snapshot.", TRANSFER, "To");
 
+  // of a proxy; always 0 in a server
+  public final Gauge proxyJoinedWatchers =
+      registry.gauge("etcd_grpc_proxy_watchers_coalescing_total", "Watchers that follow another one's watch.");
+  public final Counter proxySharedAnswers =
+      registry.counter("etcd_grpc_proxy_events_coalescing_total", "Answers that joined watches have spared members.");
+
   public EtcdMetrics() {
     // Names that dashboards expect and that never move here: etcd's old store, and its proxy.
     registry.counter("etcd_debugging_store_expires_total", "Always 0; there is no v2 store.");
@@ -301,11 +307,9 @@ public final class EtcdMetrics {
         .counters("etcd_debugging_store_writes_total", "Always 0; there is no v2 store.", "action")
         .labels("set");
     registry.gauge("etcd_debugging_store_watchers", "Always 0; there is no v2 store.");
-    registry.gauge("etcd_grpc_proxy_cache_hits_total", "Always 0 in a server.");
-    registry.gauge("etcd_grpc_proxy_cache_keys_total", "Always 0 in a server.");
-    registry.gauge("etcd_grpc_proxy_cache_misses_total", "Always 0 in a server.");
-    registry.counter("etcd_grpc_proxy_events_coalescing_total", "Always 0 in a server.");
-    registry.gauge("etcd_grpc_proxy_watchers_coalescing_total", "Always 0 in a server.");
+    registry.gauge("etcd_grpc_proxy_cache_hits_total", "Always 0; no proxy of ours caches keys.");
+    registry.gauge("etcd_grpc_proxy_cache_keys_total", "Always 0; no proxy of ours caches keys.");
+    registry.gauge("etcd_grpc_proxy_cache_misses_total", "Always 0; no proxy of ours caches keys.");
   }
 
   /// Where all of these, and whatever the process adds, are listed.

@@ -8,8 +8,8 @@ import dev.kvorum.server.config.ClusterText;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.ValueException;
+import dev.kvorum.server.peer.Dialling;
 import dev.kvorum.server.peer.PeerClient;
-import dev.kvorum.server.tls.ClientTls;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import io.netty.channel.EventLoop;
@@ -33,22 +33,21 @@ public final class ClusterEntry implements FirstStart {
 
   private final ServerConfig config;
   private final EventLoop loop;
-  private final @Nullable ClientTls tls;
+  private final Dialling dialling;
   private final long requestTimeoutNanos;
 
   /// @param loop on which others are asked
-  /// @param tls null when all are reached over plain HTTP
   /// @param requestTimeoutNanos how long a member may take for what it asks its cluster
-  public ClusterEntry(ServerConfig config, EventLoop loop, @Nullable ClientTls tls, long requestTimeoutNanos) {
+  public ClusterEntry(ServerConfig config, EventLoop loop, Dialling dialling, long requestTimeoutNanos) {
     this.config = config;
     this.loop = loop;
-    this.tls = tls;
+    this.dialling = dialling;
     this.requestTimeoutNanos = requestTimeoutNanos;
   }
 
   @Override
   public Origin origin() throws IOException {
-    try (PeerClient client = new PeerClient(loop, tls)) {
+    try (PeerClient client = new PeerClient(loop, dialling)) {
       PeerInquiry inquiry = new PeerInquiry(client);
       return config.bootstrap().existing() ? join(named(), inquiry) : found(named(), inquiry);
     }

@@ -14,7 +14,7 @@ import java.util.Locale;
 /// @param shownDefault for defaults that another setting or the program decides
 /// @param group the heading in the help; empty for hidden flags
 /// @param help what it does, in one or more lines
-/// @param pending true while we accept and check the flag but do not yet act on it
+/// @param inert true when it is accepted and checked, and has nothing to act on here
 record Flag(
     String name,
     String yamlKey,
@@ -25,7 +25,7 @@ record Flag(
     String shownDefault,
     String group,
     String help,
-    boolean pending) {
+    boolean inert) {
   private static final String PREFIX = "ETCD_";
 
   /// The environment variable that sets it.

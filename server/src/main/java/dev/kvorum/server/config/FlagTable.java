@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// Every flag of the server, each described once: parsing, `ETCD_*` variables, the configuration file and the help
 /// text all read this table, in this order.
 ///
-/// A flag marked pending is read and checked, but what it asks for is built by a later release; the start says so in
+/// A flag marked inert is read and checked, but what it asks for is built by a later release; the start says so in
 /// the log. Take the mark away together with building the function.
 final class FlagTable {
   private static final String LOG_ROTATION =
@@ -105,19 +105,19 @@ final class FlagTable {
     add("max-send-bytes", INT64, "1572864", "Largest request.").unit("bytes");
     add("max-recv-bytes", INT64, "2147483647", "Largest answer.").unit("bytes");
     add("namespace", STRING, "", "Prefix of all keys that clients see, and do not see on them.");
-    add("endpoints-auto-sync-interval", DURATION, "0s", "How often to ask members for their addresses.").pending();
+    add("endpoints-auto-sync-interval", DURATION, "0s", "How often to ask members for their addresses.");
     add("advertise-client-url", STRING, "127.0.0.1:23790",
             "Address that clients are told who ask for the members; empty to tell them of these.");
     add("resolver-prefix", STRING, "", "Prefix of the keys under which proxies find each other.");
     add("resolver-ttl", INT64, "0", "How long they stay registered without a sign of life.").unit("seconds");
     group("Diagnosis");
-    add("debug", BOOL, "false", "Log more.").pending();
-    add("enable-pprof", BOOL, "false", "Serve profiles of this process.").pending();
-    add("experimental-enable-grpc-logging", BOOL, "false", "Log all requests and answers.").pending();
+    add("debug", BOOL, "false", "Log more.");
+    add("enable-pprof", BOOL, "false", "Serve profiles of this process.");
+    add("experimental-enable-grpc-logging", BOOL, "false", "Log each call, without what it carries.");
     group("Experimental");
-    add("experimental-leasing-prefix", STRING, "", "Prefix of keys that keep track of cached ones.").pending();
-    add("experimental-serializable-ordering", BOOL, "false", "Never answer with an older revision than before.")
-        .pending();
+    add("experimental-leasing-prefix", STRING, "", "Without effect: this proxy caches no keys.").inert();
+    add("experimental-serializable-ordering", BOOL, "false",
+            "Never answer with an older revision than before: serializable reads become linearizable.");
   }
 
   private void server() {
@@ -177,8 +177,8 @@ final class FlagTable {
             "Size of the database at which writes stop with an alarm; negative for no limit.")
         .unit("bytes").shown("0 (2 GiB)");
     add("backend-bbolt-freelist-type", STRING, "map",
-            "How free pages of the database are tracked: map or array.")
-        .words("map", "array").pending();
+            "map or array. Without effect: free pages are tracked in one way, and the file is the same.")
+        .words("map", "array").inert();
     add("backend-batch-interval", DURATION, "0s",
             "Longest wait before writes are committed to the database file.")
         .shown("100ms");
@@ -370,15 +370,13 @@ final class FlagTable {
 
   private void distributedTracing() {
     group("Distributed tracing");
-    add("enable-distributed-tracing", BOOL, "false", "Send traces to a collector.").pending();
-    add("distributed-tracing-address", STRING, "localhost:4317", "Address of the collector.").pending();
+    add("enable-distributed-tracing", BOOL, "false", "Send traces to a collector.");
+    add("distributed-tracing-address", STRING, "localhost:4317", "Address of the collector.");
     add("distributed-tracing-service-name", STRING, "etcd",
-            "Name of the service in traces; the same on all members.")
-        .pending();
+            "Name of the service in traces; the same on all members.");
     add("distributed-tracing-instance-id", STRING, "",
-            "Name of this instance in traces; different on each member.")
-        .pending();
-    add("distributed-tracing-sampling-rate", INT, "0", "Traces to start per million requests.").pending();
+            "Name of this instance in traces; different on each member.");
+    add("distributed-tracing-sampling-rate", INT, "0", "Traces to start per million requests.");
   }
 
   private void features() {
@@ -395,7 +393,8 @@ final class FlagTable {
             "Defragment before serving if that frees at least this much, 0 for never.")
         .unit("megabytes");
     add("max-learners", INT, "1", "Learners that a cluster may have.");
-    add("downgrade-check-time", DURATION, "5s", "Time between checks whether a downgrade has finished.").pending();
+    add("downgrade-check-time", DURATION, "5s", "Without effect: the leader asks for all versions every 4s anyway.")
+        .inert();
   }
 
   private void unsafe() {
@@ -447,7 +446,7 @@ final class FlagTable {
     private String unit = "";
     private List<String> words = List.of();
     private String shownDefault;
-    private boolean pending;
+    private boolean inert;
 
     Row(String name, FlagType type, String defaultText, String help) {
       this.name = name;
@@ -479,13 +478,13 @@ final class FlagTable {
       return this;
     }
 
-    Row pending() {
-      pending = true;
+    Row inert() {
+      inert = true;
       return this;
     }
 
     Flag flag(String group) {
-      return new Flag(name, yamlKey, type, unit, words, defaultText, shownDefault, group, help, pending);
+      return new Flag(name, yamlKey, type, unit, words, defaultText, shownDefault, group, help, inert);
     }
   }
 }

@@ -13,7 +13,9 @@ import java.util.Map;
 /// @param resolver where it registers
 /// @param advertised as clients reach the proxy; empty when they may know of the members
 /// @param namespace prefix of all keys that clients see; mostly empty
-/// @param pendingFlags flags that were given and whose function is not built yet
+/// @param syncNanos how often members are asked for their addresses; 0 for never
+/// @param ordersReads whether no read may be older than one before it
+/// @param inertFlags flags that were given and have no effect here
 public record ProxyConfig(
     ServerConfig port,
     Discovery cluster,
@@ -22,7 +24,10 @@ public record ProxyConfig(
     Resolver resolver,
     String advertised,
     String namespace,
-    List<String> pendingFlags) {
+    long syncNanos,
+    boolean ordersReads,
+    Diagnosis diagnosis,
+    List<String> inertFlags) {
   /// @param requestBytesMax and `answerBytesMax`: the largest message in either direction
   /// @param pingsIdle whether members are pinged also while nothing is asked
   public record Traffic(int requestBytesMax, int answerBytesMax, boolean pingsIdle) {}
@@ -32,6 +37,9 @@ public record ProxyConfig(
   /// @param prefix of their keys; empty for nowhere
   /// @param ttlSeconds how long one is remembered without a sign of life
   public record Resolver(String prefix, long ttlSeconds) {}
+
+  /// @param logsCalls whether each call has a line in the log
+  public record Diagnosis(boolean debug, boolean pprof, boolean logsCalls) {}
 
   private static final long DIAL_NANOS = 5_000_000_000L;
 
@@ -89,9 +97,17 @@ public record ProxyConfig(
                   resolver,
                   values.text("advertise-client-url"),
                   values.text("namespace"),
-                  pending(values)));
+                  values.number("endpoints-auto-sync-interval"),
+                  values.bool("experimental-serializable-ordering"),
+                  diagnosis(values),
+                  inert(values)));
       case StartRequest refused -> refused;
     };
+  }
+
+  private static Diagnosis diagnosis(ConfigValues values) {
+    return new Diagnosis(
+        values.bool("debug"), values.bool("enable-pprof"), values.bool("experimental-enable-grpc-logging"));
   }
 
   private static Traffic traffic(ConfigValues values) {
@@ -101,9 +117,9 @@ public record ProxyConfig(
         values.bool("permit-without-stream"));
   }
 
-  private static List<String> pending(ConfigValues values) {
+  private static List<String> inert(ConfigValues values) {
     return values.table().all().stream()
-        .filter(flag -> flag.pending() && values.isGiven(flag.name()))
+        .filter(flag -> flag.inert() && values.isGiven(flag.name()))
         .map(Flag::name)
         .toList();
   }

@@ -30,7 +30,7 @@ final class Resolution {
   private static final String DEFAULT_CLIENT_URL = "http://localhost:2379";
   private static final long MIN_RAFT_IO_NANOS = 5_000_000_000L;
   private static final long QUOTA_DEFAULT = 2_147_483_648L;
-  private static final List<Gate> PENDING_GATES = List.of(Gate.SetMemberLocalAddr, Gate.StopGRPCServiceOnDefrag);
+  private static final List<Gate> INERT_GATES = List.of(Gate.StopGRPCServiceOnDefrag);
   private static final long HOUR_NANOS = 3_600_000_000_000L;
 
   private final ConfigValues values;
@@ -143,7 +143,7 @@ final class Resolution {
         FeatureGates.parse(values.text("feature-gates")),
         intOf("max-learners"),
         values.bool("unsafe-no-fsync"),
-        pendingFlags());
+        inertFlags());
   }
 
   private Listeners listeners() throws ValueException {
@@ -358,20 +358,20 @@ final class Resolution {
         values.text("discovery-srv-name"));
   }
 
-  private List<String> pendingFlags() throws ValueException {
-    List<String> pending = new ArrayList<>();
+  private List<String> inertFlags() throws ValueException {
+    List<String> inert = new ArrayList<>();
     for (Flag flag : FlagTable.SERVER.all()) {
-      if (flag.pending() && values.isGiven(flag.name())) {
-        pending.add(flag.name());
+      if (flag.inert() && values.isGiven(flag.name())) {
+        inert.add(flag.name());
       }
     }
     FeatureGates gates = FeatureGates.parse(values.text("feature-gates"));
-    for (Gate gate : PENDING_GATES) {
+    for (Gate gate : INERT_GATES) {
       if (gates.isOn(gate)) {
-        pending.add("feature-gates=" + gate);
+        inert.add("feature-gates=" + gate);
       }
     }
-    return List.copyOf(pending);
+    return List.copyOf(inert);
   }
 
   private long orElse(String flag, long whenZero) {

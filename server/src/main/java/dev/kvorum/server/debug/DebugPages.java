@@ -9,6 +9,7 @@ import dev.kvorum.server.log.Logs;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.function.Supplier;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.slf4j.Logger;
@@ -36,20 +37,30 @@ public final class DebugPages implements HttpHandler {
       /debug/log-level    the log's level; POST /debug/log-level?level=debug changes it
       """;
 
-  private final Member member;
+  private final Supplier<HttpAnswer> variables;
   private final boolean profiles;
 
-  /// @param profiles whether more than `vars` is shown
-  public DebugPages(Member member, boolean profiles) {
-    this.member = member;
+  private DebugPages(Supplier<HttpAnswer> variables, boolean profiles) {
+    this.variables = variables;
     this.profiles = profiles;
+  }
+
+  /// @param profiles whether more than `vars` is shown
+  public static DebugPages ofMember(Member member, boolean profiles) {
+    return new DebugPages(
+        () -> HttpAnswer.of(200, "application/json; charset=utf-8", Variables.json(member)), profiles);
+  }
+
+  /// A proxy has no `vars`.
+  public static DebugPages ofProxy(boolean profiles) {
+    return new DebugPages(HttpAnswer::notFound, profiles);
   }
 
   @Override
   public void handle(HttpExchange exchange) {
     HttpQuery query = exchange.query();
     if (query.path().equals("/debug/vars")) {
-      exchange.answer(get(query, () -> HttpAnswer.of(200, "application/json; charset=utf-8", Variables.json(member))));
+      exchange.answer(get(query, variables::get));
     } else if (!profiles) {
       exchange.answer(HttpAnswer.notFound());
     } else if (query.path().equals("/debug/log-level")) {

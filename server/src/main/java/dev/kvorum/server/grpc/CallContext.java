@@ -13,11 +13,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// What a call's metadata and connection tell of its caller.
-final class CallContext {
+public final class CallContext {
   private static final Metadata.Key<String> TOKEN = key("token");
   private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
   private static final Metadata.Key<String> HAS_LEADER = key("hasleader");
   private static final Metadata.Key<String> CLIENT_API_VERSION = key("client-api-version");
+  private static final List<Metadata.Key<String>> ALL =
+      List.of(TOKEN, AUTHORIZATION, HAS_LEADER, CLIENT_API_VERSION, key("traceparent"), key("tracestate"));
 
   private CallContext() {}
 
@@ -43,7 +45,7 @@ final class CallContext {
   /// @param given what the client says under a name
   static Metadata metadata(Function<String, @Nullable String> given) {
     Metadata metadata = new Metadata();
-    for (Metadata.Key<String> key : List.of(TOKEN, AUTHORIZATION, HAS_LEADER, CLIENT_API_VERSION)) {
+    for (Metadata.Key<String> key : ALL) {
       String value = given.apply(key.name());
       if (value != null) {
         metadata.put(key, value);
@@ -52,17 +54,17 @@ final class CallContext {
     return metadata;
   }
 
-  private static @Nullable String token(Metadata headers) {
+  public static @Nullable String token(Metadata headers) {
     String token = headers.get(TOKEN);
     return token == null ? headers.get(AUTHORIZATION) : token;
   }
 
-  static boolean requiresLeader(Metadata headers) {
+  public static boolean requiresLeader(Metadata headers) {
     return "true".equals(headers.get(HAS_LEADER));
   }
 
   /// The client library's version, `unknown` when it does not say.
-  static String clientApiVersion(Metadata headers) {
+  public static String clientApiVersion(Metadata headers) {
     String version = headers.get(CLIENT_API_VERSION);
     return version == null ? "unknown" : version;
   }

@@ -18,11 +18,13 @@ record Gate(
     BooleanSupplier hasLeader,
     BooleanSupplier isLearner,
     RpcObserver observer,
+    CallTracer tracer,
     OpenStreams streams,
     RequestStats stats,
     long stallNanos) {
   RpcObserver.CallObserver started(ServerCall<?, ?> call, Metadata headers) {
-    return observer.started(call.getMethodDescriptor(), CallContext.clientApiVersion(headers));
+    return tracer.follow(
+        call, headers, observer.started(call.getMethodDescriptor(), CallContext.clientApiVersion(headers)));
   }
 
   /// A stream begins, to end when the server does, if not before.

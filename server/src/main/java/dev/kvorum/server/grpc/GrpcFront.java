@@ -37,10 +37,12 @@ public final class GrpcFront extends HandlerRegistry {
 
   /// @param slowNanos calls that take longer are logged
   /// @param stallNanos how long a large answer waits for a client that does not read
-  public GrpcFront(Member member, int maxRequestBytes, RpcObserver observer, long slowNanos, long stallNanos) {
+  public GrpcFront(
+      Member member, int maxRequestBytes, RpcObserver observer, CallTracer tracer, long slowNanos, long stallNanos) {
     this.gate =
         new Gate(
-            member::hasLeader, member::isLearner, observer, new OpenStreams(), new RequestStats(slowNanos), stallNanos);
+            member::hasLeader, member::isLearner, observer, tracer, new OpenStreams(), new RequestStats(slowNanos),
+            stallNanos);
     this.memory = member.memory();
     this.requestBytesMax = maxRequestBytes + REQUEST_OVERHEAD_BYTES;
     RpcTable.of(member).forEach(this::serve);

@@ -11,6 +11,9 @@ public interface RpcObserver {
   interface CallObserver {
     default void received(int bytes) {}
 
+    /// @param request as it was parsed
+    default void asked(Object request) {}
+
     default void sent(int bytes) {}
 
     /// @param code the gRPC code number it ended with

@@ -69,6 +69,12 @@ abstract class ServedCall<A> extends ServerCall.Listener<byte[]> implements Open
     }
   }
 
+  final void asked(Object request) {
+    if (observer != null) {
+      observer.asked(request);
+    }
+  }
+
   /// A stream of requests has ended: that is counted as one more.
   final void heardAll() {
     if (!heardAll) {

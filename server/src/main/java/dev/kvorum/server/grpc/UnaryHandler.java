@@ -62,6 +62,7 @@ record UnaryHandler<Q>(RequestParser<Q> parser, Gate gate, Rpc.Handler<Q> method
         begin();
         received(bytes);
         check(parsed);
+        asked(parsed);
         asked = new RequestStats.Asked(parsed, bytes.length, System.nanoTime());
         method.call(parsed, caller, this);
       } catch (EtcdException refusal) {

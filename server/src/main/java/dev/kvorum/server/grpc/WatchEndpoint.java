@@ -107,6 +107,7 @@ final class WatchEndpoint implements ServerCallHandler<byte[], Encoded> {
       }
       switch (request.getRequestUnionCase()) {
         case CREATE_REQUEST -> {
+          asked(request.getCreateRequest());
           Runnable created = () -> ConnectionLoop.run(home, this::readNext);
           watch.create(open, request.getCreateRequest(), caller, created);
         }

@@ -6,6 +6,7 @@ import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.Locale;
 
 /// Why another member could not be reached, in the words operators of etcd search for.
@@ -13,14 +14,16 @@ final class DialFailure {
   private DialFailure() {}
 
   /// `dial tcp 10.0.0.1:2380: connect: connection refused`.
-  static IOException of(InetSocketAddress address, Throwable why) {
+  static IOException of(SocketAddress address, Throwable why) {
     String reason =
         switch (why) {
           case ConnectTimeoutException _ -> "i/o timeout";
           case ConnectException _ -> "connect: " + withoutAddress(why);
           default -> withoutAddress(why);
         };
-    return new IOException("dial tcp " + NetUtil.toSocketAddressString(address) + ": " + reason, why);
+    String where =
+        address instanceof InetSocketAddress port ? "tcp " + NetUtil.toSocketAddressString(port) : "unix " + address;
+    return new IOException("dial " + where + ": " + reason, why);
   }
 
   /// Whether nobody listens at an address whose machine answers.

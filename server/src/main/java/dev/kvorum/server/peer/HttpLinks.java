@@ -188,7 +188,7 @@ public final class HttpLinks implements PeerLinks {
               .addKeyValue("remote-peer-id", MemberIds.toHex(id))
               .addKeyValue("remote-peer-urls", texts)
               .log("added new remote peer");
-          PeerClient client = new PeerClient(loops.next(), settings.tls());
+          PeerClient client = new PeerClient(loops.next(), settings.dialling());
           PeerStatus status = new PeerStatus(end.hexId(), MemberIds.toHex(id), end.clock(), metrics);
           return new Stranger(client, new Pipeline(end, id, client, new UrlPicker(urls), status));
         });

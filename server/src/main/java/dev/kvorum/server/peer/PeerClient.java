@@ -2,7 +2,9 @@ package dev.kvorum.server.peer;
 
 import dev.kvorum.api.tls.TlsFailure;
 import dev.kvorum.env.Cancellable;
+import dev.kvorum.server.config.GoPath;
 import dev.kvorum.server.config.GoUrl;
+import dev.kvorum.server.config.ValueException;
 import dev.kvorum.server.http.HttpStream;
 import dev.kvorum.server.net.HostNames;
 import dev.kvorum.server.tls.ClientTls;
@@ -12,6 +14,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -19,6 +22,8 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -30,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Asks other members over HTTP/1.1.
@@ -45,6 +51,7 @@ public final class PeerClient implements AutoCloseable {
   /// Shorter than the 5 s after which etcd closes a silent connection: one that is being closed must not be taken.
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(4_500);
 
+  private static final long NEVER_NANOS = TimeUnit.DAYS.toNanos(1);
   private static final int IDLE_MAX = 64;
   private static final int HEAD_BYTES_MAX = 64 << 10;
 
@@ -57,7 +64,7 @@ public final class PeerClient implements AutoCloseable {
   private static final String STOPPING = "this member is stopping";
 
   private final EventLoop loop;
-  private final @Nullable ClientTls tls;
+  private final Dialling dialling;
   private final HostNames names;
   private final Set<Channel> open = new HashSet<>();
   private final Map<String, Deque<PeerConnection>> idle = new HashMap<>();
@@ -72,13 +79,12 @@ public final class PeerClient implements AutoCloseable {
 
   /// For members that are reached over plain HTTP.
   public PeerClient(EventLoop loop) {
-    this(loop, null);
+    this(loop, Dialling.PLAIN);
   }
 
-  /// @param tls for members that are reached over `https`
-  public PeerClient(EventLoop loop, @Nullable ClientTls tls) {
+  public PeerClient(EventLoop loop, Dialling dialling) {
     this.loop = loop;
-    this.tls = tls;
+    this.dialling = dialling;
     this.names = new HostNames(loop);
   }
 
@@ -90,7 +96,7 @@ public final class PeerClient implements AutoCloseable {
   /// after `timeoutNanos`, and when it is longer than `answerBytesMax`. Cancelling it ends the call.
   public CompletableFuture<PeerAnswer> ask(PeerRequest request, long timeoutNanos, int answerBytesMax) {
     CompletableFuture<PeerAnswer> answer =
-        ask(request, new Deadlines(timeoutNanos, timeoutNanos, timeoutNanos), answerBytesMax);
+        ask(request, new Deadlines(timeoutNanos, NEVER_NANOS, NEVER_NANOS), answerBytesMax);
     if (!answer.isDone()) {
       Runnable late = () -> answer.completeExceptionally(new IOException("no answer in time from " + request.member()));
       Future<?> timeout = loop.schedule(late, timeoutNanos, TimeUnit.NANOSECONDS);
@@ -203,8 +209,8 @@ public final class PeerClient implements AutoCloseable {
       }
       if (closed) {
         fail(new IOException(STOPPING));
-      } else if (member.isUnix() || member.isSecure() && tls == null) {
-        fail(new IOException(member.scheme() + " between members is not available in this release of Kvorum"));
+      } else if (member.isSecure() && dialling.tls() == null) {
+        fail(new IOException("no TLS is set up to reach " + member));
       } else {
         PeerConnection kept = takeIdle(member);
         if (kept != null) {
@@ -212,21 +218,38 @@ public final class PeerClient implements AutoCloseable {
         } else {
           dialDeadline =
               loop.schedule(() -> fail(DialFailure.timeout(member)), deadlines.dialNanos(), TimeUnit.NANOSECONDS);
-          names.addressesOf(member.host()).addListener(this::found);
+          dial(member);
         }
       }
     }
 
+    private void dial(GoUrl member) {
+      if (!member.isUnix()) {
+        names.addressesOf(member.host()).addListener(this::found);
+        return;
+      }
+      try {
+        connect(List.of(UnixDomainSocketAddress.of(GoPath.of(member.address()))), 0);
+      } catch (ValueException e) {
+        fail(new IOException("dial unix: " + e.getMessage(), e));
+      }
+    }
+
     private void found(Future<? super InetAddress[]> lookup) {
-      if (lookup.isSuccess()) {
-        connect((InetAddress[]) lookup.getNow(), 0);
-      } else {
+      if (!lookup.isSuccess()) {
         fail(DialFailure.noSuchHost(request.member(), lookup.cause()));
+        return;
+      }
+      try {
+        int port = Integer.parseInt(request.member().port());
+        connect(Stream.of((InetAddress[]) lookup.getNow()).map(host -> new InetSocketAddress(host, port)).toList(), 0);
+      } catch (IllegalArgumentException e) {
+        fail(new IOException("dial tcp: address " + request.member().port() + ": invalid port", e));
       }
     }
 
     /// Tries one address after another; none takes the time of those behind it.
-    private void connect(InetAddress[] addresses, int at) {
+    private void connect(List<? extends SocketAddress> addresses, int at) {
       if (over) {
         return;
       }
@@ -234,26 +257,21 @@ public final class PeerClient implements AutoCloseable {
         fail(new IOException(STOPPING));
         return;
       }
-      InetSocketAddress address;
-      try {
-        address = new InetSocketAddress(addresses[at], Integer.parseInt(request.member().port()));
-      } catch (IllegalArgumentException e) {
-        fail(new IOException("dial tcp: address " + request.member().port() + ": invalid port", e));
-        return;
-      }
-      long shareMillis = TimeUnit.NANOSECONDS.toMillis(deadlines.dialNanos() / addresses.length);
+      SocketAddress address = addresses.get(at);
+      boolean isPort = address instanceof InetSocketAddress;
+      long shareMillis = TimeUnit.NANOSECONDS.toMillis(deadlines.dialNanos() / addresses.size());
       ChannelFuture connecting =
           new Bootstrap()
               .group(loop)
-              .channel(NioSocketChannel.class)
+              .channel(isPort ? NioSocketChannel.class : NioDomainSocketChannel.class)
               .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.clamp(shareMillis, 1, Integer.MAX_VALUE))
               .handler(new Wiring())
-              .connect(address);
+              .connect(address, isPort && dialling.from() != null ? new InetSocketAddress(dialling.from(), 0) : null);
       connecting.addListener(
           done -> {
             if (done.isSuccess()) {
               secure(connecting.channel());
-            } else if (at + 1 < addresses.length) {
+            } else if (at + 1 < addresses.size()) {
               connect(addresses, at + 1);
             } else {
               fail(DialFailure.of(address, done.cause()));
@@ -262,6 +280,7 @@ public final class PeerClient implements AutoCloseable {
     }
 
     private void secure(Channel connection) {
+      ClientTls tls = dialling.tls();
       if (tls == null || !request.member().isSecure()) {
         send(connection.pipeline().get(PeerConnection.class));
         return;

@@ -89,7 +89,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements HttpS
             ? new DefaultHttpRequest(HttpVersion.HTTP_1_1, request.method(), request.path())
             : new DefaultFullHttpRequest(
                 HttpVersion.HTTP_1_1, request.method(), request.path(), Unpooled.wrappedBuffer(body));
-    message.headers().set(HttpHeaderNames.HOST, request.member().address());
+    // the path of a socket is no name of a host
+    message.headers().set(HttpHeaderNames.HOST, request.member().isUnix() ? "localhost" : request.member().address());
     request.headers().forEach(message.headers()::set);
     if (body == null) {
       message.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);

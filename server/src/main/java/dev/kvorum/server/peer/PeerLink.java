@@ -52,7 +52,7 @@ final class PeerLink {
     this.local = local;
     this.remote = remote;
     this.apis = apis;
-    this.client = new PeerClient(loop, local.settings().tls());
+    this.client = new PeerClient(loop, local.settings().dialling());
     this.urls = new UrlPicker(urls);
     this.status = new PeerStatus(local.hexId(), hexId(), local.clock(), local.metrics());
     this.pipeline = new Pipeline(local, remote, client, this.urls, status);

@@ -11,12 +11,8 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// A client's stream of watches. Owned by the loop of [JoinedWatches].
 final class ClientWatches extends ServerCall.Listener<byte[]> {
@@ -25,8 +21,6 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
   private final ServerCall<byte[], byte[]> client;
   private final Metadata headers;
   private final Map<Long, Follower> followers = new HashMap<>();
-  /// Whose answers are due before the client can be told how far all of its watches are.
-  private final Set<SharedWatch> awaited = new HashSet<>();
   private long nextId;
   /// Whether the next request is not read before the client has read what it was told.
   private boolean requestsWait;
@@ -131,29 +125,14 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
     followers.remove(id);
   }
 
+  /// Each watch is told by itself: they come on different streams, and no one revision is true of all.
   private void progress() {
-    awaited.clear();
-    followers.values().stream().map(Follower::watch).filter(Objects::nonNull).forEach(awaited::add);
-    List.copyOf(awaited).forEach(watch -> watch.askForProgress(this));
-  }
-
-  /// All of the client's watches are as far as the one that is least far.
-  void progressed(SharedWatch watch) {
-    if (!awaited.remove(watch) || !awaited.isEmpty()) {
-      return;
-    }
-    ResponseHeader least = null;
     for (Follower follower : followers.values()) {
-      SharedWatch followed = follower.watch();
-      least = followed == null ? least : lesser(least, followed.header());
+      SharedWatch watch = follower.watch();
+      if (watch != null) {
+        watch.askForProgress(follower);
+      }
     }
-    if (least != null) {
-      send(WatchResponse.newBuilder().setHeader(least).setWatchId(-1).build());
-    }
-  }
-
-  private static @Nullable ResponseHeader lesser(@Nullable ResponseHeader one, @Nullable ResponseHeader other) {
-    return one == null || other != null && other.getRevision() < one.getRevision() ? other : one;
   }
 
   void fail(Status why) {

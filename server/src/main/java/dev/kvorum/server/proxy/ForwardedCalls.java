@@ -1,5 +1,8 @@
 package dev.kvorum.server.proxy;
 
+import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.server.config.ProxyConfig;
+import dev.kvorum.server.metrics.GrpcMetrics;
 import io.grpc.HandlerRegistry;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
@@ -12,20 +15,25 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Every method there is, also those to come: members know what they serve. Few are not simply passed on.
 final class ForwardedCalls extends HandlerRegistry {
   private final Members members;
   private final Map<String, Rewriting> rewritten;
+  private final Map<String, UnaryOperator<byte[]>> ordered;
+  private final CountedCalls counted;
   private final Map<String, ServerCallHandler<byte[], byte[]>> own = new HashMap<>();
 
-  /// @param namespace prefix of the keys that clients see; empty for all
   /// @param home owns what clients share
-  ForwardedCalls(Members members, String namespace, EventExecutor home) {
+  ForwardedCalls(Members members, ProxyConfig config, EtcdMetrics metrics, EventExecutor home) {
     this.members = members;
-    this.rewritten = namespace.isEmpty() ? Map.of() : new Namespace(namespace).methods();
-    own.put(JoinedWatches.METHOD, new JoinedWatches(members, rewriting(JoinedWatches.METHOD), home));
+    this.rewritten = config.namespace().isEmpty() ? Map.of() : new Namespace(config.namespace()).methods();
+    this.ordered = config.ordersReads() ? OrderedReads.METHODS : Map.of();
+    this.counted = new CountedCalls(new GrpcMetrics(metrics, false, System::nanoTime), config.diagnosis().logsCalls());
+    own.put(JoinedWatches.METHOD, new JoinedWatches(members, rewriting(JoinedWatches.METHOD), metrics, home));
+    own.put(SharedLeases.METHOD, new SharedLeases(members, home));
   }
 
   /// Has `proxies` answer who asks for the members.
@@ -34,14 +42,16 @@ final class ForwardedCalls extends HandlerRegistry {
   }
 
   private Rewriting rewriting(String method) {
-    return rewritten.getOrDefault(method, Rewriting.NONE);
+    return rewritten.getOrDefault(method, Rewriting.NONE)
+        .after(ordered.getOrDefault(method, UnaryOperator.identity()));
   }
 
   @Override
   public ServerMethodDefinition<?, ?> lookupMethod(String fullName, @Nullable String authority) {
-    ServerCallHandler<byte[], byte[]> handler = own.get(fullName);
+    ServerCallHandler<byte[], byte[]> handler =
+        own.getOrDefault(fullName, new Forwarding(members, rewriting(fullName)));
     return ServerMethodDefinition.create(
-        method(fullName), handler == null ? new Forwarding(members, rewriting(fullName)) : handler);
+        method(fullName), (call, headers) -> counted.interceptCall(call, headers, handler));
   }
 
   /// Of which nothing needs to be known.

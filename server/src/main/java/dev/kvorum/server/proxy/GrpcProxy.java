@@ -2,12 +2,13 @@ package dev.kvorum.server.proxy;
 
 import dev.kvorum.api.etcdserverpb.Member;
 import dev.kvorum.member.call.MemoryBudget;
-import dev.kvorum.member.metrics.MetricsRegistry;
+import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ProxyConfig;
 import dev.kvorum.server.config.ProxyConfig.Resolver;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.ServerConfig.Limits;
+import dev.kvorum.server.debug.DebugPages;
 import dev.kvorum.server.grpc.FirstRequest;
 import dev.kvorum.server.grpc.GrpcLimits;
 import dev.kvorum.server.grpc.GrpcServer;
@@ -52,16 +53,17 @@ public final class GrpcProxy {
     this.connections = connections;
     this.tls = new MemberTls(config, new Handshakes(Runtime.getRuntime().availableProcessors(), HANDSHAKES_MAX));
     this.members = new Members(endpoints(proxy, loops), proxy, loops);
-    for (String flag : proxy.pendingFlags()) {
-      LOG.atWarn().addKeyValue("flag", flag).log("flag accepted; its function is not available yet");
+    for (String flag : proxy.inertFlags()) {
+      LOG.atWarn().addKeyValue("flag", flag).log("flag accepted; it has no effect here");
     }
     MemoryBudget memory = new MemoryBudget(Runtime.getRuntime().maxMemory() / MEMORY_PARTS);
-    ForwardedCalls forwarded = new ForwardedCalls(members, proxy.namespace(), loops.next());
+    EtcdMetrics metrics = new EtcdMetrics();
+    ProcessMetrics.addTo(metrics.registry());
+    ForwardedCalls forwarded = new ForwardedCalls(members, proxy, metrics, loops.next());
     advertise(proxy, forwarded, loops);
     this.calls = new GrpcServer(forwarded, () -> {}, memory, limits(), loops);
-    MetricsRegistry metrics = new MetricsRegistry();
-    ProcessMetrics.addTo(metrics);
-    this.pages = new HttpFront(new CleanPaths(new ProxyPages(members, metrics)), memory, HttpDeadlines.OF_CLIENTS);
+    ProxyPages shown = new ProxyPages(members, metrics.registry(), DebugPages.ofProxy(proxy.diagnosis().pprof()));
+    this.pages = new HttpFront(new CleanPaths(shown), memory, HttpDeadlines.OF_CLIENTS);
     try {
       listen(config.listeners().client(), loops);
       listen(config.listeners().metrics(), loops);

@@ -1,6 +1,7 @@
 package dev.kvorum.server.proxy;
 
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
+import dev.kvorum.member.metrics.EtcdMetrics;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -8,39 +9,33 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /// Has clients that watch the same keys share one watch of a member, however many they are.
 ///
 /// Those who ask for what comes from now on are joined. Who asks for the past has a watch of his own, and so has, from
-/// where he stands, who reads too slowly for the others. Rights are the members' to judge, so only clients that show
-/// the same token are joined. When a member is lost, the streams of its watches end, and clients begin them anew, as on
-/// a member.
+/// where he stands, who reads too slowly for the others. Rights are the members' to judge, and a token may have run
+/// out since it was last shown: so who shows one is on his own, too. When a member is lost, the streams of its watches
+/// end, and clients begin them anew, as on a member.
 ///
 /// All of it is owned by one loop.
 final class JoinedWatches implements ServerCallHandler<byte[], byte[]> {
   static final String METHOD = "etcdserverpb.Watch/Watch";
 
-  private static final List<Metadata.Key<String>> RIGHTS =
-      List.of(key("token"), key("authorization"), key("hasleader"));
-
   private final Members members;
   private final Rewriting rewriting;
+  private final EtcdMetrics metrics;
   private final EventExecutor home;
   private final Map<Subject, SharedWatch> shared = new HashMap<>();
 
   /// What is watched, and as whom.
-  private record Subject(List<String> rights, WatchCreateRequest keys) {}
+  private record Subject(Standing standing, WatchCreateRequest keys) {}
 
-  JoinedWatches(Members members, Rewriting rewriting, EventExecutor home) {
+  JoinedWatches(Members members, Rewriting rewriting, EtcdMetrics metrics, EventExecutor home) {
     this.members = members;
     this.rewriting = rewriting;
+    this.metrics = metrics;
     this.home = home;
-  }
-
-  private static Metadata.Key<String> key(String name) {
-    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
   @Override
@@ -54,11 +49,12 @@ final class JoinedWatches implements ServerCallHandler<byte[], byte[]> {
   /// Has `follower` told of what `asked` names.
   void join(Follower follower, WatchCreateRequest asked) {
     WatchCreateRequest keys = asked.toBuilder().clearWatchId().build();
-    if (asked.getStartRevision() != 0 || asked.getFragment()) {
+    Standing standing = Standing.of(follower.stream().headers());
+    if (asked.getStartRevision() != 0 || asked.getFragment() || standing.token() != null) {
       open(follower, keys);
       return;
     }
-    Subject subject = new Subject(RIGHTS.stream().map(key -> "" + follower.stream().headers().get(key)).toList(), keys);
+    Subject subject = new Subject(standing, keys);
     SharedWatch watch = shared.get(subject);
     if (watch == null) {
       watch = new SharedWatch(this, keys, call(), rewriting, () -> shared.remove(subject));
@@ -77,6 +73,10 @@ final class JoinedWatches implements ServerCallHandler<byte[], byte[]> {
 
   private ClientCall<byte[], byte[]> call() {
     return members.call(ForwardedCalls.method(METHOD), CallOptions.DEFAULT);
+  }
+
+  EtcdMetrics metrics() {
+    return metrics;
   }
 
   EventExecutor home() {

@@ -1,80 +1,110 @@
 package dev.kvorum.server.proxy;
 
-import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kvorum.api.etcdserverpb.MemberListRequest;
+import dev.kvorum.api.etcdserverpb.MemberListResponse;
 import dev.kvorum.server.config.ProxyConfig;
-import dev.kvorum.server.config.ProxyConfig.Traffic;
-import dev.kvorum.server.config.ServerConfig.Discovery;
 import dev.kvorum.server.net.EventLoops;
-import dev.kvorum.server.tls.DiscoveryTls;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A proxy's ways to the members of its cluster, taken in turns as long as they lead somewhere.
 final class Members {
-  /// gRPC takes it for never.
-  private static final long FOREVER_DAYS = 365;
-
+  private static final Logger LOG = LoggerFactory.getLogger(Members.class);
   private static final long PATIENCE_MILLIS = 1_000;
 
-  private final List<ManagedChannel> ways = new ArrayList<>();
-  private final Traffic traffic;
+  private final ProxyConfig config;
+  private final EventLoops loops;
   private final AtomicInteger turn = new AtomicInteger();
+  private volatile List<Way> ways = List.of();
+  private List<String> endpoints = List.of();
+  private boolean closed;
 
   /// @param endpoints `host:port`, with or without a scheme
   /// @param config how members are spoken to
   Members(List<String> endpoints, ProxyConfig config, EventLoops loops) throws IOException {
-    Discovery settings = config.cluster();
-    this.traffic = config.traffic();
-    for (String endpoint : endpoints) {
-      Endpoint place = Endpoint.parse(endpoint.substring(endpoint.indexOf("//") < 0 ? 0 : endpoint.indexOf("//") + 2));
-      NettyChannelBuilder way =
-          NettyChannelBuilder.forAddress(place.host(), place.port())
-              .eventLoopGroup(loops)
-              .channelType(NioSocketChannel.class)
-              .directExecutor()
-              .idleTimeout(FOREVER_DAYS, TimeUnit.DAYS)
-              .disableRetry() // the client knows what may be asked twice
-              .maxInboundMessageSize(traffic.answerBytesMax());
-      if (settings.keepaliveTimeNanos() > 0) {
-        way.keepAliveTime(settings.keepaliveTimeNanos(), TimeUnit.NANOSECONDS);
-        way.keepAliveWithoutCalls(traffic.pingsIdle());
-        way.keepAliveTimeout(settings.keepaliveTimeoutNanos(), TimeUnit.NANOSECONDS);
-      }
-      SslContext tls = DiscoveryTls.to(endpoint, settings);
-      ways.add(tls == null ? way.usePlaintext().build() : way.sslContext(tls).build());
+    this.config = config;
+    this.loops = loops;
+    use(endpoints);
+    syncLater();
+  }
+
+  /// Calls that are under way go on where they are.
+  private synchronized void use(List<String> wanted) throws IOException {
+    if (wanted.isEmpty()) {
+      throw new IOException("no endpoints");
     }
-    ways.forEach(way -> way.getState(true)); // dials: by the first call it is known who is there
+    if (closed || wanted.equals(endpoints)) {
+      return;
+    }
+    List<Way> opened = new ArrayList<>();
+    List<Way> unused = opened;
+    try {
+      for (String endpoint : wanted) {
+        opened.add(Way.to(endpoint, config, loops));
+      }
+      unused = ways;
+      ways = List.copyOf(opened);
+      endpoints = wanted;
+    } finally {
+      unused.forEach(way -> way.channel().shutdown());
+    }
+  }
+
+  private synchronized void syncLater() {
+    if (config.syncNanos() > 0 && !closed) {
+      loops.schedule(this::sync, config.syncNanos(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void sync() {
+    byte[] question = MemberListRequest.newBuilder().setLinearizable(true).build().toByteArray();
+    Answered useVoters =
+        answer ->
+            use(
+                MemberListResponse.parseFrom(answer).getMembersList().stream()
+                    .filter(member -> !member.getIsLearner())
+                    .flatMap(member -> member.getClientURLsList().stream())
+                    .toList());
+    ask(
+        AdvertisedAddress.METHOD,
+        question,
+        useVoters,
+        why -> LOG.atInfo().addKeyValue("error", why.getDescription()).log("Auto sync endpoints failed."));
+    syncLater();
   }
 
   /// Begins a call of one of them.
   ClientCall<byte[], byte[]> call(MethodDescriptor<byte[], byte[]> method, CallOptions options) {
-    return next().newCall(method, options.withMaxOutboundMessageSize(traffic.requestBytesMax()));
+    return next().channel().newCall(method, options.withMaxOutboundMessageSize(config.traffic().requestBytesMax()));
   }
 
   /// What becomes of an answer.
   @FunctionalInterface
   interface Answered {
-    void with(byte[] answer) throws InvalidProtocolBufferException;
+    void with(byte[] answer) throws IOException;
   }
 
   /// Asks one of them a single question, and hears the answer, or why there is none.
   void ask(String method, byte[] question, Answered answered, Consumer<Status> refused) {
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
-    ClientCall<byte[], byte[]> call = call(ForwardedCalls.method(method), options);
+    ask(call(ForwardedCalls.method(method), options), new Metadata(), question, answered, refused);
+  }
+
+  /// The same by a call that is yet to start.
+  static void ask(
+      ClientCall<byte[], byte[]> call, Metadata headers, byte[] question, Answered answered, Consumer<Status> refused) {
     call.start(
         new ClientCall.Listener<>() {
           private byte[] answer = new byte[0];
@@ -92,24 +122,25 @@ final class Members {
             }
             try {
               answered.with(answer);
-            } catch (InvalidProtocolBufferException e) {
+            } catch (IOException e) {
               refused.accept(Status.INTERNAL.withDescription(e.getMessage()));
             }
           }
         },
-        new Metadata());
+        headers);
     call.request(2);
     call.sendMessage(question);
     call.halfClose();
   }
 
   /// One that is connected, if any is; else one that may be soon.
-  private ManagedChannel next() {
-    int from = Math.floorMod(turn.getAndIncrement(), ways.size());
-    ManagedChannel hopeful = null;
-    for (int i = 0; i < ways.size(); i++) {
-      ManagedChannel way = ways.get((from + i) % ways.size());
-      ConnectivityState state = way.getState(true);
+  private Way next() {
+    List<Way> all = ways;
+    int from = Math.floorMod(turn.getAndIncrement(), all.size());
+    Way hopeful = null;
+    for (int i = 0; i < all.size(); i++) {
+      Way way = all.get((from + i) % all.size());
+      ConnectivityState state = way.channel().getState(true);
       if (state == ConnectivityState.READY) {
         return way;
       }
@@ -117,10 +148,19 @@ final class Members {
         hopeful = way;
       }
     }
-    return hopeful == null ? ways.get(from) : hopeful;
+    return hopeful == null ? all.get(from) : hopeful;
   }
 
-  void close() {
-    ways.forEach(ManagedChannel::shutdownNow);
+  /// The same for as long as it can be reached: who scrapes a page again and again wants that of one member.
+  Way first() {
+    return ways.stream()
+        .filter(way -> way.channel().getState(true) == ConnectivityState.READY)
+        .findFirst()
+        .orElseGet(this::next);
+  }
+
+  synchronized void close() {
+    closed = true;
+    ways.forEach(way -> way.channel().shutdownNow());
   }
 }

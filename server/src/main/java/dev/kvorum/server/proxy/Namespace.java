@@ -1,7 +1,6 @@
 package dev.kvorum.server.proxy;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import dev.kvorum.api.etcdserverpb.Compare;
@@ -22,7 +21,6 @@ import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.api.mvccpb.KeyValue;
-import io.grpc.Status;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -68,24 +66,12 @@ final class Namespace {
         "etcdserverpb.Watch/Watch",
         rewriting(WatchRequest.parser(), this::outer, WatchResponse.parser(), this::inner),
         "etcdserverpb.Lease/LeaseTimeToLive",
-        new Rewriting(UnaryOperator.identity(), rewriting(LeaseTimeToLiveResponse.parser(), this::inner)));
+        new Rewriting(UnaryOperator.identity(), Rewriting.of(LeaseTimeToLiveResponse.parser(), this::inner)));
   }
 
   private static <Q extends MessageLite, A extends MessageLite> Rewriting rewriting(
       Parser<Q> requests, Function<Q, MessageLite> outer, Parser<A> answers, Function<A, MessageLite> inner) {
-    return new Rewriting(rewriting(requests, outer), rewriting(answers, inner));
-  }
-
-  private static <M extends MessageLite> UnaryOperator<byte[]> rewriting(
-      Parser<M> parser, Function<M, MessageLite> change) {
-    return encoded -> {
-      try {
-        return change.apply(parser.parseFrom(encoded)).toByteArray();
-      } catch (InvalidProtocolBufferException e) {
-        throw Status.INTERNAL.withDescription("grpc: error unmarshalling request: " + e.getMessage())
-            .asRuntimeException();
-      }
-    };
+    return new Rewriting(Rewriting.of(requests, outer), Rewriting.of(answers, inner));
   }
 
   // ---- On the way to the cluster ----

@@ -8,26 +8,38 @@ import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.http.HttpHandler;
 import dev.kvorum.server.metrics.MetricsPage;
 import io.grpc.Status;
+import io.netty.handler.ssl.JdkSslContext;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// What a proxy shows to who watches it: whether the cluster answers through it, and figures of its own process.
+/// What a proxy shows to who watches it: whether the cluster answers through it, a member's figures, and its own.
 final class ProxyPages implements HttpHandler {
+  private static final int SCRAPES_MAX = 8;
+  private static final long SCRAPE_SECONDS = 10;
   private static final byte[] QUESTION =
       RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).setKeysOnly(true).build().toByteArray();
 
   private final Members members;
   private final MetricsPage metrics;
+  private final HttpHandler others;
+  private final Semaphore scrapes = new Semaphore(SCRAPES_MAX);
 
-  ProxyPages(Members members, MetricsRegistry metrics) {
+  ProxyPages(Members members, MetricsRegistry metrics, HttpHandler others) {
     this.members = members;
     this.metrics = new MetricsPage(metrics);
+    this.others = others;
   }
 
   @Override
   public void handle(HttpExchange exchange) {
     switch (exchange.query().path()) {
-      case "/metrics", "/proxy/metrics" ->
-          exchange.answer(HttpAnswer.of(200, MetricsPage.CONTENT_TYPE, metrics.render()));
+      case "/metrics" -> scrape(members.first(), exchange);
+      case "/proxy/metrics" -> exchange.answer(HttpAnswer.of(200, MetricsPage.CONTENT_TYPE, metrics.render()));
       case "/health", "/proxy/health" -> {
         if (exchange.query().isGet()) {
           Consumer<Status> done = status -> exchange.answer(health(status));
@@ -36,8 +48,33 @@ final class ProxyPages implements HttpHandler {
           exchange.answer(HttpAnswer.methodNotAllowed("GET"));
         }
       }
-      default -> exchange.answer(HttpAnswer.notFound());
+      default -> others.handle(exchange);
     }
+  }
+
+  /// Answers with the metrics of `member`.
+  private void scrape(Way member, HttpExchange exchange) {
+    String scheme = member.tls() == null ? "http://" : "https://";
+    HttpRequest request = HttpRequest.newBuilder(URI.create(scheme + member.place() + "/metrics")).build();
+    HttpClient.Builder settings = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+    if (member.tls() instanceof JdkSslContext tls) {
+      settings.sslContext(tls.context());
+    }
+    if (!scrapes.tryAcquire()) {
+      exchange.answer(HttpAnswer.error(503, "too many scrapes at once"));
+      return;
+    }
+    HttpClient client = settings.build();
+    client.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray())
+        .thenApply(page -> HttpAnswer.of(page.statusCode(), MetricsPage.CONTENT_TYPE, page.body()))
+        .orTimeout(SCRAPE_SECONDS, TimeUnit.SECONDS)
+        .exceptionally(_ -> HttpAnswer.error(500, "no metrics from " + member.place()))
+        .thenAccept(
+            answer -> {
+              client.shutdownNow();
+              scrapes.release();
+              exchange.answer(answer);
+            });
   }
 
   /// Whoever is not let in hears that from a cluster that works.

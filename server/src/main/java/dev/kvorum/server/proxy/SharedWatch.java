@@ -10,7 +10,9 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// One watch of a member, and who follows it: many clients, or one that is on his own.
@@ -25,9 +27,10 @@ final class SharedWatch extends ClientCall.Listener<byte[]> {
   private final Rewriting rewriting;
   private final Runnable whenOver;
   private final List<Follower> followers = new ArrayList<>();
-  private final List<ClientWatches> awaitingProgress = new ArrayList<>();
-  /// The newest; null before the watch is created.
+  private final Set<Follower> awaitingProgress = new LinkedHashSet<>();
+  /// With the revision up to which all was told; null before the watch is created.
   private @Nullable ResponseHeader header;
+  private int joined;
   private boolean waitsForReader;
   private boolean over;
 
@@ -65,10 +68,14 @@ final class SharedWatch extends ClientCall.Listener<byte[]> {
     if (now != null) {
       follower.tell(WatchResponse.newBuilder().setHeader(now).setCreated(true).build());
     }
+    count();
+    ready(); // one who does not read is waited for no longer
   }
 
   void remove(Follower follower) {
     followers.remove(follower);
+    awaitingProgress.remove(follower);
+    count();
     if (followers.isEmpty()) {
       end();
       member.cancel("nobody watches any more", null);
@@ -78,17 +85,24 @@ final class SharedWatch extends ClientCall.Listener<byte[]> {
   private void end() {
     if (!over) {
       over = true;
+      count();
       whenOver.run();
     }
+  }
+
+  private void count() {
+    int now = over ? 0 : Math.max(0, followers.size() - 1);
+    watches.metrics().proxyJoinedWatchers.add(now - joined);
+    joined = now;
   }
 
   @Nullable ResponseHeader header() {
     return header;
   }
 
-  /// Asks the member how far it is; `stream` hears of it.
-  void askForProgress(ClientWatches stream) {
-    awaitingProgress.add(stream);
+  /// Asks the member how far it is; `follower` hears of it.
+  void askForProgress(Follower follower) {
+    awaitingProgress.add(follower);
     ask(WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()).build());
   }
 
@@ -109,12 +123,12 @@ final class SharedWatch extends ClientCall.Listener<byte[]> {
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("a member's answer that is none", e);
     }
-    header = response.getHeader();
+    header = reached(response);
     if (response.getWatchId() == OF_THE_STREAM && !response.getCreated()) {
-      List<ClientWatches> asked = List.copyOf(awaitingProgress);
+      awaitingProgress.forEach(follower -> follower.tell(response));
       awaitingProgress.clear();
-      asked.forEach(stream -> stream.progressed(this));
     } else {
+      watches.metrics().proxySharedAnswers.add(joined);
       for (Follower follower : List.copyOf(followers)) {
         tell(follower, response);
       }
@@ -127,13 +141,22 @@ final class SharedWatch extends ClientCall.Listener<byte[]> {
     }
   }
 
+  /// While a watch catches up, the member's headers are ahead of its events.
+  private static ResponseHeader reached(WatchResponse response) {
+    if (response.getEventsCount() == 0) {
+      return response.getHeader();
+    }
+    long last = response.getEventsList().getLast().getKv().getModRevision();
+    return response.getHeader().toBuilder().setRevision(last).build();
+  }
+
   private void tell(Follower follower, WatchResponse response) {
     if (followers.size() == 1 || follower.stream().isReady() || response.getEventsCount() == 0) {
       follower.tell(response);
       return;
     }
     // he would have the others wait, or us keep what he does not take
-    followers.remove(follower);
+    remove(follower);
     long from = response.getEvents(0).getKv().getModRevision();
     watches.open(follower, keys.toBuilder().setStartRevision(from).build());
   }

@@ -1,6 +1,7 @@
 package dev.kvorum.server.tls;
 
 import dev.kvorum.api.tls.Authorities;
+import dev.kvorum.api.tls.Identity;
 import dev.kvorum.api.tls.ShownIdentity;
 import dev.kvorum.api.tls.Verifier;
 import dev.kvorum.server.config.ServerConfig.Discovery;
@@ -29,11 +30,15 @@ public final class DiscoveryTls {
     }
     SslContextBuilder context = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
     if (given) {
-      Tls files =
-          new Tls(settings.certFile(), settings.keyFile(), "", "", "", "", false, false, List.of(), List.of());
-      context.keyManager(new ShownIdentity(TlsFiles.read(files).shown().get()));
+      context.keyManager(new ShownIdentity(shown(settings)));
     }
     return context.trustManager(new Verifier(rule(settings))).build();
+  }
+
+  /// The certificate and key that `settings` name.
+  public static Identity shown(Discovery settings) throws IOException {
+    Tls files = new Tls(settings.certFile(), settings.keyFile(), "", "", "", "", false, false, List.of(), List.of());
+    return TlsFiles.read(files).shown().get();
   }
 
   private static Verifier.Rule rule(Discovery settings) throws IOException {

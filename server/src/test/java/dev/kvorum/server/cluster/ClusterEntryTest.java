@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.member.bootstrap.Origin;
 import dev.kvorum.member.peer.RemoteCluster;
+import dev.kvorum.server.peer.Dialling;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import io.netty.channel.EventLoopGroup;
@@ -50,7 +51,7 @@ class ClusterEntryTest {
     words[3] = "--initial-cluster-state=" + state;
     words[4] = "--initial-cluster-token=tok1";
     System.arraycopy(more, 0, words, 5, more.length);
-    return new ClusterEntry(Flags.config(words), loops.next(), null, TimeUnit.SECONDS.toNanos(5)).origin();
+    return new ClusterEntry(Flags.config(words), loops.next(), Dialling.PLAIN, TimeUnit.SECONDS.toNanos(5)).origin();
   }
 
   private static ClusterMember running(FakeMembers at) {
@@ -180,7 +181,7 @@ class ClusterEntryTest {
                         Flags.config(
                             "--initial-cluster-state=existing", "--discovery-token=t", "--discovery-endpoints=x:1"),
                         loops.next(),
-                        null,
+                        Dialling.PLAIN,
                         1)
                     .origin())
         .hasMessage("discovery URL should not be set when joining existing initial cluster");

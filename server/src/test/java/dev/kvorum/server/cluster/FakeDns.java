@@ -14,23 +14,23 @@ import java.util.List;
 import java.util.Map;
 
 /// A name server of this machine that knows some SRV records, and nothing else (RFC 1035 §4, RFC 2782).
-final class FakeDns implements AutoCloseable {
+public final class FakeDns implements AutoCloseable {
   private static final int SRV = 33;
   private static final int NO_SUCH_NAME = 3;
 
   private final DatagramSocket socket;
   private final Map<String, List<Record>> records;
 
-  record Record(int port, String target) {}
+  public record Record(int port, String target) {}
 
   /// @param records by name, without a dot at the end
-  FakeDns(Map<String, List<Record>> records) throws IOException {
+  public FakeDns(Map<String, List<Record>> records) throws IOException {
     this.socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
     this.records = records;
     Thread.ofPlatform().daemon().name("fake-dns").start(this::serve);
   }
 
-  String url() {
+  public String url() {
     return "dns://127.0.0.1:" + socket.getLocalPort();
   }
 

@@ -49,7 +49,7 @@ class ArgumentsTest {
     assertThat(config.limits().maxConcurrentStreams()).isEqualTo(4294967295L);
     assertThat(GoUrl.texts(config.listeners().client())).containsExactly("http://localhost:2379");
     assertThat(config.bootstrap().clusterText()).isEqualTo("default=http://localhost:2380");
-    assertThat(config.pendingFlags()).isEmpty();
+    assertThat(config.inertFlags()).isEmpty();
   }
 
   @Test
@@ -182,9 +182,9 @@ class ArgumentsTest {
   }
 
   @Test
-  void flagsWhoseFunctionComesLaterAreNamed() {
-    assertThat(config("--enable-distributed-tracing=false").pendingFlags())
-        .containsExactly("enable-distributed-tracing");
+  void flagsWithoutEffectAreNamed() {
+    assertThat(config("--backend-bbolt-freelist-type=array").inertFlags())
+        .containsExactly("backend-bbolt-freelist-type");
   }
 
   @Test

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 class LeaderRequiredTest {
   private final AtomicBoolean hasLeader = new AtomicBoolean(true);
   private final OpenStreams streams = new OpenStreams();
-  private final Gate gate = new Gate(hasLeader::get, () -> false, RpcObserver.NONE, streams, new RequestStats(0), 0);
+  private final Gate gate =
+      new Gate(hasLeader::get, () -> false, RpcObserver.NONE, CallTracer.NONE, streams, new RequestStats(0), 0);
 
   /// A call whose peer hears how it ends.
   private static final class Call<A> extends ServerCall<byte[], A> {

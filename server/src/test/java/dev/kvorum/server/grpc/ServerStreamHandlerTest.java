@@ -75,7 +75,10 @@ class ServerStreamHandlerTest {
 
   private StreamReply<Encoded> open(Call call, long stallNanos) throws Exception {
     AtomicReference<StreamReply<Encoded>> opened = new AtomicReference<>();
-    Gate gate = new Gate(() -> true, () -> false, RpcObserver.NONE, new OpenStreams(), new RequestStats(0), stallNanos);
+    Gate gate =
+        new Gate(
+            () -> true, () -> false, RpcObserver.NONE, CallTracer.NONE, new OpenStreams(), new RequestStats(0),
+            stallNanos);
     ServerStreamHandler<byte[]> handler =
         new ServerStreamHandler<>(
             new RequestParser<>(bytes -> bytes, 100), gate, (request, caller, reply) -> opened.set(reply));

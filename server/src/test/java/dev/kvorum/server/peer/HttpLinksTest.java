@@ -280,7 +280,7 @@ class HttpLinksTest {
   void aDatabaseWaitsForTheDiskOfWhoReceivesIt() throws Exception {
     links.stop();
     long writeNanos = TimeUnit.MILLISECONDS.toNanos(100);
-    start(new LinkSettings(List.of("http://127.0.0.1:1"), PATIENCE_NANOS, PATIENCE_NANOS, writeNanos, null));
+    start(new LinkSettings(List.of("http://127.0.0.1:1"), PATIENCE_NANOS, PATIENCE_NANOS, writeNanos, Dialling.PLAIN));
     other.serve(
         exchange -> {
           if (exchange.query().isGet()) {

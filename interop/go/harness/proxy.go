@@ -1,0 +1,53 @@
+package harness
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"path/filepath"
+	"testing"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+)
+
+// Proxy is a running "etcd gateway" or "etcd grpc-proxy" of the server under test.
+type Proxy struct {
+	*Process
+	Endpoint string // host:port, where it listens
+}
+
+// StartProxy runs one of these services in front of a member.
+func (m *Member) StartProxy(tb testing.TB, service string, flags ...string) Proxy {
+	tb.Helper()
+	address := fmt.Sprintf("127.0.0.1:%d", FreePort(tb))
+	dir := tb.TempDir()
+	commandLine := []string{Subject(), service, "start", "--listen-addr=" + address, "--endpoints=" + m.Endpoint()}
+	ready := "ready to proxy client requests"
+	if service == "grpc-proxy" {
+		commandLine = append(commandLine, "--data-dir="+filepath.Join(dir, "data"))
+		ready = "started gRPC proxy"
+	}
+	process := Launch(tb, append(commandLine, flags...), nil, filepath.Join(dir, "log"))
+	if err := process.AwaitLog(ready, startTimeout); err != nil {
+		tb.Fatalf("%s: %v\n%s", service, err, process.Output())
+	}
+	return Proxy{process, address}
+}
+
+// Page is what the proxy shows at a path.
+func (p Proxy) Page(tb testing.TB, path string) string {
+	tb.Helper()
+	answer, err := http.Get("http://" + p.Endpoint + path)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	defer answer.Body.Close()
+	text, err := io.ReadAll(answer.Body)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return string(text)
+}
+
+// Client opens a Go client.
+func (p Proxy) Client(tb testing.TB) *clientv3.Client { return clientOf(tb, p.Endpoint) }

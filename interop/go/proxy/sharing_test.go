@@ -1,0 +1,96 @@
+package proxy
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"kvorum.dev/interop/harness"
+)
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func patiently(t *testing.T) context.Context {
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	t.Cleanup(cancel)
+	return ctx
+}
+
+// renewals is how many keep-alives a page has counted in a metric.
+func renewals(page, metric string) (count int) {
+	if found := regexp.MustCompile(metric + `.*LeaseKeepAlive.* (\d+)`).FindStringSubmatch(page); found != nil {
+		fmt.Sscan(found[1], &count)
+	}
+	return count
+}
+
+func TestClientsThatKeepOneLeaseAliveShareItsRenewals(t *testing.T) {
+	const holders = 50
+	m := harness.StartReference(t)
+	proxy := m.StartProxy(t, "grpc-proxy")
+	client, ctx := proxy.Client(t), patiently(t)
+	lease := must(client.Grant(ctx, 600))
+
+	m.Process().Signal(syscall.SIGSTOP) // so that all ask before the first is answered
+	var streams []pb.Lease_LeaseKeepAliveClient
+	for range holders {
+		stream := must(pb.NewLeaseClient(client.ActiveConnection()).LeaseKeepAlive(ctx))
+		streams = append(streams, must(stream, stream.Send(&pb.LeaseKeepAliveRequest{ID: int64(lease.ID)})))
+	}
+	for ctx.Err() == nil && renewals(proxy.Page(t, "/proxy/metrics"), "grpc_server_msg_received_total") < holders {
+	}
+	m.Process().Signal(syscall.SIGCONT)
+
+	for _, stream := range streams {
+		if answer := must(stream.Recv()); answer.TTL != 600 {
+			t.Errorf("renewed: %v", answer)
+		}
+	}
+	if asked := renewals(proxy.Page(t, "/metrics"), "grpc_server_started_total"); asked < 2 || asked > 5 {
+		t.Errorf("the member was asked %d times", asked)
+	}
+	must(client.Revoke(ctx, lease.ID))
+	if _, err := client.KeepAliveOnce(ctx, lease.ID); err == nil || !strings.Contains(err.Error(), "lease not found") {
+		t.Errorf("a lease that is gone: %v", err)
+	}
+}
+
+func TestProgressIsToldToEachWatch(t *testing.T) {
+	client := harness.StartSubject(t).StartProxy(t, "grpc-proxy").Client(t)
+	ctx := patiently(t)
+	watches := []clientv3.WatchChan{client.Watch(ctx, "a"), client.Watch(ctx, "b")}
+	revision := must(client.Put(ctx, "c", "v")).Header.Revision
+	for _, watch := range watches {
+		for told := int64(0); told != revision; {
+			answer := <-must(watch, client.RequestProgress(ctx))
+			if told = answer.Header.GetRevision(); !answer.IsProgressNotify() || told > revision {
+				t.Fatalf("at revision %d: %v", revision, answer)
+			}
+		}
+	}
+}
+
+func TestCallsAreLoggedWithoutWhatTheyCarry(t *testing.T) {
+	proxy := harness.StartSubject(t).StartProxy(t, "grpc-proxy", "--debug", "--experimental-enable-grpc-logging", "--enable-pprof")
+	must(proxy.Client(t).UserAdd(patiently(t), "ann", "secret"))
+	if err := proxy.AwaitLog(`"grpc.method":"UserAdd"`, patience); err != nil {
+		t.Fatal(err)
+	}
+	if log := proxy.Output(); strings.Contains(log, "secret") || strings.Contains(log, fmt.Sprintf("%x", "secret")) {
+		t.Errorf("a password is in the log:\n%s", log)
+	}
+	if level := proxy.Page(t, "/debug/log-level"); level != "debug\n" {
+		t.Errorf("the level is %q", level)
+	}
+}

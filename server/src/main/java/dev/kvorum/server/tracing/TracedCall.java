@@ -1,0 +1,60 @@
+package dev.kvorum.server.tracing;
+
+import dev.kvorum.server.grpc.RpcObserver.CallObserver;
+import io.grpc.Status;
+import io.grpc.Status.Code;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanBuilder;
+import io.opentelemetry.api.trace.StatusCode;
+import io.opentelemetry.api.trace.Tracer;
+import io.opentelemetry.context.Context;
+import java.util.EnumSet;
+import java.util.Set;
+
+/// The span of one call, and within it that of what it asks: on a stream, each until the next is asked.
+///
+/// Owned by the call's loop.
+final class TracedCall implements CallObserver {
+  /// By OpenTelemetry's conventions the others are the caller's fault, and no error of a server.
+  private static final Set<Code> ERRORS =
+      EnumSet.of(
+          Code.UNKNOWN, Code.DEADLINE_EXCEEDED, Code.UNIMPLEMENTED, Code.INTERNAL, Code.UNAVAILABLE, Code.DATA_LOSS);
+
+  private final Tracer tracer;
+  private final Span call;
+  private final CallObserver counted;
+  private Span operation = Span.getInvalid();
+
+  TracedCall(Tracer tracer, Span call, CallObserver counted) {
+    this.tracer = tracer;
+    this.call = call;
+    this.counted = counted;
+  }
+
+  @Override
+  public void received(int bytes) {
+    counted.received(bytes);
+  }
+
+  @Override
+  public void asked(Object request) {
+    operation.end();
+    SpanBuilder next = RequestSpans.of(request, tracer);
+    operation = next == null ? Span.getInvalid() : next.setParent(Context.root().with(call)).startSpan();
+  }
+
+  @Override
+  public void sent(int bytes) {
+    counted.sent(bytes);
+  }
+
+  @Override
+  public void ended(int number) {
+    Code code = Status.fromCodeValue(number).getCode();
+    operation.end();
+    call.setAttribute("rpc.response.status_code", code.name())
+        .setStatus(ERRORS.contains(code) ? StatusCode.ERROR : StatusCode.UNSET)
+        .end();
+    counted.ended(number);
+  }
+}

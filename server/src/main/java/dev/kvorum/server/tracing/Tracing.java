@@ -1,0 +1,100 @@
+package dev.kvorum.server.tracing;
+
+import dev.kvorum.server.config.ServerConfig;
+import dev.kvorum.server.grpc.CallTracer;
+import dev.kvorum.server.grpc.RpcObserver.CallObserver;
+import dev.kvorum.server.net.EventLoops;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanKind;
+import io.opentelemetry.api.trace.Tracer;
+import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
+import io.opentelemetry.context.Context;
+import io.opentelemetry.context.propagation.TextMapGetter;
+import io.opentelemetry.sdk.resources.Resource;
+import io.opentelemetry.sdk.resources.ResourceBuilder;
+import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
+import io.opentelemetry.sdk.trace.samplers.Sampler;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sends a span for each call that its caller traces, or that the sampling rate picks, to a collector (OTLP by gRPC).
+///
+/// Nobody waits for the collector: spans queue up to a bound, and are dropped past it.
+public final class Tracing implements CallTracer {
+  private static final Logger LOG = LoggerFactory.getLogger(Tracing.class);
+  private static final double MILLION = 1e6;
+  private static final long END_MILLIS = 300;
+
+  private final SdkTracerProvider provider;
+  private final Tracer tracer;
+
+  private Tracing(ServerConfig.Tracing config, Collector collector) {
+    ResourceBuilder service = Resource.builder().put("service.name", config.serviceName());
+    if (!config.instanceId().isEmpty()) {
+      service.put("service.instance.id", config.instanceId());
+    }
+    this.provider =
+        SdkTracerProvider.builder()
+            .setResource(service.build())
+            .setSampler(Sampler.parentBased(Sampler.traceIdRatioBased(config.samplesPerMillion() / MILLION)))
+            .addSpanProcessor(BatchSpanProcessor.builder(collector).build())
+            .build();
+    this.tracer = provider.get("go.etcd.io/etcd");
+  }
+
+  /// An address that is none is told in the log, and nothing is traced: that is no reason not to serve.
+  public static CallTracer start(ServerConfig.Tracing config, EventLoops loops) {
+    try {
+      return new Tracing(config, new Collector(config.address(), loops));
+    } catch (IllegalArgumentException e) {
+      LOG.atWarn()
+          .addKeyValue("address", config.address())
+          .addKeyValue("error", e.getMessage())
+          .log("nothing is traced: --distributed-tracing-address takes host:port");
+      return NONE;
+    }
+  }
+
+  @Override
+  public CallObserver follow(ServerCall<?, ?> call, Metadata headers, CallObserver counted) {
+    MethodDescriptor<?, ?> method = call.getMethodDescriptor();
+    if (method.getType() == MethodType.UNKNOWN) {
+      return counted; // its name is whatever a client sends
+    }
+    Span span =
+        tracer.spanBuilder(method.getFullMethodName())
+            .setParent(W3CTraceContextPropagator.getInstance().extract(Context.root(), headers, Headers.INSTANCE))
+            .setSpanKind(SpanKind.SERVER)
+            .setAttribute("rpc.system.name", "grpc")
+            .setAttribute("rpc.method", method.getFullMethodName())
+            .startSpan();
+    return span.isRecording() ? new TracedCall(tracer, span, counted) : counted;
+  }
+
+  @Override
+  public void end() {
+    provider.shutdown().join(END_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  private enum Headers implements TextMapGetter<Metadata> {
+    INSTANCE;
+
+    @Override
+    @Deprecated // and yet to be implemented by all
+    public Iterable<String> keys(Metadata headers) {
+      return headers.keys();
+    }
+
+    @Override
+    public @Nullable String get(@Nullable Metadata headers, String name) {
+      return headers == null ? null : headers.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER));
+    }
+  }
+}
