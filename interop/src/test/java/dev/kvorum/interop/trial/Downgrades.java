@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /// A cluster of ours, with one etcd 3.7 in it, is downgraded, becomes one of etcd 3.6 member by member, and comes back.
-/// The first member of 3.6 joins as a new one; the others go on on the directories.
+/// On the way back a new member of 3.6 joins ours: while a downgrade is under way, etcd refuses to join anybody.
 final class Downgrades implements Trial {
   private static final String OLDER = "3.6.0";
   private static final String NEWER = "3.7.0";
@@ -25,12 +25,14 @@ final class Downgrades implements Trial {
       awaitStorage(cluster, NEWER);
       for (int i = 0; i < stage.times(); i++) {
         enable(cluster);
-        Node first = cluster.nodes().getFirst();
-        cluster.remove(first);
-        first.close();
-        cluster.add(stage.other(), false);
         exchange(cluster, load, Collections.nCopies(stage.members(), stage.other()));
         await("the downgrade is over", cluster, status -> !status.getDowngradeInfo().getEnabled());
+        exchange(cluster, load, newer.subList(0, newer.size() - 1));
+        Node last = cluster.nodes().getLast();
+        cluster.remove(last);
+        last.close();
+        cluster.add(stage.other(), false);
+        load.requireEqualMembers();
         exchange(cluster, load, newer);
         awaitStorage(cluster, NEWER);
       }
@@ -44,7 +46,7 @@ final class Downgrades implements Trial {
     awaitStorage(cluster, OLDER);
   }
 
-  /// @param programs what each member is to run
+  /// @param programs what the first members are to run
   private static void exchange(Cluster cluster, Load load, List<Program> programs) {
     for (int i = 0; i < programs.size(); i++) {
       Node node = cluster.nodes().get(i);
