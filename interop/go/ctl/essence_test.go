@@ -10,7 +10,7 @@ import (
 
 var (
 	logLine    = regexp.MustCompile(`(?m)^\{"level":.*\n|^\d{4}/\d\d/\d\d .*\n`)
-	usage      = regexp.MustCompile(`(?s)(^|\n)Usage:\n.*`)
+	usage      = regexp.MustCompile(`(?s)(^|\n)(Usage|The following options [\w ]+):\n.*`)
 	helpOffers = regexp.MustCompile(`(?m)^  ([a-z][\w-]*) |^ *(?:(-\w), )?(--[\w-]+)`)
 )
 
@@ -24,7 +24,7 @@ func essence(o harness.Outcome) harness.Outcome {
 		o.Stderr = o.Stderr[:at[0]] + offers(o.Stderr[at[0]:])
 	}
 	if usage.MatchString(o.Stdout) {
-		o.Stdout = offers(o.Stdout)
+		o.Stdout = offers(usage.FindString(o.Stdout))
 	}
 	return o
 }
@@ -35,5 +35,5 @@ func offers(help string) string {
 		found = append(found, strings.Join(match[1:], ""))
 	}
 	slices.Sort(found)
-	return "\nhelp offers " + strings.Join(found, " ")
+	return "\nhelp offers " + strings.Join(slices.Compact(found), " ") // each example begins with the tool's name
 }

@@ -217,7 +217,46 @@ func TestWatchesThatTheServerRefuses(t *testing.T) {
 	}
 	b.run(ctl("compaction 5 --physical"))
 	b.run(ctl("watch k --rev 2"), ctl("watch k a"), ctl("watch k a --rev 6"), ctl("watch"),
-		ctl("watch a b --prefix"), ctl("watch -i").input("watch k --rev 2\n"), ctl("watch -i").input(""))
+		ctl("watch a b --prefix"), ctl("watch k --rev -1"), ctl("watch -i").input(""))
+	for _, side := range b.all { // its input stays open: else the end of that races with the refusal
+		run := side.start(t, ctl("watch -i"))
+		fmt.Fprintln(run.stdin, "watch k --rev 2")
+		harness.Await(t, "the refusal on "+side.name, func() error {
+			if said := run.stderr.String(); !strings.Contains(said, "watch was canceled (etcdserver: mvcc: required revision has been compacted)") {
+				return fmt.Errorf("it says %q", said)
+			}
+			return nil
+		})
+		run.end(true)
+	}
+}
+
+func TestAWatchOutlivesItsToken(t *testing.T) {
+	b := startTools(t)
+	b.run(ctl("put k before"), ctl("user add root:pw"), ctl("user grant-role root root"), ctl("auth enable"))
+	for _, side := range b.all {
+		watch := side.start(t, ctl("watch k --rev 1 --user root:pw"))
+		watch.await(t, "before")
+		side.member.Kill()
+		side.member.Flags = []string{"--auth-token=jwt,sign-method=HS256,priv-key=doc.go"} // any file will do as a secret
+		side.member.Start(t)
+		side.start(t, ctl("put k after --user root:pw")).await(t, "OK")
+		watch.await(t, "after")
+	}
+}
+
+func TestATerminalIsToldHowFarLongWorkIs(t *testing.T) {
+	ours := startTools(t).all[1]
+	ours.atTerminal(t, ctl("check perf"), types(" of 9000", interrupt))
+	if left := ours.start(t, ctl("get '' --from-key")).end(false); left.Stdout != "" || left.Stderr != "" {
+		t.Errorf("its keys are left: %.200v", left)
+	}
+}
+
+func TestCommandsUnderALockGetWhatTheCallerHas(t *testing.T) {
+	environment := ctl("lock é printenv LC_ALL CLASSPATH a.b home").environment("LC_ALL=C", "CLASSPATH=app.jar", "a.b=é", "home=here")
+	startTools(t).run(environment, ctl("lock é nosuch"), ctl("lock m ./nosuch"), ctl("lock m ./doc.go"),
+		ctl("lock m test é"+strings.Repeat("x", 40_000)))
 }
 
 func TestLocksAndElections(t *testing.T) {

@@ -19,7 +19,7 @@ public final class Lock implements AutoCloseable {
     return place.isSure();
   }
 
-  /// Done as soon as [#isHeld] is false, which comes before anybody else can get the lock.
+  /// Done as soon as its lease is in doubt, which comes before anybody else can get the lock.
   public CompletableFuture<Void> lost() {
     return place.doubt();
   }
@@ -40,7 +40,7 @@ public final class Lock implements AutoCloseable {
 
   /// Gives it to the next.
   ///
-  /// @throws RequestException when the cluster does not answer: the lock is free once the lease has ended
+  /// @throws RequestException when the cluster does not answer: the client tries on for as long as the lease lives
   @Override
   public void close() {
     place.leave();

@@ -1,10 +1,12 @@
 package dev.kvorum.client;
 
 import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.GrpcCode;
 import dev.kvorum.client.Get.Order;
 import dev.kvorum.client.Get.Window;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A place in the queue for what only one may have at a time: a lock, or the lead. The queue is made of keys below its
@@ -31,6 +33,7 @@ final class Place {
   private volatile long revision;
   private volatile CompletableFuture<Void> doubt;
   private volatile boolean isLeft;
+  private volatile boolean isLeaving;
   /// At which this place was last seen to write its value.
   private long writtenRevision;
   private boolean mayReappear;
@@ -66,7 +69,6 @@ final class Place {
     } finally {
       if (!isMine) {
         place.isLeft = true;
-        // a failure is made good by the next who enters with this lease, or by its end
         CompletableFuture.runAsync(place::leave);
       }
     }
@@ -106,7 +108,7 @@ final class Place {
   }
 
   private boolean awaitTurn(Duration patience) throws InterruptedException {
-    long deadlineNanos = System.nanoTime() + patience.toNanos();
+    long deadlineNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(patience);
     while (true) {
       doubt = lease.doubt(); // from before the question: a later doubt is about this turn
       TxnResult view =
@@ -185,18 +187,22 @@ final class Place {
 
   /// Leaves the queue, unless that is done.
   ///
-  /// @throws RequestException when the cluster does not answer; the place ends with the lease then, or is given up by
-  ///     the next who enters with it
+  /// @throws RequestException when the cluster does not answer; it is tried again for as long as the lease lives
   synchronized void leave() {
     isLeft = true;
     if (isGone) {
       return;
     }
-    if (revision == 0) {
-      revision = keys.run(Get.of(KeyRange.of(key))).first().map(KeyValue::createRevision).orElse(0L);
-    }
-    if (revision != 0) {
-      keys.run(Txn.when(isMine()).then(Delete.of(KeyRange.of(key))));
+    isLeaving = true;
+    try {
+      delete();
+    } catch (RequestException e) {
+      if (e.code() != GrpcCode.PERMISSION_DENIED) {
+        lease.later(GLANCE, this::sweep);
+      }
+      throw e;
+    } finally {
+      isLeaving = false;
     }
     isGone = true;
     lease.leave(name, this);
@@ -205,14 +211,27 @@ final class Place {
     }
   }
 
-  /// Removes a key that has come to be when nobody wanted it any more.
+  private void delete() {
+    if (revision == 0) {
+      revision = keys.run(Get.of(KeyRange.of(key))).first().map(KeyValue::createRevision).orElse(0L);
+    }
+    if (revision != 0) {
+      keys.run(Txn.when(isMine()).then(Delete.of(KeyRange.of(key))));
+    }
+  }
+
   private void lookBack(Duration after) {
     Duration next = after.multipliedBy(2);
     lease.later(next, () -> lookBack(next));
+    sweep();
+  }
+
+  /// Removes the lease's key from the queue, unless somebody wants it by now.
+  private void sweep() {
     Place nobodys = new Place(keys, watches, lease, name);
     nobodys.isLeft = true;
     Place left = lease.placeToLeave(name, nobodys);
-    if (left != null) {
+    if (left != null && !left.isLeaving) {
       try {
         left.leave();
       } catch (RequestException e) {

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,7 @@ public final class Watch implements AutoCloseable {
   public @Nullable Changes next(Duration patience) throws InterruptedException {
     watches.lock().lockInterruptibly();
     try {
-      long leftNanos = patience.toNanos();
+      long leftNanos = TimeUnit.NANOSECONDS.convert(patience);
       while (waiting.isEmpty()) {
         if (end != null) {
           throw end;
@@ -87,7 +88,7 @@ public final class Watch implements AutoCloseable {
   void awaitStanding(Duration patience) throws InterruptedException {
     watches.lock().lockInterruptibly();
     try {
-      long leftNanos = patience.toNanos();
+      long leftNanos = TimeUnit.NANOSECONDS.convert(patience);
       while (!isStanding) {
         if (end != null) {
           throw end;

@@ -2,13 +2,14 @@ package dev.kvorum.client;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.GrpcCode;
-import dev.kvorum.api.WatchCancelReason;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.client.rpc.CallException;
 import dev.kvorum.client.rpc.CallOptions;
 import dev.kvorum.client.rpc.CallStream;
 import dev.kvorum.client.rpc.Calls;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,6 +43,8 @@ final class Watches implements AutoCloseable {
   private final Condition wanted = lock.newCondition();
   private final Set<Watch> open = new LinkedHashSet<>();
   private final Map<Long, Watch> registered = new HashMap<>();
+  /// Registrations are answered in order, and a refusal does not say whose it is.
+  private final Deque<Long> unanswered = new ArrayDeque<>();
   private @Nullable CallStream stream;
   private @Nullable Thread reader;
   private long lastId;
@@ -115,6 +118,7 @@ final class Watches implements AutoCloseable {
     }
     watch.registerAs(++lastId);
     registered.put(lastId, watch);
+    unanswered.add(lastId);
     write(stream, WatchAnswer.create(lastId, watch.request(), watch.nextRevision()));
   }
 
@@ -178,6 +182,7 @@ final class Watches implements AutoCloseable {
     try {
       stream = null;
       registered.clear();
+      unanswered.clear();
       if (failures > 0 && !isClosed) {
         long pauseNanos = Backoff.nanos(failures);
         while (pauseNanos > 0 && !isClosed) {
@@ -212,12 +217,13 @@ final class Watches implements AutoCloseable {
   private void hear(WatchAnswer answer) {
     lock.lock();
     try {
-      Watch watch = registered.get(answer.id());
+      long id = answer.isCreated() && !unanswered.isEmpty() ? unanswered.remove() : answer.id();
+      Watch watch = registered.get(id);
       if (watch == null) {
         return;
       }
       if (answer.isCanceled()) {
-        registered.remove(answer.id());
+        registered.remove(id);
         hearEnd(watch, answer);
       } else if (answer.isCreated()) {
         watch.stand(answer.revision());
@@ -237,22 +243,16 @@ final class Watches implements AutoCloseable {
     String reason = answer.cancelReason();
     if (answer.compactRevision() > 0) {
       forget(watch, new CompactedException(watch.nextRevision(), answer.compactRevision()));
-    } else if (reason.isEmpty()) {
-      restart();
-    } else if (isOfOldToken(reason)) {
-      calls.renewToken();
+    } else if (reason.isEmpty() || calls.renewToken(reason)) {
       restart();
     } else {
       forget(watch, refusal(reason));
     }
   }
 
-  private static boolean isOfOldToken(String reason) {
-    return reason.equals(WatchCancelReason.INVALID_AUTH_TOKEN.text())
-        || reason.equals(WatchCancelReason.AUTH_OLD_REVISION.text());
-  }
-
+  /// What is left to read on the old stream is nobody's: else each refusal there would cost a log-in.
   private void restart() {
+    registered.clear();
     if (stream != null) {
       stream.close();
     }

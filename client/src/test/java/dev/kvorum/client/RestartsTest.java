@@ -1,24 +1,26 @@
 package dev.kvorum.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.client.Condition.Relation;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A client of three members, each of which is stopped and started again.
+/// A client of members that are stopped and started again.
 class RestartsTest {
-  private static final Duration TTL = Duration.ofSeconds(5);
+  private static final Duration TTL = Duration.ofSeconds(20);
 
   @TempDir Path directory;
 
@@ -48,11 +50,49 @@ class RestartsTest {
       assertThat(lease.hold()).isEqualTo(Lease.Hold.SURE);
       assertThat(lock.isHeld()).isTrue();
       assertThat(etcd.keys().run(Txn.when(lock.isMine())).succeeded()).isTrue();
+      turns.taken.acquire(11);
       turns.isOver.set(true);
       for (Future<?> locker : lockers) {
         locker.get();
       }
-      assertThat(turns.taken.get()).isGreaterThan(10);
+    }
+  }
+
+  @Test
+  @Timeout(120)
+  void aLockThatIsGivenBackWhileNobodyAnswersComesFree() throws Exception {
+    try (TestCluster cluster = TestCluster.start(directory, 1);
+        Etcd hasty = Etcd.connect(Settings.of(cluster.endpoints()).within(Duration.ofSeconds(4)));
+        Etcd etcd = Etcd.connect(Settings.of(cluster.endpoints()).within(Duration.ofSeconds(60)))) {
+      Lease next = etcd.leases().keep(Duration.ofHours(1));
+      Lock lock = hasty.lock("lock", hasty.leases().keep(Duration.ofHours(1)));
+      cluster.stop(0);
+      assertThatThrownBy(lock::close).isInstanceOf(RequestException.class);
+      cluster.startAgain(0);
+      assertThat(etcd.tryLock("lock", next, ChronoUnit.FOREVER.getDuration())).isPresent();
+    }
+  }
+
+  @Test
+  @Timeout(120)
+  void watchesOutliveTheirTokenAndAreToldWhyTheyAreRefused() throws Exception {
+    try (TestCluster cluster = TestCluster.start(directory, 1);
+        Etcd nobody = Etcd.connect(cluster.endpoints());
+        Etcd root = Etcd.connect(Settings.of(cluster.endpoints()).as("root", "pw").within(Duration.ofSeconds(60)))) {
+      nobody.users().add("root", "pw");
+      nobody.users().grantRole("root", "root");
+      nobody.users().enableAuth();
+      assertThatThrownBy(() -> nobody.watch(KeyRange.all())).hasMessageContaining("user name is empty");
+      assertThatThrownBy(() -> root.watch(KeyRange.between("z", "a"))).hasMessageContaining("range is empty");
+      Watch watch = root.watch(KeyRange.all());
+      root.users().changePassword("root", "pw"); // which ends his tokens
+      Watch later = root.watch(KeyRange.all());
+      root.users().changePassword("root", "pw");
+      cluster.stop(0);
+      cluster.startAgain(0);
+      long revision = root.keys().repeating().put("k", "v").revision();
+      assertThat(watch.next().revision()).isEqualTo(revision);
+      assertThat(later.next().revision()).isEqualTo(revision);
     }
   }
 
@@ -74,7 +114,7 @@ class RestartsTest {
     private final Etcd etcd;
     private final AtomicBoolean isTaken = new AtomicBoolean();
     private final AtomicBoolean isOver = new AtomicBoolean();
-    private final AtomicInteger taken = new AtomicInteger();
+    private final Semaphore taken = new Semaphore(0);
 
     Turns(Etcd etcd) {
       this.etcd = etcd;
@@ -99,7 +139,7 @@ class RestartsTest {
         etcd.keys().get("anything"); // takes as long as the cluster has trouble
       } finally {
         isTaken.set(false);
-        taken.incrementAndGet();
+        taken.release();
       }
     }
   }

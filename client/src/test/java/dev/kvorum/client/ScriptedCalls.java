@@ -94,8 +94,8 @@ final class ScriptedCalls implements Calls {
   }
 
   @Override
-  public void renewToken() {
-    asked.add("renewToken");
+  public boolean renewToken(String refusal) {
+    return refusal.endsWith(EtcdError.INVALID_AUTH_TOKEN.message()) && asked.add("renewToken");
   }
 
   @Override

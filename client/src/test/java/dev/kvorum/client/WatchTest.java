@@ -139,8 +139,9 @@ class WatchTest {
   void oneThatIsRefusedSaysSoWhenItIsOpened() throws Exception {
     CompletableFuture<Watch> opening = open(WatchRequest.prefix("a"));
     ScriptedStream stream = calls.nextStream();
+    assertThat(stream.question().isCreation()).isTrue();
     stream.answer(
-        stream.question().id(),
+        -1,
         10,
         out -> {
           out.flag(3, true);
@@ -156,8 +157,9 @@ class WatchTest {
   void oneThatIsRefusedForItsOldTokenComesBackWithANewOne() throws Exception {
     CompletableFuture<Watch> opening = open(WatchRequest.prefix("a"));
     ScriptedStream stream = calls.nextStream();
+    assertThat(stream.question().isCreation()).isTrue();
     stream.answer(
-        stream.question().id(),
+        -1,
         10,
         out -> {
           out.flag(3, true);

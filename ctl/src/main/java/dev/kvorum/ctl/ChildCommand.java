@@ -5,12 +5,25 @@ import dev.kvorum.cli.GoText;
 import dev.kvorum.env.NativeText;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Runs what users have put behind `--`, on the same streams.
 final class ChildCommand {
+  /// Where `bin/etcdctl` keeps the environment that it was started with, before a shell and a JVM have had their way.
+  private static final String GIVEN = "KVORUM_GIVEN_ENVIRONMENT";
+
+  /// The system's reason, within what the JDK says of a start that failed.
+  private static final Pattern REASON = Pattern.compile("error[:=] ?\\d+,? \\(?([^)]+)");
+
   private ChildCommand() {}
 
   /// How a command ended.
@@ -28,27 +41,52 @@ final class ChildCommand {
       int status = waitFor(builder.start());
       return new Ending(status, status == 0 ? "" : "exit status " + status);
     } catch (IOException notStarted) {
-      String name = GoText.quote(words.getFirst());
-      return new Ending(ExitStatus.ERROR, "exec: " + name + ": executable file not found in $PATH");
+      return new Ending(ExitStatus.ERROR, whyNot(words.getFirst(), notStarted));
     }
   }
 
-  /// The JVM hands text on in the locale's encoding, which may not know all of it. So what is not ASCII goes through a
-  /// shell, in a script that is.
+  private static String whyNot(String command, IOException notStarted) {
+    String said = String.valueOf(notStarted.getMessage());
+    Matcher reason = REASON.matcher(said);
+    String why = reason.find() ? reason.group(1).toLowerCase(Locale.ROOT) : said;
+    return !command.contains("/") && (why.startsWith("no such file") || why.equals("permission denied"))
+        ? "exec: " + GoText.quote(command) + ": executable file not found in $PATH"
+        : "fork/exec " + command + ": " + why;
+  }
+
+  /// The JVM hands text on in the locale's encoding, which may not know all of it. The rest goes through a shell, in a
+  /// script that is ASCII.
   private static ProcessBuilder builder(List<String> words, Map<String, String> variables) {
-    if (isAscii(words) && isAscii(variables.values())) {
-      ProcessBuilder builder = new ProcessBuilder(words);
+    ProcessBuilder builder = new ProcessBuilder(words);
+    restore(builder.environment());
+    if (survive(words) && survive(variables.values())) {
       builder.environment().putAll(variables);
       return builder;
     }
     StringBuilder script = new StringBuilder("set --\n");
     variables.forEach((name, value) -> append(script, name + "=" + value));
     words.forEach(word -> append(script, word));
-    return new ProcessBuilder("sh", "-c", script.append("exec env \"$@\"").toString());
+    return builder.command("sh", "-c", script.append("exec env \"$@\"").toString());
   }
 
-  private static boolean isAscii(Collection<String> texts) {
-    return texts.stream().allMatch(text -> text.chars().allMatch(c -> c < 0x80));
+  /// Puts back only what was changed: the rest keeps its bytes, whatever they are.
+  private static void restore(Map<String, String> environment) {
+    String given = environment.get(GIVEN);
+    if (given == null) {
+      return;
+    }
+    Set<String> names = new HashSet<>();
+    for (String entry : new String(Base64.getMimeDecoder().decode(given), StandardCharsets.UTF_8).split("\0")) {
+      String[] pair = entry.split("=", 2);
+      if (pair.length == 2 && names.add(pair[0]) && !pair[1].equals(environment.get(pair[0]))) {
+        environment.put(pair[0], pair[1]);
+      }
+    }
+    environment.keySet().retainAll(names);
+  }
+
+  private static boolean survive(Collection<String> texts) {
+    return texts.stream().allMatch(NativeText::survivesTheJvm);
   }
 
   /// Has `script` add a word to those it will run, byte by byte. The `x` keeps the shell from cutting off ends of

@@ -62,7 +62,7 @@ final class LeaseKeepAlive {
         }
         return;
       } catch (CallException e) {
-        if (Session.isFinal(e)) {
+        if (Session.isFinal(e) && !session.calls().renewToken(e.text())) {
           return;
         }
         TimeUnit.MILLISECONDS.sleep(AGAIN_MILLIS);

@@ -42,7 +42,7 @@ final class Watcher {
     this.options = options;
     this.range = range;
     this.child = child;
-    this.nextRevision = Math.max(0, options.number("rev"));
+    this.nextRevision = options.number("rev");
   }
 
   /// Returns when a server has ended the watch.
@@ -52,7 +52,11 @@ final class Watcher {
         opened.send(creation());
         stream = opened;
         for (byte[] next = opened.next(); next != null; next = opened.next()) {
-          if (!take(new Message(next))) {
+          Message response = new Message(next);
+          if (response.truth(CANCELED) && session.calls().renewToken(response.text(CANCEL_REASON))) {
+            break;
+          }
+          if (!take(response)) {
             return;
           }
         }

@@ -14,8 +14,12 @@ public interface Calls extends AutoCloseable {
   CallStream open(String method, CallOptions options);
 
   /// Gets a new token for whatever is asked from now on. A call that is refused for its old one does so by itself; this
-  /// is for refusals that come within an answer, as a watch has them.
-  default void renewToken() {}
+  /// is for refusals that come within an answer, as a watch has them, or end a stream.
+  ///
+  /// @return false when no token is to blame for `refusal`, or no other is to be had
+  default boolean renewToken(String refusal) {
+    return false;
+  }
 
   /// Ends what is under way, each with CANCELED.
   @Override

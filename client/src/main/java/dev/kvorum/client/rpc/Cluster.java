@@ -76,10 +76,10 @@ public final class Cluster implements Calls {
   }
 
   @Override
-  public void renewToken() {
+  public boolean renewToken(String refusal) {
     lock.lock();
     try {
-      login.renew(login.token());
+      return RetryRules.blamesToken(refusal) && login.renew(login.token());
     } finally {
       lock.unlock();
     }

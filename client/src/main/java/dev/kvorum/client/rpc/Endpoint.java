@@ -31,14 +31,12 @@ record Endpoint(String text, String host, int port, @Nullable String path, Secur
     if (!text.startsWith("://", Math.max(colon, 0))) {
       return ofAddress(text, text, Security.OPTIONAL);
     }
+    if (!scheme.equals("http") && !scheme.equals("https")) {
+      return new Endpoint(text, text, -1, null, Security.TLS); // leads nowhere: a slip in `https` must not mean plain
+    }
     String address = text.substring(colon + 3);
     int slash = address.indexOf('/');
-    Security security =
-        switch (scheme) {
-          case "http" -> Security.NONE;
-          case "https" -> Security.TLS;
-          default -> Security.OPTIONAL;
-        };
+    Security security = scheme.equals("https") ? Security.TLS : Security.NONE;
     return ofAddress(text, slash < 0 ? address : address.substring(0, slash), security);
   }
 

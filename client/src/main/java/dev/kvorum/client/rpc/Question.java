@@ -95,7 +95,7 @@ final class Question {
     reached |= why.reached();
     int endpoints = cluster.endpoints().size();
     boolean again =
-        RetryRules.blamesToken(why)
+        RetryRules.blamesToken(why.text())
             ? cluster.login().renew(attempt.token())
             : RetryRules.allow(method, options.isOnce(), why, endpoints);
     if (again && ++attempts < RetryRules.ATTEMPTS_MAX) {

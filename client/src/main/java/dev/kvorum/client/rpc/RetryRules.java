@@ -45,11 +45,10 @@ final class RetryRules {
   }
 
   /// Whether a call was refused for its token alone, so that a new one may help.
-  static boolean blamesToken(CallException failure) {
-    String text = failure.text();
-    return text.equals(EtcdError.INVALID_AUTH_TOKEN.message())
-        || text.equals(EtcdError.AUTH_OLD_REVISION.message())
-        || text.equals(EtcdError.USER_EMPTY.message());
+  static boolean blamesToken(String text) {
+    return text.endsWith(EtcdError.INVALID_AUTH_TOKEN.message())
+        || text.endsWith(EtcdError.AUTH_OLD_REVISION.message())
+        || text.endsWith(EtcdError.USER_EMPTY.message());
   }
 
   /// How long to wait before an attempt, the first being 0: nothing until a majority has been tried.
