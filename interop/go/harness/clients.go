@@ -3,7 +3,9 @@ package harness
 import (
 	"bytes"
 	"context"
+	"io"
 	"math"
+	"net/http"
 	"os"
 	"os/exec"
 	"testing"
@@ -48,6 +50,21 @@ func clientOf(tb testing.TB, endpoint string) *clientv3.Client {
 	}
 	tb.Cleanup(func() { client.Close() })
 	return client
+}
+
+// Page is what a server shows at a path.
+func Page(tb testing.TB, endpoint, path string) string {
+	tb.Helper()
+	answer, err := http.Get("http://" + endpoint + path)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	defer answer.Body.Close()
+	text, err := io.ReadAll(answer.Body)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return string(text)
 }
 
 // HashKV asks for the hash of all revisions up to one (0 means the newest).

@@ -2,8 +2,6 @@ package harness
 
 import (
 	"fmt"
-	"io"
-	"net/http"
 	"path/filepath"
 	"testing"
 
@@ -32,21 +30,6 @@ func (m *Member) StartProxy(tb testing.TB, service string, flags ...string) Prox
 		tb.Fatalf("%s: %v\n%s", service, err, process.Output())
 	}
 	return Proxy{process, address}
-}
-
-// Page is what the proxy shows at a path.
-func (p Proxy) Page(tb testing.TB, path string) string {
-	tb.Helper()
-	answer, err := http.Get("http://" + p.Endpoint + path)
-	if err != nil {
-		tb.Fatal(err)
-	}
-	defer answer.Body.Close()
-	text, err := io.ReadAll(answer.Body)
-	if err != nil {
-		tb.Fatal(err)
-	}
-	return string(text)
 }
 
 // Client opens a Go client.

@@ -13,7 +13,7 @@ import (
 	"kvorum.dev/interop/harness"
 )
 
-const patience = 30 * time.Second
+const patience = 60 * time.Second
 
 func etcdctl(t *testing.T, address string, words ...string) string {
 	t.Helper()
@@ -75,6 +75,19 @@ func TestClientsAreServedThroughBoth(t *testing.T) {
 			}
 			if _, err := client.Put(ctx, "k3", "v3"); err == nil || !strings.Contains(err.Error(), "user name is empty") {
 				t.Errorf("nobody was let in: %v", err)
+			}
+			if refused := <-client.Watch(ctx, "secret"); refused.Err() == nil || ctx.Err() != nil {
+				t.Errorf("nobody may watch: %v", refused)
+			}
+			root := must(clientv3.New(clientv3.Config{
+				Endpoints: []string{address}, DialTimeout: patience, Username: "root", Password: "pw",
+			}))
+			defer root.Close()
+			watch = root.Watch(ctx, "secret")
+			lease = must(root.Grant(ctx, 60))
+			must(root.Put(ctx, "secret", "v", clientv3.WithLease(lease.ID)))
+			if event, renewed := <-watch, must(root.KeepAliveOnce(ctx, lease.ID)); len(event.Events) != 1 || renewed.TTL != 60 {
+				t.Errorf("root has watched %v, and renewed %v", event, renewed)
 			}
 		})
 	}

@@ -3,6 +3,7 @@ package proxy
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"syscall"
@@ -48,8 +49,12 @@ func TestClientsThatKeepOneLeaseAliveShareItsRenewals(t *testing.T) {
 		stream := must(pb.NewLeaseClient(client.ActiveConnection()).LeaseKeepAlive(ctx))
 		streams = append(streams, must(stream, stream.Send(&pb.LeaseKeepAliveRequest{ID: int64(lease.ID)})))
 	}
-	for ctx.Err() == nil && renewals(proxy.Page(t, "/proxy/metrics"), "grpc_server_msg_received_total") < holders {
-	}
+	harness.Await(t, "all to ask", func() error {
+		if asked := renewals(harness.Page(t, proxy.Endpoint, "/proxy/metrics"), "grpc_server_msg_received_total"); asked < holders {
+			return fmt.Errorf("%d have", asked)
+		}
+		return nil
+	})
 	m.Process().Signal(syscall.SIGCONT)
 
 	for _, stream := range streams {
@@ -57,12 +62,27 @@ func TestClientsThatKeepOneLeaseAliveShareItsRenewals(t *testing.T) {
 			t.Errorf("renewed: %v", answer)
 		}
 	}
-	if asked := renewals(proxy.Page(t, "/metrics"), "grpc_server_started_total"); asked < 2 || asked > 5 {
+	if asked := renewals(harness.Page(t, proxy.Endpoint, "/metrics"), "grpc_server_started_total"); asked < 2 || asked >= holders {
 		t.Errorf("the member was asked %d times", asked)
 	}
 	must(client.Revoke(ctx, lease.ID))
 	if _, err := client.KeepAliveOnce(ctx, lease.ID); err == nil || !strings.Contains(err.Error(), "lease not found") {
 		t.Errorf("a lease that is gone: %v", err)
+	}
+}
+
+func TestAWriteWaitsForAMemberThatIsBackSoon(t *testing.T) {
+	socket := "unix://" + filepath.Join(t.TempDir(), "s")
+	m := harness.NewMember(t, "real", harness.Reference(), "--listen-client-urls="+socket)
+	client := m.StartProxy(t, "grpc-proxy", "--endpoints="+socket).Client(t)
+	written := make(chan error)
+	go func() {
+		_, err := client.Put(patiently(t), "k", "v")
+		written <- err
+	}()
+	m.Start(t)
+	if err := <-written; err != nil {
+		t.Error(err)
 	}
 }
 
@@ -90,7 +110,7 @@ func TestCallsAreLoggedWithoutWhatTheyCarry(t *testing.T) {
 	if log := proxy.Output(); strings.Contains(log, "secret") || strings.Contains(log, fmt.Sprintf("%x", "secret")) {
 		t.Errorf("a password is in the log:\n%s", log)
 	}
-	if level := proxy.Page(t, "/debug/log-level"); level != "debug\n" {
+	if level := harness.Page(t, proxy.Endpoint, "/debug/log-level"); level != "debug\n" {
 		t.Errorf("the level is %q", level)
 	}
 }

@@ -27,7 +27,7 @@ func TestAProxyLendsItsClientsNoName(t *testing.T) {
 	if _, err := proxy.Client(t).Put(t.Context(), "k", "v"); err != nil {
 		t.Error(err)
 	}
-	if page := proxy.Page(t, "/metrics"); !strings.Contains(page, "\netcd_mvcc_put_total 1\n") {
+	if page := harness.Page(t, proxy.Endpoint, "/metrics"); !strings.Contains(page, "\netcd_mvcc_put_total 1\n") {
 		t.Errorf("not the member's metrics: %.200s", page)
 	}
 }

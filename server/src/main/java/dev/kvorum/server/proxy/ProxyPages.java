@@ -54,6 +54,10 @@ final class ProxyPages implements HttpHandler {
 
   /// Answers with the metrics of `member`.
   private void scrape(Way member, HttpExchange exchange) {
+    if (member.place() == null) {
+      exchange.answer(HttpAnswer.error(500, "no metrics by a unix socket; the proxy's are at /proxy/metrics"));
+      return;
+    }
     String scheme = member.tls() == null ? "http://" : "https://";
     HttpRequest request = HttpRequest.newBuilder(URI.create(scheme + member.place() + "/metrics")).build();
     HttpClient.Builder settings = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);

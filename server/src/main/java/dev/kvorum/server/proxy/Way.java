@@ -7,30 +7,33 @@ import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.tls.DiscoveryTls;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A proxy's connection to one member.
 ///
+/// @param place null for a unix socket
 /// @param tls null for plain HTTP
-record Way(Endpoint place, @Nullable SslContext tls, ManagedChannel channel) {
+record Way(@Nullable Endpoint place, @Nullable SslContext tls, ManagedChannel channel) {
   /// gRPC takes it for never.
   private static final long FOREVER_DAYS = 365;
 
   /// Begins to dial: by the first call it is known who is there.
   ///
-  /// @param endpoint `host:port`, with or without a scheme
+  /// @param endpoint `host:port`, with or without a scheme, or the URL of a unix socket
   static Way to(String endpoint, ProxyConfig config, EventLoops loops) throws IOException {
     Discovery settings = config.cluster();
     refuseCommonName(settings);
-    Endpoint place = Endpoint.parse(endpoint.replaceFirst("^.*//", ""));
+    String file = endpoint.replaceFirst("^unixs?:(//)?", "");
+    Endpoint place = file.equals(endpoint) ? Endpoint.parse(endpoint.replaceFirst("^.*//", "")) : null;
     NettyChannelBuilder builder =
-        NettyChannelBuilder.forAddress(place.host(), place.port())
+        (place == null ? toFile(file) : toPort(place))
             .eventLoopGroup(loops)
-            .channelType(NioSocketChannel.class)
             .directExecutor()
             .idleTimeout(FOREVER_DAYS, TimeUnit.DAYS)
             .disableRetry() // the client knows what may be asked twice
@@ -40,10 +43,20 @@ record Way(Endpoint place, @Nullable SslContext tls, ManagedChannel channel) {
       builder.keepAliveWithoutCalls(config.traffic().pingsIdle());
       builder.keepAliveTimeout(settings.keepaliveTimeoutNanos(), TimeUnit.NANOSECONDS);
     }
-    SslContext tls = DiscoveryTls.to(endpoint, settings);
+    SslContext tls = DiscoveryTls.to(endpoint.replaceFirst("^unixs:", "https:"), settings);
     ManagedChannel channel = tls == null ? builder.usePlaintext().build() : builder.sslContext(tls).build();
     channel.getState(true);
     return new Way(place, tls, channel);
+  }
+
+  private static NettyChannelBuilder toPort(Endpoint place) {
+    return NettyChannelBuilder.forAddress(place.host(), place.port()).channelType(NioSocketChannel.class);
+  }
+
+  private static NettyChannelBuilder toFile(String name) {
+    return NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(name))
+        .channelType(NioDomainSocketChannel.class)
+        .overrideAuthority("localhost");
   }
 
   /// Members would take every client of the proxy that shows no token for the user of that name.
