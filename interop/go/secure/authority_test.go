@@ -26,14 +26,22 @@ type authority struct {
 // pair names the files of a certificate and its key.
 type pair struct{ Cert, Key string }
 
-func newAuthority(t *testing.T, name string) *authority {
+func newAuthority(t *testing.T, name string, changes ...func(*x509.Certificate)) *authority {
 	t.Helper()
-	a := &authority{dir: t.TempDir()}
+	nobody := &authority{dir: t.TempDir()}
+	return nobody.appoint(t, name, changes...)
+}
+
+// appoint makes an authority below this one.
+func (a *authority) appoint(t *testing.T, name string, changes ...func(*x509.Certificate)) *authority {
+	t.Helper()
 	template := draft(name)
 	template.IsCA, template.KeyUsage = true, x509.KeyUsageCertSign|x509.KeyUsageCRLSign
+	for _, change := range changes {
+		change(template)
+	}
 	files, key, cert := a.sign(t, template)
-	a.key, a.cert, a.File = key, cert, files.Cert
-	return a
+	return &authority{a.dir, key, cert, files.Cert}
 }
 
 func draft(name string) *x509.Certificate {

@@ -6,6 +6,7 @@ import (
 	"crypto/x509"
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -54,6 +55,10 @@ func TestTheGoClientIsServedOverEachVersionWithAndWithoutACertificate(t *testing
 		for _, version := range []uint16{tls.VersionTLS12, tls.VersionTLS13} {
 			t.Run(fmt.Sprintf("%s a certificate, %s", name, tls.VersionName(version)), func(t *testing.T) {
 				converse(t, dial(t, m, version, ca, shown))
+				number := strings.TrimPrefix(tls.VersionName(version), "TLS ")
+				if letsIn(t, m.Endpoint(), ca, pair{}, "--tlsv"+number, "--tls-max", number) != (shown == nil) {
+					t.Error("curl without a certificate fares otherwise")
+				}
 			})
 		}
 	}

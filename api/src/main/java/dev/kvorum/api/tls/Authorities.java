@@ -5,19 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.CertPathValidatorException;
-import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
@@ -36,14 +29,17 @@ public final class Authorities {
 
   private static @Nullable Authorities system;
 
-  private final X509TrustManager checks;
+  private final List<X509Certificate> trusted;
 
-  private Authorities(@Nullable KeyStore trusted) throws IOException {
+  private Authorities(List<X509Certificate> trusted) {
+    this.trusted = trusted;
+  }
+
+  private static Authorities ofTheJdk() throws IOException {
     try {
       TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-      factory.init(trusted);
-      TrustManager[] made = factory.getTrustManagers();
-      this.checks = (X509TrustManager) made[0];
+      factory.init((KeyStore) null);
+      return new Authorities(List.of(((X509TrustManager) factory.getTrustManagers()[0]).getAcceptedIssuers()));
     } catch (GeneralSecurityException e) {
       throw new IOException("x509: " + e.getMessage(), e);
     }
@@ -56,16 +52,7 @@ public final class Authorities {
     if (certificates.isEmpty()) {
       throw new IOException("x509: there is no certificate of an authority");
     }
-    try {
-      KeyStore store = KeyStore.getInstance("PKCS12");
-      store.load(null, null);
-      for (int i = 0; i < certificates.size(); i++) {
-        store.setCertificateEntry("ca-" + i, certificates.get(i));
-      }
-      return new Authorities(store);
-    } catch (GeneralSecurityException e) {
-      throw new IOException("x509: " + e.getMessage(), e);
-    }
+    return new Authorities(certificates);
   }
 
   /// Those that programs on this machine trust when nothing else is said. Read once.
@@ -75,7 +62,7 @@ public final class Authorities {
       String named = System.getenv("SSL_CERT_FILE");
       Stream<String> files = named == null ? SYSTEM_FILES.stream() : Stream.of(named);
       Optional<Path> file = files.map(Path::of).filter(Files::isReadable).findFirst();
-      known = file.isEmpty() ? new Authorities(null) : of(Files.readAllBytes(file.get()));
+      known = file.isEmpty() ? ofTheJdk() : of(Files.readAllBytes(file.get()));
       system = known;
     }
     return known;
@@ -83,18 +70,18 @@ public final class Authorities {
 
   /// Those that a client may choose its certificate by.
   public X509Certificate[] certificates() {
-    return checks.getAcceptedIssuers();
+    return trusted.toArray(X509Certificate[]::new);
   }
 
   /// @throws CertificateException in Go's words when nobody vouches for it, now and for a client
   public void checkClient(List<X509Certificate> chain) throws CertificateException {
-    check(chain, () -> checks.checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN"));
+    check(chain, TrustPath.CLIENT);
   }
 
   /// @param host that was dialled
   /// @throws CertificateException in Go's words when nobody vouches for it, now and as a server, or for another host
   public void checkServer(List<X509Certificate> chain, @Nullable String host) throws CertificateException {
-    check(chain, () -> checks.checkServerTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN"));
+    check(chain, TrustPath.SERVER);
     try {
       SubjectNames.of(chain.get(0)).check(String.valueOf(host));
     } catch (CertificateException e) {
@@ -102,41 +89,19 @@ public final class Authorities {
     }
   }
 
-  private interface Check {
-    void run() throws CertificateException;
-  }
-
-  private static void check(List<X509Certificate> chain, Check check) throws CertificateException {
-    try {
-      chain.get(0).checkValidity();
-      check.run();
-    } catch (CertificateException e) {
-      throw new CertificateException("tls: failed to verify certificate: x509: " + complaint(chain.get(0), e), e);
-    }
-  }
-
-  private static String complaint(X509Certificate certificate, Throwable why) {
-    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-    for (@Nullable Throwable at = why; at != null; at = at.getCause()) {
-      String text = Objects.requireNonNullElse(at.getMessage(), "");
-      if (at instanceof CertificateExpiredException) {
-        return "certificate has expired or is not yet valid: current time " + now + " is after "
-            + certificate.getNotAfter().toInstant();
-      }
-      if (at instanceof CertificateNotYetValidException) {
-        return "certificate has expired or is not yet valid: current time " + now + " is before "
-            + certificate.getNotBefore().toInstant();
-      }
-      if (at instanceof CertPathValidatorException path && path.getReason() == BasicReason.EXPIRED) {
-        return "certificate has expired or is not yet valid: one that vouches for it";
-      }
-      if (text.contains("key usage") || text.contains("KeyUsage")) {
-        return "certificate specifies an incompatible key usage";
-      }
-      if (text.contains("unable to find valid certification path") || text.contains("no trusted certificate")) {
-        return "certificate signed by unknown authority";
+  /// One way that holds is enough: an authority may have been renewed, with the old certificate still in the file.
+  private void check(List<X509Certificate> chain, String usage) throws CertificateException {
+    String why = "certificate signed by unknown authority";
+    for (X509Certificate authority : trusted) {
+      TrustPath path = TrustPath.find(chain, authority);
+      if (path != null) {
+        why = path.objection(usage);
+        if (why == null) {
+          return;
+        }
       }
     }
-    return String.valueOf(why.getMessage());
+    why = chain.stream().map(TrustPath::untimely).filter(Objects::nonNull).findFirst().orElse(why);
+    throw new CertificateException("tls: failed to verify certificate: x509: " + why);
   }
 }

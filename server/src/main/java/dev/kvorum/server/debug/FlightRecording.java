@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.ParseException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -16,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 final class FlightRecording {
   /// Older events go first.
   private static final long BYTES_MAX = 32L << 20;
+
+  /// Command lines, variables and the texts of exceptions may hold passwords, and anybody may ask for a recording.
+  private static final List<String> INDISCREET =
+      List.of(
+          "jdk.InitialEnvironmentVariable", "jdk.InitialSystemProperty", "jdk.JVMInformation", "jdk.SystemProcess",
+          "jdk.ProcessStart", "jdk.JavaAgent", "jdk.NativeAgent", "jdk.JavaExceptionThrow");
 
   private static final AtomicBoolean UNDERWAY = new AtomicBoolean();
 
@@ -38,6 +45,7 @@ final class FlightRecording {
     }
     Path file = Files.createTempFile("etcd-", ".jfr");
     try (Recording recording = new Recording(Configuration.getConfiguration(settings))) {
+      INDISCREET.forEach(recording::disable);
       recording.setMaxSize(BYTES_MAX);
       recording.setMaxAge(Duration.ofSeconds(seconds + 1));
       recording.start();

@@ -55,6 +55,9 @@ public final class MemberTls {
     if (!tls.auto()) {
       return null;
     }
+    if (tls.clientCertAuth() || !tls.trustedCaFile().isEmpty()) {
+      LOG.warn("with {} auto TLS nobody is asked for a certificate; that takes a cert-file and a key-file", kind);
+    }
     Path directory = config.dataDir().resolve("fixtures").resolve(kind);
     List<String> hosts = urls.stream().map(GoUrl::host).distinct().toList();
     SelfSigned made = SelfSigned.in(directory, hosts, config.security().selfSignedYears());
