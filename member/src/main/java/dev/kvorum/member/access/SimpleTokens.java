@@ -22,6 +22,8 @@ public final class SimpleTokens {
   private final Clock clock;
   private final long lifeNanos;
   private final ConcurrentHashMap<String, Holder> holders = new ConcurrentHashMap<>();
+  /// How many were alive when the expired ones last went.
+  private int sweptTo;
 
   private record Holder(String user, AtomicLong endNanos) {}
 
@@ -42,7 +44,7 @@ public final class SimpleTokens {
 
   // ---- Apply loop ----
 
-  /// Expired ones go when another comes: so there are never more than were alive together.
+  /// Expired ones go whenever their number has doubled, so that a log-in costs the same however many there are.
   ///
   /// One of which nothing was drawn is for nobody: a member that signs its tokens asked for it, and everybody could
   /// guess it.
@@ -51,7 +53,10 @@ public final class SimpleTokens {
       return;
     }
     long now = clock.nanos();
-    holders.values().removeIf(holder -> now - holder.endNanos().get() >= 0);
+    if (holders.size() >= 2 * sweptTo) {
+      holders.values().removeIf(holder -> now - holder.endNanos().get() >= 0);
+      sweptTo = holders.size();
+    }
     holders.put(token, new Holder(user, new AtomicLong(now + lifeNanos)));
   }
 

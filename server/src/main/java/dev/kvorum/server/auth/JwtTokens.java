@@ -15,6 +15,8 @@ import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.time.InstantSource;
 import java.util.Base64;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,12 +26,18 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param signing null when there is only a key to verify with
 /// @param lifeSeconds from being signed on
+/// @param genuine tokens whose signature was found right: that takes up to a millisecond, and each call shows one
 record JwtTokens(
-    SignMethod method, @Nullable Key signing, Key verifying, long lifeSeconds, InstantSource clock)
+    SignMethod method, @Nullable Key signing, Key verifying, long lifeSeconds, InstantSource clock, Set<String> genuine)
     implements SignedTokens {
   private static final Logger LOG = LoggerFactory.getLogger(JwtTokens.class);
   private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
   private static final int PARTS = 3;
+  private static final int GENUINE_MAX = 4096;
+
+  JwtTokens(SignMethod method, @Nullable Key signing, Key verifying, long lifeSeconds, InstantSource clock) {
+    this(method, signing, verifying, lifeSeconds, clock, ConcurrentHashMap.newKeySet());
+  }
 
   @Override
   public String sign(Identity who) {
@@ -78,9 +86,14 @@ record JwtTokens(
     if (!(decoded(parts[0]).get("alg") instanceof JsonPrimitive alg) || !alg.getAsString().equals(method.text())) {
       return refused("invalid signing method");
     }
-    byte[] text = bytes(parts[0] + "." + parts[1]);
-    if (!method.verify(verifying, text, Base64.getUrlDecoder().decode(parts[2]))) {
-      return refused("token signature is invalid");
+    if (!genuine.contains(token)) {
+      if (!method.verify(verifying, bytes(parts[0] + "." + parts[1]), Base64.getUrlDecoder().decode(parts[2]))) {
+        return refused("token signature is invalid");
+      }
+      if (genuine.size() >= GENUINE_MAX) {
+        genuine.clear();
+      }
+      genuine.add(token);
     }
     return identity(decoded(parts[1]));
   }
