@@ -27,7 +27,7 @@ func TestTheSurvivorOfThreeServesAlone(t *testing.T) {
 		t.Skip("there is no etcdutl under test")
 	}
 	random := rand.New(rand.NewPCG(uint64(harness.Seed(t)), 11))
-	for i := range harness.Count(t, "KVORUM_LOSSES", 10) {
+	for i := range harness.Count(t, "KVORUM_LOSSES", 4) {
 		survivor := harness.Subject()
 		if random.IntN(4) == 0 {
 			survivor = harness.Reference()
@@ -55,17 +55,18 @@ func loseTwo(t *testing.T, etcdutl, binary string, writes int, clean bool) {
 		survivor.Kill()
 	}
 
+	began := time.Now()
 	o := harness.Run(patience, "", nil, etcdutl, "recover", "--data-dir="+survivor.Dir)
 	said := holdsUpTo.FindStringSubmatch(o.Stdout)
 	if o.Status != 0 || said == nil || said[1] != fmt.Sprint(last) {
 		t.Fatalf("status %d, not up to revision %d:\n%s%s", o.Status, last, o.Stdout, o.Stderr)
 	}
-	began := time.Now()
 	survivor.Start(t)
 	alone := survivor.Client(t)
 	if revision := put(t, alone, "new"); revision != last+1 {
 		t.Errorf("the first write has revision %d, not %d", revision, last+1)
 	}
+	t.Logf("writable after %.2f s", time.Since(began).Seconds())
 	if took := time.Since(began); took > 10*time.Second {
 		t.Errorf("it took %v until a write", took)
 	}

@@ -81,6 +81,10 @@ var free = regexp.MustCompile(`^(go_|process_|os_fd_|promhttp_|etcd_disk_|etcd_s
 	`etcd_debugging_server_alarms|etcd_mvcc_range_total|etcd_mvcc_hash_rev|etcd_debugging_mvcc_(events|slow_watcher|pending_events)_total|etcd_network_client_grpc_sent|` +
 	`etcd_server_(slow_|heartbeat_send_failures|health|proposals_(applied|committed)))`)
 
+// moving are those among them that must move wherever etcd's do.
+var moving = regexp.MustCompile(`^etcd_(disk_\w+_(count|total)|mvcc_db_total\w+|mvcc_range_total|` +
+	`debugging_mvcc_(events_total|db_compaction_last)|network_client\w+|server_proposals_\w+_total)$`)
+
 // counted tells whether a series is one that both must show with equal values.
 func (p page) counted(series string) bool {
 	name, _, _ := strings.Cut(series, "{")
@@ -130,6 +134,9 @@ func compareCounts(real, ours page) (equal int, differences []string) {
 	all := maps.Clone(real.values)
 	maps.Copy(all, ours.values)
 	for _, series := range slices.Sorted(maps.Keys(all)) {
+		if moving.MatchString(series) && real.values[series] != 0 && ours.values[series] == 0 {
+			differ("%s stays at 0", series)
+		}
 		if !real.counted(series) || !ours.counted(series) {
 			continue
 		}

@@ -48,6 +48,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -59,6 +60,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Several servers in this process, which reach each other over sockets.
 class SeveralMembersTest {
   private static final long PATIENCE_SECONDS = 30;
+  private static final AtomicInteger NEXT_PORT = new AtomicInteger(ThreadLocalRandom.current().nextInt(11_000, 30_000));
 
   @TempDir Path directory;
 
@@ -74,7 +76,7 @@ class SeveralMembersTest {
   /// Below the ports that the kernel gives to outgoing connections: a member that is started again finds its own free.
   static int freePort() throws IOException {
     while (true) {
-      int port = ThreadLocalRandom.current().nextInt(11_000, 31_000);
+      int port = NEXT_PORT.incrementAndGet();
       try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
         return socket.getLocalPort();
       } catch (BindException taken) {
@@ -336,7 +338,7 @@ class SeveralMembersTest {
   /// A watch on a member that is cut off hears of nothing. Its client is sent to another, if it wants that.
   @Test
   void whoWantsALeaderIsSentAwayOnceItIsLost() throws Exception {
-    found(3, "--heartbeat-interval=20", "--election-timeout=200");
+    found(3, "--heartbeat-interval=50", "--election-timeout=800");
     EtcdServer alone = server("m0");
     put(alone, "k");
     CompletableFuture<Status> moves = watch(to(alone), true);

@@ -15,7 +15,7 @@ record Walk(Way way) implements Trial {
   enum Way {
     /// The other program goes on on its directory.
     EXCHANGE,
-    /// It is removed, and a new one added.
+    /// It is removed, and a new one added as a learner, and promoted.
     REPLACE
   }
 
@@ -52,7 +52,7 @@ record Walk(Way way) implements Trial {
     void exchange(Node node, Program next) {
       node.stop();
       load.awaitWrites(WRITES_MISSED);
-      Node sender = cluster.leader();
+      Node sender = senderFor(next);
       long before = node.logged(TAKEN_IN);
       node.exchange(next);
       node.start();
@@ -64,8 +64,16 @@ record Walk(Way way) implements Trial {
       cluster.remove(node);
       node.close();
       load.awaitWrites(WRITES_MISSED);
-      Node sender = cluster.leader();
-      settle(sender, cluster.add(next, false), 0);
+      Node sender = senderFor(next);
+      Node learner = cluster.add(next, true);
+      cluster.promote(learner);
+      settle(sender, learner, 0);
+    }
+
+    /// Has one of the other kind lead, as long as there is one.
+    private Node senderFor(Program receiver) {
+      cluster.up().stream().filter(node -> !node.program().equals(receiver)).findAny().ifPresent(cluster::lead);
+      return cluster.leader();
     }
 
     /// All are equal, whichever kind leads.
