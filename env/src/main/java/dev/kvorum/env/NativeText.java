@@ -43,8 +43,13 @@ public final class NativeText {
     if (areWhole(read)) {
       return read;
     }
-    List<String> all = entries("cmdline");
+    List<String> all = commandLine();
     return all.size() < words.length ? read : all.subList(all.size() - words.length, all.size());
+  }
+
+  /// All words that this process was started with, the JVM's too. [ProcessHandle] gives up at 4 KiB.
+  public static List<String> commandLine() {
+    return entries("cmdline");
   }
 
   /// The environment of this process.

@@ -2,12 +2,12 @@ package dev.kvorum.server.debug;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import dev.kvorum.env.NativeText;
 import dev.kvorum.member.Member;
 import dev.kvorum.server.config.Secrets;
 import dev.kvorum.server.metrics.ProcessMetrics;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
-import java.util.Arrays;
 import java.util.List;
 
 /// `/debug/vars`, under the keys that Go's `expvar` and etcd have there.
@@ -23,7 +23,7 @@ final class Variables {
 
   /// As it was typed, without the JVM's part and without passwords.
   static JsonArray commandLine() {
-    List<String> words = Arrays.asList(ProcessHandle.current().info().arguments().orElse(new String[0]));
+    List<String> words = NativeText.commandLine().stream().map(NativeText::printable).toList();
     JsonArray shown = new JsonArray();
     shown.add("etcd");
     Secrets.hideInWords(words.subList(words.indexOf(MAIN) + 1, words.size())).forEach(shown::add);
