@@ -29,7 +29,7 @@ final class StartReport {
 
   /// @param initialized true when a member has lived in the data directory: the bootstrap settings then mean nothing
   static void log(ServerConfig config, boolean initialized) {
-    for (String flag : config.inertFlags()) {
+    for (String flag : config.pendingFlags()) {
       LOG.atInfo().addKeyValue("flag", flag).log("flag accepted; it has no effect here");
     }
     StartReport report = new StartReport();

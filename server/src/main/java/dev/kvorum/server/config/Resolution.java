@@ -143,7 +143,7 @@ final class Resolution {
         FeatureGates.parse(values.text("feature-gates")),
         intOf("max-learners"),
         values.bool("unsafe-no-fsync"),
-        inertFlags());
+        pendingFlags());
   }
 
   private Listeners listeners() throws ValueException {
@@ -358,7 +358,7 @@ final class Resolution {
         values.text("discovery-srv-name"));
   }
 
-  private List<String> inertFlags() throws ValueException {
+  private List<String> pendingFlags() throws ValueException {
     List<String> inert = new ArrayList<>();
     for (Flag flag : FlagTable.SERVER.all()) {
       if (flag.inert() && values.isGiven(flag.name())) {

@@ -11,7 +11,7 @@ import java.util.Map;
 /// @param walDirGiven what `--wal-dir` said, empty when nothing
 /// @param maxLearners learners a cluster may have
 /// @param unsafeNoSync never wait for the disk
-/// @param inertFlags flags that were given and have no effect here
+/// @param pendingFlags flags that were given and have no effect here
 public record ServerConfig(
     String name,
     Path dataDir,
@@ -34,7 +34,7 @@ public record ServerConfig(
     FeatureGates gates,
     int maxLearners,
     boolean unsafeNoSync,
-    List<String> inertFlags) {
+    List<String> pendingFlags) {
 
   /// Sockets: where we listen, and what we tell others.
   ///

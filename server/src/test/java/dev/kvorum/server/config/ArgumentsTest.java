@@ -49,7 +49,7 @@ class ArgumentsTest {
     assertThat(config.limits().maxConcurrentStreams()).isEqualTo(4294967295L);
     assertThat(GoUrl.texts(config.listeners().client())).containsExactly("http://localhost:2379");
     assertThat(config.bootstrap().clusterText()).isEqualTo("default=http://localhost:2380");
-    assertThat(config.inertFlags()).isEmpty();
+    assertThat(config.pendingFlags()).isEmpty();
   }
 
   @Test
@@ -183,7 +183,7 @@ class ArgumentsTest {
 
   @Test
   void flagsWithoutEffectAreNamed() {
-    assertThat(config("--backend-bbolt-freelist-type=array").inertFlags())
+    assertThat(config("--backend-bbolt-freelist-type=array").pendingFlags())
         .containsExactly("backend-bbolt-freelist-type");
   }
 
