@@ -31,6 +31,12 @@ public interface DiskFile extends AutoCloseable {
 
   long size() throws IOException;
 
+  /// From where on the file is known to be zeros without being read: blocks that are reserved, and holes. Its size,
+  /// where the file system does not tell.
+  default long writtenSize() throws IOException {
+    return size();
+  }
+
   /// Sets the length; growth reads as zeros (sparse).
   void resize(long size) throws IOException;
 

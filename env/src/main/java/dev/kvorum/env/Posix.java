@@ -15,6 +15,7 @@ import java.lang.foreign.StructLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 
 /// The few system calls the JDK does not offer: locks that Go's programs respect, maps past the end of a file, reserved
 /// blocks, and signals as a process that is no JVM has them. Numbers are Linux's, the same on amd64 and arm64.
@@ -29,7 +30,10 @@ public final class Posix {
   private static final short F_WRLCK = 1;
   private static final int PROT_READ = 1;
   private static final int MAP_SHARED = 1;
+  private static final int SEEK_DATA = 3;
+  private static final int SEEK_HOLE = 4;
   private static final int EINTR = 4;
+  private static final int ENXIO = 6;
   private static final int EAGAIN = 11;
   private static final int EACCES = 13;
   private static final int ENOMEM = 12;
@@ -58,6 +62,7 @@ public final class Posix {
   private static final MemorySegment CLOSE = function("close");
   private static final MemorySegment FLOCK = function("flock");
   private static final MemorySegment FCNTL = function("fcntl");
+  private static final MemorySegment LSEEK = function("lseek");
   private static final MemorySegment MMAP = function("mmap");
   private static final MemorySegment MUNMAP = function("munmap");
   private static final MemorySegment MINCORE = function("mincore");
@@ -279,6 +284,23 @@ public final class Posix {
         throw failure("fallocate", file, errno);
       }
       return errno == 0;
+    }
+  }
+
+  /// Where the last stretch of the file ends that is no hole; empty when the file system does not tell.
+  static OptionalLong endOfData(int fd) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment state = callState(arena);
+      for (long end = 0; ; ) {
+        long data = call(LSEEK, state, fd, end, SEEK_DATA);
+        if (data < 0) {
+          return errno(state) == ENXIO ? OptionalLong.of(end) : OptionalLong.empty();
+        }
+        end = call(LSEEK, state, fd, data, SEEK_HOLE);
+        if (end <= data) {
+          return OptionalLong.empty();
+        }
+      }
     }
   }
 

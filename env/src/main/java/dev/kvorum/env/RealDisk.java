@@ -190,6 +190,11 @@ public final class RealDisk implements Disk {
     }
 
     @Override
+    public long writtenSize() throws IOException {
+      return Posix.endOfData(descriptor()).orElse(size());
+    }
+
+    @Override
     public void resize(long size) throws IOException {
       long old = channel.size();
       if (size < old) {

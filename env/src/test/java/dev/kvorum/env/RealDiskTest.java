@@ -37,6 +37,20 @@ class RealDiskTest {
     }
   }
 
+  @Test
+  void nothingWrittenLiesBehindTheWrittenSize() throws Exception {
+    try (DiskFile file = disk.open(directory.resolve("f"), Disk.OpenMode.CREATE_NEW)) {
+      assertThat(file.writtenSize()).isZero();
+      file.allocate(64 << 20);
+      for (long at : new long[] {0, 9 << 20, 40 << 20, (64 << 20) - 1}) {
+        file.write(bytes("x"), at);
+        assertThat(file.writtenSize()).isBetween(at + 1, file.size());
+        file.sync();
+        assertThat(file.writtenSize()).isBetween(at + 1, file.size());
+      }
+    }
+  }
+
   /// Where `dd` can make the system forget a file.
   @Test
   void whatTheSystemHoldsInMemoryIsAtHand() throws Exception {

@@ -34,7 +34,6 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] words) {
-    NameCache.forgetSoon();
     Ending ending = run(NativeText.words(words));
     if (ending.signal() != null) {
       Signals.dieOf(ending.signal());
@@ -52,6 +51,7 @@ public final class Main {
 
   /// Everything but the end of the process.
   static Ending run(List<String> words) {
+    NameCache.forgetSoon();
     String program = System.getProperty(PROGRAM_PROPERTY, "etcd");
     return switch (Arguments.read(program, words, NativeText.variables(), DefaultHost::ofDefaultRoute)) {
       case StartRequest.Help() -> new Ending(help());

@@ -97,7 +97,8 @@ final class TrainingClients {
 
   private void everythingOnce(ManagedChannel channel) throws IOException, InterruptedException {
     StreamObserver<WatchRequest> watch = watch(channel);
-    KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
+    KVGrpc.KVBlockingStub kv = // with a deadline, as most callers have
+        KVGrpc.newBlockingStub(channel).withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
     ByteString key = utf8(PREFIX + "once");
     long revision = kv.txn(create(key)).getHeader().getRevision();
     revision = kv.txn(update(key, revision)).getHeader().getRevision();

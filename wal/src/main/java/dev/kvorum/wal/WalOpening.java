@@ -223,11 +223,12 @@ public final class WalOpening implements AutoCloseable {
     }
   }
 
-  /// Reads up to a whole segment, which takes some tens of milliseconds when the system has it in memory.
+  /// Most of a young segment is only reserved: reading that, too, would be a sixth of a start.
   private static boolean anythingBehind(DiskFile last, long offset) throws IOException {
     ByteBuffer zeros = ByteBuffer.allocate(SCAN_BYTES);
     ByteBuffer buffer = ByteBuffer.allocate(SCAN_BYTES);
-    for (long at = offset; last.read(buffer.clear(), at) > 0; at += buffer.limit()) {
+    long end = last.writtenSize();
+    for (long at = offset; at < end && last.read(buffer.clear(), at) > 0; at += buffer.limit()) {
       buffer.flip();
       if (!buffer.equals(zeros.slice(0, buffer.limit()))) {
         return true;
