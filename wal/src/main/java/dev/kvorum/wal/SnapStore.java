@@ -33,6 +33,10 @@ public final class SnapStore {
   private static final String DATABASE = ".snap.db";
   private static final String BROKEN = ".broken";
 
+  /// Gigabytes that are synced at once keep every log on that disk waiting for seconds, and a leader who waits so long
+  /// resigns.
+  static final int UNSYNCED_BYTES_MAX = 4 << 20;
+
   private final Disk disk;
   private final Path directory;
   private final AtomicLong receipts = new AtomicLong();
@@ -168,6 +172,7 @@ public final class SnapStore {
     private final long index;
     private final DiskFile file;
     private long size;
+    private long synced;
     private boolean open = true;
 
     private Receipt(long index, DiskFile file) {
@@ -179,6 +184,10 @@ public final class SnapStore {
       int length = bytes.remaining();
       file.write(bytes, size);
       size += length;
+      if (size - synced >= UNSYNCED_BYTES_MAX) {
+        file.sync();
+        synced = size;
+      }
     }
 
     public long size() {

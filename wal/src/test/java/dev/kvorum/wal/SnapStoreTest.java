@@ -7,12 +7,15 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.sim.SimDisk;
+import dev.kvorum.env.sim.Survival;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Snapshot;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +90,21 @@ class SnapStoreTest {
     }
     assertThat(disk.list(directory)).containsExactly("000000000000001a.snap.db");
     assertThat(Files.readAllBytes(store.databaseFile(0x1a))).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void aDatabaseReachesTheDiskWhileItIsReceived() throws Exception {
+    SimDisk simulated = new SimDisk();
+    Path snap = Path.of("/");
+    SnapStore.Receipt receipt = new SnapStore(simulated, snap).receiveDatabase(1);
+    simulated.syncDirectory(snap);
+    while (receipt.size() <= 2L * SnapStore.UNSYNCED_BYTES_MAX) {
+      receipt.write(ByteBuffer.allocate(100_000));
+    }
+    simulated.losePower();
+    simulated.restart(Survival.NOTHING, new SplittableRandom(0));
+    int durable = simulated.contents(snap.resolve(simulated.list(snap).getFirst())).length;
+    assertThat(receipt.size() - durable).isLessThan(SnapStore.UNSYNCED_BYTES_MAX);
   }
 
   @Test
