@@ -10,8 +10,10 @@ final class Heartbeat {
   /// The command line, checked.
   ///
   /// @param firstRate the first one tried, per second
+  /// @param onlyRate is tried once, in place of a search; 0 for none
   /// @param seconds for which a rate has to hold
-  record Options(int members, int keys, int valueBytes, int firstRate, int seconds, int rounds, Sides sides) {
+  record Options(
+      int members, int keys, int valueBytes, int firstRate, int onlyRate, int seconds, int rounds, Sides sides) {
     static Options parse(Path root, String[] args) {
       Arguments arguments = new Arguments(args);
       Options options =
@@ -20,6 +22,7 @@ final class Heartbeat {
               arguments.number("--keys", 130_000, 100, 100_000_000),
               arguments.number("--value-size", 256, Template.STAMP_BYTES, 1 << 20),
               arguments.number("--rate", 1_000, 16, 1_000_000),
+              arguments.number("--at", 0, 16, 1_000_000),
               arguments.number("--seconds", 15, 1, 3_600),
               arguments.number("--rounds", 1, 1, 100),
               Sides.parse(root, arguments));

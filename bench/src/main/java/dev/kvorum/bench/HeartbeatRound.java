@@ -10,14 +10,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One cluster's search for the highest rate of compare-and-puts that it stands, with watchers of all keys beside them
-/// and its history compacted half-way through each trial: more often than Kubernetes does, so that no trial goes
-/// without.
+/// and its history compacted half-way through each trial: at five minutes a trial, as often as Kubernetes does.
 final class HeartbeatRound {
   private static final int CONNS = 20;
   private static final int WATCHERS = 5;
   private static final double PUT_MILLIS_MAX = 50;
   private static final double BEHIND_MILLIS_MAX = 1_000;
   private static final int TRIES = 2;
+  private static final int WARMUP_SECONDS = 30;
   private static final long SETTLE_NANOS = 2_000_000_000L;
   private static final int FILL_SECONDS_MAX = 900;
   private static final Keys KEYS = Keys.REGISTRY;
@@ -55,29 +55,35 @@ final class HeartbeatRound {
           put.setKey(index);
           return put;
         });
+    var _ = attempt(options.firstRate(), WARMUP_SECONDS);
+    if (options.onlyRate() > 0) {
+      figures.add("compare-and-puts", "per second", options.onlyRate());
+      add(trial(options.onlyRate()));
+    } else {
+      search();
+    }
+  }
+
+  private void search() throws IOException, InterruptedException {
     List<Outcome> held = new ArrayList<>();
     int highest = RateSearch.highest(options.firstRate(), rate -> holds(rate, held));
     figures.add("compare-and-puts", "per second", highest);
     if (!held.isEmpty()) {
-      Outcome best = held.getLast();
-      figures.add("p99 at that rate", "ms", best.puts().millisAt(99));
-      figures.add("watchers behind at most", "ms", best.behindMillis());
-      figures.add("CPU of all members", "s a second", best.cpuSeconds() / options.seconds());
-      figures.add("of it the leader's", "s a second", best.leaderCpuSeconds() / options.seconds());
+      add(held.getLast());
     }
   }
 
+  private void add(Outcome outcome) {
+    figures.add("p99 at that rate", "ms", outcome.puts().millisAt(99));
+    figures.add("watchers behind at most", "ms", outcome.behindMillis());
+    figures.add("CPU of all members", "s a second", outcome.cpuSeconds() / options.seconds());
+    figures.add("of it the leader's", "s a second", outcome.leaderCpuSeconds() / options.seconds());
+  }
+
   /// A machine may have hiccups of its own: a rate has two tries.
-  private boolean holds(int rate, List<Outcome> held) throws IOException, InterruptedException {
+  private boolean holds(int rate, List<Outcome> held) throws IOException {
     for (int i = 0; i < TRIES; i++) {
-      Outcome outcome = attempt(rate);
-      System.out.printf(
-          "    %,7d a second: p99 %.1f ms, refused or unanswered %d, watchers behind at most %.0f ms %s%n",
-          rate,
-          outcome.puts().millisAt(99),
-          outcome.puts().refused() + outcome.puts().unanswered(),
-          outcome.behindMillis(),
-          outcome.trouble());
+      Outcome outcome = trial(rate);
       if (outcome.holds()) {
         held.add(outcome);
         return true;
@@ -86,11 +92,24 @@ final class HeartbeatRound {
     return false;
   }
 
-  private Outcome attempt(int rate) throws IOException {
+  private Outcome trial(int rate) throws IOException {
+    Outcome outcome = attempt(rate, options.seconds());
+    System.out.printf(
+        "    %,7d a second %s: p99 %.1f ms, refused or unanswered %d, watchers behind at most %.0f ms %s%n",
+        rate,
+        outcome.holds() ? "hold" : "do not hold",
+        outcome.puts().millisAt(99),
+        outcome.puts().refused() + outcome.puts().unanswered(),
+        outcome.behindMillis(),
+        outcome.trouble());
+    return outcome;
+  }
+
+  private Outcome attempt(int rate, int seconds) throws IOException {
     cluster.findLeader();
     Meter behind = new Meter();
     Template txn = Template.txn(KEYS, options.valueBytes());
-    long half = options.seconds() * 500_000_000L;
+    long half = seconds * 500_000_000L;
     try (LoadLoop watching = new LoadLoop(cluster.port())) {
       for (int i = 0; i < WATCHERS; i++) {
         new WatchCall(behind).startOnAll(watching.connect(), KEYS);

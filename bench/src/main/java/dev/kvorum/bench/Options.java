@@ -76,7 +76,8 @@ record Options(
         --members N        of each cluster (default 3)
         --keys N           number of keys (default 130000)
         --value-size N     bytes per value (default 256)
-        --rate N           the first rate tried, per second (default 1000)
+        --rate N           of the warm-up, and the first one tried, per second (default 1000)
+        --at N             no search: one trial at this rate
         --seconds N        for which a rate has to hold (default 15)
         --rounds N         searches per cluster, in turns (default 1)
 

@@ -28,9 +28,9 @@ final class Report {
   /// Markdown. A cell is `ours / other = ratio`, or the one side there is.
   String table() {
     StringBuilder out = new StringBuilder();
-    String leader = ofClusters ? " the leader's |" : "";
+    String leader = ofClusters ? " the leader's | the followers' |" : "";
     out.append("| row | per second | p50 ms | p99 ms | p99.9 ms | CPU-s/100k |" + leader + " resident MB |\n");
-    out.append("|---|---|---|---|---|---|---|").append(ofClusters ? "---|\n" : "\n");
+    out.append("|---|---|---|---|---|---|---|").append(ofClusters ? "---|---|\n" : "\n");
     for (Line line : lines) {
       out.append("| ").append(line.row());
       cell(out, line, "%,.0f", Sample::perSecond);
@@ -40,6 +40,7 @@ final class Report {
       cell(out, line, "%.2f", Sample::cpuPer100k);
       if (ofClusters) {
         cell(out, line, "%.2f", Sample::leaderCpuPer100k);
+        cell(out, line, "%.2f", sample -> sample.cpuPer100k() - sample.leaderCpuPer100k());
       }
       cell(out, line, "%.0f", Sample::residentMegabytes);
       out.append(" |\n");
