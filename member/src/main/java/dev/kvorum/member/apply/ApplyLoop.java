@@ -51,6 +51,7 @@ public final class ApplyLoop {
   /// Whether there were too many events to hold: then watchers read all of the turn from history.
   private boolean overflown;
   private final List<Done> done = new ArrayList<>();
+  private final List<Done> reconfigured = new ArrayList<>();
   private final List<Message> responses = new ArrayList<>();
   /// Whose entries this turn has applied; null when none.
   private @Nullable Source source;
@@ -329,7 +330,10 @@ public final class ApplyLoop {
           entry.index(), refused ? new ConfChange.V1(change.id(), change.type(), 0, change.context()) : change);
     }
     effects.applied(entry, outcome);
-    finish(waiter, outcome);
+    outcome.effects().forEach(effects::handle);
+    if (waiter != null) {
+      reconfigured.add(new Done(waiter, outcome));
+    }
   }
 
   private void finish(@Nullable Waiter waiter, ApplyOutcome outcome) {
@@ -361,15 +365,20 @@ public final class ApplyLoop {
     }
     overflown = false;
     events.clear();
-    for (Done one : done) {
-      one.waiter().applied(one.outcome());
-    }
-    done.clear();
+    answer(done);
     runBlocked();
     from.applied(List.copyOf(responses)); // before its log may let go of them
     responses.clear();
+    answer(reconfigured); // only now: raft drops their next change unless it has heard that this one is applied
     effects.turnEnded(index, turnBytes);
     turnBytes = 0;
+  }
+
+  private static void answer(List<Done> waiting) {
+    for (Done one : waiting) {
+      one.waiter().applied(one.outcome());
+    }
+    waiting.clear();
   }
 
   private void runBlocked() {
