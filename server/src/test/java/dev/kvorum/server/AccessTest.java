@@ -27,6 +27,7 @@ import dev.kvorum.api.etcdserverpb.AuthUserRevokeRoleRequest;
 import dev.kvorum.api.etcdserverpb.AuthenticateRequest;
 import dev.kvorum.api.etcdserverpb.ClusterGrpc;
 import dev.kvorum.api.etcdserverpb.CompactionRequest;
+import dev.kvorum.api.etcdserverpb.Compare;
 import dev.kvorum.api.etcdserverpb.DefragmentRequest;
 import dev.kvorum.api.etcdserverpb.DeleteRangeRequest;
 import dev.kvorum.api.etcdserverpb.DowngradeRequest;
@@ -287,6 +288,33 @@ class AccessTest {
     Map<String, MethodDescriptor<?, ?>> all = new LinkedHashMap<>();
     SERVICES.forEach(service -> service.getMethods().forEach(one -> all.put(one.getFullMethodName(), one)));
     isGuarded(all.keySet(), (method, request, token) -> heard(Objects.requireNonNull(all.get(method)), request, token));
+  }
+
+  @Test
+  void aTransactionIsJudgedByWhatLiesDeepestInItTakenOrNot() throws Exception {
+    Map<TxnRequest, Rule> nested = new LinkedHashMap<>();
+    nested.put(TxnRequest.newBuilder().addCompare(Compare.newBuilder().setKey(KEY)).build(), Rule.READER);
+    nest(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(KEY)), Rule.READER, nested);
+    nest(RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(KEY)), Rule.WRITER, nested);
+    DeleteRangeRequest deletion = DeleteRangeRequest.newBuilder().setKey(KEY).build();
+    nest(RequestOp.newBuilder().setRequestDeleteRange(deletion), Rule.WRITER, nested);
+    for (int depth = 1; depth <= 3; depth++) {
+      Map.copyOf(nested).forEach((txn, rule) -> nest(RequestOp.newBuilder().setRequestTxn(txn), rule, nested));
+    }
+    assertThat(nested).hasSize(7 * (1 + 2 + 4 + 8));
+    for (Map.Entry<TxnRequest, Rule> txn : nested.entrySet()) {
+      for (Who who : Who.values()) {
+        assertThat(heard(KVGrpc.getTxnMethod(), txn.getKey(), tokens.get(who)))
+            .as("%s by %s", txn.getKey(), who)
+            .isEqualTo(who.may(txn.getValue()) ? "" : who == Who.NOBODY ? ANONYMOUS : DENIED);
+      }
+    }
+  }
+
+  /// Adds the transactions that have `op` in either branch.
+  private static void nest(RequestOp.Builder op, Rule rule, Map<TxnRequest, Rule> into) {
+    into.put(TxnRequest.newBuilder().addSuccess(op).build(), rule);
+    into.put(TxnRequest.newBuilder().addFailure(op).build(), rule);
   }
 
   @Test
