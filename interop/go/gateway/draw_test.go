@@ -60,7 +60,8 @@ func list(of value, max int) value {
 func (m message) draw(r *rand.Rand) string {
 	var texts []string
 	for _, name := range slices.Sorted(maps.Keys(m)) {
-		fixed := name == "ID" || name == "TTL" // a server would choose them, or a lease would soon end
+		// a server would choose an id, a lease would soon end, and etcd dies of an action's number that it does not know
+		fixed := name == "ID" || name == "TTL" || name == "action"
 		if r.IntN(3) == 0 && !fixed && name != "key" && name != "name" {
 			continue
 		}
@@ -143,7 +144,7 @@ var calls = []struct {
 	{"/v3/cluster/member/remove", message{"ID": oneOf("7")}}, {"/v3/cluster/member/promote", message{"ID": oneOf("7")}},
 	{"/v3/cluster/member/update", message{"ID": oneOf("7"), "peerURLs": oneOf(`["http://127.0.0.1:1"]`)}},
 	{"/v3/maintenance/status", message{}}, {"/v3/maintenance/hashkv", message{"revision": number(60)}},
-	{"/v3/maintenance/alarm", message{"action": oneOf(`"GET"`, "0"), "alarm": oneOf(`"NONE"`, `"NOSPACE"`)}},
+	{"/v3/maintenance/alarm", message{"action": oneOf(`"GET"`), "alarm": oneOf(`"NONE"`, `"NOSPACE"`)}},
 	{"/v3/maintenance/transfer-leadership", message{"targetID": oneOf("7")}},
 	{"/v3/maintenance/downgrade", message{"action": oneOf(`"VALIDATE"`), "version": oneOf(`"3.6"`, `"3.1"`, `"x"`)}},
 	{"/v3/auth/status", message{}}, {"/v3/auth/authenticate", message{"name": oneOf(`"u1"`), "password": oneOf(`"x"`)}},

@@ -159,6 +159,7 @@ class GatewayTest {
       assertThat(late.statusCode()).as(path).isEqualTo(504);
       assertThat(late.body()).isEqualTo("{\"code\":4,\"message\":\"context deadline exceeded\"}");
     }
+    assertThat(client.ask("/v3/kv/range", "[]", "Grpc-Timeout", "1n").statusCode()).isEqualTo(400);
     assertThat(client.ask("/v3/kv/range", "{}", "Grpc-Timeout", "1s").body())
         .isEqualTo("{\"code\":3,\"message\":\"invalid grpc-timeout: 1s\"}");
   }

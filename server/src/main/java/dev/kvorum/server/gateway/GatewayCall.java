@@ -102,8 +102,10 @@ final class GatewayCall implements BridgedCall.Way, HttpExchange.BodyReader {
   }
 
   private void expire() {
-    asked = true;
-    ended(GrpcCode.DEADLINE_EXCEEDED, "context deadline exceeded");
+    if (asked || call.takesManyRequests()) { // one request is read first: if it is malformed, that is the answer
+      asked = true;
+      ended(GrpcCode.DEADLINE_EXCEEDED, "context deadline exceeded");
+    }
   }
 
   /// The answer has left, or the client has.
@@ -204,10 +206,12 @@ final class GatewayCall implements BridgedCall.Way, HttpExchange.BodyReader {
   private void hand(byte[] request) {
     if (call.takesManyRequests()) {
       call.message(request);
-    } else if (deadline != null && deadline.getDelay(TimeUnit.NANOSECONDS) <= 0) {
+      return;
+    }
+    asked = true;
+    if (deadline != null && deadline.getDelay(TimeUnit.NANOSECONDS) <= 0) {
       expire();
     } else {
-      asked = true;
       call.begin();
       call.message(request);
       call.halfClose();
@@ -215,11 +219,11 @@ final class GatewayCall implements BridgedCall.Way, HttpExchange.BodyReader {
   }
 
   private void handLast() {
-    if (!call.takesManyRequests()) {
-      call.begin();
-      call.message(new byte[0]);
+    if (call.takesManyRequests()) {
+      call.halfClose();
+    } else {
+      hand(new byte[0]);
     }
-    call.halfClose();
   }
 
   /// Who has asked for something already keeps what he has: as in etcd, nothing he says from now on is heard. (etcd

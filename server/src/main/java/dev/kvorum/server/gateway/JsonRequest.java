@@ -15,6 +15,7 @@ import java.nio.charset.CharacterCodingException;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,8 @@ final class JsonRequest {
   /// As deep as protobuf reads messages.
   private static final int DEPTH_MAX = 100;
 
-  private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]+)?");
+  /// In a text, what follows a number does not count, unless it is part of the same word.
+  private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]+)?(?![-+.\\w])");
 
   /// The longest number that is looked at: to read one takes time that grows with its square.
   private static final int NUMBER_LENGTH_MAX = 100;
@@ -58,7 +60,7 @@ final class JsonRequest {
     while (in.next() == Kind.TEXT) {
       FieldDescriptor field = field(type, text());
       if (field == null) {
-        in.skip();
+        skip();
         continue;
       }
       if (!seen.add(field)) {
@@ -73,6 +75,19 @@ final class JsonRequest {
       }
     }
     return message.build();
+  }
+
+  /// Passes over the value that comes next, however deep it is. Its texts have to be texts all the same.
+  private void skip() {
+    int depth = 0;
+    do {
+      switch (in.next()) {
+        case OBJECT, ARRAY -> depth++;
+        case OBJECT_END, ARRAY_END -> depth--;
+        case TEXT -> text();
+        default -> {}
+      }
+    } while (depth > 0);
   }
 
   private static @Nullable FieldDescriptor field(Descriptor type, String name) {
@@ -113,19 +128,20 @@ final class JsonRequest {
       return message(field.getMessageType(), depth + 1);
     }
     Kind kind = in.next();
+    String token = token(kind);
     if (field.getJavaType() == FieldDescriptor.JavaType.ENUM && kind == Kind.TEXT) {
-      return field.getEnumType().findValueByName(text());
+      return field.getEnumType().findValueByName(token);
     }
     Object value =
         switch (field.getType()) {
-          case BOOL -> kind == Kind.BOOL ? Boolean.valueOf(in.raw()) : null;
-          case STRING -> kind == Kind.TEXT ? text() : null;
-          case BYTES -> kind == Kind.TEXT ? bytes(text()) : null;
-          case ENUM -> enumValue(field, number(kind));
-          case INT32 -> inRange(number(kind), 31, true) instanceof BigInteger n ? n.intValue() : null;
-          case UINT32 -> inRange(number(kind), 32, false) instanceof BigInteger n ? n.intValue() : null;
-          case INT64 -> inRange(number(kind), 63, true) instanceof BigInteger n ? n.longValue() : null;
-          case UINT64 -> inRange(number(kind), 64, false) instanceof BigInteger n ? n.longValue() : null;
+          case BOOL -> kind == Kind.BOOL ? Boolean.valueOf(token) : null;
+          case STRING -> kind == Kind.TEXT ? token : null;
+          case BYTES -> kind == Kind.TEXT ? bytes(token) : null;
+          case ENUM -> enumValue(field, number(token));
+          case INT32 -> inRange(number(token), 31, true) instanceof BigInteger n ? n.intValue() : null;
+          case UINT32 -> inRange(number(token), 32, false) instanceof BigInteger n ? n.intValue() : null;
+          case INT64 -> inRange(number(token), 63, true) instanceof BigInteger n ? n.longValue() : null;
+          case UINT64 -> inRange(number(token), 64, false) instanceof BigInteger n ? n.longValue() : null;
           default -> throw new IllegalStateException("etcd's API has no field like " + field);
         };
     if (value == null) {
@@ -149,27 +165,37 @@ final class JsonRequest {
   }
 
   /// The whole number that stands there, as one or as a text, however it is written.
-  private @Nullable BigInteger number(Kind kind) {
-    String written = kind == Kind.TEXT ? text() : kind == Kind.NUMBER ? in.raw() : "";
-    if (written.length() > NUMBER_LENGTH_MAX || !NUMBER.matcher(written).matches()) {
+  private static @Nullable BigInteger number(String token) {
+    Matcher written = NUMBER.matcher(token);
+    if (token.length() > NUMBER_LENGTH_MAX || !token.equals(token.strip()) || !written.lookingAt()) {
       return null;
     }
     try {
-      BigDecimal number = new BigDecimal(written);
-      boolean isLong = (long) number.precision() - number.scale() > DIGITS_MAX; // `1e999999999` would fill the memory
-      return isLong ? null : number.toBigIntegerExact();
+      BigDecimal number = new BigDecimal(written.group()).stripTrailingZeros();
+      long digits = (long) number.precision() - number.scale();
+      // to write out `1e99999999` or `1e-99999999` would take minutes
+      return digits < 1 || digits > DIGITS_MAX ? null : number.toBigIntegerExact();
     } catch (ArithmeticException | NumberFormatException fractionOrTooLarge) {
       return null;
     }
   }
 
-  private static @Nullable ByteString bytes(String text) {
+  /// Line ends do not count, but for the length by which a text is taken to be padded.
+  private static @Nullable ByteString bytes(String lines) {
+    String text = lines.replace("\r", "").replace("\n", "");
+    if (lines.length() % 4 == 0 ? text.length() % 4 != 0 : text.endsWith("=")) {
+      return null;
+    }
     boolean forUrls = text.indexOf('-') >= 0 || text.indexOf('_') >= 0;
     try {
       return ByteString.copyFrom((forUrls ? Base64.getUrlDecoder() : Base64.getDecoder()).decode(text));
     } catch (IllegalArgumentException malformed) {
       return null;
     }
+  }
+
+  private String token(Kind kind) {
+    return kind == Kind.TEXT ? text() : in.raw();
   }
 
   private String text() {
@@ -181,7 +207,9 @@ final class JsonRequest {
   }
 
   private void expect(Kind kind) {
-    if (in.next() != kind) {
+    Kind found = in.next();
+    if (found != kind) {
+      var _ = token(found); // a broken text is told first
       throw invalid("syntax error " + in.position() + ": unexpected token " + in.raw());
     }
   }

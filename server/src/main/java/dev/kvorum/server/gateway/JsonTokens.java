@@ -82,18 +82,6 @@ final class JsonTokens {
     return next;
   }
 
-  /// Passes over the value that comes next, however deep it is.
-  void skip() {
-    int depth = 0;
-    do {
-      switch (next()) {
-        case OBJECT, ARRAY -> depth++;
-        case OBJECT_END, ARRAY_END -> depth--;
-        default -> {}
-      }
-    } while (depth > 0);
-  }
-
   /// The token as it was written.
   String raw() {
     return new String(json, start, end - start, StandardCharsets.UTF_8);
@@ -115,11 +103,15 @@ final class JsonTokens {
     return meant;
   }
 
-  /// Where the token stands, for people.
+  /// Where the token stands, for people: counted from the first one.
   String position() {
     int line = 1;
     int column = 1;
-    for (int i = 0; i < start; i++) {
+    int first = 0;
+    while (first < start && isBetween(json[first])) {
+      first++;
+    }
+    for (int i = first; i < start; i++) {
       if (json[i] == '\n') {
         line++;
         column = 1;

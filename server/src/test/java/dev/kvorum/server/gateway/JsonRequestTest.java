@@ -45,6 +45,7 @@ class JsonRequestTest {
       strings = {
         "{\"range_end\":\"Pz8_\",\"limit\":\"7\",\"sort_order\":\"ASCEND\",\"keys_only\":true}",
         "{\"rangeEnd\":\"Pz8/\",\"limit\":7,\"sortOrder\":1,\"keysOnly\":true}",
+        "{\"rangeEnd\":\"Pz\\n8/\",\"limit\":\"7,\",\"sortOrder\":1,\"keysOnly\":true}",
         " {\n\"limit\" : 0.7e1 , \"sort_order\":1,\"keys_only\":true,\"serializable\":false,\"range_end\":\"Pz8_\"} x",
         "{\"key\":null,\"a\":{\"b\":[1,{}]},\"limit\":7.0,\"sort_order\":\"ASCEND\",\"sort_target\":\"NONE\","
             + "\"keys_only\":true,\"range_end\":\"\\u0050z8_\"}"
@@ -67,6 +68,11 @@ class JsonRequestTest {
       value = {
         "{\"key\":\"Zm9v*\"} | proto: (line 1:8): invalid value for bytes field key: \"Zm9v*\"",
         "{\"key\":\"\\ud800\"} | proto: syntax error (line 1:8): invalid UTF-8 in string",
+        "{\"keys_only\":\"\\ud800\"} | proto: syntax error (line 1:14): invalid UTF-8 in string",
+        "{\"a\":[\"\\ud800\"]} | proto: syntax error (line 1:7): invalid UTF-8 in string",
+        "~  {\"key\":5}~ | proto: (line 1:8): invalid value for bytes field key: 5",
+        "{\"limit\":1e-99999999} | proto: (line 1:10): invalid value for int64 field limit: 1e-99999999",
+        "{\"limit\":\"7x\"} | proto: (line 1:10): invalid value for int64 field limit: \"7x\"",
         "{\"key\":5} | proto: (line 1:8): invalid value for bytes field key: 5",
         "{\"limit\":\"x\"} | proto: (line 1:10): invalid value for int64 field limit: \"x\"",
         "{\"limit\":1.5} | proto: (line 1:10): invalid value for int64 field limit: 1.5",
