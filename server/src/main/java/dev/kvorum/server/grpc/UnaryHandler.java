@@ -163,6 +163,7 @@ record UnaryHandler<Q>(RequestParser<Q> parser, Gate gate, Rpc.Handler<Q> method
         asked = null;
         gate.stats().ended(call, begun, answer, answerBytes);
       }
+      answer = null; // the call lives until its client has read all: long enough for a list to grow old in the heap
     }
 
     @Override
