@@ -73,8 +73,13 @@ public final class ReadIndex {
       return;
     }
     Reader reader = new Reader(serve, refuse, home, clock.nanos() + config.requestTimeoutNanos());
+    // Behind what its loop has in hand: all reads of that turn share a round, and none could be served before its end.
+    home.execute(() -> gather(reader));
+  }
+
+  private void gather(Reader reader) {
     if (!raftLoop.loop().offer(() -> gathering.add(reader))) {
-      refuse.accept(raftLoop.refusal());
+      reader.refuse.accept(raftLoop.refusal());
     }
   }
 
