@@ -27,32 +27,33 @@ class TcpGatewayTest {
   private @Nullable TcpGateway gateway;
 
   /// Greets with its name, then says again whatever it hears.
-  private static final class Member implements AutoCloseable {
+  private static final class Member {
     private final ServerSocket listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final Thread serving;
 
     Member(String name) throws IOException {
-      Thread.ofPlatform()
-          .daemon()
-          .start(
-              () -> {
-                while (!listening.isClosed()) {
-                  try (Socket client = listening.accept()) {
-                    client.getOutputStream().write(name.getBytes(StandardCharsets.US_ASCII));
-                    client.getInputStream().transferTo(client.getOutputStream());
-                  } catch (IOException gone) {
-                    continue;
-                  }
-                }
-              });
+      serving = Thread.ofPlatform().daemon().start(() -> serve(name));
+    }
+
+    private void serve(String name) {
+      while (!listening.isClosed()) {
+        try (Socket client = listening.accept()) {
+          client.getOutputStream().write(name.getBytes(StandardCharsets.US_ASCII));
+          client.getInputStream().transferTo(client.getOutputStream());
+        } catch (IOException gone) {
+          continue;
+        }
+      }
     }
 
     Endpoint endpoint() {
       return new Endpoint("127.0.0.1", listening.getLocalPort());
     }
 
-    @Override
-    public void close() throws IOException {
+    /// The kernel takes connections for a closed socket as long as a thread is still waiting for one.
+    void close() throws IOException, InterruptedException {
       listening.close();
+      assertThat(serving.join(Duration.ofSeconds(20))).as("the member has ended").isTrue();
     }
   }
 
@@ -69,7 +70,7 @@ class TcpGatewayTest {
   }
 
   @AfterEach
-  void stop() throws IOException {
+  void stop() throws IOException, InterruptedException {
     if (gateway != null) {
       gateway.stop();
     }
