@@ -13,6 +13,9 @@ final class LaggardRound {
   private static final int FILL_SECONDS_MAX = 900;
   private static final long ANSWERS_MILLIS_MAX = 30_000;
 
+  /// Within half a minute of the filling members remove gigabytes of log: until that is over, no cluster is idle.
+  private static final long SETTLE_MILLIS = 45_000;
+
   private final Laggard.Options options;
   private final Cluster cluster;
   private final Figures figures;
@@ -36,13 +39,20 @@ final class LaggardRound {
     Template put = Template.put(Keys.REGISTRY, PUT_VALUE_BYTES);
     try (SteadyPuts puts =
         new SteadyPuts(cluster.port(), CONNS, options.rate(), put, random -> random.nextInt(PUT_KEYS))) {
-      Thread.sleep(options.seconds() * 1_000L);
+      Thread.sleep(SETTLE_MILLIS);
       double idle = during(puts, "nothing", 0, () -> Thread.sleep(options.seconds() * 1_000L));
-      during(puts, "a follower's return", idle, follower::start);
+      during(puts, "a follower's return", idle, () -> bringBack(follower));
       figures.add("the follower's file", "MB", follower.dbBytes() / 1e6);
       figures.add("the follower's memory, at its highest", "MB", follower.peakResidentBytes() / 1e6);
-      figures.add("of it no mapped file, in the end", "MB", follower.anonymousBytes() / 1e6);
       figures.add("the leader's memory, at its highest", "MB", cluster.leader().peakResidentBytes() / 1e6);
+    }
+  }
+
+  private void bringBack(ServerProcess follower) throws IOException, InterruptedException {
+    follower.launch();
+    try (AnonymousPeak peak = new AnonymousPeak(follower.pid())) {
+      follower.awaitHealthy();
+      figures.add("the follower's memory without mapped files, at its highest", "MB", peak.bytes() / 1e6);
     }
   }
 
