@@ -223,7 +223,7 @@ public final class WalOpening implements AutoCloseable {
     }
   }
 
-  /// Most of a young segment is only reserved: reading that, too, would be a sixth of a start.
+  /// Most of a young segment is only reserved: reading that, too, would be a tenth of a start.
   private static boolean anythingBehind(DiskFile last, long offset) throws IOException {
     ByteBuffer zeros = ByteBuffer.allocate(SCAN_BYTES);
     ByteBuffer buffer = ByteBuffer.allocate(SCAN_BYTES);

@@ -38,6 +38,9 @@ final class JsonRequest {
 
   private final JsonTokens in;
 
+  /// What the token that was read last says.
+  private String token = "";
+
   private JsonRequest(byte[] json) {
     this.in = new JsonTokens(json);
   }
@@ -57,8 +60,8 @@ final class JsonRequest {
     expect(Kind.OBJECT);
     DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
     Set<FieldDescriptor> seen = new HashSet<>();
-    while (in.next() == Kind.TEXT) {
-      FieldDescriptor field = field(type, text());
+    while (next() == Kind.TEXT) {
+      FieldDescriptor field = field(type, token);
       if (field == null) {
         skip();
         continue;
@@ -67,7 +70,7 @@ final class JsonRequest {
         throw invalid(in.position() + ": duplicate field " + in.raw());
       }
       if (in.peek() == Kind.NULL) {
-        in.next();
+        next();
       } else if (field.isRepeated()) {
         elements(message, field, depth);
       } else {
@@ -77,14 +80,13 @@ final class JsonRequest {
     return message.build();
   }
 
-  /// Passes over the value that comes next, however deep it is. Its texts have to be texts all the same.
+  /// Passes over the value that comes next, however deep it is.
   private void skip() {
     int depth = 0;
     do {
-      switch (in.next()) {
+      switch (next()) {
         case OBJECT, ARRAY -> depth++;
         case OBJECT_END, ARRAY_END -> depth--;
-        case TEXT -> text();
         default -> {}
       }
     } while (depth > 0);
@@ -119,7 +121,7 @@ final class JsonRequest {
         message.addRepeatedField(field, value);
       }
     }
-    in.next();
+    next();
   }
 
   /// Null for an enum's name that nobody knows: it counts as an unknown field.
@@ -127,8 +129,7 @@ final class JsonRequest {
     if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
       return message(field.getMessageType(), depth + 1);
     }
-    Kind kind = in.next();
-    String token = token(kind);
+    Kind kind = next();
     if (field.getJavaType() == FieldDescriptor.JavaType.ENUM && kind == Kind.TEXT) {
       return field.getEnumType().findValueByName(token);
     }
@@ -194,22 +195,19 @@ final class JsonRequest {
     }
   }
 
-  private String token(Kind kind) {
-    return kind == Kind.TEXT ? text() : in.raw();
-  }
-
-  private String text() {
+  /// A broken text is refused wherever it stands, and before anything else that is wrong with it.
+  private Kind next() {
     try {
-      return in.text();
+      Kind kind = in.next();
+      token = kind == Kind.TEXT ? in.text() : in.raw();
+      return kind;
     } catch (CharacterCodingException malformed) {
       throw invalid("syntax error " + in.position() + ": invalid UTF-8 in string");
     }
   }
 
   private void expect(Kind kind) {
-    Kind found = in.next();
-    if (found != kind) {
-      var _ = token(found); // a broken text is told first
+    if (next() != kind) {
       throw invalid("syntax error " + in.position() + ": unexpected token " + in.raw());
     }
   }
