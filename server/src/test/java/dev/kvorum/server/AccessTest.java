@@ -324,6 +324,9 @@ class AccessTest {
     channel.shutdownNow();
     channel = NettyChannelBuilder.forAddress(proxy.address()).usePlaintext().build();
     try {
+      TestServer.await(
+          "the proxy has found the member",
+          () -> heard(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance(), null).isEmpty());
       everyMethodIsOpenToThoseAloneWhoMayCallIt();
     } finally {
       proxy.stop();

@@ -15,18 +15,12 @@ import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.RealDisk;
-import dev.kvorum.server.config.Arguments;
-import dev.kvorum.server.config.ServerConfig;
-import dev.kvorum.server.config.StartRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -38,24 +32,12 @@ import org.slf4j.LoggerFactory;
 
 /// Whole servers on directories as operators have them: in use, somebody else's, on a file system of their own.
 class DirectoryUseTest {
-  private static final String ANY_PORT = "http://127.0.0.1:0";
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
 
   @TempDir Path directory;
 
   private EtcdServer start(String... more) throws Exception {
-    List<String> words =
-        new ArrayList<>(
-            List.of(
-                "--data-dir=" + directory.resolve("data"), "--listen-client-urls=" + ANY_PORT,
-                "--advertise-client-urls=" + ANY_PORT, "--listen-peer-urls=" + ANY_PORT,
-                "--initial-advertise-peer-urls=" + ANY_PORT, "--initial-cluster=default=" + ANY_PORT));
-    words.addAll(List.of(more));
-    ServerConfig config = ((StartRequest.Serve) Arguments.read("etcd", words, Map.of(), () -> "")).config();
-    EtcdServer server = EtcdServer.start(config, (what, cause) -> {});
-    server.whenReady().get(30, TimeUnit.SECONDS);
-    server.serveClients();
-    return server;
+    return TestServer.start(directory, more);
   }
 
   private CompletableFuture<EtcdServer> startBeside() {

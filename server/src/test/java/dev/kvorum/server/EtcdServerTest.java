@@ -95,7 +95,7 @@ class EtcdServerTest {
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
     lines.start();
     Logger logger = (Logger) LoggerFactory.getLogger("dev.kvorum");
-    EtcdServer server = TestServer.start(config());
+    EtcdServer server = TestServer.start(config("--warning-unary-request-duration=1h", "--warning-apply-duration=1h"));
     CountDownLatch holding = new CountDownLatch(1);
     CountDownLatch refused = new CountDownLatch(1);
     Request.Put some = Request.Put.of(Bytes.utf8("k"), Bytes.EMPTY);

@@ -207,11 +207,7 @@ class GrpcProxyTest {
       KVGrpc.newBlockingStub(channel).put(put("k" + i));
     }
     for (LinkedBlockingQueue<WatchResponse> heard : watches) {
-      for (int i = 0; i < 3; i++) {
-        WatchResponse event = heard.poll(20, TimeUnit.SECONDS);
-        assertThat(event).isNotNull();
-        assertThat(event.getEvents(0).getKv().getKey().toStringUtf8()).isEqualTo("k" + i);
-      }
+      hearsAll(heard, 3);
     }
     assertThat(page("/metrics")).as("the member's").contains("\netcd_debugging_mvcc_watch_stream_total 1\n");
     assertThat(page("/proxy/metrics"))

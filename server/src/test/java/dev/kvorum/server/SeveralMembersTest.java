@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
+import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.etcdserverpb.AuthEnableRequest;
 import dev.kvorum.api.etcdserverpb.AuthGrpc;
 import dev.kvorum.api.etcdserverpb.AuthUserAddRequest;
@@ -220,12 +221,14 @@ class SeveralMembersTest {
     return joined;
   }
 
-  /// It learns of its promotion from the log.
-  private static void awaitVote(EtcdServer promoted) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-    while (promoted.member().isLearner()) {
-      assertThat(System.nanoTime() - deadline).as("still a learner").isNegative();
-      Thread.onSpinWait();
+  /// Only the leader knows when a learner has caught up, and refuses until then. @return the members afterwards
+  private static List<Member> promote(ClusterGrpc.ClusterBlockingStub cluster, MemberPromoteRequest promotion) {
+    while (true) { // until the stub's deadline
+      try {
+        return cluster.memberPromote(promotion).getMembersList();
+      } catch (StatusRuntimeException early) {
+        assertThat(early).hasMessageContaining(EtcdError.LEARNER_NOT_READY.message());
+      }
     }
   }
 
@@ -247,8 +250,8 @@ class SeveralMembersTest {
     assertThat(KVGrpc.newBlockingStub(to(second)).range(old).getHeader().getMemberId())
         .isEqualTo(second.member().memberId());
 
-    cluster(first).memberPromote(MemberPromoteRequest.newBuilder().setID(second.member().memberId()).build());
-    awaitVote(second);
+    promote(cluster(first), MemberPromoteRequest.newBuilder().setID(second.member().memberId()).build());
+    TestServer.await("it learns of its promotion from the log", () -> !second.member().isLearner());
     mustHave(second, "before");
     put(second, "after");
     mustHave(first, "after");
@@ -271,6 +274,8 @@ class SeveralMembersTest {
     EtcdServer again = start(config("m2", urlOf("m2", urls), "--initial-cluster=" + text(urls)));
     again.whenRemoved().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     assertThat(again.whenReady()).isNotDone();
+    // it may have led, and what is passed on to it is lost
+    TestServer.await("another leads", () -> server("m0").member().isLeader() || server("m1").member().isLeader());
     put(server("m1"), "without it");
     mustHave(server("m0"), "without it");
   }
@@ -286,6 +291,7 @@ class SeveralMembersTest {
     EtcdServer other = any(server -> server != leader);
     long term = other.member().raftTerm();
     leader.stop();
+    TestServer.await("nothing is passed on to who has gone", () -> other.member().raftTerm() > term);
     put(other, "after");
     assertThat(other.member().raftTerm()).as("an election that was asked for, and no other").isEqualTo(term + 1);
   }
@@ -328,6 +334,7 @@ class SeveralMembersTest {
   void whoLostItsDirectoryDoesNotFoundItsClusterAgain() throws Exception {
     Map<String, String> urls = found(3);
     EtcdServer last = removed("m2");
+    servers.values().forEach(other -> put(other, "k")); // each has applied by then that it has served
     last.stop();
     ServerConfig empty =
         config("m2", urlOf("m2", urls), "--initial-cluster=" + text(urls), "--data-dir=" + directory.resolve("new"));
@@ -467,7 +474,7 @@ class SeveralMembersTest {
     assertThatThrownBy(() -> cluster(follower).memberPromote(promotion)).hasMessageContaining("user name is empty");
     Metadata token = token(signIn(follower, "ann"));
     var ruler = MetadataUtils.newAttachHeadersInterceptor(token);
-    assertThat(cluster(follower).withInterceptors(ruler).memberPromote(promotion).getMembersList())
+    assertThat(promote(cluster(follower).withInterceptors(ruler), promotion))
         .hasSize(3)
         .noneMatch(Member::getIsLearner);
   }

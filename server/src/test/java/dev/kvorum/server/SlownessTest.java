@@ -65,7 +65,9 @@ class SlownessTest {
   }
 
   private List<ILoggingEvent> lines(String message) {
-    return List.copyOf(lines.list).stream().filter(line -> line.getMessage().equals(message)).toList();
+    synchronized (lines) { // as whoever appends
+      return lines.list.stream().filter(line -> line.getMessage().equals(message)).toList();
+    }
   }
 
   private static Map<String, Object> fields(ILoggingEvent line) {
@@ -74,17 +76,18 @@ class SlownessTest {
 
   // ---- The disk ----
 
-  /// The machine's disk, but that each sync of the log moves the clock on.
+  /// The machine's disk, but that each sync of the log only moves the clock on: a real one may be slow by itself.
   private static <T> T slow(Class<T> type, T real, Runnable synced) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
             (proxy, method, arguments) -> {
-              Object result = call(real, method, arguments);
               if (method.getName().equals("sync") && ((DiskFile) real).path().toString().endsWith(".wal")) {
                 synced.run();
+                return null;
               }
+              Object result = call(real, method, arguments);
               return result instanceof DiskFile file ? slow(DiskFile.class, file, synced) : result;
             }));
   }
@@ -128,7 +131,9 @@ class SlownessTest {
         };
     World world = new World(clock, slow(Disk.class, real.disk(), syncs), real.loops(), real.random());
     Surroundings around = new Surroundings(world, new MemoryBudget(64 << 20), PeerLinks.toNobody(), lifecycle);
-    MemberConfig config = MemberSettings.of(TestServer.config(directory, flags));
+    MemberConfig config =
+        MemberSettings.of(TestServer.config(directory, flags))
+            .withLog(log -> log.withWal(log.wal().withUnsafeNoSync(false)));
     Member member = Member.start(around, config, FirstStart.founding(config));
     ready.get(30, TimeUnit.SECONDS);
     return member;

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -28,6 +29,8 @@ public final class TestServer {
 
   private TestServer() {}
 
+  /// Without syncs: one that takes a second makes a leader resign, and a server that stops keep its directory.
+  ///
   /// @param more flags
   static ServerConfig config(Path directory, String... more) {
     List<String> words =
@@ -35,7 +38,7 @@ public final class TestServer {
             List.of(
                 "--name=m", "--data-dir=" + directory.resolve("data"), "--listen-client-urls=" + ANY_PORT,
                 "--advertise-client-urls=" + ANY_PORT, "--listen-peer-urls=" + ANY_PORT,
-                "--initial-advertise-peer-urls=" + ANY_PORT));
+                "--initial-advertise-peer-urls=" + ANY_PORT, "--unsafe-no-fsync"));
     words.addAll(List.of(more));
     StartRequest request = Arguments.read("etcd", words, Map.of(), () -> "");
     assertThat(request).isInstanceOf(StartRequest.Serve.class);
@@ -67,6 +70,15 @@ public final class TestServer {
     GrpcProxy proxy = new GrpcProxy(((StartRequest.Mediate) request).config(), loops, Connections.unlimited());
     proxy.start();
     return proxy;
+  }
+
+  /// Waits for what another thread brings about.
+  static void await(String what, Callable<Boolean> condition) throws Exception {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+    while (!condition.call()) {
+      assertThat(System.nanoTime() - deadline).as(what).isNegative();
+      Thread.yield();
+    }
   }
 
   /// Puts without a connection.

@@ -110,6 +110,7 @@ class HttpInPiecesTest {
     CountDownLatch behind = new CountDownLatch(1);
     HttpHandler handler = exchange -> new Zeros(exchange, LARGE, written, behind::countDown).goOn();
     try (Socket socket = connect(handler, PATIENT)) {
+      socket.setReceiveBufferSize(1 << 20); // left to themselves, newer kernels let it grow to 32 MiB
       send(socket, "GET / HTTP/1.1\r\nHost: a\r\n\r\n");
       head(socket.getInputStream());
       assertThat(behind.await(20, TimeUnit.SECONDS)).as("the server waits").isTrue();

@@ -66,6 +66,7 @@ class SocketClusterTest {
         MemberConfig.of(name, root.resolve(name))
             .withAdvertised(List.of(port.url().text()), List.of("http://127.0.0.1:1"))
             .withCluster(cluster -> cluster.withInitial(founders))
+            .withLog(log -> log.withWal(log.wal().withUnsafeNoSync(true))) // a leader resigns over a slow sync
             .withLog(log -> log.withSnapshotEntries(200).withCatchupEntries(50));
     return new TestMember(config, port, loops, services, nanosPerEntry);
   }
