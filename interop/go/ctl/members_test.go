@@ -15,7 +15,7 @@ import (
 func startThree(t *testing.T, name, binary, etcdctl string) *target {
 	var members []*harness.Member
 	var all []string
-	values := map[string]string{"PEER3": fmt.Sprintf("http://127.0.0.1:%d", harness.FreePort(t))}
+	values := map[string]string{"PEER3": freeURL(t)}
 	for i := range 3 {
 		m := harness.NewMember(t, name, binary)
 		peer := fmt.Sprintf("http://127.0.0.1:%d", m.PeerPort)
@@ -28,6 +28,7 @@ func startThree(t *testing.T, name, binary, etcdctl string) *target {
 			"--advertise-client-urls=http://" + m.Endpoint(),
 			"--initial-advertise-peer-urls=" + values[fmt.Sprintf("PEER%d", i)],
 			"--initial-cluster=" + strings.Join(all, ","),
+			"--election-timeout=5000", // who leads is compared: no slow moment may change that
 		}
 		m.Launch(t)
 	}
@@ -37,10 +38,12 @@ func startThree(t *testing.T, name, binary, etcdctl string) *target {
 		m.AwaitReady(t)
 		x.awaitOutput(t, []string{"member", "list"}, fmt.Sprintf(", started, m%d,", i)) // members tell their names once they serve
 		x.run(ctl("member list").naming(fmt.Sprintf("ID%d", i), fmt.Sprintf(`(\w+), started, m%d`, i)))
+		newTarget(t, m, etcdctl).awaitOutput(t, []string{"endpoint", "status", "-w", "json"}, `"storageVersion":"3.7.0"`)
 	}
-	x.awaitOutput(t, []string{"endpoint", "status", "-w", "json"}, `"storageVersion":"3.7.0"`)
 	return x
 }
+
+func freeURL(t *testing.T) string { return fmt.Sprintf("http://127.0.0.1:%d", harness.FreePort(t)) }
 
 // inAnyOrder compares rows without regard to their order, which is that of
 // the members' ids.
@@ -70,7 +73,7 @@ func TestThreeMembers(t *testing.T) {
 		newMask(`│ \d+ │ N │`, "│ TERM │ N │"),
 		newMask(`("raft_?[tT]erm":|"RaftTerm" : )\d+`, "${1}TERM"),
 		newMask(`(│ N │ N │) \d+ │`, "$1 N │"),
-		newMask(`\b(\d{15,20}|[0-9a-f]{15,16})\b`, "ID"),
+		newMask(`\b(\d{11,20}|[0-9a-f]{11,16})\b`, "ID"), // printed without leading zeros; a hash has ten digits at most
 	}
 	cluster := func(line string) step { return ctl(line).masking(masks...).inAnyOrder() }
 	leadBy := func(i int) step { return cluster(fmt.Sprintf("move-leader $ID%d --endpoints $EP1,$EP2", i)) }
@@ -106,6 +109,9 @@ func TestThreeMembers(t *testing.T) {
 		cluster("member remove $ID3"), cluster("member remove $ID3"), cluster("member list"),
 	)
 	for _, f := range []string{"simple", "json", "fields", "table"} {
+		for _, side := range b.all { // an id is made of the URL and the second, and one that was removed is refused
+			side.values["PEER3"] = freeURL(t)
+		}
 		b.run(
 			cluster("member add m3 --learner --peer-urls $PEER3 -w "+f),
 			cluster("member list").naming("ID3", `(\w+), unstarted`),

@@ -128,10 +128,11 @@ func TestPasswordsAreAskedForAndNotShown(t *testing.T) {
 func TestTransactionsWatchesAndLocksAtATerminal(t *testing.T) {
 	b := startPairs(t)
 	lease := newMask(`/[0-9a-f]{10,16}`, "/LEASE")
-	b.atTerminals(ctl("txn -i"), types("compares:", "ver(\"a\") = \"0\"\n\n"), types("success", "put a 1\nget a\n\n"),
-		types("failure", "\n"))
-	b.atTerminals(ctl("watch -i"), types("", "watch a --rev 2\n"), types("PUT", interrupt))
-	b.atTerminals(ctl("lock m").masking(lease), types("m/", interrupt))
-	b.atTerminals(ctl("elect e me").masking(lease), types("me", interrupt))
+	// Nothing is typed before the last byte of an output: the echo would land in its middle.
+	b.atTerminals(ctl("txn -i"), types("compares:\r\n", "ver(\"a\") = \"0\"\n\n"),
+		types("del):\r\n", "put a 1\nget a\n\n"), types("del):\r\n", "\n"))
+	b.atTerminals(ctl("watch -i"), types("", "watch a --rev 2\n"), types("PUT\r\na\r\n1\r\n", interrupt))
+	b.atTerminals(ctl("lock m").masking(lease), types("\r\n\r\n", interrupt))
+	b.atTerminals(ctl("elect e me").masking(lease), types("me\r\n", interrupt))
 	b.run(ctl("get '' --prefix --keys-only"))
 }

@@ -59,7 +59,8 @@ func TestCommandLinesThatAreWrong(t *testing.T) {
 		ctl("role grant-permission r read '' --from-key --prefix"), ctl("role revoke-permission r"),
 		ctl("role revoke-permission r k e --prefix"), ctl("auth enable a"), ctl("auth disable a"), ctl("auth status a"),
 		ctl("member add m http://127.0.0.1:1 HTTP://x"), ctl("member update 1"),
-		ctl("endpoint status extra"), ctl("endpoint hashkv --rev x"), ctl("snapshot save a b"), ctl("downgrade validate a b"),
+		ctl("endpoint status extra").masking(maskSizes, maskPercent, maskIndexes),
+		ctl("endpoint hashkv --rev x"), ctl("snapshot save a b"), ctl("downgrade validate a b"),
 		ctl("downgrade enable a b"), ctl("downgrade enable"), ctl("downgrade enable ''"), ctl("downgrade cancel extra"),
 		ctl("move-leader a b"), ctl("version extra"), ctl("options extra"),
 	)

@@ -77,9 +77,9 @@ func TestAClusterToPlayWith(t *testing.T) {
 	must(t, err)
 	must(t, syscall.Kill(leader, syscall.SIGKILL))
 	must(t, cluster.AwaitLog("is back as process", patience))
-	if next := p.find(cluster, `leads, as process (\d+)`); next == strconv.Itoa(leader) {
-		t.Errorf("nobody else leads:\n%s", cluster.Output())
-	}
+	await(t, "somebody else leads", func() bool {
+		return p.find(cluster, `leads, as process (\d+)`) != strconv.Itoa(leader)
+	})
 	second := harness.Run(patience, "", nil, filepath.Join(p.home, "bin", "cluster"))
 	if second.Status != 1 || !strings.Contains(second.Stderr, "does it run already?") {
 		t.Errorf("a second one on the same data: %+v", second)

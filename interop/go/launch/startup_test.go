@@ -81,8 +81,12 @@ func TestScriptsCanCallTheToolsAThousandTimes(t *testing.T) {
 	t.Log("\n" + table)
 
 	put := append([]string{ours}, commands[0]...)
-	cached := medianCost(t, 5, nil, put...).cpu
-	plain := medianCost(t, 5, []string{"KVORUM_JAVA_OPTS=-XX:AOTMode=off"}, put...).cpu
+	var cached, plain time.Duration
+	const turns = 9
+	for range turns { // in turns, so that a change in the machine's speed meets both
+		cached += costOf(t, nil, put...).cpu / turns
+		plain += costOf(t, []string{"KVORUM_JAVA_OPTS=-XX:AOTMode=off"}, put...).cpu / turns
+	}
 	if cached > plain*2/3 {
 		t.Errorf("a put takes %v of processor time, and %v without the start-up cache: is it taken?", cached, plain)
 	}

@@ -39,7 +39,7 @@ func sides(t *testing.T) []side {
 	}
 	run("del", "key1", "key15")
 	run("lease", "grant", "6000")
-	run("compact", "12")
+	run("compact", "12", "--physical") // else the files may hold half of it
 	file := filepath.Join(t.TempDir(), "snapshot")
 	run("snapshot", "save", file)
 	m.Terminate(t)
