@@ -1,8 +1,6 @@
 package dev.kvorum.interop;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,8 +22,8 @@ final class EtcdProcess implements AutoCloseable {
 
   private EtcdProcess(Path directory, String scheme, String... flags) throws IOException {
     log = directory.resolve("etcd.log");
-    clientUrl = scheme + "://127.0.0.1:" + freePort();
-    int peerPort = freePort();
+    clientUrl = scheme + "://127.0.0.1:" + Ports.free();
+    int peerPort = Ports.free();
     String peerUrl = "http://127.0.0.1:" + peerPort;
     commandLine = new ArrayList<>();
     commandLine.addAll(
@@ -102,12 +100,6 @@ final class EtcdProcess implements AutoCloseable {
       process.waitFor();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 }

@@ -200,6 +200,7 @@ final class ClientLoad implements AutoCloseable {
     rethrow(watcher);
     leases.forEach(
         (key, lease) -> {
+          Patience.until("the doubt about " + key + " ends", Patience.LONG, () -> lease.hold() != Lease.Hold.DOUBTFUL);
           if (lease.hold() != Lease.Hold.SURE || etcd.keys().get(key).isEmpty()) {
             throw new Finding.Found("leases live", key + " is " + lease.hold());
           }

@@ -38,9 +38,10 @@ final class Load implements AutoCloseable {
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<Future<?>> askers = new ArrayList<>();
   private final List<Future<?>> probes = new ArrayList<>();
-  private final List<Future<?>> watches = new ArrayList<>();
+  /// Watchers and holders of leases, who go on until the last keys have been read, however long that takes.
+  private final List<Future<?>> stayers = new ArrayList<>();
   private volatile boolean asking = true;
-  private volatile boolean watching = true;
+  private volatile boolean staying = true;
 
   private Load(Cluster cluster) {
     this.cluster = cluster;
@@ -78,11 +79,11 @@ final class Load implements AutoCloseable {
 
   private void begin(LeaseHolder holder) {
     leases.add(holder);
-    askers.add(
+    stayers.add(
         threads.submit(
             () -> {
               long next = System.nanoTime();
-              while (asking) {
+              while (staying) {
                 if (System.nanoTime() >= next) {
                   next = System.nanoTime() + holder.stepNanos();
                 }
@@ -94,11 +95,11 @@ final class Load implements AutoCloseable {
 
   private void begin(Watcher watcher) {
     watchers.add(watcher);
-    watches.add(
+    stayers.add(
         threads.submit(
             () -> {
-              while (watching) {
-                watcher.follow(() -> watching);
+              while (staying) {
+                watcher.follow(() -> staying);
               }
               return null;
             }));
@@ -154,7 +155,7 @@ final class Load implements AutoCloseable {
   }
 
   private void requireNothingFound() {
-    Stream.concat(askers.stream(), watches.stream()).filter(Future::isDone).forEach(Load::rethrow);
+    Stream.concat(askers.stream(), stayers.stream()).filter(Future::isDone).forEach(Load::rethrow);
   }
 
   /// Waits for the end of a client, and fails as it did.
@@ -222,8 +223,8 @@ final class Load implements AutoCloseable {
         throw new Finding.Found("leases live", lease.key().toStringUtf8() + " is gone, though its lease was renewed");
       }
     }
-    watching = false;
-    watches.forEach(Load::rethrow);
+    staying = false;
+    stayers.forEach(Load::rethrow);
     return Verdict.of(
         history.operations(),
         watchers.stream().map(Watcher::watching).toList(),
@@ -234,7 +235,7 @@ final class Load implements AutoCloseable {
   @Override
   public void close() {
     asking = false;
-    watching = false;
+    staying = false;
     threads.shutdownNow();
   }
 }

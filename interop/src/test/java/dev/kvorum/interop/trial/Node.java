@@ -3,6 +3,7 @@ package dev.kvorum.interop.trial;
 import dev.kvorum.api.etcdserverpb.MaintenanceGrpc;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
+import dev.kvorum.interop.Ports;
 import dev.kvorum.sim.Finding;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -42,8 +43,8 @@ final class Node implements AutoCloseable {
     this.program = program;
     this.host = host;
     this.directory = directory;
-    this.clientPort = host.freePort();
-    this.peerPort = host.freePort();
+    this.clientPort = Ports.free();
+    this.peerPort = Ports.free();
     this.channel =
         NettyChannelBuilder.forAddress(host.address(), clientPort)
             .usePlaintext()
