@@ -106,10 +106,8 @@ class SteadyPutsTest {
 
   @Test
   void aStallCountsAgainstEveryPutThatWasDueDuringIt() throws IOException {
+    service.hold(); // from the first: an answer still on its way would shorten the gap
     try (SteadyPuts puts = puts(2_000)) {
-      Tally calm = puts.count();
-      await(() -> calm.answered() >= 100);
-      service.hold();
       Tally stalled = puts.count();
       await(() -> stalled.unanswered() > 0);
       long begun = System.nanoTime();
@@ -117,7 +115,7 @@ class SteadyPutsTest {
       double heldMillis = (System.nanoTime() - begun) / 1e6;
       puts.count();
       service.release();
-      await(() -> stalled.unanswered() == 0 && calm.unanswered() == 0);
+      await(() -> stalled.unanswered() == 0);
       assertThat(stalled.answered()).isGreaterThanOrEqualTo(400);
       // The first one due has waited for all of it.
       assertThat(stalled.millisAt(100)).isGreaterThanOrEqualTo(heldMillis * 0.99);

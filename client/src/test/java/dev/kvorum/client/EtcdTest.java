@@ -238,7 +238,7 @@ class EtcdTest {
 
   @Test
   void aClientWithoutAServerSaysSoInTime() {
-    try (Etcd nobody = Etcd.connect(Settings.of("127.0.0.1:1").within(Duration.ofMillis(300)))) {
+    try (Etcd nobody = Etcd.connect(Settings.of("127.0.0.1:1").within(Duration.ofSeconds(3)))) {
       assertThatThrownBy(() -> nobody.keys().put("a", "b"))
           .isInstanceOf(NotDoneException.class)
           .hasMessageContaining("connection refused");

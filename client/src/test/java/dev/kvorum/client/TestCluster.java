@@ -45,10 +45,13 @@ final class TestCluster implements AutoCloseable {
     return cluster;
   }
 
-  /// Below those that the kernel gives to outgoing connections.
-  private static int freePort() throws IOException {
+  /// Below those that the kernel gives to outgoing connections, and none that is meant for another listener.
+  private int freePort() throws IOException {
     while (true) {
       int port = ThreadLocalRandom.current().nextInt(11_000, 31_000);
+      if (clientPorts.contains(port) || peerPorts.contains(port)) {
+        continue;
+      }
       try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
         return socket.getLocalPort();
       } catch (BindException taken) {

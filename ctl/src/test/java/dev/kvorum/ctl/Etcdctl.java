@@ -67,7 +67,11 @@ final class Etcdctl implements AutoCloseable {
 
   /// @param variables beside the one that says where the server is, unless a flag does
   Outcome run(String input, Map<String, String> variables, String... words) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    return runInto(new ByteArrayOutputStream(), input, variables, words);
+  }
+
+  /// @param out its stdout, at which others may look meanwhile
+  Outcome runInto(ByteArrayOutputStream out, String input, Map<String, String> variables, String... words) {
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     int status = run(new ByteArrayInputStream(NativeText.encode(input)), out, err, variables, words);
     return new Outcome(status, NativeText.decode(out.toByteArray()), err.toString(StandardCharsets.UTF_8));

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.ctl.Etcdctl.Outcome;
+import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -37,7 +39,9 @@ class LockCommandTest {
 
   @Test
   void whoIsInterruptedLetsTheNextOneIn() throws Exception {
-    Running first = Running.start("lock n");
+    Shown key = new Shown("\n\n");
+    Running first = Running.start("lock n", key);
+    key.await(); // the server has it before the command knows that it holds the lock
     awaitKeys("n/", 1);
     Running second = Running.start("lock n");
     awaitKeys("n/", 2);
@@ -68,8 +72,12 @@ class LockCommandTest {
   /// A command line that goes on beside the test.
   private record Running(Thread thread, CompletableFuture<Outcome> shown) {
     static Running start(String line) {
+      return start(line, new ByteArrayOutputStream());
+    }
+
+    static Running start(String line, ByteArrayOutputStream out) {
       CompletableFuture<Outcome> shown = new CompletableFuture<>();
-      Thread thread = new Thread(() -> shown.complete(tool.run(line)), line);
+      Thread thread = new Thread(() -> shown.complete(tool.runInto(out, "", Map.of(), line.split(" "))), line);
       thread.start();
       return new Running(thread, shown);
     }

@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.ctl.Etcdctl.Outcome;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -27,29 +24,6 @@ class WatchCommandTest {
   @AfterAll
   static void stopServer() throws Exception {
     etcdctl.close();
-  }
-
-  /// Bytes that tell when they hold `awaited`.
-  private static final class Shown extends ByteArrayOutputStream {
-    private final String awaited;
-    private final CountDownLatch seen = new CountDownLatch(1);
-
-    Shown(String awaited) {
-      this.awaited = awaited;
-    }
-
-    @Override
-    public synchronized void write(byte[] bytes, int offset, int length) {
-      super.write(bytes, offset, length);
-      if (toString(StandardCharsets.UTF_8).contains(awaited)) {
-        seen.countDown();
-      }
-    }
-
-    String await() throws InterruptedException {
-      assertThat(seen.await(30, TimeUnit.SECONDS)).as("%s in %s", awaited, this).isTrue();
-      return toString(StandardCharsets.UTF_8);
-    }
   }
 
   private static String watch(String until, String... words) throws InterruptedException {

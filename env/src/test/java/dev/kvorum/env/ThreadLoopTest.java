@@ -84,10 +84,11 @@ class ThreadLoopTest {
     Loop loop = loops.loop("t", 10, () -> {}, failure -> {});
     loop.execute(
         () -> {
-          loop.schedule(TimeUnit.MILLISECONDS.toNanos(500), done::countDown);
+          Runnable early = () -> seen.add("early"); // linking a lambda takes time: not while the timers run
           loop.schedule(TimeUnit.MILLISECONDS.toNanos(400), () -> seen.add("late"));
-          loop.schedule(0, () -> seen.add("early"));
+          loop.schedule(0, early);
           loop.schedule(TimeUnit.MILLISECONDS.toNanos(200), () -> seen.add("never")).cancel();
+          loop.schedule(TimeUnit.MILLISECONDS.toNanos(500), done::countDown);
         });
     await(done);
     loop.stop();

@@ -2,7 +2,6 @@ package dev.kvorum.client.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
@@ -12,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -46,29 +44,29 @@ class SecuredTest {
     return Path.of(Objects.requireNonNull(SecuredTest.class.getResource("/tls/" + name)).toURI());
   }
 
-  private static void range(String endpoint, @Nullable Tls tls, Duration patience) throws Exception {
+  private static void range(String endpoint, @Nullable Tls tls) throws Exception {
     try (Cluster cluster = new Cluster(ClusterSettings.of(List.of(endpoint)).withTls(tls))) {
-      cluster.ask("etcdserverpb.KV/Range", RANGE, CallOptions.within(patience)).get(30, TimeUnit.SECONDS);
+      cluster.ask("etcdserverpb.KV/Range", RANGE, CallOptions.within(Duration.ofSeconds(20))).get(30, TimeUnit.SECONDS);
     }
   }
 
   private static String whyNot(String endpoint, @Nullable Tls tls) {
-    ExecutionException failure =
-        catchThrowableOfType(ExecutionException.class, () -> range(endpoint, tls, Duration.ofMillis(1_500)));
-    Throwable end = Objects.requireNonNull(failure.getCause());
-    assertThat(end).hasMessage("context deadline exceeded");
-    return String.valueOf(Objects.requireNonNull(end.getCause()).getMessage());
+    try (Cluster cluster = new Cluster(ClusterSettings.of(List.of(endpoint)).withTls(tls))) {
+      Throwable end = Unreachable.failureOf(cluster);
+      assertThat(end).hasMessage("context deadline exceeded");
+      return String.valueOf(Objects.requireNonNull(end.getCause()).getMessage());
+    }
   }
 
   @Test
   void whoHasACertificateAndTrustsTheRightAuthorityIsServed() throws Exception {
     Tls right = new Tls(file("ca.pem"), file("client.pem"), file("client-key.pem"), true);
-    range(server.endpoint(), right, Duration.ofSeconds(20));
-    range(server.endpoint().replace("https://", ""), right, Duration.ofSeconds(20));
-    range(server.endpoint().replace("127.0.0.1", "localhost"), right, Duration.ofSeconds(20));
+    range(server.endpoint(), right);
+    range(server.endpoint().replace("https://", ""), right);
+    range(server.endpoint().replace("127.0.0.1", "localhost"), right);
     // whoever asks for it believes anybody
     Tls careless = new Tls(null, file("client.pem"), file("client-key.pem"), false);
-    range(server.endpoint(), careless, Duration.ofSeconds(20));
+    range(server.endpoint(), careless);
   }
 
   @Test
@@ -76,8 +74,8 @@ class SecuredTest {
     Tls right = new Tls(file("ca.pem"), file("client.pem"), file("client-key.pem"), true);
     Path path = directory.resolve("localhost:1");
     try (UnixRelay relay = new UnixRelay(path, server.served().clientAddresses().get(0))) {
-      range("unixs:" + path, right, Duration.ofSeconds(20));
-      range("unix://" + path, right, Duration.ofSeconds(20));
+      range("unixs:" + path, right);
+      range("unix://" + path, right);
     }
     assertThat(whyNot("unixs:" + directory.resolve("nobody"), right))
         .endsWith("nobody: connect: no such file or directory\"");

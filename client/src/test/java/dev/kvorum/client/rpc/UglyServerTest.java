@@ -111,9 +111,11 @@ class UglyServerTest {
 
   @Test
   void whoSendsToAWindowThatNeverOpensWaitsAsLongAsHeLikes() throws Exception {
-    try (CallStream call = cluster.open(WRITE, CallOptions.within(Duration.ofMillis(300)))) {
-      try (Talk talk = server.accept()) {
-        talk.send(Frame.SETTINGS, 0, 0, new byte[] {0, 4, 0, 0, 0, 0});
+    try (Talk talk = server.accept()) {
+      talk.send(Frame.SETTINGS, 0, 0, new byte[] {0, 4, 0, 0, 0, 0});
+      talk.send(Frame.PING, 0, 0, new byte[8]);
+      talk.await(Frame.PING); // the connection stands before the call's time runs
+      try (CallStream call = cluster.open(WRITE, CallOptions.within(Duration.ofMillis(300)))) {
         assertThatThrownBy(() -> call.send(REQUEST)).hasMessage("context deadline exceeded");
         talk.await(Frame.RST_STREAM);
         // the others are none the worse for it
@@ -296,7 +298,7 @@ class UglyServerTest {
 
   private static ClusterSettings impatient(ClusterSettings usual) {
     Duration time = Duration.ofMillis(50);
-    Duration timeout = Duration.ofMillis(200);
+    Duration timeout = Duration.ofSeconds(3); // within which the test has to answer the first ping
     return new ClusterSettings(usual.endpoints(), null, null, time, timeout, 1_000, 1_000);
   }
 
@@ -329,7 +331,7 @@ class UglyServerTest {
     server.close();
     cluster.close();
     try (Cluster nowhere = new Cluster(server.settings())) {
-      CallException failure = failureOf(nowhere.ask(READ, REQUEST, CallOptions.within(Duration.ofMillis(300))));
+      CallException failure = Unreachable.failureOf(nowhere);
       assertThat(failure).hasMessage("context deadline exceeded");
       assertThat(failure.reached()).isFalse();
       assertThat(failure.getCause())
