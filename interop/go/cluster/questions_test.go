@@ -1,7 +1,9 @@
 package cluster
 
 import (
+	"bytes"
 	"context"
+	"encoding/binary"
 	"fmt"
 	"io"
 	"net/http"
@@ -14,7 +16,7 @@ import (
 	"kvorum.dev/interop/harness"
 )
 
-const leaseID = 77
+const leaseID, leaseTTL = 77, 10_000
 
 // question is what one member asks another, as bytes.
 type question struct{ method, path, clusterID, body string }
@@ -60,6 +62,7 @@ var questions = []question{
 // prepare gives a fresh member the same history as any other.
 func prepare(t *testing.T, m *harness.Member) {
 	t.Helper()
+	m.AwaitStorageVersion(t)
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 	defer cancel()
 	conn := m.Dial(t)
@@ -72,10 +75,20 @@ func prepare(t *testing.T, m *harness.Member) {
 	if _, err := kv.Compact(ctx, &pb.CompactionRequest{Revision: 2, Physical: true}); err != nil {
 		t.Fatal(err)
 	}
-	lease := &pb.LeaseGrantRequest{ID: leaseID, TTL: 10_000}
+	lease := &pb.LeaseGrantRequest{ID: leaseID, TTL: leaseTTL}
 	if _, err := pb.NewLeaseClient(conn).LeaseGrant(ctx, lease); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// justRenewed gives a LeaseInternalResponse back the whole seconds, up to a
+// minute, that have passed since the renewal.
+func justRenewed(body []byte) []byte {
+	left := func(seconds uint64) []byte { return binary.AppendUvarint([]byte{0x18}, seconds) }
+	for passed := range uint64(60) {
+		body = bytes.Replace(body, left(leaseTTL-1-passed), left(leaseTTL-1), 1)
+	}
+	return body
 }
 
 // ask returns status, headers and body as one text.
@@ -104,6 +117,9 @@ func ask(t *testing.T, m *harness.Member, q question) string {
 		t.Fatalf("%s: %v", m.Name, err)
 	}
 	response.Header.Del("Date")
+	if q.body == inner(leaseID) {
+		body = justRenewed(body)
+	}
 	return fmt.Sprintf("%d %v %q", response.StatusCode, response.Header, body)
 }
 

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -22,34 +21,20 @@ type run struct {
 	watches []*watchPair
 }
 
-func startRun(t *testing.T, seed int64) *run {
-	real, ours := harness.StartReference(t), harness.StartSubject(t)
+func startRun(t *testing.T, seed int64, flags ...string) *run {
+	real, ours := harness.StartReference(t, flags...), harness.StartSubject(t, flags...)
 	p := &pair{
 		t: t, real: newSide(t, real), ours: newSide(t, ours),
 		kinds: map[string]int{}, refusals: map[string]int{},
 	}
-	awaitClusterVersion(t, p.real)
-	awaitClusterVersion(t, p.ours)
+	real.AwaitStorageVersion(t)
+	ours.AwaitStorageVersion(t)
 	p.witness = watchEverything(t, p.real)
 	r := &run{pair: p, world: &world{draw: newDraw(seed), revision: 1, compacted: -1}}
 	for _, k := range []kind{mixed, live, waiting, mixed} {
 		r.watches = append(r.watches, p.openWatch(t, k))
 	}
 	return r
-}
-
-// awaitClusterVersion waits for the last thing a start brings into the log.
-// It asks by HTTP, where it is not counted how often.
-func awaitClusterVersion(t *testing.T, s *side) {
-	for deadline := time.Now().Add(callTimeout); ; time.Sleep(10 * time.Millisecond) {
-		versions := fetch(t, s.member, "/version")
-		if strings.Contains(versions, `"storage":"3.7.0"`) {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("%s has no storage version: %s", s.name, versions)
-		}
-	}
 }
 
 func TestTheSameRequestsGetTheSameAnswers(t *testing.T) {

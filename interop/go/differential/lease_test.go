@@ -12,7 +12,7 @@ import (
 // TestAnExpiredLeaseDeletesItsKeysInOneRevision is apart from the random
 // requests, as only time decides when a lease expires.
 func TestAnExpiredLeaseDeletesItsKeysInOneRevision(t *testing.T) {
-	r := startRun(t, harness.Seed(t))
+	r := startRun(t, harness.Seed(t), "--unsafe-no-fsync") // five writes must fit into a lease of two seconds
 	s := r.watches[0]
 	r.createWatcher(s, &pb.WatchCreateRequest{Key: []byte("l/"), RangeEnd: []byte("l0"), PrevKv: true})
 	for _, ttl := range []int64{0, -5, 1, 2} { // all raised to the minimum

@@ -200,7 +200,8 @@ func keepAliveCall(ids ...int64) call {
 			return answer{err: err}
 		}
 		for _, id := range ids {
-			if err := stream.Send(&pb.LeaseKeepAliveRequest{ID: id}); err != nil {
+			// of a stream that is refused already, only Recv tells why
+			if err := stream.Send(&pb.LeaseKeepAliveRequest{ID: id}); err != nil && !errors.Is(err, io.EOF) {
 				return answer{a.messages, err}
 			}
 			m, err := stream.Recv()

@@ -46,8 +46,8 @@ func TestSeveralUsersGetTheSameAnswers(t *testing.T) {
 	began := time.Now()
 	real := newSide(t, harness.StartReference(t, "--bcrypt-cost=4"))
 	ours := newSide(t, harness.StartSubject(t, "--bcrypt-cost=4"))
-	awaitClusterVersion(t, real)
-	awaitClusterVersion(t, ours)
+	real.member.AwaitStorageVersion(t)
+	ours.member.AwaitStorageVersion(t)
 	p := &pair{t: t, real: real, ours: ours, kinds: map[string]int{}, refusals: map[string]int{}}
 	s := &society{
 		run:    &run{pair: p, world: &world{draw: newDraw(seed), revision: 1, compacted: -1}},

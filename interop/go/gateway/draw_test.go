@@ -60,8 +60,9 @@ func list(of value, max int) value {
 func (m message) draw(r *rand.Rand) string {
 	var texts []string
 	for _, name := range slices.Sorted(maps.Keys(m)) {
-		// a server would choose an id, a lease would soon end, and etcd dies of an action's number that it does not know
-		fixed := name == "ID" || name == "TTL" || name == "action"
+		// a server would choose an id, a lease would soon end, etcd dies of an action's number that it does not know,
+		// and the hash at a compaction's revision changes when that compaction ends
+		fixed := name == "ID" || name == "TTL" || name == "action" || name == "physical"
 		if r.IntN(3) == 0 && !fixed && name != "key" && name != "name" {
 			continue
 		}
@@ -135,7 +136,7 @@ var calls = []struct {
 	{"/v3/kv/put", puts}, {"/v3/kv/put", puts}, {"/v3beta/kv/put", puts}, {"/v3/kv/deleterange", deletions},
 	{"/v3/kv/txn", message{"compare": list(compares.draw, 2), "success": list(operation, 3), "failure": list(operation, 3)}},
 	{"/v3/kv/txn", message{"compare": list(compares.draw, 2), "success": list(operation, 3), "failure": list(operation, 3)}},
-	{"/v3/kv/compaction", message{"revision": number(8)}},
+	{"/v3/kv/compaction", message{"revision": number(8), "physical": oneOf("true")}},
 	{"/v3/lease/grant", message{"ID": lease, "TTL": oneOf("600", `"600"`, "9000000001")}},
 	{"/v3/lease/revoke", message{"ID": lease}}, {"/v3/kv/lease/revoke", message{"ID": lease}},
 	{"/v3/lease/timetolive", message{"ID": lease, "keys": oneOf("false")}},

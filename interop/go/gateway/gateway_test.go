@@ -120,6 +120,8 @@ func TestRequestsAreAnsweredAlike(t *testing.T) {
 	seed := harness.Seed(t)
 	r := rand.New(rand.NewPCG(uint64(seed), 0))
 	real, ours := harness.StartReference(t, "--bcrypt-cost=4"), harness.StartSubject(t, "--bcrypt-cost=4")
+	real.AwaitStorageVersion(t)
+	ours.AwaitStorageVersion(t)
 	statuses := map[int]int{}
 	different := 0
 	requests := harness.Count(t, "KVORUM_REQUESTS", 2500)
@@ -169,6 +171,9 @@ func TestLocksAndElectionsAreAnsweredAlike(t *testing.T) {
 	}
 }
 
+// progress is in the answer to a progress request.
+const progress = `"watch_id":"-1"`
+
 // lines reads a stream up to the line that has the text last, at most 1,000.
 func lines(t *testing.T, m *harness.Member, path, body, last string) []any {
 	t.Helper()
@@ -189,6 +194,10 @@ func lines(t *testing.T, m *harness.Member, path, body, last string) []any {
 	for len(all) < 1000 && scanner.Scan() {
 		all = append(all, meaning(scanner.Text()))
 		if last != "" && strings.Contains(scanner.Text(), last) {
+			// in etcd, progress may overtake the news that the watch is created
+			if last == progress && len(all) == 2 && m.Binary == harness.Reference() && scanner.Scan() {
+				return slices.Insert(all, 1, meaning(scanner.Text()))
+			}
 			return all
 		}
 	}
@@ -210,7 +219,7 @@ func TestStreamsHaveTheSameLines(t *testing.T) {
 		{"/v3/watch", `{"createRequest":{"key":"AA==","rangeEnd":"AA==","startRevision":"2","prev_kv":true}}`, "ZW5k"},
 		{"/v3/watch", `{"create_request":{"key":"YQ==","start_revision":2}} nonsense`, "ZW5k"},
 		{"/v3/watch", `{"create_request":{"key":"YQ=="}}{"cancel_request":{"watch_id":0}}`, "canceled"},
-		{"/v3/watch", `{"create_request":{"key":"YQ==","watch_id":3}}{"progress_request":{}}`, `"watch_id":"-1"`},
+		{"/v3/watch", `{"create_request":{"key":"YQ==","watch_id":3}}{"progress_request":{}}`, progress},
 		{"/v3/lease/keepalive", `{"ID":"7"}{"ID":8} {"ID":7}`, ""},
 		{"/v3/lease/keepalive", `{"ID":"7"} nonsense`, ""},
 		{"/v3/lease/keepalive", ``, ""},

@@ -1,6 +1,8 @@
 package harness
 
 import (
+	"errors"
+	"strings"
 	"testing"
 	"time"
 )
@@ -20,4 +22,16 @@ func Await(tb testing.TB, what string, objection func() error) {
 			tb.Fatalf("waited in vain for %s: %v", what, err)
 		}
 	}
+}
+
+// AwaitStorageVersion waits for the last thing that a first start does, up to
+// seconds after it serves. It asks by HTTP, where it is not counted how often.
+func (m *Member) AwaitStorageVersion(tb testing.TB) {
+	tb.Helper()
+	Await(tb, "the storage version of "+m.Name, func() error {
+		if versions := Page(tb, m.Endpoint(), "/version"); !strings.Contains(versions, `"storage":"3.7.0"`) {
+			return errors.New(versions)
+		}
+		return nil
+	})
 }
