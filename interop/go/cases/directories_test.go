@@ -63,7 +63,7 @@ func unpack(t *testing.T, archive string, from origin) *harness.Member {
 func holds(t *testing.T, m *harness.Member, archive, user string) {
 	t.Helper()
 	m.Start(t)
-	command := []string{harness.Tool("etcdctl"), "--endpoints=" + m.Endpoint(), "get", "", "--from-key", "-w", "json"}
+	command := harness.Etcdctl(m.Endpoint(), "get", "", "--from-key", "-w", "json")
 	if user != "" {
 		command = append(command, user)
 	}

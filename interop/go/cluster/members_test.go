@@ -23,6 +23,7 @@ func newMember(t *testing.T, name, binary string) *harness.Member {
 		"--name=" + name,
 		"--initial-advertise-peer-urls=" + peerURL(m),
 		"--advertise-client-urls=http://" + m.Endpoint(),
+		harness.SteadyLeader,
 	}
 	return m
 }
@@ -61,7 +62,7 @@ func startAll(t *testing.T, members []*harness.Member) {
 // etcdctl runs the real etcdctl against a member; it must succeed.
 func etcdctl(t *testing.T, m *harness.Member, words ...string) string {
 	t.Helper()
-	o := harness.Run(patience, "", nil, append([]string{harness.Tool("etcdctl"), "--endpoints=" + m.Endpoint()}, words...)...)
+	o := harness.Run(patience, "", nil, harness.Etcdctl(m.Endpoint(), words...)...)
 	if o.Status != 0 {
 		t.Fatalf("etcdctl %v at %s: status %d\n%s%s", words, m.Name, o.Status, o.Stdout, o.Stderr)
 	}
@@ -69,15 +70,17 @@ func etcdctl(t *testing.T, m *harness.Member, words ...string) string {
 }
 
 // change runs etcdctl until the cluster can afford what it asks for: a member
-// counts five seconds after it came within reach.
+// counts five seconds after it came within reach, and a learner may serve
+// before the leader has heard how far it is.
 func change(t *testing.T, m *harness.Member, words ...string) {
 	t.Helper()
 	for deadline := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
-		o := harness.Run(patience, "", nil, append([]string{harness.Tool("etcdctl"), "--endpoints=" + m.Endpoint()}, words...)...)
+		o := harness.Run(patience, "", nil, harness.Etcdctl(m.Endpoint(), words...)...)
 		if o.Status == 0 {
 			return
 		}
-		if time.Now().After(deadline) || !strings.Contains(o.Stderr, "unhealthy cluster") {
+		early := strings.Contains(o.Stderr, "unhealthy cluster") || strings.Contains(o.Stderr, "in sync with leader")
+		if time.Now().After(deadline) || !early {
 			t.Fatalf("etcdctl %v at %s: status %d\n%s%s", words, m.Name, o.Status, o.Stdout, o.Stderr)
 		}
 	}
@@ -149,6 +152,9 @@ func changeMembers(t *testing.T, binaries ...string) {
 		members = append(members, m)
 		m.Flags = append(m.Flags, initialCluster(members), "--initial-cluster-state=existing")
 		change(t, first, append([]string{"member", "add", m.Name, "--peer-urls=" + peerURL(m)}, words...)...)
+		if i > 0 { // it may ask the second who the members are: behind a read, that one knows
+			etcdctl(t, members[1], "get", "before")
+		}
 		m.Start(t)
 	}
 	learner := members[2]

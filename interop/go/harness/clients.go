@@ -79,6 +79,12 @@ func (m *Member) HashKV(tb testing.TB, revision int64) *pb.HashKVResponse {
 	return answer
 }
 
+// Etcdctl is a command line of the real etcdctl that waits for a slow machine:
+// by itself it allows two seconds for signing in, and five for a command.
+func Etcdctl(endpoint string, words ...string) []string {
+	return append([]string{Tool("etcdctl"), "--endpoints=" + endpoint, "--dial-timeout=30s", "--command-timeout=30s"}, words...)
+}
+
 // Outcome is what a finished command line has shown.
 type Outcome struct {
 	Stdout, Stderr string

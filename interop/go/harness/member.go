@@ -269,13 +269,14 @@ func (p *Process) AwaitLog(text string, timeout time.Duration) error {
 	}
 	var seen bytes.Buffer
 	for deadline := time.Now().Add(timeout); ; {
+		ended := !p.Running() // asked first, so that its last words are read
 		if _, err := seen.ReadFrom(log); err != nil {
 			return err
 		}
 		if bytes.Contains(seen.Bytes(), []byte(text)) {
 			return nil
 		}
-		if !p.Running() {
+		if ended {
 			return fmt.Errorf("the process ended with status %d before writing %q", p.Status(), text)
 		}
 		if time.Now().After(deadline) {

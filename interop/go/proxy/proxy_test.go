@@ -19,7 +19,8 @@ func etcdctl(t *testing.T, address string, words ...string) string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	out, err := exec.CommandContext(ctx, harness.Tool("etcdctl"), append([]string{"--endpoints=" + address}, words...)...).CombinedOutput()
+	line := harness.Etcdctl(address, words...)
+	out, err := exec.CommandContext(ctx, line[0], line[1:]...).CombinedOutput()
 	if err != nil {
 		t.Fatalf("etcdctl %v: %v\n%s", words, err, out)
 	}

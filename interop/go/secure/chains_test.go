@@ -149,5 +149,5 @@ func TestAMemberMeetsItsPeersUnderANewAuthorityWithoutARestart(t *testing.T) {
 		}
 	}
 	members[1].Start(t) // is ready only with the other's vote
-	run(t, members[0], "--command-timeout=30s", "get", "k")
+	run(t, members[0], "get", "k")
 }

@@ -163,7 +163,7 @@ func TestMembersOfBothKindsTrustEachOther(t *testing.T) {
 
 func run(t *testing.T, m *harness.Member, words ...string) string {
 	t.Helper()
-	o := harness.Run(patience, "", nil, append([]string{harness.Tool("etcdctl"), "--endpoints=" + m.Endpoint()}, words...)...)
+	o := harness.Run(patience, "", nil, harness.Etcdctl(m.Endpoint(), words...)...)
 	if o.Status != 0 {
 		t.Fatalf("etcdctl %v at %s:\n%s%s\n%s", words, m.Name, o.Stdout, o.Stderr, m.LogTail(5))
 	}
@@ -180,7 +180,7 @@ func cluster(t *testing.T, flags []string, binaries ...string) []*harness.Member
 		url := fmt.Sprintf("https://127.0.0.1:%d", m.PeerPort)
 		m.Flags = append([]string{
 			"--name=" + m.Name, "--listen-peer-urls=" + url, "--initial-advertise-peer-urls=" + url,
-			"--advertise-client-urls=http://" + m.Endpoint(),
+			"--advertise-client-urls=http://" + m.Endpoint(), harness.SteadyLeader,
 		}, flags...)
 		members, initial = append(members, m), append(initial, m.Name+"="+url)
 	}

@@ -11,13 +11,13 @@ import (
 // admit has a member make a user who may read the key of his name, and no other.
 func admit(t *testing.T, m *harness.Member, user string) {
 	for _, line := range []string{"put U v", "user add U:pw-U", "role add U", "role grant-permission U read U", "user grant-role U U"} {
-		run(t, m, strings.Fields("--command-timeout=30s --user=root:pw "+strings.ReplaceAll(line, "U", user))...)
+		run(t, m, strings.Fields("--user=root:pw "+strings.ReplaceAll(line, "U", user))...)
 	}
 }
 
 func enableAuth(t *testing.T, m *harness.Member) {
-	run(t, m, "--command-timeout=30s", "user", "add", "root:pw")
-	run(t, m, "--command-timeout=30s", "auth", "enable")
+	run(t, m, "user", "add", "root:pw")
+	run(t, m, "auth", "enable")
 }
 
 func mustKnow(t *testing.T, m *harness.Member, users ...string) {
@@ -27,8 +27,8 @@ func mustKnow(t *testing.T, m *harness.Member, users ...string) {
 			"--user=U:pw-U get U": "\nv\n", "--user=U:pw-U put U w": "permission denied", "--user=U:pw-U get x": "permission denied",
 			"--user=U:wrong get U": "authentication failed", "get U": "user name is empty",
 		} {
-			words := strings.Fields(strings.ReplaceAll(line, "U", user) + " --dial-timeout=30s --command-timeout=30s --endpoints=" + m.Endpoint())
-			o := harness.Run(patience, "", nil, append([]string{harness.Tool("etcdctl")}, words...)...)
+			words := strings.Fields(strings.ReplaceAll(line, "U", user))
+			o := harness.Run(patience, "", nil, harness.Etcdctl(m.Endpoint(), words...)...)
 			if !strings.Contains(o.Stdout+o.Stderr, want) {
 				t.Errorf("%v at %s: no %q in\n%s%s", words, m.Binary, want, o.Stdout, o.Stderr)
 			}
@@ -73,7 +73,7 @@ func TestNoPageTellsASecret(t *testing.T) {
 	m := harness.NewMember(t, "ours", harness.Subject(), "--enable-pprof", "--log-level=debug", "--discovery-password=hush-flag")
 	m.Env = append(os.Environ(), "PASSWORD=hush-variable")
 	m.Start(t)
-	run(t, m, "--command-timeout=30s", "user", "add", "ann:hush-user")
+	run(t, m, "user", "add", "ann:hush-user")
 	for _, path := range []string{"/metrics", "/debug/vars", "/debug/pprof/cmdline", "/debug/pprof/goroutine",
 		"/debug/pprof/heap", "/debug/pprof/profile?seconds=1", "/debug/pprof/trace"} {
 		if page := harness.Page(t, m.Endpoint(), path); len(page) < 100 || strings.Contains(page, "hush-") {
