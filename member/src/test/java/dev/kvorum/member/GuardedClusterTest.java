@@ -7,6 +7,7 @@ import dev.kvorum.api.etcdserverpb.AuthenticateResponse;
 import dev.kvorum.api.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvorum.api.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kvorum.env.Bytes;
+import dev.kvorum.member.access.Access;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Login;
 import dev.kvorum.state.AuthRequest;
@@ -14,6 +15,7 @@ import dev.kvorum.state.AuthRequest.Permission;
 import dev.kvorum.state.Request;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,6 +76,33 @@ class GuardedClusterTest {
     ask(new AuthRequest.UserList()); // when this is applied, the database is in place with all that it means
     cluster.converge();
     assertThatThrownBy(() -> userOf(token)).hasMessage("etcdserver: invalid auth token");
+  }
+
+  @Test
+  void aTokenIsGoodWhereItIsNotKnownYetThatTokensAreAskedFor() throws Exception {
+    ask(new AuthRequest.Disable());
+    cluster.converge();
+    cluster.network.holdBack(behind.member.memberId());
+    ask(new AuthRequest.Enable());
+    String token =
+        AuthenticateResponse.parseFrom(ask(new AuthRequest.Authenticate("ann", "", "drawn"))).getToken();
+    CompletableFuture<String> user = admitted(token);
+    cluster.network.heal();
+    assertThat(user.get(30, TimeUnit.SECONDS)).isEqualTo("ann");
+
+    ask(new AuthRequest.Disable());
+    cluster.converge();
+    assertThat(admitted(token)).as("a token that is of no use any more holds nobody up").isCompletedWithValue("");
+  }
+
+  private CompletableFuture<String> admitted(String token) {
+    CompletableFuture<String> user = new CompletableFuture<>();
+    behind.member.admission().admit(
+        Access.BY_CONTENT,
+        new Caller(token, null, "test", Runnable::run),
+        known -> user.complete(known.login().user()),
+        (known, why) -> user.completeExceptionally(why));
+    return user;
   }
 
   /// Whom the member that is behind takes the owner of `token` for.

@@ -76,6 +76,29 @@ public final class Admission {
   /// Hands `caller`, signed in, to `in`, if `access` lets him; else to `refuse`, as far as he is known.
   public void admit(
       Access access, Caller caller, Consumer<Caller> in, BiConsumer<Caller, EtcdException> refuse) {
+    if (access != Access.ANYBODY && isOpen() && showsNewerToken(caller)) {
+      Runnable decide = () -> decide(access, caller, in, refuse);
+      news.await(caller.home(), decide, why -> decide.run());
+    } else {
+      decide(access, caller, in, refuse);
+    }
+  }
+
+  /// Whether he may have signed in at a member that knows already that authentication is on.
+  private boolean showsNewerToken(Caller caller) {
+    String token = tokenOf(caller);
+    if (token == null) {
+      return false;
+    }
+    if (signed == null) {
+      return SimpleTokens.mayBeToCome(token, appliedIndex.getAsLong());
+    }
+    var who = signed.verify(token);
+    return who != null && who.authRevision() >= rights.get().revision(); // switching it on raises no revision
+  }
+
+  private void decide(
+      Access access, Caller caller, Consumer<Caller> in, BiConsumer<Caller, EtcdException> refuse) {
     if (access == Access.ANYBODY || isOpen()) {
       in.accept(caller);
       return;
@@ -116,13 +139,12 @@ public final class Admission {
 
   /// Hands on `caller` with his login; it is nobody's if he shows neither token nor certificate.
   public void recognize(Caller caller, Consumer<Caller> known, Consumer<EtcdException> refuse) {
-    String given = caller.token();
-    if (given == null) {
+    String token = tokenOf(caller);
+    if (token == null) {
       String name = caller.certificateName();
       known.accept(name == null ? caller : caller.as(new Login(name, 0)));
       return;
     }
-    String token = given.startsWith(BEARER) ? given.substring(BEARER.length()) : given;
     Login login = login(token);
     if (login != null) {
       known.accept(caller.as(login));
@@ -141,6 +163,11 @@ public final class Admission {
     } else {
       refuse(token, refuse);
     }
+  }
+
+  private static @Nullable String tokenOf(Caller caller) {
+    String given = caller.token();
+    return given != null && given.startsWith(BEARER) ? given.substring(BEARER.length()) : given;
   }
 
   private @Nullable Login login(String token) {
