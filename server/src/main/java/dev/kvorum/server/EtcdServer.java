@@ -79,7 +79,8 @@ public final class EtcdServer {
   /// A supervisor waits: longer than it takes when all is well, and no more.
   private static final long HANDING_OVER_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
-  private static final long LOOPS_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_000);
+  /// After which a disk counts as stuck, and its files stay locked. A process that ends does not wait for it ([Main]).
+  private static final long LOOPS_GRACE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final ServerConfig config;
   private final Listeners listeners;
@@ -342,7 +343,7 @@ public final class EtcdServer {
     return member;
   }
 
-  /// Refuses new work, lets what is under way end, closes sockets and files. Takes little more than a second at most,
+  /// Refuses new work, lets what is under way end, closes sockets and files. It waits for a slow disk,
   /// also on a thread that has been interrupted: half a stop would keep the directory from the next server.
   public void stop() {
     boolean interrupted = Thread.interrupted();

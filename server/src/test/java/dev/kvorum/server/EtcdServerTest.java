@@ -32,6 +32,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -122,11 +123,28 @@ class EtcdServerTest {
     assertThat(lines.list).noneMatch(line -> line.getLevel().isGreaterOrEqual(Level.WARN));
   }
 
-  /// On the apply loop: until the member refuses what waits, nothing more is applied.
-  private static void holdUp(CountDownLatch holding, CountDownLatch refused) {
+  /// As behind a slow disk. Who gave up would leave the directory locked for as long as the process lives.
+  @Test
+  @Timeout(60)
+  void aStopWaitsForWorkThatTakesSeconds() throws Exception {
+    EtcdServer first = TestServer.start(config());
+    CountDownLatch holding = new CountDownLatch(1);
+    CountDownLatch released = new CountDownLatch(1);
+    Request.Put some = Request.Put.of(Bytes.utf8("k"), Bytes.EMPTY);
+    first.member().kv().put(some, Caller.LOCAL, reply(() -> holdUp(holding, released), () -> {}));
+    holding.await();
+    Thread stopping = Thread.ofPlatform().start(first::stop);
+    assertThat(stopping.join(Duration.ofSeconds(2))).as("has given up").isFalse();
+    released.countDown();
+    stopping.join();
+    TestServer.start(config()).stop();
+  }
+
+  /// On the apply loop: until it is released, nothing more is applied.
+  private static void holdUp(CountDownLatch holding, CountDownLatch released) {
     holding.countDown();
     try {
-      assertThat(refused.await(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(released.await(20, TimeUnit.SECONDS)).isTrue();
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }

@@ -29,7 +29,7 @@ public final class TestServer {
 
   private TestServer() {}
 
-  /// Without syncs: one that takes a second makes a leader resign, and a server that stops keep its directory.
+  /// Without syncs: one that takes a second makes a leader resign.
   ///
   /// @param more flags
   static ServerConfig config(Path directory, String... more) {
