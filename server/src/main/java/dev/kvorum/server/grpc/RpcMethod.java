@@ -3,9 +3,7 @@ package dev.kvorum.server.grpc;
 import dev.kvorum.api.Encoded;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
-import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 
 /// Method descriptors over raw bytes: requests are parsed by the handlers, which can then refuse as etcd does, and
 /// answers come encoded.
@@ -20,7 +18,7 @@ final class RpcMethod {
     return MethodDescriptor.<byte[], Encoded>newBuilder()
         .setFullMethodName(fullName)
         .setType(type)
-        .setRequestMarshaller(RawRequest.INSTANCE)
+        .setRequestMarshaller(RawMessage.INSTANCE)
         .setResponseMarshaller(Whole.INSTANCE)
         .build();
   }
@@ -30,7 +28,7 @@ final class RpcMethod {
     return MethodDescriptor.<byte[], Object>newBuilder()
         .setFullMethodName(fullName)
         .setType(MethodType.UNARY)
-        .setRequestMarshaller(RawRequest.INSTANCE)
+        .setRequestMarshaller(RawMessage.INSTANCE)
         .setResponseMarshaller(WholeOrPieces.INSTANCE)
         .build();
   }
@@ -60,24 +58,6 @@ final class RpcMethod {
     @Override
     public Object parse(InputStream stream) {
       throw new UnsupportedOperationException("a server parses no answers");
-    }
-  }
-
-  private enum RawRequest implements MethodDescriptor.Marshaller<byte[]> {
-    INSTANCE;
-
-    @Override
-    public InputStream stream(byte[] value) {
-      return new java.io.ByteArrayInputStream(value);
-    }
-
-    @Override
-    public byte[] parse(InputStream stream) {
-      try {
-        return stream.readAllBytes();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
     }
   }
 }

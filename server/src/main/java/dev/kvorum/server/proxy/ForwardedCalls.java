@@ -2,6 +2,7 @@ package dev.kvorum.server.proxy;
 
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.server.config.ProxyConfig;
+import dev.kvorum.server.grpc.RawMessage;
 import dev.kvorum.server.metrics.GrpcMetrics;
 import io.grpc.HandlerRegistry;
 import io.grpc.MethodDescriptor;
@@ -9,10 +10,6 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.netty.util.concurrent.EventExecutor;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -59,26 +56,8 @@ final class ForwardedCalls extends HandlerRegistry {
     return MethodDescriptor.<byte[], byte[]>newBuilder()
         .setFullMethodName(fullName)
         .setType(MethodType.UNKNOWN)
-        .setRequestMarshaller(AsItIs.INSTANCE)
-        .setResponseMarshaller(AsItIs.INSTANCE)
+        .setRequestMarshaller(RawMessage.INSTANCE)
+        .setResponseMarshaller(RawMessage.INSTANCE)
         .build();
-  }
-
-  private enum AsItIs implements MethodDescriptor.Marshaller<byte[]> {
-    INSTANCE;
-
-    @Override
-    public InputStream stream(byte[] message) {
-      return new ByteArrayInputStream(message);
-    }
-
-    @Override
-    public byte[] parse(InputStream stream) {
-      try {
-        return stream.readAllBytes();
-      } catch (IOException e) {
-        throw new UncheckedIOException("bytes in memory", e);
-      }
-    }
   }
 }
