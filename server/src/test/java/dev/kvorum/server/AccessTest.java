@@ -142,6 +142,10 @@ class AccessTest {
         case ROOT -> this == ROOT;
       };
     }
+
+    String refusal() {
+      return this == NOBODY ? ANONYMOUS : DENIED;
+    }
   }
 
   private record Row(String method, Rule rule, Message request) {}
@@ -306,7 +310,7 @@ class AccessTest {
       for (Who who : Who.values()) {
         assertThat(heard(KVGrpc.getTxnMethod(), txn.getKey(), tokens.get(who)))
             .as("%s by %s", txn.getKey(), who)
-            .isEqualTo(who.may(txn.getValue()) ? "" : who == Who.NOBODY ? ANONYMOUS : DENIED);
+            .isEqualTo(who.may(txn.getValue()) ? "" : who.refusal());
       }
     }
   }
@@ -324,9 +328,6 @@ class AccessTest {
     channel.shutdownNow();
     channel = NettyChannelBuilder.forAddress(proxy.address()).usePlaintext().build();
     try {
-      TestServer.await(
-          "the proxy has found the member",
-          () -> heard(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance(), null).isEmpty());
       everyMethodIsOpenToThoseAloneWhoMayCallIt();
     } finally {
       proxy.stop();
@@ -353,7 +354,7 @@ class AccessTest {
       }
       missing.remove(method);
       for (Who who : Who.values()) {
-        String expected = who.may(row.rule()) ? "let in" : who == Who.NOBODY ? ANONYMOUS : DENIED;
+        String expected = who.may(row.rule()) ? "let in" : who.refusal();
         String told = door.answer(method, row.request(), tokens.get(who));
         String heard = told.contains(ANONYMOUS) ? ANONYMOUS : told.contains(DENIED) ? DENIED : "let in";
         if (!heard.equals(expected)) {

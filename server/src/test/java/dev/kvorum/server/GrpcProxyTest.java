@@ -30,7 +30,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,24 +90,39 @@ class GrpcProxyTest {
     return answer.getKvsList().stream().map(kv -> kv.getKey().toStringUtf8()).toList();
   }
 
-  /// Until the way to the cluster is open, calls may fail as on a member that has just gone.
-  private static void await(Channel channel) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (true) {
-      try {
-        keys(channel);
-        return;
-      } catch (io.grpc.StatusRuntimeException early) {
-        assertThat(System.nanoTime()).as("%s", early).isLessThan(deadline);
+  @Test
+  void callsWaitForTheFirstMemberThatCanBeReached() throws Exception {
+    server.stop();
+    server = EtcdServer.start(TestServer.config(directory), (what, cause) -> {});
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      int late = server.clientAddresses().getFirst().getPort();
+      Channel channel = through("--endpoints=127.0.0.1:" + silent.getLocalPort() + ",127.0.0.1:" + late);
+      var kv = KVGrpc.newFutureStub(channel);
+      var puts = List.of(kv.put(put("a")), kv.put(put("b")));
+      assertThatThrownBy(() -> kv.withDeadlineAfter(200, TimeUnit.MILLISECONDS).put(put("impatient")).get())
+          .hasMessageContaining("DEADLINE_EXCEEDED");
+      // the proxy answers this itself, behind what was said before
+      ClusterGrpc.newBlockingStub(channel).memberList(MemberListRequest.getDefaultInstance());
+      server.whenReady().get(30, TimeUnit.SECONDS);
+      server.serveClients();
+      for (var put : puts) {
+        put.get(20, TimeUnit.SECONDS);
       }
+      assertThat(keys(channel)).containsExactly("a", "b");
     }
+  }
+
+  @Test
+  void whereNobodyIsThereACallWithoutADeadlineIsRefused() throws Exception {
+    int gone = SeveralMembersTest.freePort();
+    var put = KVGrpc.newFutureStub(through("--endpoints=127.0.0.1:" + gone)).put(put("a"));
+    assertThatThrownBy(() -> put.get(20, TimeUnit.SECONDS)).hasMessageContaining("UNAVAILABLE");
   }
 
   @Test
   void aNamespaceIsAllThatItsClientsSee() throws Exception {
     Channel direct = to(server.clientAddresses().getFirst());
     Channel inside = through("--namespace=ns/");
-    await(inside);
     KVGrpc.newBlockingStub(direct).put(put("outside"));
     KVGrpc.newBlockingStub(inside).put(put("a"));
     RequestOp op = RequestOp.newBuilder().setRequestPut(put("b")).build();
@@ -119,7 +136,6 @@ class GrpcProxyTest {
   @Test
   void whatANamespaceCannotReadIsRefused() throws Exception {
     Channel inside = through("--namespace=ns/");
-    await(inside);
     MethodDescriptor<PutRequest, TxnResponse> confused =
         KVGrpc.getTxnMethod().toBuilder(KVGrpc.getPutMethod().getRequestMarshaller(),
             KVGrpc.getTxnMethod().getResponseMarshaller()).build();
@@ -131,7 +147,6 @@ class GrpcProxyTest {
   void aWatchTellsOfItsNamespaceAlone() throws Exception {
     Channel direct = to(server.clientAddresses().getFirst());
     Channel inside = through("--namespace=ns/");
-    await(inside);
     LinkedBlockingQueue<WatchResponse> heard = watchAll(inside);
     KVGrpc.newBlockingStub(direct).put(put("outside"));
     KVGrpc.newBlockingStub(direct).put(put("ns/k"));
@@ -198,7 +213,6 @@ class GrpcProxyTest {
   @Test
   void clientsThatWatchTheSameShareAWatch() throws Exception {
     Channel channel = through();
-    await(channel);
     List<LinkedBlockingQueue<WatchResponse>> watches = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       watches.add(watchAll(channel));
@@ -251,7 +265,6 @@ class GrpcProxyTest {
   @Test
   void whoJoinsOneThatHasStoppedReadingDoesNotWaitForHim() throws Exception {
     Channel channel = through();
-    await(channel);
     idleWatch(new LinkedBlockingQueue<>());
     putLarge(channel, 20);
     LinkedBlockingQueue<WatchResponse> reader = watchAll(channel);
@@ -267,7 +280,6 @@ class GrpcProxyTest {
   @Test
   void whoDoesNotReadHoldsUpNobodyAndMissesNothing() throws Exception {
     Channel channel = through();
-    await(channel);
     LinkedBlockingQueue<WatchResponse> reader = watchAll(channel);
     LinkedBlockingQueue<WatchResponse> late = new LinkedBlockingQueue<>();
     ClientCall<WatchRequest, WatchResponse> idle = idleWatch(late);
@@ -283,7 +295,6 @@ class GrpcProxyTest {
   @Test
   void whoAsksMuchBeforeHeReadsIsAnsweredInFull() throws Exception {
     Channel channel = through();
-    await(channel);
     LinkedBlockingQueue<WatchResponse> heard = new LinkedBlockingQueue<>();
     ClientCall<WatchRequest, WatchResponse> call = channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
     call.start(

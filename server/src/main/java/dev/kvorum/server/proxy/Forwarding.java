@@ -18,7 +18,7 @@ record Forwarding(Members members, Rewriting rewriting) implements ServerCallHan
   @Override
   public ServerCall.Listener<byte[]> startCall(ServerCall<byte[], byte[]> client, Metadata headers) {
     Deadline deadline = Context.current().getDeadline();
-    // without a deadline it might wait for one member for ever, while others are back
+    // without a deadline it might wait for ever, and its client never hear why
     CallOptions options =
         deadline == null ? CallOptions.DEFAULT : CallOptions.DEFAULT.withDeadline(deadline).withWaitForReady();
     Pair pair = new Pair(client, members.call(client.getMethodDescriptor(), options), rewriting);

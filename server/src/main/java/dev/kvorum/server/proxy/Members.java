@@ -6,13 +6,14 @@ import dev.kvorum.server.config.ProxyConfig;
 import dev.kvorum.server.net.EventLoops;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.ConnectivityState;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -27,6 +28,7 @@ final class Members {
   private final ProxyConfig config;
   private final EventLoops loops;
   private final AtomicInteger turn = new AtomicInteger();
+  private final Set<WaitingCall> waiting = ConcurrentHashMap.newKeySet();
   private volatile List<Way> ways = List.of();
   private List<String> endpoints = List.of();
   private boolean closed;
@@ -57,6 +59,7 @@ final class Members {
       unused = ways;
       ways = List.copyOf(opened);
       endpoints = wanted;
+      loops.execute(() -> opened.forEach(way -> way.observe(() -> waiting.forEach(this::lead))));
     } finally {
       unused.forEach(way -> way.channel().shutdown());
     }
@@ -87,7 +90,24 @@ final class Members {
 
   /// Begins a call of one of them.
   ClientCall<byte[], byte[]> call(MethodDescriptor<byte[], byte[]> method, CallOptions options) {
-    return next().channel().newCall(method, options.withMaxOutboundMessageSize(config.traffic().requestBytesMax()));
+    CallOptions bounded = options.withMaxOutboundMessageSize(config.traffic().requestBytesMax());
+    Way way = next();
+    if (way.isConnected()) {
+      return way.channel().newCall(method, bounded);
+    }
+    WaitingCall call = new WaitingCall(method, bounded, loops, waiting::remove);
+    waiting.add(call);
+    lead(call);
+    return call;
+  }
+
+  /// To a member that is connected; or, where there is no use in waiting, to one whose failure it will tell.
+  private void lead(WaitingCall call) {
+    Way way = next();
+    boolean waits = call.isPatient() || !ways.stream().allMatch(Way::hasFailed);
+    if ((way.isConnected() || !waits) && waiting.remove(call)) {
+      call.goBy(way);
+    }
   }
 
   /// What becomes of an answer.
@@ -140,11 +160,10 @@ final class Members {
     Way hopeful = null;
     for (int i = 0; i < all.size(); i++) {
       Way way = all.get((from + i) % all.size());
-      ConnectivityState state = way.channel().getState(true);
-      if (state == ConnectivityState.READY) {
+      if (way.isConnected()) {
         return way;
       }
-      if (hopeful == null && state != ConnectivityState.TRANSIENT_FAILURE) {
+      if (hopeful == null && !way.hasFailed()) {
         hopeful = way;
       }
     }
@@ -153,10 +172,7 @@ final class Members {
 
   /// The same for as long as it can be reached: who scrapes a page again and again wants that of one member.
   Way first() {
-    return ways.stream()
-        .filter(way -> way.channel().getState(true) == ConnectivityState.READY)
-        .findFirst()
-        .orElseGet(this::next);
+    return ways.stream().filter(Way::isConnected).findFirst().orElseGet(this::next);
   }
 
   synchronized void close() {

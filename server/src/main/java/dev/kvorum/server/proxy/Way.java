@@ -5,6 +5,7 @@ import dev.kvorum.server.config.ProxyConfig;
 import dev.kvorum.server.config.ServerConfig.Discovery;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.tls.DiscoveryTls;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
@@ -47,6 +48,26 @@ record Way(@Nullable Endpoint place, @Nullable SslContext tls, ManagedChannel ch
     ManagedChannel channel = tls == null ? builder.usePlaintext().build() : builder.sslContext(tls).build();
     channel.getState(true);
     return new Way(place, tls, channel);
+  }
+
+  /// Dials again, if the connection was lost.
+  boolean isConnected() {
+    return channel.getState(true) == ConnectivityState.READY;
+  }
+
+  /// From an attempt that failed until one succeeds.
+  boolean hasFailed() {
+    ConnectivityState state = channel.getState(false);
+    return state == ConnectivityState.TRANSIENT_FAILURE || state == ConnectivityState.SHUTDOWN;
+  }
+
+  /// Runs `changed` now, and whenever either may have changed.
+  void observe(Runnable changed) {
+    ConnectivityState state = channel.getState(false);
+    if (state != ConnectivityState.SHUTDOWN) {
+      channel.notifyWhenStateChanged(state, () -> observe(changed));
+    }
+    changed.run();
   }
 
   private static NettyChannelBuilder toPort(Endpoint place) {
