@@ -49,11 +49,10 @@ final class CheckDatascaleCommand {
                   + (KEY_BYTES + VALUE_BYTES) + " bytes per key-value, " + model.clients() + " concurrent clients].")
           .flush();
       WriteLoad load = new WriteLoad(call.terminal(), session, keys.prefix(), KEY_BYTES, VALUE_BYTES);
-      load.run(model.clients(), model.keys(), 0);
-      boolean isInterrupted = Thread.interrupted();
-      double after = isInterrupted ? 0 : memoryBytes(out, endpoint, "after");
+      boolean isWhole = load.run(model.clients(), model.keys(), 0);
+      double after = isWhole ? memoryBytes(out, endpoint, "after") : 0;
       keys.remove();
-      if (isInterrupted) {
+      if (!isWhole) {
         throw new ToolException(ExitStatus.ERROR, "context canceled");
       }
       if (load.tellFailures(out)) {

@@ -39,10 +39,9 @@ final class CheckPerfCommand {
       TrialKeys keys = new TrialKeys(call, session);
       keys.requireNone("'");
       WriteLoad load = new WriteLoad(call.terminal(), session, keys.prefix(), KEY_BYTES, VALUE_BYTES);
-      load.run(model.clients(), (long) model.rate() * SECONDS, 1_000_000_000L / model.rate());
-      boolean isInterrupted = Thread.interrupted();
+      boolean isWhole = load.run(model.clients(), (long) model.rate() * SECONDS, 1_000_000_000L / model.rate());
       keys.remove();
-      if (isInterrupted) {
+      if (!isWhole) {
         throw new ToolException(ExitStatus.ERROR, "context canceled");
       }
       judge(call.out(), load, model.rate());

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
@@ -45,11 +46,13 @@ final class WriteLoad {
     this.valueBytes = valueBytes;
   }
 
-  /// Returns once all is written, or its thread is interrupted.
+  /// Returns once all is written, or its thread is interrupted and what was on its way is answered: a write that came
+  /// later would leave its key behind. A second interrupt waits for nothing.
   ///
   /// @param writes how many in all
   /// @param paceNanos from one to the next; 0 for as fast as it goes
-  void run(int clients, long writes, long paceNanos) {
+  /// @return false when it was interrupted
+  boolean run(int clients, long writes, long paceNanos) {
     List<Session> connections = new ArrayList<>();
     for (int i = 0; i < clients; i += CLIENTS_PER_CONNECTION) {
       connections.add(session.another());
@@ -68,6 +71,13 @@ final class WriteLoad {
                 }
               }
             });
+      }
+      all.shutdown();
+      try {
+        return all.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+      } catch (InterruptedException e) {
+        next.set(writes);
+        return false;
       }
     } finally {
       seconds = (System.nanoTime() - startNanos) / 1e9;
