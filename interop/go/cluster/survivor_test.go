@@ -28,7 +28,6 @@ func TestTheSurvivorOfThreeServesAlone(t *testing.T) {
 		t.Skip("there is no etcdutl under test")
 	}
 	random := rand.New(rand.NewPCG(uint64(harness.Seed(t)), 11))
-	var took []time.Duration
 	for i := range harness.Count(t, "KVORUM_LOSSES", 4) {
 		survivor := harness.Subject()
 		if random.IntN(4) == 0 {
@@ -36,17 +35,12 @@ func TestTheSurvivorOfThreeServesAlone(t *testing.T) {
 		}
 		writes, clean := 1+random.IntN(60), random.IntN(2) == 0
 		t.Run(fmt.Sprintf("%d writes %d", i, writes), func(t *testing.T) {
-			took = append(took, loseTwo(t, etcdutl, survivor, writes, clean))
+			loseTwo(t, etcdutl, survivor, writes, clean)
 		})
-	}
-	// A loaded machine may need more now and then, so one of them must keep the limit.
-	if len(took) > 0 && slices.Min(took) > 10*time.Second {
-		t.Errorf("it took %v until a write", took)
 	}
 }
 
-// loseTwo tells how long it took from the recovery to the first write.
-func loseTwo(t *testing.T, etcdutl, binary string, writes int, clean bool) time.Duration {
+func loseTwo(t *testing.T, etcdutl, binary string, writes int, clean bool) {
 	members := found(t, harness.Reference(), harness.Reference(), binary)
 	survivor := members[2]
 	members[0].Kill()
@@ -74,8 +68,10 @@ func loseTwo(t *testing.T, etcdutl, binary string, writes int, clean bool) time.
 	if revision := put(t, alone, "new"); revision != last+1 {
 		t.Errorf("the first write has revision %d, not %d", revision, last+1)
 	}
-	took := time.Since(began)
-	t.Logf("writable after %.2f s", took.Seconds())
+	t.Logf("writable after %.2f s", time.Since(began).Seconds())
+	if took := time.Since(began); took > 10*time.Second {
+		t.Errorf("it took %v until a write", took)
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	found, err := alone.Get(ctx, "key", clientv3.WithPrefix(), clientv3.WithCountOnly())
@@ -86,7 +82,6 @@ func loseTwo(t *testing.T, etcdutl, binary string, writes int, clean bool) time.
 		t.Errorf("%v: members %v", err, list)
 	}
 	survivor.Terminate(t)
-	return took
 }
 
 // put writes until it is acknowledged, and tells the revision. After a leader
