@@ -86,7 +86,7 @@ class TokenOptionsTest {
     String token = tokens(both).sign(ANN);
     String publicAlone = both.replaceFirst(",priv-key=[^,]*", "");
     assertThat(tokens(publicAlone).verify(token)).isEqualTo(ANN);
-    assertThat(tokens(publicAlone).verify(token.substring(0, token.length() - 4) + "AAAA")).isNull();
+    assertThat(tokens(publicAlone).verify(token.substring(0, token.length() - 8) + "AAAAAAAA")).isNull();
     assertThatThrownBy(() -> tokens(publicAlone).sign(ANN))
         .hasMessage("auth: token signing attempted with verify-only key");
     assertThat(tokens(pair(method, algorithm, curve, 2)).verify(token)).as("by another key").isNull();

@@ -166,7 +166,7 @@ class PeerClientTest {
 
   @Test
   void aBodyOfAnyLengthGoesNoFasterThanItIsTaken() throws Exception {
-    long length = 64 << 20;
+    long length = 160 << 20;
     AtomicLong taken = new AtomicLong();
     port.serve(
         exchange ->
@@ -197,7 +197,7 @@ class PeerClientTest {
             body -> write(body, length, () -> taken.get(), aheadMax));
     assertThat(await(answer).status()).isEqualTo(204);
     assertThat(taken).hasValue(length);
-    assertThat(aheadMax.get()).isLessThan(16 << 20); // what the kernel keeps, and little more
+    assertThat(aheadMax.get()).isLessThan(40 << 20); // the 4 and 32 MiB that Linux may keep, and little more
   }
 
   private static void write(
