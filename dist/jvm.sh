@@ -43,10 +43,13 @@ jvm_options="-Xlog:disable -Xlog:all=off -XX:-PrintWarnings -XX:+DisplayVMOutput
   --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
   -Dfile.encoding=UTF-8 -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8"
 
+# One pool of network buffers, with the 2 MiB chunks of gRPC's own: a second kind would have to be compiled, too.
+buffers="-Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=8 -Dio.grpc.netty.useCustomAllocator=false"
+
 # What the start-up cache of the server is tied to: a JVM with others ignores it.
 server_options="$jvm_options -XX:+UseCompactObjectHeaders
   -Dslf4j.provider=dev.kvorum.server.log.LogProvider -Dslf4j.internal.verbosity=ERROR
-  -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled"
+  -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled $buffers"
 collector=-XX:+UseSerialGC
 
 # For what mostly lives a tenth of a second, in which compiling costs more than it gains.
