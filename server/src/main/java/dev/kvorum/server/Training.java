@@ -37,7 +37,7 @@ final class Training {
   private static final Pattern LOGGING = Pattern.compile("/(slf4j|logback)[^/]*$");
   private static final int MEMBERS = 3;
   private static final long START_MILLIS_MAX = 60_000;
-  private static final long CLIENTS_SECONDS_MAX = 90;
+  private static final long CLIENTS_SECONDS_MAX = 400;
 
   private final Path directory;
 
@@ -48,15 +48,20 @@ final class Training {
   public static void main(String[] none) throws Exception {
     Training training = new Training(Files.createTempDirectory("kvorum-training"));
     training.liveAlone("first", true);
-    training.liveAlone("second", false);
+    // a cold member under load is slow, and says so
+    training.liveAlone(
+        "second", false, "--warning-unary-request-duration=1ns", "--warning-apply-duration=1ns", "--snapshot-count=10");
     training.liveAmongOthers();
     System.exit(0);
   }
 
   /// @param busy whether the clients stay for a moment
-  private void liveAlone(String life, boolean busy) throws Exception {
+  /// @param more flags
+  private void liveAlone(String life, boolean busy, String... more) throws Exception {
     Path log = directory.resolve(life + ".log");
-    live(flags("alone", ANY_PORT, "alone=" + ANY_PORT, log), () -> ask(log, busy));
+    List<String> flags = new ArrayList<>(flags("alone", ANY_PORT, "alone=" + ANY_PORT, log));
+    flags.addAll(List.of(more));
+    live(flags, () -> ask(log, busy));
   }
 
   /// The others begin as soon as this one can say in its log what becomes of it, and outlive it: what it leads is

@@ -45,6 +45,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /// What Kubernetes, other clients, operators and their probes send to a member, for its [Training]: first everything
@@ -54,10 +55,12 @@ final class TrainingClients {
   private static final int IN_FLIGHT = 10;
   private static final int PAGES = 50;
 
-  /// Short on purpose: after a training of seconds a member takes a tenth more processor time for its first puts.
-  private static final long LOAD_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+  /// Of each client under load. Counted, not timed, or a slow machine would build a worse cache: enough for a
+  /// request's way to pass the thresholds of `dist/pack`.
+  private static final int REQUESTS = 60;
 
   private static final long ANSWER_SECONDS_MAX = 30;
+  private static final long LOAD_SECONDS_MAX = 300;
   private static final String PREFIX = "/registry/pods/";
   private static final ByteString FIRST = utf8(PREFIX);
   private static final ByteString END = utf8("/registry/pods0");
@@ -180,36 +183,36 @@ final class TrainingClients {
   }
 
   private void load() throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + LOAD_NANOS;
     CountDownLatch ended = new CountDownLatch(CONNECTIONS * (IN_FLIGHT + 1));
     for (int i = 0; i < CONNECTIONS; i++) {
       ManagedChannel channel = channels.get(i);
       if (i % 4 == 0) {
         watch(channel);
       }
-      keepAlive(channel, deadline, ended);
+      keepAlive(channel, ended);
       for (int j = 0; j < IN_FLIGHT; j++) {
-        new Controller(KVGrpc.newStub(channel), i * IN_FLIGHT + j, deadline, ended).next();
+        new Controller(KVGrpc.newStub(channel), i * IN_FLIGHT + j, ended).next();
       }
     }
     for (int i = 0; i < PAGES; i++) {
       get("/health");
       get("/metrics");
     }
-    if (!ended.await(LOAD_NANOS + TimeUnit.SECONDS.toNanos(ANSWER_SECONDS_MAX), TimeUnit.NANOSECONDS)) {
+    if (!ended.await(LOAD_SECONDS_MAX, TimeUnit.SECONDS)) {
       throw new IllegalStateException("some requests have not been answered");
     }
   }
 
   /// Renews a lease as soon as the last renewal is answered.
-  private static void keepAlive(ManagedChannel channel, long deadline, CountDownLatch ended) {
+  private static void keepAlive(ManagedChannel channel, CountDownLatch ended) {
     LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(60).build();
     long lease = LeaseGrpc.newBlockingStub(channel).leaseGrant(grant).getID();
     LeaseKeepAliveRequest renewal = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
     List<StreamObserver<LeaseKeepAliveRequest>> requests = new ArrayList<>();
+    AtomicInteger renewed = new AtomicInteger();
     Consumer<LeaseKeepAliveResponse> next =
         response -> {
-          if (System.nanoTime() < deadline) {
+          if (renewed.incrementAndGet() < REQUESTS) {
             requests.getFirst().onNext(renewal);
           } else {
             requests.getFirst().onCompleted();
@@ -224,20 +227,18 @@ final class TrainingClients {
   private static final class Controller {
     private final KVGrpc.KVStub kv;
     private final ByteString key;
-    private final long deadline;
     private final CountDownLatch ended;
     private int step;
     private long revision;
 
-    Controller(KVGrpc.KVStub kv, int number, long deadline, CountDownLatch ended) {
+    Controller(KVGrpc.KVStub kv, int number, CountDownLatch ended) {
       this.kv = kv;
       this.key = utf8(PREFIX + "default/pod-" + number);
-      this.deadline = deadline;
       this.ended = ended;
     }
 
     void next() {
-      if (System.nanoTime() > deadline) {
+      if (step == REQUESTS) {
         ended.countDown();
         return;
       }
@@ -269,7 +270,7 @@ final class TrainingClients {
 
       @Override
       public void onError(Throwable ended) {
-        // the channel closes under it
+        onEnd.run(); // the channel has closed, or a slow machine has brought an election: neither fails a build
       }
 
       @Override
