@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 /// Every bit of a small log of several segments flips, and every length is tried: what is read is what was written, or
 /// nothing.
 class WalRotTest {
+  private static final int CRC_TAG = 0x10;
   private static final WalOptions OPTIONS = new WalOptions(4096, 4096, false);
   private static final long VOTE = 0x9d2c_5680_31f4_e077L;
 
@@ -137,7 +138,7 @@ class WalRotTest {
   }
 
   /// What stands behind the end is no part of the log, and is gone once the log is opened to be written. (The length
-  /// field at the end is part of it.)
+  /// field at the end is part of it. And the head of a record right behind that is refused, so none is drawn.)
   @Test
   void aLogWithGarbageBehindItsEndGoesOn() throws Exception {
     Path last = segments.getLast();
@@ -149,7 +150,7 @@ class WalRotTest {
       int from = random.nextBoolean() ? end + 8 : random.nextInt(end + 8, bytes.length);
       int length = Math.min(1 + random.nextInt(16), bytes.length - from);
       for (int at = from; at < from + length; at++) {
-        rotten.rot(last, at, 1 + random.nextInt(255));
+        rotten.rot(last, at, random.ints(1, 256).filter(drawn -> drawn != CRC_TAG).findFirst().orElseThrow());
       }
       Wal.Opened opened = Wal.open(rotten, LogLife.DIRECTORY, WalSnapshot.EMPTY, OPTIONS);
       assertThat(opened.entries()).isEqualTo(whole.entries());
