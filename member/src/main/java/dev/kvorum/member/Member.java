@@ -72,7 +72,8 @@ public final class Member {
     Upkeep upkeep = own.upkeep;
     this.admission =
         new Admission(
-            state::rights, own.tokens, around.credentials().signed(), own.applyLoop::appliedIndex, readIndex::await);
+            state::rights, own.tokens, around.credentials().signed(), own.applyLoop::appliedIndex,
+            () -> own.raftLoop.status().lead() != 0, readIndex::await);
     this.kv =
         new KvService(
             world, config, own.proposals, readIndex, own.quota, state::view, admission, headers, upkeep.compaction(),

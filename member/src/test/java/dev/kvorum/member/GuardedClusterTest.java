@@ -93,6 +93,10 @@ class GuardedClusterTest {
     ask(new AuthRequest.Disable());
     cluster.converge();
     assertThat(admitted(token)).as("a token that is of no use any more holds nobody up").isCompletedWithValue("");
+
+    cluster.network.cutOff(behind.member.memberId());
+    LiveCluster.await("no leader", () -> !behind.member.hasLeader());
+    assertThat(admitted("stray.999999")).as("nor one of another cluster, without a leader").isCompletedWithValue("");
   }
 
   private CompletableFuture<String> admitted(String token) {

@@ -14,6 +14,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -36,6 +37,7 @@ public final class Admission {
   private final SimpleTokens tokens;
   private final @Nullable SignedTokens signed;
   private final LongSupplier appliedIndex;
+  private final BooleanSupplier hasLeader;
   private final News news;
 
   /// Waits until a member knows everything that was settled when it was asked.
@@ -50,11 +52,13 @@ public final class Admission {
       SimpleTokens tokens,
       @Nullable SignedTokens signed,
       LongSupplier appliedIndex,
+      BooleanSupplier hasLeader,
       News news) {
     this.rights = rights;
     this.tokens = tokens;
     this.signed = signed;
     this.appliedIndex = appliedIndex;
+    this.hasLeader = hasLeader;
     this.news = news;
   }
 
@@ -76,7 +80,8 @@ public final class Admission {
   /// Hands `caller`, signed in, to `in`, if `access` lets him; else to `refuse`, as far as he is known.
   public void admit(
       Access access, Caller caller, Consumer<Caller> in, BiConsumer<Caller, EtcdException> refuse) {
-    if (access != Access.ANYBODY && isOpen() && showsNewerToken(caller)) {
+    // without a leader no news will come, and a stray token shall not hold up what needs none
+    if (access != Access.ANYBODY && isOpen() && showsNewerToken(caller) && hasLeader.getAsBoolean()) {
       Runnable decide = () -> decide(access, caller, in, refuse);
       news.await(caller.home(), decide, why -> decide.run());
     } else {
