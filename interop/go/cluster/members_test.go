@@ -161,12 +161,22 @@ func changeMembers(t *testing.T, binaries ...string) {
 	change(t, first, "member", "promote", idOf(t, first, learner.Name))
 	mustAgree(t, members)
 
-	etcdctl(t, first, "endpoint", "health", "--cluster")
-	etcdctl(t, first, "endpoint", "status", "--cluster", "-w", "table")
-	etcdctl(t, first, "endpoint", "hashkv", "--cluster")
-	etcdctl(t, first, "member", "update", idOf(t, first, learner.Name), "--peer-urls="+peerURL(learner))
+	for _, question := range []string{"health", "status", "hashkv"} {
+		table := etcdctl(t, first, "endpoint", question, "--cluster", "-w", "table")
+		for _, m := range members {
+			if !strings.Contains(table, m.Endpoint()) {
+				t.Errorf("endpoint %s leaves %s out:\n%s", question, m.Name, table)
+			}
+		}
+	}
 	everywhere := fmt.Sprintf("--endpoints=%s,%s,%s", first.Endpoint(), members[1].Endpoint(), learner.Endpoint())
 	etcdctl(t, first, everywhere, "move-leader", idOf(t, first, learner.Name))
+	harness.Await(t, "the new leader", func() error {
+		if !strings.Contains(harness.Page(t, learner.Endpoint(), "/metrics"), "\netcd_server_is_leader 1\n") {
+			return fmt.Errorf("%s does not lead", learner.Name)
+		}
+		return nil
+	})
 
 	gone := idOf(t, learner, first.Name)
 	change(t, learner, "member", "remove", gone)
@@ -181,5 +191,11 @@ func changeMembers(t *testing.T, binaries ...string) {
 	}
 	if said := "data-dir used by this member must be removed"; !strings.Contains(first.Process().Output(), said) {
 		t.Errorf("it did not say: %s", said)
+	}
+
+	byName := fmt.Sprintf("http://localhost:%d", members[1].PeerPort)
+	etcdctl(t, learner, "member", "update", idOf(t, learner, members[1].Name), "--peer-urls="+byName)
+	if list := etcdctl(t, learner, "member", "list"); !strings.Contains(list, byName) {
+		t.Errorf("the updated member is not at %s:\n%s", byName, list)
 	}
 }
