@@ -104,6 +104,19 @@ class WatchMemoryTest {
     return last;
   }
 
+  /// Other members of the process live on the same budget, and a busy connection may end its streams late.
+  @Test
+  void aMemberThatStopsGivesBackWhatItsOpenStreamsHold() throws Exception {
+    putLarge();
+    Stream stream = new Stream(from(2));
+    LiveMember.awaitThat("history is read", () -> memory.usedBytes() > SLACK_BYTES);
+    live.close();
+    assertThat(memory.usedBytes()).isZero();
+    stream.take();
+    stream.session.close();
+    assertThat(memory.usedBytes()).isZero();
+  }
+
   private interface Change {
     long make() throws Exception;
   }

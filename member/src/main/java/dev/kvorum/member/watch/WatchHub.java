@@ -547,25 +547,26 @@ public final class WatchHub {
   }
 
   void close(WatchSession session) {
-    loop.execute(
-        () -> {
-          if (session.closed) {
-            return;
-          }
-          session.closed = true;
-          sessions.remove(session);
-          shown.remove(session);
-          streams.decrementAndGet();
-          toFlush.remove(session);
-          metrics.streamClosed();
-          for (Watcher watcher : new TreeMap<>(session.watchers).values()) {
-            if (watcher != null) {
-              drop(watcher);
-            }
-          }
-          session.watchers.clear();
-          session.forget();
-        });
+    loop.execute(() -> closeNow(session));
+  }
+
+  private void closeNow(WatchSession session) {
+    if (session.closed) {
+      return;
+    }
+    session.closed = true;
+    sessions.remove(session);
+    shown.remove(session);
+    streams.decrementAndGet();
+    toFlush.remove(session);
+    metrics.streamClosed();
+    for (Watcher watcher : new TreeMap<>(session.watchers).values()) {
+      if (watcher != null) {
+        drop(watcher);
+      }
+    }
+    session.watchers.clear();
+    session.forget();
   }
 
   /// Some outbox has room again. Any thread.
@@ -613,7 +614,13 @@ public final class WatchHub {
     loop.stop();
   }
 
+  /// Then closes the streams that are left, of whose ends it would not hear: the budget outlives a member.
   public boolean awaitStopped(long timeoutNanos) throws InterruptedException {
-    return loop.awaitStopped(timeoutNanos);
+    if (!loop.awaitStopped(timeoutNanos)) {
+      return false;
+    }
+    List.copyOf(sessions).forEach(this::closeNow);
+    room.close();
+    return true;
   }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Only the watch loop takes; anyone gives back. Hence what [#has] has found is there until it is taken.
 final class WatchRoom {
   private static final int SHARE_PARTS = 4;
+  private static final long CLOSED = Long.MIN_VALUE / 2;
 
   private final MemoryBudget memory;
   private final Runnable whenRoom;
@@ -56,11 +57,10 @@ final class WatchRoom {
 
   /// Any thread.
   void give(long bytes) {
-    if (bytes == 0) {
+    if (bytes == 0 || held.addAndGet(-bytes) < CLOSED) {
       return;
     }
     memory.give(bytes);
-    held.addAndGet(-bytes);
     if (wanted && has(wantedBytes)) {
       wanted = false;
       whenRoom.run();
@@ -83,5 +83,10 @@ final class WatchRoom {
   /// Whether somebody waits for what others hold. Any thread.
   boolean isShort() {
     return wanted;
+  }
+
+  /// Gives back all that is held, once nothing is taken any more; what its holders give later has been counted.
+  void close() {
+    memory.give(Math.max(0, held.getAndSet(CLOSED)));
   }
 }
