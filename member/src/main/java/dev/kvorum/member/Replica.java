@@ -106,7 +106,8 @@ final class Replica {
     this.times = new RequestTimes(world.clock(), config.requests().slowNanos(), around.meters());
     RequestIds ids = new RequestIds(memberId, world.clock().wallMillis());
 
-    this.logLoop = new LogLoop(world, config, boot.wal(), boot.snapStore(), around.meters(), this::halt);
+    this.logLoop =
+        new LogLoop(world, config, boot.wal(), boot.snapStore(), boot.snapshotIndex(), around.meters(), this::halt);
     this.applyLoop =
         new ApplyLoop(
             world, machine, waiters, new Effects(), times, boot.snapshotIndex(), boot.snapshotTerm(), this::halt);

@@ -242,10 +242,18 @@ public final class SnapStore {
   }
 
   /// Removes all but the newest `snapshotsMax` `.snap` files (0: keeps all). Databases are not counted: the oldest may be
-  /// the one that is about to be put in place. @return the names removed
-  public List<String> purge(int snapshotsMax) throws IOException {
+  /// the one that is about to be put in place.
+  ///
+  /// @param startIndex of the snapshot from which a start would go on. It stays, and all behind it: crashes may have
+  ///     left any number of newer files that never came into force
+  /// @return the names removed
+  public List<String> purge(int snapshotsMax, long startIndex) throws IOException {
     List<String> names = withSuffix(SNAP);
-    return snapshotsMax == 0 ? List.of() : remove(names.subList(0, Math.max(0, names.size() - snapshotsMax)));
+    String start = SegmentName.hex(startIndex);
+    return remove(names.stream()
+        .limit(snapshotsMax == 0 ? 0 : Math.max(0, names.size() - snapshotsMax))
+        .filter(name -> name.substring(name.indexOf('-') + 1).compareTo(start) < 0)
+        .toList());
   }
 
   /// Oldest first: names begin with term and index, or with index.

@@ -31,6 +31,7 @@ final class LogLife {
   private final SnapStore snapStore;
   private LogHistory.State state;
   private @Nullable Wal wal;
+  private long startIndex;
 
   LogLife(SimDisk disk, WalOptions options, RandomGenerator random, LogHistory.State beginning) {
     this.disk = disk;
@@ -74,6 +75,7 @@ final class LogLife {
       WalSnapshot start = marks.getLast();
       Wal.Opened opened = Wal.open(disk, DIRECTORY, start, options);
       wal = opened.wal();
+      startIndex = start.index();
       LogHistory.Cursor cursor = history.new Cursor();
       cursor.moveTo(disk.operations());
       LogHistory.State found = cursor.match(recordedMarks(disk), start, opened.hardState(), opened.entries());
@@ -250,6 +252,7 @@ final class LogLife {
     if (index > state.start().index() && state.entries.containsKey(index)) {
       mark(new WalSnapshot(index, state.entries.get(index).term(), WalTest.ONE_VOTER));
       wal.releaseTo(index);
+      startIndex = index;
     }
   }
 
@@ -281,12 +284,13 @@ final class LogLife {
       append(HardState.EMPTY, List.of(entry(term, index + 1)));
       sync();
       wal.releaseTo(index);
+      startIndex = index;
     }
   }
 
   private void purge() throws IOException {
     WalReading.purge(disk, DIRECTORY, 1 + random.nextInt(3));
-    snapStore.purge(2 + random.nextInt(2));
+    snapStore.purge(2 + random.nextInt(2), startIndex);
   }
 
   private void receiveDatabase() throws IOException {

@@ -117,8 +117,9 @@ class SnapStoreTest {
     }
     assertThat(store.removeTemporaries()).containsExactly("db.tmp123", "tmp42");
     assertThat(store.releaseDatabasesBefore(9)).containsExactly("0000000000000005.snap.db");
-    assertThat(store.purge(0)).isEmpty();
-    assertThat(store.purge(3)).containsExactly("0000000000000001-0000000000000001.snap");
+    assertThat(store.purge(0, 4)).isEmpty();
+    assertThat(store.purge(1, 1)).as("the newer ones never came into force").isEmpty();
+    assertThat(store.purge(3, 4)).containsExactly("0000000000000001-0000000000000001.snap");
     assertThat(disk.list(directory)).hasSize(5).contains("db", "0000000000000009.snap.db");
   }
 
@@ -128,6 +129,6 @@ class SnapStoreTest {
     for (int i = 1; i <= 9; i++) {
       Files.write(store.databaseFile(i), new byte[1]);
     }
-    assertThat(store.purge(5)).isEmpty();
+    assertThat(store.purge(5, 9)).isEmpty();
   }
 }

@@ -41,14 +41,20 @@ public final class LogLoop {
   private List<Message.StorageAppend> unsynced = new ArrayList<>();
   private Consumer<List<Message.StorageAppend>> persisted = done -> {};
   private long markedIndex;
+
+  /// Of the snapshot from which a start would go on: marked, and known to the log as committed.
+  private long startIndex;
+
   private boolean preparing;
   private boolean closed;
 
-  public LogLoop(World world, MemberConfig config, Wal wal, SnapStore snapStore, Meters meters, Halt halt) {
+  public LogLoop(
+      World world, MemberConfig config, Wal wal, SnapStore snapStore, long startIndex, Meters meters, Halt halt) {
     this.world = world;
     this.purge = new Purge(world.disk(), config, snapStore);
     this.wal = wal;
     this.snapStore = snapStore;
+    this.startIndex = startIndex;
     this.meters = meters;
     wal.onNewSegment(path -> LOG.atInfo().addKeyValue("path", path.toString()).log("created a new WAL segment"));
     this.loop =
@@ -140,6 +146,7 @@ public final class LogLoop {
   private void releaseBehindReceived(List<Message.StorageAppend> done) {
     for (Message.StorageAppend message : done) {
       if (!message.snapshot().isEmpty()) {
+        startIndex = message.snapshot().index();
         try {
           wal.releaseTo(message.snapshot().index());
           world.failpoints().reachDisk(Failpoint.RAFT_AFTER_WAL_RELEASE);
@@ -165,6 +172,7 @@ public final class LogLoop {
           } catch (IOException e) {
             throw new DiskFailure("record a snapshot in the log", e);
           }
+          startIndex = snapshot.index();
           done.run();
         });
   }
@@ -220,7 +228,8 @@ public final class LogLoop {
     if (closed) {
       return;
     }
-    onWorker(purge);
+    long start = startIndex;
+    onWorker(() -> purge.run(start));
     loop.schedule(Purge.EVERY_NANOS, this::purge);
   }
 

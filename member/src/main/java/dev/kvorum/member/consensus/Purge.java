@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /// Removes the segments and snapshot files beyond `--max-wals` and `--max-snapshots`. On a worker: it waits for the
 /// disk, and touches nothing that the log still holds.
-record Purge(Disk disk, MemberConfig config, SnapStore snapStore) implements Runnable {
+record Purge(Disk disk, MemberConfig config, SnapStore snapStore) {
   static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private static final Logger LOG = LoggerFactory.getLogger(Purge.class);
@@ -35,11 +35,11 @@ record Purge(Disk disk, MemberConfig config, SnapStore snapStore) implements Run
     }
   }
 
-  @Override
-  public void run() {
+  /// @param startIndex of the snapshot from which a start would go on
+  void run(long startIndex) {
     try {
       tell(config.walDir(), WalReading.purge(disk, config.walDir(), config.log().walFilesMax()));
-      tell(config.snapDir(), snapStore.purge(config.log().snapshotFilesMax()));
+      tell(config.snapDir(), snapStore.purge(config.log().snapshotFilesMax(), startIndex));
     } catch (IOException e) {
       LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to purge files; the next pass tries again");
     }
