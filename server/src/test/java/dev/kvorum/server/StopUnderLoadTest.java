@@ -86,7 +86,10 @@ class StopUnderLoadTest {
       }
     }
     assertThat(ends.keySet()).as("how calls ended: %s", ends).contains("Watch UNAVAILABLE");
-    assertThat(ends.keySet()).as("how calls ended: %s", ends).allMatch(end -> end.matches(".* (UNAVAILABLE|OK)"));
+    // each answer in pieces books megabytes: of a thousand that are in before the stop, memory admits only some
+    assertThat(ends.keySet())
+        .as("how calls ended: %s", ends)
+        .allMatch(end -> end.matches(".* (UNAVAILABLE|OK)|(RangeStream|Snapshot) RESOURCE_EXHAUSTED"));
     assertThat(ends.keySet()).as("how calls ended: %s", ends).doesNotContain("Watch OK", "LeaseKeepAlive OK");
   }
 
