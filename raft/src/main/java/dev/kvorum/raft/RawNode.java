@@ -2,7 +2,6 @@ package dev.kvorum.raft;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Invariant;
-import dev.kvorum.env.InvariantViolation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -215,6 +214,11 @@ public final class RawNode {
 
   public long term() {
     return raft.term();
+  }
+
+  /// Of a follower: how many ticks ago it heard from its leader.
+  public int silentTicks() {
+    return raft.electionElapsed();
   }
 
   /// The leader this node knows of, 0 when none.

@@ -174,7 +174,7 @@ public final class RaftLoop implements ApplyLoop.Source {
           if (active > 1) {
             int ticks = config.raft().electionTicks() - 2;
             leadershipLog.fastForwarding(config.raft(), ticks, active);
-            for (int i = 0; i < ticks; i++) {
+            for (int i = 0; i < ticks && node.lead() == 0; i++) { // a leader would seem to have been silent
               node.tick();
             }
           } else if (tries > 1) {
@@ -289,7 +289,7 @@ public final class RaftLoop implements ApplyLoop.Source {
 
   /// The process of `member` has ended. Any thread.
   public void ended(long member) {
-    loop.execute(() -> vacancy.ended(member));
+    loop.execute(() -> vacancy.gone(member));
   }
 
   /// How sending a snapshot to `member` ended. Any thread.
@@ -450,6 +450,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     boolean stalled = oldest != null && world.clock().nanos() - oldest > config.raft().electionNanos();
     if (!stalled || soleVoter || !node.isLeader()) {
       resigning = false;
+      vacancy.beforeTick();
       node.tick();
     } else if (!resigning) {
       resigning = true;

@@ -7,12 +7,13 @@ import dev.kvorum.raft.Message;
 import dev.kvorum.raft.RaftState;
 import dev.kvorum.raft.RawNode;
 
-/// What a follower does once the process of its leader has ended.
+/// What a follower does once its leader is gone.
 ///
-/// By raft it would notice by the silence, after one to two election timeouts. Links know at once, and so the followers
-/// forget their leader, which lets them grant each other pre-votes, and stand one after another, in the order of their
-/// ids. Whoever is asked for his vote gives the other time to win, and way if he stands as well: else both would split
-/// the votes, and all would wait for raft's own timeout, which goes on beside this. Owned by the raft loop.
+/// By raft it would stand after one to two election timeouts, as the lot falls. Links know at once that a process has
+/// ended, and a silence counts after one timeout. Then the followers forget their leader, which lets them grant each
+/// other pre-votes, and stand one after another, in the order of their ids. Whoever is asked for his vote gives the
+/// other time to win, and way if he stands as well: else both would split the votes, and all would wait for raft's own
+/// timeout, which goes on beside this. Owned by the raft loop.
 final class Vacancy {
   /// Between the turns of two followers: more than it takes to win, and than one notices later than the other.
   private static final int TURN_TICKS = 3;
@@ -29,13 +30,24 @@ final class Vacancy {
     this.loop = loop;
   }
 
-  /// The process of `member` has ended. Without pre-votes nobody stands early: one that was mistaken would end a term.
-  void ended(long member) {
+  /// A silent leader is given up at the first tick at which raft's lot could have done so.
+  void beforeTick() {
+    if (node.silentTicks() + 1 == options.electionTicks() && isVoter()) {
+      gone(node.lead());
+    }
+  }
+
+  private boolean isVoter() {
+    return node.confState().voters().contains(node.id());
+  }
+
+  /// `member` is not to be waited for. Without pre-votes nobody stands early: one that was mistaken would end a term.
+  void gone(long member) {
     if (!options.preVote() || member == 0 || node.lead() != member || node.isLeader()) {
       return;
     }
     node.forgetLeader();
-    if (node.confState().voters().contains(node.id())) {
+    if (isVoter()) {
       turn.cancel();
       anotherStands = false;
       long before = node.confState().voters().stream().filter(id -> id < node.id() && id != member).count();

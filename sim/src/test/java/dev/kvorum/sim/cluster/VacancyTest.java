@@ -3,6 +3,7 @@ package dev.kvorum.sim.cluster;
 import static dev.kvorum.sim.cluster.Stage.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -12,15 +13,66 @@ class VacancyTest {
     return cluster.nodes().stream().filter(Stage::leads).findFirst().orElseThrow();
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void aLeaderWhoseProcessEndsIsFollowedWithinHalfAnElectionTimeout(long seed) {
-    Stage stage = new Stage(seed, Scenarios.quiet(false));
+  private static boolean hasLeader(Node node) {
+    return node.member() != null && node.member().hasLeader();
+  }
+
+  private static Stage led(long seed, int members) {
+    Stage stage = new Stage(seed, Scenarios.quiet(members, false));
     Cluster cluster = stage.cluster;
     cluster.heal(cluster.nodes());
     assertThat(stage.within(30 * SECOND, () -> cluster.nodes().stream().anyMatch(Stage::leads))).isTrue();
     stage.pass(3 * SECOND);
-    leader(cluster).kill();
-    assertThat(stage.within(SECOND / 2, () -> cluster.nodes().stream().anyMatch(Stage::leads))).isTrue();
+    return stage;
+  }
+
+  /// @return the others
+  private static List<Node> cutOffLeader(Cluster cluster) {
+    Node leader = leader(cluster);
+    List<Node> others = cluster.nodes().stream().filter(node -> node != leader).toList();
+    cluster.network().partition(List.of(leader.id()), others.stream().map(Node::id).toList());
+    return others;
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  void aLeaderWhoseProcessEndsIsFollowedWithinHalfAnElectionTimeout(long seed) {
+    Stage stage = led(seed, 3);
+
+    leader(stage.cluster).kill();
+
+    assertThat(stage.within(SECOND / 2, () -> stage.cluster.nodes().stream().anyMatch(Stage::leads))).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+  void aLeaderThatFallsSilentIsFollowedSoonAfterOneElectionTimeout(long seed) {
+    Stage stage = led(seed, seed % 3 == 0 ? 5 : 3);
+
+    List<Node> others = cutOffLeader(stage.cluster);
+
+    assertThat(stage.within(SECOND * 5 / 4, () -> others.stream().anyMatch(Stage::leads))).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4})
+  void aShorterSilenceCostsNobodyHisLeader(long seed) {
+    Stage stage = led(seed, 3);
+
+    List<Node> others = cutOffLeader(stage.cluster);
+
+    assertThat(stage.within(SECOND * 3 / 4, () -> !others.stream().allMatch(VacancyTest::hasLeader))).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4})
+  void aFollowerThatAloneMissesTheLeaderDoesNotOverthrowIt(long seed) {
+    Stage stage = led(seed, 3);
+    Node leader = leader(stage.cluster);
+    Node deaf = stage.cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+
+    stage.cluster.network().cut(leader.id(), deaf.id());
+
+    assertThat(stage.within(10 * SECOND, () -> !Stage.leads(leader))).isFalse();
   }
 }
