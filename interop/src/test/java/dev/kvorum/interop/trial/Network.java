@@ -1,6 +1,7 @@
 package dev.kvorum.interop.trial;
 
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
 /// A network of hosts on this machine, each a network namespace of its own, between which packets can be dropped, one
@@ -11,6 +12,7 @@ final class Network implements AutoCloseable {
 
   private final String name;
   private final List<Host> hosts;
+  private final List<Ballast> ballast = new CopyOnWriteArrayList<>();
   private final Thread removal = new Thread(this::remove);
 
   /// @param size how many hosts there are
@@ -63,26 +65,33 @@ final class Network implements AutoCloseable {
     hosts.forEach(host -> rule(host, "numgen random mod " + oneIn + " 0 drop"));
   }
 
-  /// Whatever anybody sends waits in a queue, for up to a third of a second. (That is a busy link; kernels that can
-  /// delay packets by themselves are rare.)
-  void congest() {
-    hosts.forEach(host -> queue(host, "tbf rate 512kbit burst 4kb latency 330ms"));
+  /// Whatever anybody is sent comes about a tenth of a second later.
+  void delay() {
+    hosts.forEach(host -> rule(host, "udp dport " + Ballast.PORT + " drop"));
+    queueForAll(Ballast.QUEUE);
+    hosts.forEach(host -> ballast.add(new Ballast(host)));
   }
 
-  private static void queue(Host host, String discipline) {
-    sh(String.join(" ", host.entry()) + " tc qdisc replace dev eth0 root " + discipline);
+  private void queueForAll(String discipline) {
+    for (int i = 0; i < hosts.size(); i++) {
+      sh("tc qdisc replace dev " + name + "-" + i + " root " + discipline);
+    }
   }
 
   /// Everybody reaches everybody again, and in time.
   void heal() {
-    hosts.forEach(
-        host -> {
-          sh(String.join(" ", host.entry()) + " nft flush chain ip trial input");
-          queue(host, "pfifo");
-        });
+    dropBallast();
+    queueForAll("pfifo");
+    hosts.forEach(host -> sh(String.join(" ", host.entry()) + " nft flush chain ip trial input"));
+  }
+
+  private void dropBallast() {
+    ballast.forEach(Ballast::close);
+    ballast.clear();
   }
 
   private void remove() {
+    dropBallast(); // while its way still leads to our hosts
     for (int i = 0; i < hosts.size(); i++) {
       tryTo("ip link delete " + name + "-" + i); // the kernel may keep the rest for the sake of dying connections
       tryTo("ip netns delete " + namespace(i));

@@ -2,7 +2,9 @@ package dev.kvorum.interop.trial;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 
 /// The network between members fails: around the leader, one way, again and again, or a little everywhere. Clients
@@ -20,14 +22,14 @@ final class Partitions implements Trial {
     FLAPPING,
     /// Of all packets between all members, one in ten is lost.
     LOSSY,
-    /// Nobody can send as much as there is to say: everything is late.
+    /// Every packet is a tenth of a second under way.
     LATE
   }
 
   @Override
   public String run(Stage stage) {
     SplittableRandom random = stage.random();
-    List<Long> outages = new ArrayList<>();
+    Map<Fault, List<Long>> outages = new EnumMap<>(Fault.class);
     try (Network network = new Network(stage.members());
         Cluster cluster = new Cluster(stage.directory(), List.of(), network::host)) {
       cluster.found(Collections.nCopies(stage.members(), stage.program()), _ -> {});
@@ -35,16 +37,24 @@ final class Partitions implements Trial {
         for (int i = 0; i < stage.times(); i++) {
           load.goOn(random.nextLong(1_000_000_000L));
           Node leader = cluster.leader();
-          suffer(Fault.values()[i % Fault.values().length], network, cluster, leader, load, random);
-          outages.add(load.awaitService(System.nanoTime()));
+          Fault fault = Fault.values()[i % Fault.values().length];
+          suffer(fault, network, cluster, leader, load, random);
+          outages.computeIfAbsent(fault, _ -> new ArrayList<>()).add(load.awaitService(System.nanoTime()));
           load.goOn(random.nextLong(3_000_000_000L));
           network.heal();
           cluster.nodes().forEach(Node::awaitReady);
         }
-        return "%d times the leader's network failed; without service %s; %s"
-            .formatted(stage.times(), Outages.of(outages), load.judge());
+        return "%d times the leader's network failed; %s; without service%s"
+            .formatted(stage.times(), load.judge(), lines(outages));
       }
     }
+  }
+
+  /// Each fault for itself: some cost an election and others nothing, so the median of all would tell of neither.
+  private static String lines(Map<Fault, List<Long>> outages) {
+    StringBuilder text = new StringBuilder();
+    outages.forEach((fault, nanos) -> text.append("\n  %-10s%s".formatted(fault, Outages.of(nanos))));
+    return text.toString();
   }
 
   private static void suffer(
@@ -54,7 +64,10 @@ final class Partitions implements Trial {
       case MUTE -> cutOff(network, cluster, leader, true, false);
       case DEAF -> cutOff(network, cluster, leader, false, true);
       case LOSSY -> network.lose(10);
-      case LATE -> network.congest();
+      case LATE -> {
+        network.delay();
+        load.goOn(1_000_000_000L); // until the queues have filled
+      }
       case FLAPPING -> {
         for (int i = 0; i < 10; i++) {
           cutOff(network, cluster, leader, true, true);
