@@ -34,18 +34,21 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] words) {
-    Ending ending = run(NativeText.words(words));
-    if (ending.signal() != null) {
-      Signals.dieOf(ending.signal());
-    }
-    // no shutdown hook of ours has anything left to do
-    Runtime.getRuntime().halt(ending.status());
+    run(NativeText.words(words)).endProcess();
   }
 
   /// How the process is to end: of the signal that stopped it, if there was one.
   record Ending(int status, Signals.@Nullable Cause signal) {
     Ending(int status) {
       this(status, null);
+    }
+
+    void endProcess() {
+      if (signal != null) {
+        Signals.dieOf(signal);
+      }
+      // no shutdown hook of ours has anything left to do
+      Runtime.getRuntime().halt(status);
     }
   }
 
@@ -133,8 +136,7 @@ public final class Main {
         InitDaemon.notifyReady();
       } catch (IOException | RuntimeException e) {
         FailureText.fatal(logger(), e).log("listener failed");
-        server.stop();
-        return new Ending(1);
+        return stop(server, new Ending(1));
       }
     }
     end.join();
@@ -142,11 +144,15 @@ public final class Main {
     if (cause != null) {
       tellOf(cause);
     }
-    Thread deadline = endInTime(cause);
+    return stop(server, new Ending(0, cause));
+  }
+
+  private static Ending stop(EtcdServer server, Ending ending) {
+    Thread deadline = endInTime(ending);
     server.stop();
     Logs.stop();
     deadline.interrupt();
-    return new Ending(0, cause);
+    return ending;
   }
 
   /// A start may read for minutes, or wait for another process: nothing in it needs an orderly end.
@@ -161,7 +167,7 @@ public final class Main {
   }
 
   /// Whatever a clean stop waits for, a supervisor does not: what was acknowledged is on disk already.
-  private static Thread endInTime(Signals.@Nullable Cause cause) {
+  private static Thread endInTime(Ending ending) {
     Thread deadline =
         new Thread(
             () -> {
@@ -172,10 +178,7 @@ public final class Main {
               }
               logger().warn("stopping takes too long; ending without the rest");
               Logs.stop();
-              if (cause != null) {
-                Signals.dieOf(cause);
-              }
-              Runtime.getRuntime().halt(0);
+              ending.endProcess();
             },
             "stop-deadline");
     deadline.setDaemon(true);
