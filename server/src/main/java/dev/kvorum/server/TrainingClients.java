@@ -65,6 +65,7 @@ final class TrainingClients {
   private static final ByteString FIRST = utf8(PREFIX);
   private static final ByteString END = utf8("/registry/pods0");
   private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
+  private static final AtomicInteger FAILED = new AtomicInteger();
 
   private final int port;
   private final boolean isBusy;
@@ -201,6 +202,10 @@ final class TrainingClients {
     if (!ended.await(LOAD_SECONDS_MAX, TimeUnit.SECONDS)) {
       throw new IllegalStateException("some requests have not been answered");
     }
+    // an election on a slow machine fails what is in flight, and no more
+    if (FAILED.get() > CONNECTIONS * IN_FLIGHT * REQUESTS / 2) {
+      throw new IllegalStateException("most requests have failed: " + FAILED);
+    }
   }
 
   /// Renews a lease as soon as the last renewal is answered.
@@ -247,7 +252,7 @@ final class TrainingClients {
         kv.txn(create(key), observer(answer -> revision = answer.getHeader().getRevision(), this::next));
       } else if (at == 19) {
         kv.txn(delete(key, revision), observer(answer -> {}, this::next));
-      } else if (at == 10 && step % 100 == 11) {
+      } else if (step == 11) { // once
         kv.range(list().setLimit(500).build(), observer(answer -> {}, this::next));
       } else if (at % 4 == 1) {
         kv.txn(update(key, revision), observer(answer -> revision = answer.getHeader().getRevision(), this::next));
@@ -270,7 +275,8 @@ final class TrainingClients {
 
       @Override
       public void onError(Throwable ended) {
-        onEnd.run(); // the channel has closed, or a slow machine has brought an election: neither fails a build
+        FAILED.incrementAndGet();
+        onEnd.run();
       }
 
       @Override
