@@ -73,7 +73,7 @@ public final class Member {
     this.admission =
         new Admission(
             state::rights, own.tokens, around.credentials().signed(), own.applyLoop::appliedIndex,
-            () -> own.raftLoop.status().lead() != 0, readIndex::await);
+            this::hasLeader, readIndex::await);
     this.kv =
         new KvService(
             world, config, own.proposals, readIndex, own.quota, state::view, admission, headers, upkeep.compaction(),

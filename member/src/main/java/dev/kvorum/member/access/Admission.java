@@ -77,6 +77,11 @@ public final class Admission {
     return !rights.get().isEnabled();
   }
 
+  /// Whether [#admit] would hand `caller` on at once and as he is, whatever he asks for.
+  public boolean needsNoLookAt(Caller caller) {
+    return caller.token() == null && isOpen();
+  }
+
   /// Hands `caller`, signed in, to `in`, if `access` lets him; else to `refuse`, as far as he is known.
   public void admit(
       Access access, Caller caller, Consumer<Caller> in, BiConsumer<Caller, EtcdException> refuse) {

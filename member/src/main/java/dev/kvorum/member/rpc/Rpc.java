@@ -56,7 +56,7 @@ public sealed interface Rpc<Q> {
       Handler<Q> handler)
       implements Rpc<Q> {
     public void call(Q request, Caller caller, Reply<Encoded> reply) {
-      if (caller.token() == null && admission.isOpen()) {
+      if (admission.needsNoLookAt(caller)) {
         answer(request, caller, reply); // as with most: it costs no more than before there were users
       } else {
         admission.admit(
