@@ -38,7 +38,7 @@ func startThree(t *testing.T, name, binary, etcdctl string) *target {
 		m.AwaitReady(t)
 		x.awaitOutput(t, []string{"member", "list"}, fmt.Sprintf(", started, m%d,", i)) // members tell their names once they serve
 		x.run(ctl("member list").naming(fmt.Sprintf("ID%d", i), fmt.Sprintf(`(\w+), started, m%d`, i)))
-		newTarget(t, m, etcdctl).awaitOutput(t, []string{"endpoint", "status", "-w", "json"}, `"storageVersion":"3.7.0"`)
+		m.AwaitStorageVersion(t)
 	}
 	return x
 }

@@ -17,8 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -91,14 +89,6 @@ class FirstRequestTest {
     return headers(stream, ":method", "GET", ":scheme", "http", ":path", "/version", ":authority", "a");
   }
 
-  private static void await(String what, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - deadline).as(what).isNegative();
-      Thread.onSpinWait();
-    }
-  }
-
   @Test
   void requestsForHttpThatDoNotEndAreBooked() throws Exception {
     MemoryBudget memory = server.member().memory();
@@ -110,7 +100,7 @@ class FirstRequestTest {
       connection.awaitAnswer(99);
       assertThat(memory.usedBytes()).isEqualTo(49 * 16 * 1024);
     }
-    await("given back when the client goes", () -> memory.usedBytes() == 0);
+    TestServer.await("given back when the client goes", () -> memory.usedBytes() == 0);
   }
 
   @Test
@@ -121,7 +111,7 @@ class FirstRequestTest {
     try (RawConnection connection = new RawConnection(server.clientAddresses().getFirst())) {
       connection.send(join(PREFACE, version(1), version(3)));
       connection.awaitAnswer(1);
-      await("the second is refused", () -> memory.refusals() > refusals);
+      TestServer.await("the second is refused", () -> memory.refusals() > refusals);
       memory.give(memory.limitBytes());
       connection.send(version(5));
       connection.awaitAnswer(5);
