@@ -2,6 +2,7 @@ package dev.kvorum.raft;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Invariant;
+import dev.kvorum.env.InvariantViolation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

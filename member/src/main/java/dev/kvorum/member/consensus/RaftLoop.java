@@ -161,11 +161,14 @@ public final class RaftLoop implements ApplyLoop.Source {
   }
 
   /// A member that starts among others need not wait a whole election timeout to notice that nobody leads; but it must
-  /// have had the time to hear of a leader.
+  /// have had the time to hear of a leader. One that has keeps to the clock: its leader would seem silent.
   private void advanceOnceConnected(int tries) {
     loop.schedule(
         ADVANCE_EVERY_NANOS,
         () -> {
+          if (node.lead() != 0) {
+            return;
+          }
           ConfState conf = node.confState();
           long active =
               Stream.concat(conf.voters().stream(), conf.learners().stream())
@@ -174,7 +177,7 @@ public final class RaftLoop implements ApplyLoop.Source {
           if (active > 1) {
             int ticks = config.raft().electionTicks() - 2;
             leadershipLog.fastForwarding(config.raft(), ticks, active);
-            for (int i = 0; i < ticks && node.lead() == 0; i++) { // a leader would seem to have been silent
+            for (int i = 0; i < ticks; i++) {
               node.tick();
             }
           } else if (tries > 1) {

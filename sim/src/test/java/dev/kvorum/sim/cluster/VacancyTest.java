@@ -13,6 +13,10 @@ class VacancyTest {
     return cluster.nodes().stream().filter(Stage::leads).findFirst().orElseThrow();
   }
 
+  private static Node follower(Cluster cluster) {
+    return cluster.nodes().stream().filter(node -> !Stage.leads(node)).findFirst().orElseThrow();
+  }
+
   private static boolean hasLeader(Node node) {
     return node.member() != null && node.member().hasLeader();
   }
@@ -66,10 +70,24 @@ class VacancyTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
+  void aMemberThatHasJustStartedBearsAsLongASilence(long seed) {
+    Stage stage = led(seed, 3);
+    Node started = follower(stage.cluster);
+    started.kill();
+    started.start();
+    assertThat(stage.within(30 * SECOND, () -> hasLeader(started))).isTrue();
+
+    cutOffLeader(stage.cluster);
+
+    assertThat(stage.within(SECOND * 3 / 4, () -> !hasLeader(started))).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4})
   void aFollowerThatAloneMissesTheLeaderDoesNotOverthrowIt(long seed) {
     Stage stage = led(seed, 3);
     Node leader = leader(stage.cluster);
-    Node deaf = stage.cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+    Node deaf = follower(stage.cluster);
 
     stage.cluster.network().cut(leader.id(), deaf.id());
 
