@@ -5,7 +5,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
 /// A network of hosts on this machine, each a network namespace of its own, between which packets can be dropped, one
-/// way or both, or be late. Takes root, `ip`, `tc` and `nft`. Closing it removes all of it.
+/// way or both, be late, or queue. Takes root, `ip`, `tc` and `nft`. Closing it removes all of it.
 final class Network implements AutoCloseable {
   /// A tenth of the addresses that are set aside for trying out networks (RFC 2544).
   private static final String SUBNET = "198.18.77.";
@@ -29,8 +29,8 @@ final class Network implements AutoCloseable {
     for (int i = 0; i < size; i++) {
       String within = "ip netns exec " + namespace(i) + " ";
       sh("ip netns add " + namespace(i));
-      sh("ip link add " + name + "-" + i + " type veth peer name eth0 netns " + namespace(i));
-      sh("ip link set " + name + "-" + i + " master " + name + " up");
+      sh("ip link add " + link(i) + " type veth peer name eth0 netns " + namespace(i));
+      sh("ip link set " + link(i) + " master " + name + " up");
       sh(within + "ip address add " + SUBNET + (i + 2) + "/24 dev eth0");
       sh(within + "ip link set eth0 up");
       sh(within + "ip link set lo up");
@@ -45,6 +45,11 @@ final class Network implements AutoCloseable {
 
   private String namespace(int number) {
     return name + "-m" + number;
+  }
+
+  /// The bridge's end of the cable to a host: what is queued here is on its way there.
+  private String link(int number) {
+    return name + "-" + number;
   }
 
   Host host(int number) {
@@ -72,9 +77,14 @@ final class Network implements AutoCloseable {
     hosts.forEach(host -> ballast.add(new Ballast(host)));
   }
 
+  /// Nobody receives more than 512 kbit a second. What is beyond that waits for up to a third of a second, or is lost.
+  void narrow() {
+    queueForAll("tbf rate 512kbit burst 4kb latency 330ms");
+  }
+
   private void queueForAll(String discipline) {
     for (int i = 0; i < hosts.size(); i++) {
-      sh("tc qdisc replace dev " + name + "-" + i + " root " + discipline);
+      sh("tc qdisc replace dev " + link(i) + " root " + discipline);
     }
   }
 
@@ -93,7 +103,7 @@ final class Network implements AutoCloseable {
   private void remove() {
     dropBallast(); // while its way still leads to our hosts
     for (int i = 0; i < hosts.size(); i++) {
-      tryTo("ip link delete " + name + "-" + i); // the kernel may keep the rest for the sake of dying connections
+      tryTo("ip link delete " + link(i)); // the kernel may keep the rest for the sake of dying connections
       tryTo("ip netns delete " + namespace(i));
     }
     tryTo("ip link delete " + name);

@@ -6,10 +6,15 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /// The network between members fails: around the leader, one way, again and again, or a little everywhere. Clients
 /// reach all of them throughout.
 final class Partitions implements Trial {
+  private static final int FLAPS = 10;
+
   /// What may happen to the leader's connections with all others.
   private enum Fault {
     /// It is alone; the others are more.
@@ -23,7 +28,9 @@ final class Partitions implements Trial {
     /// Of all packets between all members, one in ten is lost.
     LOSSY,
     /// Every packet is a tenth of a second under way.
-    LATE
+    LATE,
+    /// Every link is as slow as 512 kbit a second.
+    NARROW
   }
 
   @Override
@@ -36,10 +43,8 @@ final class Partitions implements Trial {
       try (Load load = Load.begin(cluster, random, 10)) {
         for (int i = 0; i < stage.times(); i++) {
           load.goOn(random.nextLong(1_000_000_000L));
-          Node leader = cluster.leader();
           Fault fault = Fault.values()[i % Fault.values().length];
-          suffer(fault, network, cluster, leader, load, random);
-          outages.computeIfAbsent(fault, _ -> new ArrayList<>()).add(load.awaitService(System.nanoTime()));
+          outages.computeIfAbsent(fault, _ -> new ArrayList<>()).add(suffer(fault, network, cluster, load, random));
           load.goOn(random.nextLong(3_000_000_000L));
           network.heal();
           cluster.nodes().forEach(Node::awaitReady);
@@ -57,26 +62,41 @@ final class Partitions implements Trial {
     return text.toString();
   }
 
-  private static void suffer(
-      Fault fault, Network network, Cluster cluster, Node leader, Load load, SplittableRandom random) {
+  /// @return the time without service, in nanoseconds
+  private static long suffer(Fault fault, Network network, Cluster cluster, Load load, SplittableRandom random) {
+    Node leader = cluster.leader();
     switch (fault) {
       case APART -> cutOff(network, cluster, leader, true, true);
       case MUTE -> cutOff(network, cluster, leader, true, false);
       case DEAF -> cutOff(network, cluster, leader, false, true);
       case LOSSY -> network.lose(10);
+      case NARROW -> network.narrow();
       case LATE -> {
         network.delay();
         load.goOn(1_000_000_000L); // until the queues have filled
       }
       case FLAPPING -> {
-        for (int i = 0; i < 10; i++) {
-          cutOff(network, cluster, leader, true, true);
-          load.goOn(random.nextLong(1_200_000_000L));
-          network.heal();
-          load.goOn(random.nextLong(300_000_000L));
-        }
+        return flap(network, cluster, leader, load, random);
       }
     }
+    return load.awaitService(System.nanoTime());
+  }
+
+  /// @return the times without service of all flaps together, in nanoseconds
+  private static long flap(Network network, Cluster cluster, Node leader, Load load, SplittableRandom random) {
+    long outageNanos = 0;
+    for (int i = 0; i < FLAPS; i++) {
+      cutOff(network, cluster, leader, true, true);
+      Executor later = CompletableFuture.delayedExecutor(random.nextLong(1_200_000_000L), TimeUnit.NANOSECONDS);
+      CompletableFuture<Void> healed = CompletableFuture.runAsync(network::heal, later);
+      try {
+        outageNanos += load.awaitService(System.nanoTime());
+      } finally {
+        healed.join();
+      }
+      load.goOn(random.nextLong(300_000_000L));
+    }
+    return outageNanos;
   }
 
   private static void cutOff(Network network, Cluster cluster, Node leader, boolean isMute, boolean isDeaf) {
