@@ -1,6 +1,7 @@
 package dev.kvorum.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.api.etcdserverpb.MemberUpdateRequest;
 import dev.kvorum.api.etcdserverpb.MemberUpdateResponse;
@@ -23,6 +24,15 @@ class ReconfigurationTest {
         byte[] answer = LiveMember.await(move(live, "http://here:1").thenCompose(_ -> move(live, "http://there:1")));
         assertThat(MemberUpdateResponse.parseFrom(answer).getMembers(0).getPeerURLs(0)).isEqualTo("http://there:1");
       }
+    }
+  }
+
+  /// etcd takes it, and all its other members end.
+  @Test
+  void noMemberIsMovedToWhatIsNoAddress() throws Exception {
+    try (LiveMember live = LiveMember.start(directory)) {
+      assertThatThrownBy(() -> LiveMember.await(move(live, "nowhere")))
+          .hasStackTraceContaining("etcdserver: given member URLs are invalid");
     }
   }
 

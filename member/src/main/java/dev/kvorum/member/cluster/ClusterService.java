@@ -136,7 +136,7 @@ public final class ClusterService {
   public void memberUpdate(MemberUpdateRequest request, Caller caller, Reply<Encoded> reply) {
     ClusterMember updated = ClusterMember.voter(request.getID(), List.copyOf(request.getPeerURLsList()));
     propose(
-        null,
+        PeerUrls.sortedOrNull(request.getPeerURLsList()) == null ? EtcdError.MEMBER_BAD_URLS : null,
         MembershipChange.update(0, updated),
         () -> MemberUpdateResponse.newBuilder().setHeader(headers.at(0)).addAllMembers(members()).build(),
         reply);
