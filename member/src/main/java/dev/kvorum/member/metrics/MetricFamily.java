@@ -12,6 +12,9 @@ import java.util.function.Supplier;
 /// A labelled series appears on the page once somebody asked for it by [#labels], as in etcd. Hot paths ask once and
 /// keep the answer: asking costs a hash look-up.
 public final class MetricFamily<M extends Metric> {
+  /// More than a member has of its own accord. Some labels are what callers say, and whoever calls may say anything.
+  static final int SERIES_MAX = 2_000;
+
   private final String name;
   private final String help;
   private final Metric.Type type;
@@ -44,12 +47,15 @@ public final class MetricFamily<M extends Metric> {
     return labelNames;
   }
 
-  /// The series with these label values, made on first use.
+  /// The series with these label values, made on first use. In a full family it is one that no page shows.
   public M labels(String... values) {
     Invariant.check(values.length == labelNames.size(), () -> name + " takes " + labelNames);
     List<String> key = Arrays.asList(values.clone());
     M known = series.get(key);
-    return known != null ? known : series.computeIfAbsent(key, absent -> maker.get());
+    if (known != null) {
+      return known;
+    }
+    return series.size() < SERIES_MAX ? series.computeIfAbsent(key, absent -> maker.get()) : maker.get();
   }
 
   /// Takes the series with these label values off the page; absent is fine.

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.env.InvariantViolation;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class EtcdMetricsTest {
@@ -23,6 +25,20 @@ class EtcdMetricsTest {
     assertThat(metrics.healthchecks.labels("readyz", "linearizable_read", "success").value()).isEqualTo(1);
     metrics.healthchecks.remove("readyz", "linearizable_read", "success");
     assertThat(metrics.healthchecks.isEmpty()).isTrue();
+  }
+
+  @Test
+  void sendersWithoutEndDoNotGrowAFamilyWithoutEnd() {
+    MetricFamily<Counter> received = new EtcdMetrics().peerReceivedBytes;
+    for (int sender = 0; sender < 2 * MetricFamily.SERIES_MAX; sender++) {
+      received.labels(Integer.toHexString(sender)).increment();
+    }
+    received.labels("0").increment();
+
+    List<Counter> shown = new ArrayList<>();
+    received.forEach((labels, counter) -> shown.add(counter));
+    assertThat(shown).hasSize(MetricFamily.SERIES_MAX);
+    assertThat(received.labels("0").value()).isEqualTo(2);
   }
 
   @Test
