@@ -18,6 +18,7 @@ import dev.kvorum.state.Request;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.DowngradeInfo;
+import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.state.membership.MembershipView;
 import dev.kvorum.state.schema.SchemaException;
 import dev.kvorum.state.schema.Version;
@@ -184,6 +185,7 @@ public final class Versions {
           new Reply<PeerApi.ServerVersions>() {
             @Override
             public void complete(PeerApi.ServerVersions answer) {
+              warnIfNewer(other, answer.server());
               heard(other, answer.server().toString(), known, others.size() + 1);
             }
 
@@ -192,6 +194,18 @@ public final class Versions {
               heard(other, null, known, others.size() + 1);
             }
           });
+    }
+  }
+
+  /// Any thread.
+  private void warnIfNewer(long member, Version version) {
+    Version own = Version.parse(config.serverVersion());
+    if (own != null && own.isBelow(version)) {
+      LOG.atWarn()
+          .addKeyValue("local-member-version", own.toString())
+          .addKeyValue("remote-member-id", MemberIds.toHex(member))
+          .addKeyValue("remote-member-version", version.toString())
+          .log("leader found higher-versioned member");
     }
   }
 

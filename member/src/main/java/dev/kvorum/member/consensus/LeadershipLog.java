@@ -26,15 +26,33 @@ record LeadershipLog(long memberId) {
     }
   }
 
+  /// It waits for no tick at all.
+  void startedAlone(RaftOptions options) {
+    forward(options, options.electionTicks()).log("started as single-node; fast-forwarding election ticks");
+  }
+
+  void startedAmongOthers(RaftOptions options) {
+    LOG.atInfo()
+        .addKeyValue("election-ticks", options.electionTicks())
+        .log(
+            options.fastFirstElection()
+                ? "starting initial election tick advance"
+                : "skipping initial election tick advance");
+  }
+
   /// @param active other members in reach
   void fastForwarding(RaftOptions options, int ticks, long active) {
-    own(LOG.atInfo())
+    forward(options, ticks)
+        .addKeyValue("active-remote-members", active)
+        .log("initialized peer connections; fast-forwarding election ticks");
+  }
+
+  private LoggingEventBuilder forward(RaftOptions options, int ticks) {
+    return own(LOG.atInfo())
         .addKeyValue("forward-ticks", ticks)
         .addKeyValue("forward-duration", Duration.ofNanos(ticks * options.tickNanos()))
         .addKeyValue("election-ticks", options.electionTicks())
-        .addKeyValue("election-timeout", Duration.ofNanos(options.electionNanos()))
-        .addKeyValue("active-remote-members", active)
-        .log("initialized peer connections; fast-forwarding election ticks");
+        .addKeyValue("election-timeout", Duration.ofNanos(options.electionNanos()));
   }
 
   void transferring(long heir) {

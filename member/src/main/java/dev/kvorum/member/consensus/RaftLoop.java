@@ -154,7 +154,12 @@ public final class RaftLoop implements ApplyLoop.Source {
     loop.execute(
         () -> {
           scheduleTick();
-          if (config.raft().fastFirstElection() && !soleVoter) {
+          if (soleVoter) {
+            leadershipLog.startedAlone(config.raft());
+            return;
+          }
+          leadershipLog.startedAmongOthers(config.raft());
+          if (config.raft().fastFirstElection()) {
             advanceOnceConnected(ADVANCE_TRIES);
           }
         });

@@ -102,13 +102,24 @@ public final class ReadIndex {
 
   void confirmed(ReadState state) {
     if (!roundIds.contains(state.context())) {
-      return; // of a round given up
+      ignore(state.context());
+      return;
     }
     List<Reader> readers = endRound();
     for (Reader reader : readers) {
       applyLoop.whenApplied(state.index(), reader.home, reader.serve, reader.refuse);
     }
     begin();
+  }
+
+  /// The round with that id was given up, or has had another answer.
+  private void ignore(Bytes id) {
+    meters.readIndexSlow();
+    LOG.atWarn()
+        .addKeyValue("received-request-id", id.size() == Long.BYTES ? new BigInteger(1, id.array()) : BigInteger.ZERO)
+        .log(
+            "ignored out-of-date read index response; local node read indexes queueing up and waiting to be in sync"
+                + " with leader");
   }
 
   private List<Reader> endRound() {

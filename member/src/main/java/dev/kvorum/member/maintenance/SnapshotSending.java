@@ -1,5 +1,6 @@
 package dev.kvorum.member.maintenance;
 
+import dev.kvorum.env.ByteSize;
 import dev.kvorum.env.World;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.Memberships;
@@ -8,8 +9,12 @@ import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.Snapshot;
 import dev.kvorum.state.StateMachine;
+import dev.kvorum.state.backend.BackendSnapshot;
+import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.state.membership.MembershipView;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Sends the whole state to members that need more than the log in memory still has (Raft paper §7). Owned by the apply
 /// loop.
@@ -18,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 /// the entries up to there and nothing later in it. While one is on its way the log keeps what comes after it: else its
 /// receiver would need the next one at once.
 public final class SnapshotSending implements RaftLoop.SnapshotSender {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotSending.class);
   private static final int UNDERWAY_MAX = 16;
 
   /// What a receiver has to take the snapshot in and ask for what follows.
@@ -31,6 +37,7 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
   private final PeerLinks links;
   private int underway;
   private long graceEndsNanos;
+  private boolean held;
 
   public SnapshotSending(
       World world,
@@ -68,11 +75,19 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
                   ? snapshot(members, applied, machine.backend().batch().term())
                   : snapshot(members, index, term);
           commits.commit();
-          backendLoop.openSnapshot(
-              database ->
-                  links.sendSnapshot(
-                      new Message.InstallSnapshot(asked.to(), asked.from(), asked.term(), snapshot), database));
+          var message = new Message.InstallSnapshot(asked.to(), asked.from(), asked.term(), snapshot);
+          backendLoop.openSnapshot(database -> handOver(message, database));
         });
+  }
+
+  private void handOver(Message.InstallSnapshot message, BackendSnapshot database) {
+    LOG.atInfo()
+        .addKeyValue("from", MemberIds.toHex(message.from()))
+        .addKeyValue("to", MemberIds.toHex(message.to()))
+        .addKeyValue("bytes", database.sizeBytes())
+        .addKeyValue("size", ByteSize.text(database.sizeBytes()))
+        .log("sending merged snapshot");
+    links.sendSnapshot(message, database);
   }
 
   private static Snapshot snapshot(MembershipView members, long index, long term) {
@@ -92,8 +107,13 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
             });
   }
 
-  /// Whether the log must keep what it has. On the apply loop.
+  /// Whether the log, about to be pruned, must keep what it has. On the apply loop.
   public boolean holdsLog() {
-    return underway > 0 || graceEndsNanos - world.clock().nanos() > 0;
+    boolean holds = underway > 0 || graceEndsNanos - world.clock().nanos() > 0;
+    if (holds && !held) { // once: it is asked every few entries
+      LOG.info("skip compaction since there is an inflight snapshot");
+    }
+    held = holds;
+    return holds;
   }
 }

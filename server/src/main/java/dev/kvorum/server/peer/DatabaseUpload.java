@@ -10,7 +10,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,10 @@ final class DatabaseUpload {
   /// For the other side to sync what it has received.
   private static final long ANSWER_NANOS = TimeUnit.MINUTES.toNanos(5);
 
+  /// It is called slow after this, or after what it would take at [#FAIR_BYTES_A_SECOND] if that is longer. As etcd.
+  private static final long SLOW_SECONDS_MIN = 30;
+  private static final long FAIR_BYTES_A_SECOND = 100 << 20;
+
   private final LocalEnd local;
   private final Message.InstallSnapshot message;
   private final BackendSnapshot database;
@@ -46,6 +52,7 @@ final class DatabaseUpload {
   private final long sizeBytes;
   private final long begunNanos = System.nanoTime();
   private CompletableFuture<ByteBuf> reading = CompletableFuture.completedFuture(null);
+  private Future<?> warnings = CompletableFuture.completedFuture(null);
   private boolean over;
 
   /// @param database closed by this
@@ -79,7 +86,15 @@ final class DatabaseUpload {
         .whenComplete((answer, failure) -> end(request, answer, failure));
   }
 
+  private void warnSlow() {
+    describe(LOG.atWarn())
+        .addKeyValue("taking", Duration.ofNanos(System.nanoTime() - begunNanos))
+        .log("snapshotting taking too long to transfer");
+  }
+
   private void send(HttpStream body) {
+    long slowSeconds = Math.max(SLOW_SECONDS_MIN, sizeBytes / FAIR_BYTES_A_SECOND);
+    warnings = client.loop().scheduleAtFixedRate(this::warnSlow, slowSeconds, slowSeconds, TimeUnit.SECONDS);
     Pieces head = new Pieces(ByteBufAllocator.DEFAULT);
     MessageStreamCodec.encode(message, head);
     head.writeTo(body);
@@ -125,6 +140,7 @@ final class DatabaseUpload {
 
   private void end(PeerRequest request, @Nullable PeerAnswer answer, @Nullable Throwable failure) {
     over = true;
+    warnings.cancel(false);
     reading.whenComplete((piece, broken) -> close());
     EtcdMetrics metrics = local.metrics();
     metrics.snapshotSendsInflight.labels(remote).decrement();
