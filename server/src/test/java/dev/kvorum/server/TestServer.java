@@ -73,7 +73,7 @@ public final class TestServer {
   }
 
   /// Waits for what another thread brings about.
-  static void await(String what, Callable<Boolean> condition) throws Exception {
+  public static void await(String what, Callable<Boolean> condition) throws Exception {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
     while (!condition.call()) {
       assertThat(System.nanoTime() - deadline).as(what).isNegative();

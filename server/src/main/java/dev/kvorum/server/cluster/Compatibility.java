@@ -25,7 +25,7 @@ record Compatibility(PeerInquiry inquiry, long timeoutNanos) {
   /// @throws IOException when this member must not join
   void require(Map<Long, List<GoUrl>> others) throws IOException {
     Version newest = Version.SERVER.majorMinor();
-    Version oldest = Version.MIN_CLUSTER;
+    Version oldest = Version.OLDEST_PEER;
     if (isDowngrading(others)) {
       newest = Version.of(newest.major(), newest.minor() + 1);
       oldest = newest;

@@ -92,6 +92,7 @@ final class AppendStreamCodec {
 
     private final long remote;
     private final long local;
+    private final int bytesMax;
     private final Place place = new Place();
     private final Part part = new Part();
     private Awaited awaited = Awaited.TYPE;
@@ -102,9 +103,10 @@ final class AppendStreamCodec {
 
     private enum Awaited { TYPE, COUNT, ENTRY_LENGTH, ENTRY, COMMIT, MESSAGE_LENGTH, MESSAGE }
 
-    Decoder(long remote, long local) {
+    Decoder(long remote, long local, int bytesMax) {
       this.remote = remote;
       this.local = local;
+      this.bytesMax = bytesMax;
     }
 
     @Override
@@ -132,8 +134,8 @@ final class AppendStreamCodec {
           awaited = nextEntry();
         }
         case ENTRY_LENGTH -> {
-          length = MessageStreamCodec.checked(part.number(), MESSAGE_BYTES_MAX);
-          entriesBytes = MessageStreamCodec.checked(entriesBytes + length + ENTRY_BYTES, MESSAGE_BYTES_MAX);
+          length = MessageStreamCodec.checked(part.number(), bytesMax);
+          entriesBytes = MessageStreamCodec.checked(entriesBytes + length + ENTRY_BYTES, bytesMax);
           awaited = Awaited.ENTRY;
         }
         case ENTRY -> {
@@ -150,7 +152,7 @@ final class AppendStreamCodec {
           out.accept(append);
         }
         case MESSAGE_LENGTH -> {
-          length = MessageStreamCodec.checked(part.number(), MESSAGE_BYTES_MAX);
+          length = MessageStreamCodec.checked(part.number(), bytesMax);
           awaited = Awaited.MESSAGE;
         }
         case MESSAGE -> {

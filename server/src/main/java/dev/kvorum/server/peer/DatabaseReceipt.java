@@ -30,6 +30,7 @@ final class DatabaseReceipt implements HttpExchange.BodyReader {
   private final EtcdMetrics metrics;
   private final long begunNanos = System.nanoTime();
   private final MessageStreamCodec.Decoder decoder = new MessageStreamCodec.Decoder(MESSAGE_BYTES_MAX);
+  private final Booking booking;
   private @Nullable Transfer transfer;
   private boolean answered;
 
@@ -43,6 +44,7 @@ final class DatabaseReceipt implements HttpExchange.BodyReader {
     this.local = local;
     this.exchange = exchange;
     this.metrics = local.metrics();
+    this.booking = new Booking(local.memory());
   }
 
   @Override
@@ -66,7 +68,9 @@ final class DatabaseReceipt implements HttpExchange.BodyReader {
       int readable = piece.readableBytes();
       Message message = decoder.decodeOne(piece);
       messageBytes += readable - piece.readableBytes();
-      if (message instanceof Message.InstallSnapshot snapshot) {
+      if (!booking.growTo(messageBytes)) {
+        refuse("0", HttpAnswer.error(503, MessageReceipt.NO_MEMORY));
+      } else if (message instanceof Message.InstallSnapshot snapshot) {
         begin(snapshot);
       } else if (message != null) {
         refuse(MemberIds.toHex(message.from()), HttpAnswer.error(400, "wrong raft message type"));
@@ -122,12 +126,13 @@ final class DatabaseReceipt implements HttpExchange.BodyReader {
         .addKeyValue("local-member-id", local.hexId())
         .addKeyValue("error", why.getMessage())
         .log("failed to decode Raft message");
-    metrics.peerReceivedFailures.labels(exchange.remote().toString().replace("/", "")).increment();
+    local.countUnreadable(exchange.remote());
     refuse("0", HttpAnswer.error(400, "failed to decode raft message (" + why.getMessage() + ")"));
   }
 
   private void answer(HttpAnswer answer) {
     answered = true;
+    booking.release();
     exchange.answer(answer);
   }
 

@@ -5,7 +5,6 @@ import dev.kvorum.env.Cancellable;
 import dev.kvorum.member.metrics.Counter;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.state.membership.MemberIds;
-import dev.kvorum.state.schema.Version;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -28,9 +27,6 @@ final class DialledStream {
 
   /// From the beginning of one attempt to the next.
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-  /// The first version that keeps both streams.
-  private static final Version FIRST_WITH_STREAMS = Version.of(2, 1);
 
   private static final int REFUSAL_BYTES_MAX = 64 << 10;
 
@@ -93,12 +89,11 @@ final class DialledStream {
         refused.head(code, fields);
         return;
       }
-      Version version = PeerHeaders.version(fields, PeerHeaders.VERSION);
-      if (version == null || version.isBelow(FIRST_WITH_STREAMS)) {
-        giveUp(new IOException("unsupported stream type"));
+      if (PeerHeaders.isTooOld(fields)) {
+        giveUp(new IOException(PeerHeaders.INCOMPATIBLE_VERSION));
         return;
       }
-      decoder = kind.decoder(remote, local.member().memberId());
+      decoder = kind.decoder(remote, local.member().memberId(), local.streamedBytesMax());
       deserted.clear();
       status.reached();
       describe(LOG.atInfo()).log("established TCP streaming connection with remote peer");

@@ -8,6 +8,8 @@ import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.state.schema.Version;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -80,8 +82,20 @@ final class LocalEnd {
     return memory;
   }
 
+  /// The longest message that is read from a stream. Streams are few, and are not booked: requests that fill the memory
+  /// wait for what comes this way. It is more than this member would take from a client.
+  int streamedBytesMax() {
+    return (int) Math.min(StreamDecoder.MESSAGE_BYTES_MAX, memory.limitBytes() / 2);
+  }
+
   EtcdMetrics metrics() {
     return metrics;
+  }
+
+  /// Somebody has posted what tells no sender. By his machine, for his port is another each time.
+  void countUnreadable(SocketAddress from) {
+    String machine = from instanceof InetSocketAddress address ? address.getHostString() : from.toString();
+    metrics.peerReceivedFailures.labels(machine).increment();
   }
 
   /// The headers of every request to another member.

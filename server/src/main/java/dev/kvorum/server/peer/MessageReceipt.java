@@ -20,18 +20,19 @@ final class MessageReceipt implements HttpExchange.BodyReader {
   /// Far more than members send this way: a megabyte of entries, or one entry as large as requests may be.
   private static final int BODY_BYTES_MAX = 64 << 20;
 
-  /// What needs no room in the memory for requests: votes and heartbeats must get in however many clients there are.
-  private static final int COVERED_BYTES = 64 << 10;
+  /// The answer to a message for which the memory has no room. Its sender tries again.
+  static final String NO_MEMORY = "no memory for this raft message";
 
   private final LocalEnd local;
   private final HttpExchange exchange;
   private final ByteBuf body = Unpooled.buffer();
-  private long bookedBytes;
+  private final Booking booking;
   private boolean answered;
 
   MessageReceipt(LocalEnd local, HttpExchange exchange) {
     this.local = local;
     this.exchange = exchange;
+    this.booking = new Booking(local.memory());
   }
 
   @Override
@@ -40,25 +41,14 @@ final class MessageReceipt implements HttpExchange.BodyReader {
     if (length > BODY_BYTES_MAX - body.readableBytes()) {
       piece.release();
       refuse(413, "raft message too large", "longer than " + BODY_BYTES_MAX + " bytes");
-    } else if (!book(body.readableBytes() + length)) {
+    } else if (!booking.growTo(body.readableBytes() + length)) {
       piece.release();
-      refuse(503, "no memory for this raft message", "the memory for requests is full");
+      refuse(503, NO_MEMORY, "the memory for requests is full");
     } else {
       body.writeBytes(piece);
       piece.release();
       next.run();
     }
-  }
-
-  private boolean book(int bytes) {
-    long due = bytes - COVERED_BYTES - bookedBytes;
-    if (due > 0) {
-      if (!local.memory().tryTake(due)) {
-        return false;
-      }
-      bookedBytes += due;
-    }
-    return true;
   }
 
   @Override
@@ -88,7 +78,7 @@ final class MessageReceipt implements HttpExchange.BodyReader {
 
   private void answer(HttpAnswer answer) {
     answered = true;
-    local.memory().give(bookedBytes);
+    booking.release();
     exchange.answer(answer);
   }
 
@@ -97,7 +87,7 @@ final class MessageReceipt implements HttpExchange.BodyReader {
         .addKeyValue("local-member-id", local.hexId())
         .addKeyValue("error", why)
         .log("failed to read Raft message");
-    local.metrics().peerReceivedFailures.labels(exchange.remote().toString().replace("/", "")).increment();
+    local.countUnreadable(exchange.remote());
     answer(HttpAnswer.error(status, answer));
   }
 

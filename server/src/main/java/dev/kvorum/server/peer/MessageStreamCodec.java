@@ -46,10 +46,6 @@ final class MessageStreamCodec {
     private final int bytesMax;
     private int length = UNKNOWN;
 
-    Decoder() {
-      this(MESSAGE_BYTES_MAX);
-    }
-
     Decoder(int bytesMax) {
       this.bytesMax = bytesMax;
     }

@@ -25,19 +25,21 @@ final class PeerHeaders {
   ///
   /// A member of a higher version is welcome: it knows how to speak to this one, or would not try.
   static @Nullable String refusal(HttpHeaders headers, String clusterId) {
-    Version remote = version(headers, VERSION);
     Version minCluster = version(headers, MIN_CLUSTER_VERSION);
-    if (remote == null
-        || minCluster == null
-        || remote.majorMinor().isBelow(Version.MIN_CLUSTER)
-        || Version.SERVER.majorMinor().isBelow(minCluster.majorMinor())) {
+    if (isTooOld(headers) || minCluster == null || Version.SERVER.majorMinor().isBelow(minCluster.majorMinor())) {
       return INCOMPATIBLE_VERSION;
     }
     return clusterId.equals(headers.get(CLUSTER_ID)) ? null : CLUSTER_ID_MISMATCH;
   }
 
+  /// Whether nothing is to be taken from who sent `headers`, in a request or in an answer, for its version.
+  static boolean isTooOld(HttpHeaders headers) {
+    Version remote = version(headers, VERSION);
+    return remote == null || remote.majorMinor().isBelow(Version.OLDEST_PEER);
+  }
+
   /// @return null when it cannot be read
-  static @Nullable Version version(HttpHeaders headers, String name) {
+  private static @Nullable Version version(HttpHeaders headers, String name) {
     String text = headers.get(name, "");
     return Version.parse(text.isEmpty() ? SILENT_VERSION : text);
   }

@@ -97,7 +97,7 @@ final class RaftHandler implements HttpHandler {
           .addKeyValue("local-member-id", local.hexId())
           .addKeyValue("local-member-cluster-id", local.hexClusterId())
           .addKeyValue("local-member-server-version", Version.SERVER)
-          .addKeyValue("local-member-server-minimum-cluster-version", Version.MIN_CLUSTER)
+          .addKeyValue("local-member-server-minimum-cluster-version", Version.OLDEST_PEER)
           .addKeyValue("remote-peer-server-name", headers.get(PeerHeaders.FROM, ""))
           .addKeyValue("remote-peer-server-version", headers.get(PeerHeaders.VERSION, ""))
           .addKeyValue("remote-peer-server-minimum-cluster-version", headers.get(PeerHeaders.MIN_CLUSTER_VERSION, ""))

@@ -50,10 +50,11 @@ enum StreamKind {
 
   /// @param remote who writes the stream
   /// @param local who reads it
-  StreamDecoder decoder(long remote, long local) {
+  /// @param bytesMax of one message
+  StreamDecoder decoder(long remote, long local, int bytesMax) {
     return switch (this) {
-      case APPENDS -> new AppendStreamCodec.Decoder(remote, local);
-      case MESSAGES -> new MessageStreamCodec.Decoder();
+      case APPENDS -> new AppendStreamCodec.Decoder(remote, local, bytesMax);
+      case MESSAGES -> new MessageStreamCodec.Decoder(bytesMax);
     };
   }
 }

@@ -146,8 +146,17 @@ class ClusterEntryTest {
   @Test
   void aClusterOfOlderMembersIsJoined() throws Exception {
     try (FakeMembers others = new FakeMembers()) {
-      others.members("c", running(others), ADDED).version("3.5.21", "3.5.0");
+      others.members("c", running(others), ADDED).version("3.6.17", "3.6.0");
       assertThat(enter("existing", ",a=" + others.url()).memberId()).isEqualTo(0xb);
+    }
+  }
+
+  @Test
+  void aClusterOf35IsNotJoined() throws Exception {
+    try (FakeMembers others = new FakeMembers()) {
+      others.members("c", running(others), ADDED).version("3.5.21", "3.5.0");
+      assertThatThrownBy(() -> enter("existing", ",a=" + others.url()))
+          .hasMessage("incompatible with current running cluster");
     }
   }
 

@@ -32,7 +32,9 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -216,6 +218,41 @@ class HttpLinksTest {
     heartbeat.run();
     await(() -> links.activeSinceNanos(PEER) != PeerLinks.INACTIVE);
     assertThat(heartbeats).as("streams asked for anew").isEmpty();
+  }
+
+  @Test
+  void aStreamIsGivenUpThatAnnouncesMoreThanTheMemoryCouldHold() throws Exception {
+    bothStreamsAreGivenUp("3.7.4", 100 << 20);
+    assertThat(metrics.peerReceivedFailures.labels(Long.toHexString(PEER)).value()).isGreaterThanOrEqualTo(2);
+  }
+
+  @Test
+  void nothingIsReadFromAMemberOf35() throws Exception {
+    bothStreamsAreGivenUp("3.5.21", 10);
+    assertThat(links.activeSinceNanos(PEER)).isEqualTo(PeerLinks.INACTIVE);
+  }
+
+  /// The other member begins a message on each, and no deadline ends them.
+  private void bothStreamsAreGivenUp(String version, long messageBytes) throws Exception {
+    Set<String> closed = ConcurrentHashMap.newKeySet();
+    other.serve(
+        exchange -> {
+          String path = exchange.query().path();
+          if (!path.startsWith("/raft/stream/")) {
+            exchange.answer(HttpAnswer.notFound());
+            return;
+          }
+          HttpStream stream = exchange.begin(HttpAnswer.empty(200).with("X-Server-Version", version));
+          exchange.whenClosed(() -> closed.add(path));
+          ByteBuf head = path.contains("msgapp") ? Unpooled.buffer().writeByte(2) : Unpooled.buffer();
+          stream.write(head.writeLong(messageBytes));
+          stream.flush();
+        });
+    links.stop();
+    long never = TimeUnit.HOURS.toNanos(1);
+    start(new LinkSettings(List.of("http://127.0.0.1:1"), never, never, never, Dialling.PLAIN));
+    meet(other.url().text());
+    await(() -> closed.size() == StreamKind.values().length);
   }
 
   private static void await(BooleanSupplier condition) {

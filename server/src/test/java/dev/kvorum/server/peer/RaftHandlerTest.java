@@ -12,6 +12,7 @@ import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.Snapshot;
+import dev.kvorum.server.TestServer;
 import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpStream;
 import dev.kvorum.server.net.EventLoops;
@@ -56,6 +57,7 @@ class RaftHandlerTest {
   private final World world = RealWorld.create(1);
   private final EventLoops loops = new EventLoops(2);
   private final MemoryBudget memory = new MemoryBudget(100 << 20);
+  private final EtcdMetrics metrics = new EtcdMetrics();
   private final PeerClient client = new PeerClient(loops.next());
   private StubMember member;
   private HttpLinks links;
@@ -75,7 +77,7 @@ class RaftHandlerTest {
             (to, urls, cluster, timeout) -> {
               throw new AssertionError("nobody asks");
             },
-            new EtcdMetrics());
+            metrics);
     links.start(member);
     port.serve(links.handler());
   }
@@ -124,6 +126,7 @@ class RaftHandlerTest {
       assertThat(astray.headers().get("Content-Type")).isEqualTo("text/plain; charset=utf-8");
       assertThat(astray.headers().get("X-Content-Type-Options")).isEqualTo("nosniff");
       expect(ask(post(path, message).with("X-Server-Version", "2.3.8")), 412, "incompatible version");
+      expect(ask(post(path, message).with("X-Server-Version", "3.5.21")), 412, "incompatible version");
       expect(ask(post(path, message).with("X-Min-Cluster-Version", "3.8.0")), 412, "incompatible version");
       expect(ask(post(path, message).with("X-Server-Version", "new")), 412, "incompatible version");
       PeerAnswer unsaid = ask(PeerRequest.post(port.url(), path, "a/b", message)); // it does not introduce itself
@@ -194,6 +197,16 @@ class RaftHandlerTest {
     expect(ask(post("/raft", new byte[] {1, 2, 3})), 400, "error unmarshalling raft message");
     expect(ask(post("/raft", new byte[0])), 400, "error unmarshalling raft message");
     assertThat(member.received).isEmpty();
+  }
+
+  @Test
+  void nonsenseIsCountedByTheMachineThatItComesFrom() throws Exception {
+    for (String path : List.of("/raft", "/raft/snapshot")) {
+      try (PeerClient another = new PeerClient(loops.next())) {
+        another.ask(post(path, new byte[] {1, 2, 3}), PATIENCE, 1 << 20).get(20, TimeUnit.SECONDS);
+      }
+    }
+    assertThat(metrics.peerReceivedFailures.labels("127.0.0.1").value()).isEqualTo(2);
   }
 
   @Test
@@ -360,6 +373,22 @@ class RaftHandlerTest {
         "failed to save KV snapshot (no database behind the message)");
     awaitNoFiles();
     assertThat(member.received).isEmpty();
+  }
+
+  @Test
+  void longMessagesOfSnapshotsShareTheMemoryForRequests() throws Exception {
+    byte[] begun = ByteBuffer.allocate(8 + (1 << 20)).putLong(64 << 20).array();
+    try (Socket socket = new Socket(port.address().getAddress(), port.address().getPort())) {
+      say(socket, "POST /raft/snapshot HTTP/1.1", "Content-Length: 100000000");
+      socket.getOutputStream().write(begun);
+      TestServer.await("what has come is booked", () -> memory.usedBytes() > 900_000);
+    }
+    TestServer.await("and given back", () -> memory.usedBytes() == 0);
+
+    memory.force(memory.limitBytes());
+    expect(ask(post("/raft/snapshot", begun)), 503, "no memory for this raft message");
+    expect(ask(post("/raft/snapshot", snapshot(PEER, new byte[1 << 20]))), 204, "");
+    memory.give(memory.limitBytes());
   }
 
   @Test

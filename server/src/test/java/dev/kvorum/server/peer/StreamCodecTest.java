@@ -89,7 +89,7 @@ class StreamCodecTest {
 
   @Test
   void appendsOfOlderMembersReadTheSame() throws Exception {
-    AppendStreamCodec.Decoder decoder = new AppendStreamCodec.Decoder(LEADER, FOLLOWER);
+    AppendStreamCodec.Decoder decoder = appends();
     byte[] whole =
         hex(
             "02 0000000000000036 0803" + TO_FOLLOWER + FROM_LEADER
@@ -112,7 +112,7 @@ class StreamCodecTest {
       new Message.Append(FOLLOWER, LEADER, 3, 2, 12, List.of(Entry.normal(3, 13, Bytes.EMPTY)), 9)
     };
     byte[] bytes = encode(encoder, messages);
-    assertThat(decode(new AppendStreamCodec.Decoder(LEADER, FOLLOWER), bytes)).containsExactly(messages);
+    assertThat(decode(appends(), bytes)).containsExactly(messages);
   }
 
   @Test
@@ -149,7 +149,7 @@ class StreamCodecTest {
           prevTerm = entries.isEmpty() ? prevTerm : term;
         }
       }
-      assertThat(decodeInPieces(new AppendStreamCodec.Decoder(LEADER, FOLLOWER), bytes.toByteArray(), random))
+      assertThat(decodeInPieces(appends(), bytes.toByteArray(), random))
           .as("round %d", round)
           .isEqualTo(sent);
     }
@@ -193,14 +193,14 @@ class StreamCodecTest {
         .isEqualTo(
             hex(
                 "000000000000001c 0805" + TO_FOLLOWER + FROM_LEADER + "2002 2801 3003 0000000000000002 0808"));
-    assertThat(decode(new MessageStreamCodec.Decoder(), bytes)).containsExactly(vote, MessageCodec.LINK_HEARTBEAT);
+    assertThat(decode(messages(), bytes)).containsExactly(vote, MessageCodec.LINK_HEARTBEAT);
     assertThat(heartbeat(new MessageStreamCodec.Encoder())).isEqualTo(hex("0000000000000002 0808"));
   }
 
   @Test
   void aHeartbeatOfAnOlderLinkReadsTheSame() throws Exception {
     byte[] old = hex("000000000000001e 0808 1000 1800 2000 2800 3000 4000 4a0a12080a022800 1000 1800 5000 5800");
-    assertThat(decode(new MessageStreamCodec.Decoder(), old)).containsExactly(MessageCodec.LINK_HEARTBEAT);
+    assertThat(decode(messages(), old)).containsExactly(MessageCodec.LINK_HEARTBEAT);
   }
 
   // ---- What no member writes
@@ -208,7 +208,7 @@ class StreamCodecTest {
   @Test
   void lengthsBeyondEveryLimitAreRefusedBeforeAnythingIsKeptForThem() {
     for (String length : List.of("0000000020000001", "7fffffffffffffff", "ffffffffffffffff")) {
-      refuses(new MessageStreamCodec.Decoder(), length, "limit exceeded");
+      refuses(messages(), length, "limit exceeded");
       refuses(appends(), "02" + length, "limit exceeded");
       refuses(appends(), "01 0000000000000001" + length, "limit exceeded");
     }
@@ -238,7 +238,11 @@ class StreamCodecTest {
   }
 
   private static AppendStreamCodec.Decoder appends() {
-    return new AppendStreamCodec.Decoder(LEADER, FOLLOWER);
+    return new AppendStreamCodec.Decoder(LEADER, FOLLOWER, StreamDecoder.MESSAGE_BYTES_MAX);
+  }
+
+  private static MessageStreamCodec.Decoder messages() {
+    return new MessageStreamCodec.Decoder(StreamDecoder.MESSAGE_BYTES_MAX);
   }
 
   private static void refuses(StreamDecoder decoder, String bytes, String why) {

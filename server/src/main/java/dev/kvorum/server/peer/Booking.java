@@ -1,0 +1,35 @@
+package dev.kvorum.server.peer;
+
+import dev.kvorum.member.call.MemoryBudget;
+
+/// What one posted message holds of the memory for requests. Anybody may post, and as often as he likes: so it is the
+/// sum that must be bounded. Not thread-safe.
+final class Booking {
+  /// What needs no room: votes and heartbeats must get in however many clients there are.
+  private static final int COVERED_BYTES = 64 << 10;
+
+  private final MemoryBudget memory;
+  private long bookedBytes;
+
+  Booking(MemoryBudget memory) {
+    this.memory = memory;
+  }
+
+  /// @param bytes of the message so far
+  /// @return false when there is no room for them
+  boolean growTo(long bytes) {
+    long due = bytes - COVERED_BYTES - bookedBytes;
+    if (due > 0) {
+      if (!memory.tryTake(due)) {
+        return false;
+      }
+      bookedBytes += due;
+    }
+    return true;
+  }
+
+  void release() {
+    memory.give(bookedBytes);
+    bookedBytes = 0;
+  }
+}
