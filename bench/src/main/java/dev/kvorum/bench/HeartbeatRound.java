@@ -6,7 +6,6 @@ import dev.kvorum.api.etcdserverpb.RangeResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One cluster's search for the highest rate of compare-and-puts that it stands, with watchers of all keys beside them
@@ -111,8 +110,9 @@ final class HeartbeatRound {
     Template txn = Template.txn(KEYS, options.valueBytes());
     long half = seconds * 500_000_000L;
     try (LoadLoop watching = new LoadLoop(cluster.port())) {
-      for (int i = 0; i < WATCHERS; i++) {
-        new WatchCall(behind).startOnAll(watching.connect(), KEYS);
+      List<WatchCall> watchers = Stream.generate(() -> new WatchCall(behind)).limit(WATCHERS).toList();
+      for (WatchCall watcher : watchers) {
+        watcher.startOnAll(watching.connect(), KEYS);
       }
       try (SteadyPuts puts =
           new SteadyPuts(cluster.port(), CONNS, rate, txn, random -> random.nextInt(options.keys()))) {
@@ -127,20 +127,36 @@ final class HeartbeatRound {
         cpu = cluster.cpuSeconds() - cpu;
         leaderCpu = cluster.leaderCpuSeconds() - leaderCpu;
         puts.count();
-        watching.run(SETTLE_NANOS);
-        String trouble = Stream.of(refusal, puts.failure(), behind.firstError()).collect(Collectors.joining(" "));
+        String silence = settle(watching, watchers);
+        String trouble = String.join(" ", refusal, puts.failure(), behind.firstError(), silence);
         return new Outcome(tally, behind.millisAt(100), cpu, leaderCpu, trouble.strip());
       }
     }
   }
 
+  /// Gives the last events time to come: those that never do are in no percentile.
+  ///
+  /// @return what is amiss; empty when every watcher has got as far as the cluster had
+  private static String settle(LoadLoop loop, List<WatchCall> watchers) throws IOException {
+    try {
+      long revision = revision(loop, loop.connect());
+      loop.run(SETTLE_NANOS);
+      return watchers.stream().allMatch(watcher -> watcher.revision() >= revision) ? "" : "a watcher has fallen silent";
+    } catch (RefusedException overloaded) {
+      return String.valueOf(overloaded.getMessage());
+    }
+  }
+
+  private static long revision(LoadLoop loop, Http2Connection connection) throws IOException {
+    byte[] range = RangeRequest.newBuilder().setKey(KEYS.key(0)).build().toByteArray();
+    return RangeResponse.parseFrom(loop.call(connection, Template.RANGE, range)).getHeader().getRevision();
+  }
+
   /// Why it was refused; empty when it was not.
   private static String compact(LoadLoop loop) throws IOException {
     Http2Connection connection = loop.connect();
-    byte[] range = RangeRequest.newBuilder().setKey(KEYS.key(0)).build().toByteArray();
     try {
-      long revision = RangeResponse.parseFrom(loop.call(connection, Template.RANGE, range)).getHeader().getRevision();
-      byte[] request = CompactionRequest.newBuilder().setRevision(revision).build().toByteArray();
+      byte[] request = CompactionRequest.newBuilder().setRevision(revision(loop, connection)).build().toByteArray();
       loop.call(connection, "/etcdserverpb.KV/Compact", request);
       return "";
     } catch (RefusedException overloaded) {

@@ -13,10 +13,12 @@ final class WatchCall extends GrpcStream {
   private static final int CANCELED = 4;
   private static final int EVENTS = 11;
   private static final int EVENT_KV = 2;
+  private static final int KV_MOD_REVISION = 3;
   private static final int KV_VALUE = 5;
 
   private final Meter meter;
   private boolean created;
+  private long revision;
 
   WatchCall(Meter meter) {
     super(true);
@@ -39,6 +41,11 @@ final class WatchCall extends GrpcStream {
 
   boolean isCreated() {
     return created;
+  }
+
+  /// Of the last event that it has heard.
+  long revision() {
+    return revision;
   }
 
   @Override
@@ -74,7 +81,9 @@ final class WatchCall extends GrpcStream {
 
   private void onKeyValue(byte[] message, ProtoReader in) throws WireFormatException {
     for (int field = in.next(); field != 0; field = in.next()) {
-      if (field == KV_VALUE) {
+      if (field == KV_MOD_REVISION) {
+        revision = in.number();
+      } else if (field == KV_VALUE) {
         int outer = in.enter();
         if (in.limit() - in.position() >= Template.STAMP_BYTES) {
           meter.record(System.nanoTime() - Template.readStamp(message, in.position()));
