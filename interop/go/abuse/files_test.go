@@ -5,7 +5,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"syscall"
 	"testing"
 
 	"kvorum.dev/interop/harness"
@@ -138,18 +137,9 @@ func overwrite(path string, at int64, content []byte) error {
 // TestAFullDiskLosesNothingAcknowledged fills a small file system until the
 // server gives up, gives it more room, and starts the same command line again.
 func TestAFullDiskLosesNothingAcknowledged(t *testing.T) {
-	dir := t.TempDir()
-	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=200m"); err != nil {
-		t.Skipf("mounting a small file system needs more rights: %v", err)
-	}
-	defer func() {
-		if err := syscall.Unmount(dir, syscall.MNT_DETACH); err != nil {
-			t.Error(err)
-		}
-	}()
+	disk := harness.NewSmallDisk(t, "200m")
 	m := harness.NewMember(t, "ours", harness.Subject())
-	defer m.Kill() // before the file system goes
-	m.Dir = filepath.Join(dir, "data")
+	m.Dir = filepath.Join(string(disk), "data")
 	m.Start(t)
 	written, err := fill(t, m, "k", 400, 1<<20)
 	if err == nil {
@@ -157,9 +147,7 @@ func TestAFullDiskLosesNothingAcknowledged(t *testing.T) {
 	}
 	t.Logf("%d writes acknowledged, then %v", written, err)
 	m.Kill()
-	if err := syscall.Mount("tmpfs", dir, "tmpfs", syscall.MS_REMOUNT, "size=1000m"); err != nil {
-		t.Fatal(err)
-	}
+	disk.Resize(t, "1000m")
 	m.Start(t)
 	mustHold(t, m, "k", written)
 	mustServe(t, m)
