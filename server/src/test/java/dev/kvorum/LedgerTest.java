@@ -66,7 +66,6 @@ class LedgerTest {
       assertThat(columns).as(row).hasSize(3);
       String shownBy = columns[2];
       assertThat(OF_JAVA.matcher(shownBy).find() || OF_GO.matcher(shownBy).find()
-              || shownBy.contains("comes with") || shownBy.contains("no test yet")
               || shownBy.startsWith("cannot apply: "))
           .as(row)
           .isTrue();
