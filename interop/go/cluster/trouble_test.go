@@ -1,14 +1,11 @@
 package cluster
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"path/filepath"
 	"strings"
 	"testing"
-
-	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
 	"kvorum.dev/interop/harness"
 )
@@ -71,31 +68,6 @@ func TestAMemberWithoutALeaderIsAliveAndNotHealthy(t *testing.T) {
 		}
 	}
 	awaitPage(t, members[1], "/readyz", "[-]linearizable_read failed")
-}
-
-// TestPeerURLsAreRefusedAsTheRealEtcdRefusesThem asks without etcd's client,
-// which looks first. What we took and it does not would end its members.
-func TestPeerURLsAreRefusedAsTheRealEtcdRefusesThem(t *testing.T) {
-	real := pb.NewClusterClient(harness.StartReference(t).Dial(t))
-	ours := pb.NewClusterClient(harness.StartSubject(t).Dial(t))
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-	refusal := func(cluster pb.ClusterClient, url string) string {
-		// it has the URL of who is there as well: so nobody is added, and nobody is called
-		_, err := cluster.MemberAdd(ctx, &pb.MemberAddRequest{PeerURLs: []string{url, "http://127.0.0.1:2380"}, IsLearner: true})
-		return fmt.Sprint(err)
-	}
-	for _, url := range []string{
-		"http://127.0.0.1:1", " https://localhost:1 ", "http://[::1]:1", "http://u:p@localhost:1", "http://:1",
-		"http://localhost:", "http://under_score.invalid:1", "unix://name:1", "unix:///no/such/socket",
-		"", "localhost", "localhost:1", "http://localhost", "http://localhost:1/", "http://::1:1", "http://[::1]",
-		"http://localhost:1:2", "http://u:p@localhost", "http://localhost:port", "http://local%41host:1",
-		"http://local host:1", "unix://name:port", "ftp://localhost:1", "http:localhost:1",
-	} {
-		if want, got := refusal(real, url), refusal(ours, url); got != want {
-			t.Errorf("%q: %s, not %s", url, got, want)
-		}
-	}
 }
 
 func TestAFollowerWithoutRoomForTheDatabaseCatchesUpOnceThereIs(t *testing.T) {

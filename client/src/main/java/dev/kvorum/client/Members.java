@@ -1,5 +1,6 @@
 package dev.kvorum.client;
 
+import dev.kvorum.api.PeerUrlSyntax;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
@@ -48,7 +49,12 @@ public final class Members {
   }
 
   /// Gives a member other URLs for its peers.
+  ///
+  /// @throws IllegalArgumentException for none, or a wrong one: etcd would take it, and its other members crash
   public List<Member> update(long id, List<String> peerUrls) {
+    if (peerUrls.isEmpty() || !peerUrls.stream().allMatch(PeerUrlSyntax::isValid)) {
+      throw new IllegalArgumentException("invalid peer URLs: " + peerUrls);
+    }
     ProtoWriter out = new ProtoWriter(64);
     out.number(1, id);
     peerUrls.forEach(url -> out.text(2, url));

@@ -188,6 +188,12 @@ class EtcdTest {
   }
 
   @Test
+  void aWrongPeerUrlIsNotSent() {
+    assertThatThrownBy(() -> etcd.members().update(1, List.of("http://[::1%lo]:1")))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
   void theClusterTellsOfItsMembersAndTheirState() throws Exception {
     Member member = etcd.members().list().get(0);
     assertThat(member.name()).isEqualTo("m0");

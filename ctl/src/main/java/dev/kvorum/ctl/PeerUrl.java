@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.PeerUrlSyntax;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.ToolException;
 
@@ -17,6 +18,9 @@ final class PeerUrl {
       case "unix", "unixs" -> {}
       case "http", "https" -> checkPlace(url, url.substring(schemeEnd + 3));
       default -> throw refused("URL scheme must be http, https, unix, or unixs: " + url);
+    }
+    if (!PeerUrlSyntax.isValid(text)) {
+      throw refused("URL is invalid: " + url);
     }
   }
 

@@ -22,6 +22,7 @@ class PeerUrlTest {
     "http://::1:2380, 'URL address does not have the form \"host:port\": http://::1:2380'",
     "http://[::1], 'URL address does not have the form \"host:port\": http://[::1]'",
     "http://a:1/, 'URL must not contain a path: http://a:1/'",
+    "http://[::1%lo]:1, 'URL is invalid: http://[::1%lo]:1'",
   })
   void whatCannotSaysWhy(String url, String reason) {
     assertThatThrownBy(() -> PeerUrl.check(url)).hasMessage(reason);

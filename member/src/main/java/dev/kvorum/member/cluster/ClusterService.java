@@ -101,11 +101,11 @@ public final class ClusterService {
 
   /// Adds a voter or a learner, which may then start and join.
   public void memberAdd(MemberAddRequest request, Caller caller, Reply<Encoded> reply) {
-    List<String> urls = PeerUrls.sortedOrNull(request.getPeerURLsList());
-    if (urls == null) {
+    if (!PeerUrls.areValid(request.getPeerURLsList())) {
       reply.refuse(EtcdException.of(EtcdError.MEMBER_BAD_URLS));
       return;
     }
+    List<String> urls = PeerUrls.sorted(request.getPeerURLsList());
     long id = MemberIds.ofAddition(urls, TimeUnit.MILLISECONDS.toSeconds(world.clock().wallMillis()));
     ClusterMember added = request.getIsLearner() ? ClusterMember.learner(id, urls) : ClusterMember.voter(id, urls);
     EtcdError refusal = config.cluster().strictReconfigCheck() ? strict.addition(membership.get(), added) : null;
@@ -136,7 +136,7 @@ public final class ClusterService {
   public void memberUpdate(MemberUpdateRequest request, Caller caller, Reply<Encoded> reply) {
     ClusterMember updated = ClusterMember.voter(request.getID(), List.copyOf(request.getPeerURLsList()));
     propose(
-        PeerUrls.sortedOrNull(request.getPeerURLsList()) == null ? EtcdError.MEMBER_BAD_URLS : null,
+        PeerUrls.areValid(request.getPeerURLsList()) ? null : EtcdError.MEMBER_BAD_URLS,
         MembershipChange.update(0, updated),
         () -> MemberUpdateResponse.newBuilder().setHeader(headers.at(0)).addAllMembers(members()).build(),
         reply);

@@ -1,0 +1,40 @@
+package dev.kvorum.api;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Objects;
+import java.util.regex.Pattern;
+
+/// What may be a member's peer URL. None must get into a cluster's log that Go cannot read: every member of etcd would
+/// end at that entry, and again at each start. So this names what is allowed, and leaves out what nobody needs.
+public final class PeerUrlSyntax {
+  private static final String USER = "([\\w.~!$&'()*+,;=:%-]*@)?";
+  private static final String NAME = "[^:@%\\[\\]]*";
+
+  /// Go wants the percent sign before a zone escaped, and no zeros before the numbers of an IPv4 address.
+  private static final String IPV6 = "\\[[\\p{XDigit}:]+(:(0|[1-9]\\d*)(\\.(0|[1-9]\\d*)){3})?(%25[\\w.]+)?\\]";
+
+  private static final String HOST = USER + "(" + NAME + "|" + IPV6 + ")";
+  private static final Pattern HOST_AND_PORT = Pattern.compile(HOST + ":\\d*");
+  private static final Pattern SOCKET_NAME = Pattern.compile(HOST + "(:\\d*)?");
+
+  private PeerUrlSyntax() {}
+
+  /// @param url may have spaces around it
+  public static boolean isValid(String url) {
+    if (url.chars().anyMatch(c -> c >= 0x1c && c <= 0x1f)) {
+      return false; // spaces to Java alone
+    }
+    try {
+      URI uri = new URI(url.strip());
+      String authority = Objects.requireNonNullElse(uri.getRawAuthority(), "");
+      return switch (Objects.requireNonNullElse(uri.getScheme(), "")) {
+        case "http", "https" -> HOST_AND_PORT.matcher(authority).matches() && uri.getRawPath().isEmpty();
+        case "unix", "unixs" -> SOCKET_NAME.matcher(authority).matches();
+        default -> false;
+      };
+    } catch (URISyntaxException e) {
+      return false;
+    }
+  }
+}
