@@ -72,6 +72,7 @@ func (l *life) start() {
 	l.logs(l.first, "configuring peer listeners", "configuring client listeners", "starting an etcd server",
 		"opened backend db", "Skipping defragmentation", "starting local member", "kvstore restored",
 		"bootstrap successfully", "enabled backend quota with default value", "starting etcd server",
+		"started as single-node; fast-forwarding election ticks",
 		"started to purge file", "added member", "now serving peer/client/metrics", "serving peer traffic",
 		"published local member to cluster through raft", "setting up initial cluster version using v3 API",
 		"set initial cluster version", "cluster version is updated", "ready to serve client requests",
@@ -143,7 +144,7 @@ func (l *life) grow() (id uint64) {
 	l.second.Flags = append(l.second.Flags, "--name=m1", "--initial-cluster-state=existing",
 		"--initial-cluster=m0="+peerURL(l.first.PeerPort)+",m1="+urls[0])
 	l.second.Start(l.t)
-	l.logs(l.first, "started remote peer", "peer became active", "sending database snapshot")
+	l.logs(l.first, "started remote peer", "peer became active", "sending merged snapshot", "sending database snapshot")
 	l.logs(l.second, "receiving database snapshot", "received and saved database snapshot", "applying snapshot",
 		"applySnapshot: opened snapshot backend", "applied snapshot")
 	l.counts(l.second, "etcd_snap_db_fsync_duration_seconds_count")
