@@ -2,6 +2,7 @@ package dev.kvorum.api;
 
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
@@ -19,6 +20,11 @@ public final class PeerUrlSyntax {
   private static final Pattern SOCKET_NAME = Pattern.compile(HOST + "(:\\d*)?");
 
   private PeerUrlSyntax() {}
+
+  /// Whether there is one, and each is valid.
+  public static boolean areValid(List<String> urls) {
+    return !urls.isEmpty() && urls.stream().allMatch(PeerUrlSyntax::isValid);
+  }
 
   /// @param url may have spaces around it
   public static boolean isValid(String url) {

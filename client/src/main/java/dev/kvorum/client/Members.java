@@ -52,7 +52,7 @@ public final class Members {
   ///
   /// @throws IllegalArgumentException for none, or a wrong one: etcd would take it, and its other members crash
   public List<Member> update(long id, List<String> peerUrls) {
-    if (peerUrls.isEmpty() || !peerUrls.stream().allMatch(PeerUrlSyntax::isValid)) {
+    if (!PeerUrlSyntax.areValid(peerUrls)) {
       throw new IllegalArgumentException("invalid peer URLs: " + peerUrls);
     }
     ProtoWriter out = new ProtoWriter(64);

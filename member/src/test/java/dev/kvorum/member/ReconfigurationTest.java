@@ -36,6 +36,16 @@ class ReconfigurationTest {
     }
   }
 
+  @Test
+  void thatNobodyHasTheIdIsSaidBeforeWhatIsWrongWithTheAddress() throws Exception {
+    try (LiveMember live = LiveMember.start(directory)) {
+      MemberUpdateRequest update = MemberUpdateRequest.newBuilder().setID(7).build();
+      CompletableFuture<byte[]> answer =
+          LiveMember.call(reply -> live.member.cluster().memberUpdate(update, Caller.LOCAL, reply));
+      assertThatThrownBy(() -> LiveMember.await(answer)).hasStackTraceContaining("etcdserver: member not found");
+    }
+  }
+
   private static CompletableFuture<byte[]> move(LiveMember live, String url) {
     MemberUpdateRequest update =
         MemberUpdateRequest.newBuilder().setID(live.member.memberId()).addPeerURLs(url).build();

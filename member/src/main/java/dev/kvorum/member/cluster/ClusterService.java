@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.PeerUrlSyntax;
 import dev.kvorum.api.etcdserverpb.MemberAddRequest;
 import dev.kvorum.api.etcdserverpb.MemberAddResponse;
 import dev.kvorum.api.etcdserverpb.MemberListRequest;
@@ -101,11 +102,11 @@ public final class ClusterService {
 
   /// Adds a voter or a learner, which may then start and join.
   public void memberAdd(MemberAddRequest request, Caller caller, Reply<Encoded> reply) {
-    if (!PeerUrls.areValid(request.getPeerURLsList())) {
+    if (!PeerUrlSyntax.areValid(request.getPeerURLsList())) {
       reply.refuse(EtcdException.of(EtcdError.MEMBER_BAD_URLS));
       return;
     }
-    List<String> urls = PeerUrls.sorted(request.getPeerURLsList());
+    List<String> urls = request.getPeerURLsList().stream().map(String::strip).sorted().toList();
     long id = MemberIds.ofAddition(urls, TimeUnit.MILLISECONDS.toSeconds(world.clock().wallMillis()));
     ClusterMember added = request.getIsLearner() ? ClusterMember.learner(id, urls) : ClusterMember.voter(id, urls);
     EtcdError refusal = config.cluster().strictReconfigCheck() ? strict.addition(membership.get(), added) : null;
@@ -136,10 +137,18 @@ public final class ClusterService {
   public void memberUpdate(MemberUpdateRequest request, Caller caller, Reply<Encoded> reply) {
     ClusterMember updated = ClusterMember.voter(request.getID(), List.copyOf(request.getPeerURLsList()));
     propose(
-        PeerUrls.areValid(request.getPeerURLsList()) ? null : EtcdError.MEMBER_BAD_URLS,
+        refusalOf(request),
         MembershipChange.update(0, updated),
         () -> MemberUpdateResponse.newBuilder().setHeader(headers.at(0)).addAllMembers(members()).build(),
         reply);
+  }
+
+  /// etcd takes any URL here, and its members end at a wrong one. It does refuse an unknown id: so that goes first.
+  private @Nullable EtcdError refusalOf(MemberUpdateRequest request) {
+    if (PeerUrlSyntax.areValid(request.getPeerURLsList())) {
+      return null;
+    }
+    return membership.get().member(request.getID()) == null ? EtcdError.MEMBER_NOT_FOUND : EtcdError.MEMBER_BAD_URLS;
   }
 
   private void propose(
