@@ -16,6 +16,9 @@ import java.util.TreeSet;
 public record GoUrl(String scheme, String address, String text) implements Comparable<GoUrl> {
   private static final String DELIMITERS = "/?#";
 
+  /// The percent sign before the zone of an IPv6 address, as a URL has it.
+  private static final String ZONE = "%25";
+
   /// Reads one URL by the rules etcd has for its own.
   ///
   /// @throws ValueException with etcd's text
@@ -85,7 +88,7 @@ public record GoUrl(String scheme, String address, String text) implements Compa
   /// The host without its port and brackets; empty for `:80`.
   public String host() {
     if (address.startsWith("[")) {
-      return address.substring(1, address.indexOf(']'));
+      return address.substring(1, address.indexOf(']')).replace(ZONE, "%");
     }
     int colon = address.lastIndexOf(':');
     return colon < 0 ? address : address.substring(0, colon);
@@ -168,9 +171,10 @@ public record GoUrl(String scheme, String address, String text) implements Compa
     if (!port.isEmpty() && !port.matches(":[0-9]*")) {
       throw parseFailure(in, "invalid port " + GoQuote.of(port) + " after host");
     }
+    int zone = host.startsWith("[") ? host.indexOf(ZONE) : -1;
     for (int i = 0; i < host.length(); i++) {
       char c = host.charAt(i);
-      if (c == '%') {
+      if (c == '%' && i != zone) {
         throw parseFailure(in, "invalid URL escape " + GoQuote.of(host.substring(i, Math.min(i + 3, host.length()))));
       }
       if (" \"<>\\^`{|}".indexOf(c) >= 0) {

@@ -12,6 +12,7 @@ class GoUrlTest {
     "http://localhost:2379, http, localhost, 2379, http://localhost:2379",
     "HTTP://127.0.0.1:1, http, 127.0.0.1, 1, http://127.0.0.1:1",
     "https://[::1]:2379, https, ::1, 2379, https://[::1]:2379",
+    "http://[fe80::1%25eth0]:1, http, fe80::1%eth0, 1, http://[fe80::1%25eth0]:1",
     "http://127.0.0.1:, http, 127.0.0.1, '', http://127.0.0.1:",
     "http://:2380, http, '', 2380, http://:2380",
     "http://user@127.0.0.1:1, http, 127.0.0.1, 1, http://user@127.0.0.1:1",
@@ -45,6 +46,7 @@ class GoUrlTest {
           http://127.0.0.1:abc   | parse "http://127.0.0.1:abc": invalid port ":abc" after host
           http://a b:1           | parse "http://a b:1": invalid character " " in host name
           http://%41:1           | parse "http://%41:1": invalid URL escape "%41"
+          http://[::1%lo]:1      | parse "http://[::1%lo]:1": invalid URL escape "%lo"
           """)
   void isRefusedInEtcdsWords(String text, String message) {
     assertThatThrownBy(() -> GoUrl.parse(text)).isInstanceOf(ValueException.class).hasMessage(message);
