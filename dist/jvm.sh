@@ -1,6 +1,5 @@
 # How our programs start a JVM: sourced by those in bin and by the training of their start-up caches (dist/pack), which
-# set `home`, the directory that bin, lib and runtime are in, and `jars`, the list in lib of those that they run from.
-# The options of the JVM stand here and nowhere else.
+# set `home`, the directory that bin, lib and runtime are in. The options of the JVM stand here and nowhere else.
 
 # Every byte of a file's name survives this locale. Some shells complain where the machine does not know it.
 { LC_ALL=C.UTF-8; } 2>/dev/null
@@ -31,11 +30,7 @@ fi
 case $home in
   *:*) fail "Java cannot run from a directory with a colon in its name: $home" ;;
 esac
-class_path=
-while read -r jar; do
-  a_jar=$home/lib/$jar
-  class_path=$class_path${class_path:+:}$a_jar
-done <"$home/lib/$jars"
+jar=$home/lib/kvorum.jar
 
 # Nothing of the JVM's own may reach stdout or stderr.
 jvm_options="-Xlog:disable -Xlog:all=off -XX:-PrintWarnings -XX:+DisplayVMOutputToStderr
@@ -58,12 +53,11 @@ tool_options="$jvm_options -XX:+UseSerialGC -XX:CompileThresholdScaling=10"
 etcdctl_options="$tool_options -XX:TieredStopAtLevel=1"
 etcdutl_options=$tool_options
 
-# The JVM takes a start-up cache, $1, only while the jars have the times they had in training, and not every copying
-# keeps them.
+# The JVM takes a start-up cache, $1, only while the jar has the time it had in training, and not every copying keeps it.
 jar_time=200001010000
-keep_jar_times() {
-  if [ "$home/lib/$1" -nt "$a_jar" ] || [ "$home/lib/$1" -ot "$a_jar" ]; then
-    TZ=UTC0 touch -t "$jar_time" "$home"/lib/*.jar "$home"/lib/*.aot 2>/dev/null
+keep_jar_time() {
+  if [ "$home/lib/$1" -nt "$jar" ] || [ "$home/lib/$1" -ot "$jar" ]; then
+    TZ=UTC0 touch -t "$jar_time" "$jar" "$home"/lib/*.aot 2>/dev/null
   fi
 }
 

@@ -36,19 +36,40 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
+        <!-- One jar: a JVM looks into each that it has before it starts, and sixty cost a member a fifth of its start. -->
+        <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
-            <id>libraries</id>
+            <id>one-jar</id>
             <phase>package</phase>
             <goals>
-              <goal>build-classpath</goal>
+              <goal>shade</goal>
             </goals>
             <configuration>
-              <includeScope>runtime</includeScope>
-              <silent>true</silent>
-              <outputProperty>kvorum.libraries</outputProperty>
+              <outputFile>${project.build.directory}/kvorum.jar</outputFile>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <filters>
+                <filter>
+                  <!-- what is true of a library's own jar alone -->
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>**/MANIFEST.MF</exclude>
+                    <exclude>**/module-info.class</exclude>
+                    <exclude>META-INF/INDEX.LIST</exclude>
+                    <exclude>META-INF/*.SF</exclude>
+                    <exclude>META-INF/*.RSA</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/LICENSE</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/io.netty.versions.properties</resource>
+                </transformer>
+              </transformers>
             </configuration>
           </execution>
         </executions>
@@ -68,7 +89,6 @@
               <arguments>
                 <argument>${project.version}</argument>
                 <argument>${maven.build.timestamp}</argument>
-                <argument>${kvorum.libraries}</argument>
               </arguments>
               <environmentVariables>
                 <!-- unless that is the JDK that the toolchain would be -->

@@ -8,7 +8,6 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -17,7 +16,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import sun.misc.Signal;
 
 /// Lives three short lives of a server in a JVM that remembers them for the start-up cache: which classes they take,
@@ -34,7 +32,10 @@ final class Training {
   private static final Pattern SERVING =
       Pattern.compile("serving client traffic.*\"address\":\"127\\.0\\.0\\.1:(\\d+)\"");
   private static final Pattern STARTING = Pattern.compile("starting an etcd server");
-  private static final Pattern LOGGING = Pattern.compile("/(slf4j|logback)[^/]*$");
+
+  /// Clients have nothing to say; their libraries would log every frame.
+  private static final String SILENT = "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider";
+
   private static final int MEMBERS = 3;
   private static final long START_MILLIS_MAX = 60_000;
   private static final long CLIENTS_SECONDS_MAX = 400;
@@ -146,7 +147,7 @@ final class Training {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow", "-cp", withoutLogging(System.getProperty("java.class.path")),
+                "--sun-misc-unsafe-memory-access=allow", SILENT, "-cp", System.getProperty("java.class.path"),
                 TrainingClients.class.getName(), port, Boolean.toString(busy))
             .inheritIO()
             .start();
@@ -157,13 +158,6 @@ final class Training {
     if (clients.exitValue() != 0) {
       throw new IllegalStateException("the clients ended with status " + clients.exitValue());
     }
-  }
-
-  /// Clients have nothing to say; their libraries would log every frame.
-  private static String withoutLogging(String classPath) {
-    return Arrays.stream(classPath.split(":"))
-        .filter(path -> !LOGGING.matcher(path).find())
-        .collect(Collectors.joining(":"));
   }
 
   private static Matcher awaitLine(Path log, Pattern line) throws IOException, InterruptedException {
