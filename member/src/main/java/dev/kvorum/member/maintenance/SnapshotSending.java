@@ -37,7 +37,6 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
   private final PeerLinks links;
   private int underway;
   private long graceEndsNanos;
-  private boolean held;
 
   public SnapshotSending(
       World world,
@@ -109,11 +108,6 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
 
   /// Whether the log, about to be pruned, must keep what it has. On the apply loop.
   public boolean holdsLog() {
-    boolean holds = underway > 0 || graceEndsNanos - world.clock().nanos() > 0;
-    if (holds && !held) { // once: it is asked every few entries
-      LOG.info("skip compaction since there is an inflight snapshot");
-    }
-    held = holds;
-    return holds;
+    return underway > 0 || graceEndsNanos - world.clock().nanos() > 0;
   }
 }

@@ -18,12 +18,16 @@ import dev.kvorum.wal.SnapStore;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Keeps disk and memory behind the state in order, by jobs that follow from what is applied: commits of the backend,
 /// compactions, defragmentations, raft snapshots, and letting go of the log in memory.
 ///
 /// Owned by the apply loop; the work itself is done on [BackendLoop] and [LogLoop], and comes back here.
 public final class Upkeep {
+  private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
+
   /// What raft's log may keep in memory of entries that are applied; less where memory is scarce.
   private static final long LOG_BYTES_MAX = 64L << 20;
 
@@ -39,6 +43,7 @@ public final class Upkeep {
   private final DefragmentationJob defragmentation;
   private final SnapshotJob snapshots;
   private final LogRoom logRoom;
+  private boolean wasLogHeld;
   /// What a leader's database holds, on its way from the backend loop.
   private volatile @Nullable StateMachine arriving;
 
@@ -126,11 +131,20 @@ public final class Upkeep {
     snapshots.turnEnded(index, bytes);
     logRoom.applied(index, bytes);
     if (logRoom.isDue(index)) {
-      long to = logRoom.prune(index, raftLog.isHeld());
-      if (to > 0) {
-        // a restart reads the log from the WAL, where it goes back to the disk snapshot
-        raftLog.prune(to, index, Memberships.confState(machine.membership().view()));
-      }
+      pruneLog(index);
+    }
+  }
+
+  private void pruneLog(long applied) {
+    boolean isHeld = raftLog.isHeld();
+    if (isHeld && !wasLogHeld) { // once: this comes every few entries
+      LOG.info("skip compaction since there is an inflight snapshot");
+    }
+    wasLogHeld = isHeld;
+    long to = logRoom.prune(applied, isHeld);
+    if (to > 0) {
+      // a restart reads the log from the WAL, where it goes back to the disk snapshot
+      raftLog.prune(to, applied, Memberships.confState(machine.membership().view()));
     }
   }
 
