@@ -169,14 +169,7 @@ func changeMembers(t *testing.T, binaries ...string) {
 			}
 		}
 	}
-	everywhere := fmt.Sprintf("--endpoints=%s,%s,%s", first.Endpoint(), members[1].Endpoint(), learner.Endpoint())
-	etcdctl(t, first, everywhere, "move-leader", idOf(t, first, learner.Name))
-	harness.Await(t, "the new leader", func() error {
-		if !strings.Contains(harness.Page(t, learner.Endpoint(), "/metrics"), "\netcd_server_is_leader 1\n") {
-			return fmt.Errorf("%s does not lead", learner.Name)
-		}
-		return nil
-	})
+	lead(t, members, learner)
 
 	gone := idOf(t, learner, first.Name)
 	change(t, learner, "member", "remove", gone)

@@ -12,6 +12,7 @@ import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.Snapshot;
+import dev.kvorum.server.TestServer;
 import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.http.HttpStream;
@@ -37,7 +38,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -212,11 +212,11 @@ class HttpLinksTest {
         });
     meet(other.url().text());
     Runnable heartbeat = next(heartbeats);
-    await(() -> links.activeSinceNanos(PEER) != PeerLinks.INACTIVE);
+    TestServer.await("the peer is active", () -> links.activeSinceNanos(PEER) != PeerLinks.INACTIVE);
     links.send(heartbeat());
     assertThat(next(member.unreachable)).isEqualTo(PEER);
     heartbeat.run();
-    await(() -> links.activeSinceNanos(PEER) != PeerLinks.INACTIVE);
+    TestServer.await("the peer is active", () -> links.activeSinceNanos(PEER) != PeerLinks.INACTIVE);
     assertThat(heartbeats).as("streams asked for anew").isEmpty();
   }
 
@@ -252,15 +252,7 @@ class HttpLinksTest {
     long never = TimeUnit.HOURS.toNanos(1);
     start(new LinkSettings(List.of("http://127.0.0.1:1"), never, never, never, Dialling.PLAIN));
     meet(other.url().text());
-    await(() -> closed.size() == StreamKind.values().length);
-  }
-
-  private static void await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - deadline).isNegative();
-      Thread.yield();
-    }
+    TestServer.await("each stream is closed", () -> closed.size() == StreamKind.values().length);
   }
 
   @Test
