@@ -28,8 +28,9 @@ final class Load implements AutoCloseable {
   /// About 100 requests a second in all: few enough for the search for one order of everything, after many minutes too.
   private static final long PAUSE_NANOS = 40_000_000;
 
-  /// How finely time without service is told: to this, or to a fiftieth of it.
-  private static final long PROBE_PAUSE_NANOS = 5_000_000;
+  /// How finely time without service is told: to this, or to a twentieth of it. Each try at a closed port takes
+  /// processor time from the member that is starting, so a finer one would lengthen what it tells.
+  private static final long PROBE_PAUSE_NANOS = 10_000_000;
 
   private final Cluster cluster;
   private final History history = new History();
@@ -128,7 +129,7 @@ final class Load implements AutoCloseable {
                   }
                 }));
       }
-      Patience.pause(Math.max(PROBE_PAUSE_NANOS, (System.nanoTime() - begunNanos) / 50));
+      Patience.pause(Math.max(PROBE_PAUSE_NANOS, (System.nanoTime() - begunNanos) / 20));
     }
     return servedNanos.join() - begunNanos;
   }

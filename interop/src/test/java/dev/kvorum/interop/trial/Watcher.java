@@ -76,7 +76,7 @@ final class Watcher {
         // all that comes
       }
     } catch (StatusException | StatusRuntimeException e) {
-      Patience.pause(10_000_000); // it goes on with another
+      Patience.pause(100_000_000); // it goes on with another
     } finally {
       call.cancel("enough", null);
     }
