@@ -46,8 +46,6 @@ server_options="$jvm_options -XX:+UseCompactObjectHeaders
   -Dslf4j.provider=dev.kvorum.server.log.LogProvider -Dslf4j.internal.verbosity=ERROR
   -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled $buffers"
 collector=-XX:+UseSerialGC
-# Compiling what only a start runs costs more than it gains; requests get past these counts at once.
-server_options="$server_options -XX:CompileThresholdScaling=3"
 
 # For what mostly lives a tenth of a second, in which compiling costs more than it gains.
 tool_options="$jvm_options -XX:+UseSerialGC -XX:CompileThresholdScaling=10"
