@@ -104,6 +104,8 @@ func TestAClusterSaysWhyItCannotStart(t *testing.T) {
 		{"start", "not understood: start"},
 		{"--data-dir", "--data-dir takes a directory"},
 		{"--data-dir=" + file, "no place for data"},
+		{"--log-level=warn", "read from the members' logs"},
+		{"--log-outputs=" + file, "read from the members' logs"},
 		{"--no-such-flag", "no-such-flag"},
 	} {
 		o := harness.Run(patience, "", nil, filepath.Join(p.home, "bin", "cluster"), c.words)
@@ -111,4 +113,24 @@ func TestAClusterSaysWhyItCannotStart(t *testing.T) {
 			t.Errorf("%s: %+v", c.words, o)
 		}
 	}
+}
+
+func TestAClusterGoesOnWithoutARemovedMember(t *testing.T) {
+	p := newPlayground(t)
+	cluster, endpoints := p.start()
+	members := p.etcdctl(endpoints, "member", "list")
+	id := regexp.MustCompile(`(\w+), started, m3,`).FindStringSubmatch(members)[1]
+	others := endpoints[:strings.LastIndex(endpoints, ",")]
+	await(t, "the members have been connected for long enough to let one go", func() bool {
+		return harness.Run(patience, "", nil, harness.Tool("etcdctl"), "--endpoints="+others, "member", "remove", id).Status == 0
+	})
+	must(t, cluster.AwaitLog("m3 was removed from the cluster", patience))
+	p.mustEnd(cluster)
+
+	cluster, again := p.start()
+	if again != others {
+		t.Errorf("%s are left, and it names %s", others, again)
+	}
+	p.etcdctl(again, "put", "greeting", "hello")
+	p.mustEnd(cluster)
 }
