@@ -48,9 +48,13 @@ func (p playground) find(cluster *harness.Process, pattern string) string {
 	return found[len(found)-1][1]
 }
 
+func (p playground) tryEtcdctl(endpoints string, words ...string) harness.Outcome {
+	return harness.Run(patience, "", nil, append([]string{harness.Tool("etcdctl"), "--endpoints=" + endpoints}, words...)...)
+}
+
 func (p playground) etcdctl(endpoints string, words ...string) string {
 	p.t.Helper()
-	o := harness.Run(patience, "", nil, append([]string{harness.Tool("etcdctl"), "--endpoints=" + endpoints}, words...)...)
+	o := p.tryEtcdctl(endpoints, words...)
 	if o.Status != 0 {
 		p.t.Fatalf("%v: status %d\n%s", words, o.Status, o.Stderr)
 	}
@@ -122,7 +126,7 @@ func TestAClusterGoesOnWithoutARemovedMember(t *testing.T) {
 	id := regexp.MustCompile(`(\w+), started, m3,`).FindStringSubmatch(members)[1]
 	others := endpoints[:strings.LastIndex(endpoints, ",")]
 	await(t, "the members have been connected for long enough to let one go", func() bool {
-		return harness.Run(patience, "", nil, harness.Tool("etcdctl"), "--endpoints="+others, "member", "remove", id).Status == 0
+		return p.tryEtcdctl(others, "member", "remove", id).Status == 0
 	})
 	must(t, cluster.AwaitLog("m3 was removed from the cluster", patience))
 	p.mustEnd(cluster)
