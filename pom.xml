@@ -17,6 +17,7 @@
   </licenses>
 
   <modules>
+    <module>testing</module>
     <module>env</module>
     <module>protos</module>
     <module>api</module>
@@ -151,6 +152,12 @@
         <groupId>dev.kvorum</groupId>
         <artifactId>utl</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>testing</artifactId>
+        <version>${project.version}</version>
+        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>

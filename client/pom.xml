@@ -25,5 +25,9 @@
       <artifactId>server</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>testing</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -32,6 +32,10 @@
       <artifactId>server</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>testing</artifactId>
+    </dependency>
   </dependencies>
   <build>
     <plugins>

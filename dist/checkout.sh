@@ -18,7 +18,7 @@ modules() (
   cd "$root" || exit
   for module in */src/main; do
     case $module in
-      bench/* | fuzz/* | interop/* | sim/*) ;;
+      bench/* | fuzz/* | interop/* | sim/* | testing/*) ;;
       *) printf ' %s' "${module%/src/main}" ;;
     esac
   done

@@ -13,5 +13,9 @@
     <exempt>SimDiskFaultsTest|SimDiskPowerTest|Survivors</exempt>
   </properties>
   <dependencies>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>testing</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -109,6 +109,10 @@
       <version>0.8.7</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>testing</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

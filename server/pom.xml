@@ -70,6 +70,10 @@
       <artifactId>opentelemetry-exporter-sender-grpc-managed-channel</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>testing</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -29,5 +29,9 @@
       <groupId>dev.kvorum</groupId>
       <artifactId>bolt</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>testing</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -20,6 +20,10 @@
       <groupId>dev.kvorum</groupId>
       <artifactId>server</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>testing</artifactId>
+    </dependency>
   </dependencies>
   <build>
     <plugins>

@@ -177,7 +177,7 @@ func TestValuesOfTenTimesTheirUsualSize(t *testing.T) {
 // Ten times what is usual, and then a restart that meets it in the log again.
 func TestRequestsOfAnySizeFitASmallMember(t *testing.T) {
 	s := startSmall(t, "--max-txn-ops=10000")
-	many, large := harness.Count(t, "KVORUM_KEYS", 1_000_000), harness.Count(t, "KVORUM_LARGE", 300)
+	many, large := harness.Count(t, "KVORUM_KEYS", 1_000_000, 1_000_000), harness.Count(t, "KVORUM_LARGE", 300, 300)
 	var deleted int64
 	s.step("many keys", func() { s.putMany("many", many, 0) })
 	s.step("their deletion, watched", func() {

@@ -16,7 +16,7 @@ import (
 )
 
 func TestTenThousandConnectionsWatchThroughTheGateway(t *testing.T) {
-	count := harness.Count(t, "KVORUM_STREAMS", 10_000)
+	count := harness.Count(t, "KVORUM_STREAMS", 10_000, 10_000)
 	var files syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &files); err != nil || files.Max < uint64(count)+1_000 {
 		t.Skipf("only %d files may be open", files.Max)

@@ -28,7 +28,7 @@ func TestTheSurvivorOfThreeServesAlone(t *testing.T) {
 		t.Skip("there is no etcdutl under test")
 	}
 	random := rand.New(rand.NewPCG(uint64(harness.Seed(t)), 11))
-	for i := range harness.Count(t, "KVORUM_LOSSES", 4) {
+	for i := range harness.Count(t, "KVORUM_LOSSES", 4, 4) {
 		survivor := harness.Subject()
 		if random.IntN(4) == 0 {
 			survivor = harness.Reference()

@@ -38,7 +38,7 @@ func startRun(t *testing.T, seed int64, flags ...string) *run {
 }
 
 func TestTheSameRequestsGetTheSameAnswers(t *testing.T) {
-	seed, ops := harness.Seed(t), harness.Count(t, "KVORUM_OPS", 10_000)
+	seed, ops := harness.Seed(t), harness.Count(t, "KVORUM_OPS", 10_000, 10_000)
 	began := time.Now()
 	r := startRun(t, seed)
 	for r.operation = 1; r.operation <= ops; r.operation++ {

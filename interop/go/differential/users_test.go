@@ -42,7 +42,7 @@ type society struct {
 // servers, which must let in and refuse alike, while others change what they
 // may; in the end the databases are equal, users and roles included.
 func TestSeveralUsersGetTheSameAnswers(t *testing.T) {
-	seed, ops := harness.Seed(t), harness.Count(t, "KVORUM_OPS", 10_000)
+	seed, ops := harness.Seed(t), harness.Count(t, "KVORUM_OPS", 10_000, 10_000)
 	began := time.Now()
 	real := newSide(t, harness.StartReference(t, "--bcrypt-cost=4"))
 	ours := newSide(t, harness.StartSubject(t, "--bcrypt-cost=4"))

@@ -124,7 +124,7 @@ func TestRequestsAreAnsweredAlike(t *testing.T) {
 	ours.AwaitStorageVersion(t)
 	statuses := map[int]int{}
 	different := 0
-	requests := harness.Count(t, "KVORUM_REQUESTS", 2500)
+	requests := harness.Count(t, "KVORUM_REQUESTS", 2500, 2500)
 	for i := range requests {
 		q := draw(r)
 		a, b := both(t, real, ours, q)

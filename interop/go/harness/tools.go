@@ -6,12 +6,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"sync"
 	"syscall"
-	"testing"
-	"time"
 )
 
 // programs are the packages whose binaries the tests compare against.
@@ -131,33 +128,4 @@ func Both(name string) []string {
 func SubjectIsReal() bool {
 	_, err := buildinfo.ReadFile(Subject())
 	return err == nil
-}
-
-// Seed is the seed of this run's random choices, printed for a rerun.
-func Seed(tb testing.TB) int64 {
-	tb.Helper()
-	seed := time.Now().UnixNano() % 1_000_000_000
-	if text := os.Getenv("KVORUM_SEED"); text != "" {
-		given, err := strconv.ParseInt(text, 10, 64)
-		if err != nil {
-			tb.Fatalf("KVORUM_SEED: %v", err)
-		}
-		seed = given
-	}
-	fmt.Printf("%s: KVORUM_SEED=%d\n", tb.Name(), seed)
-	return seed
-}
-
-// Count is a size given by an environment variable, or its default.
-func Count(tb testing.TB, variable string, fallback int) int {
-	tb.Helper()
-	text := os.Getenv(variable)
-	if text == "" {
-		return fallback
-	}
-	n, err := strconv.Atoi(text)
-	if err != nil || n < 1 {
-		tb.Fatalf("%s=%q is not a positive number", variable, text)
-	}
-	return n
 }

@@ -60,7 +60,7 @@ func TestScriptsCanCallTheToolsAThousandTimes(t *testing.T) {
 		t.Skip("there is no etcdctl of ours")
 	}
 	server := harness.StartSubject(t)
-	runs := harness.Count(t, "KVORUM_STARTS", 20)
+	runs := harness.Count(t, "KVORUM_STARTS", 20, 20)
 	commands := [][]string{
 		{"put", "key", "value", "--endpoints=" + server.Endpoint()},
 		{"get", "key", "--endpoints=" + server.Endpoint()},

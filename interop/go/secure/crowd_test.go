@@ -15,7 +15,7 @@ import (
 // TestTenThousandUnfinishedHandshakesAreInNobodysWay has a crowd that connects
 // and says nothing, half of a greeting, or all of it, and then no more.
 func TestTenThousandUnfinishedHandshakesAreInNobodysWay(t *testing.T) {
-	count := harness.Count(t, "KVORUM_HANDSHAKES", 10_000)
+	count := harness.Count(t, "KVORUM_HANDSHAKES", 10_000, 10_000)
 	ca := newAuthority(t, "ca")
 	server := ca.issue(t, "server", loopback, nil)
 	m := overTLS(t, "ours", harness.Subject(), "--cert-file="+server.Cert, "--key-file="+server.Key)

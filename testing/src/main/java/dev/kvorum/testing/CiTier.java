@@ -1,0 +1,13 @@
+package dev.kvorum.testing;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.Tag;
+
+/// Marks a test of the `interop` module that needs the Go programs. `.ci/run` and the long tier run it.
+@Target({ElementType.TYPE, ElementType.METHOD})
+@Retention(RetentionPolicy.RUNTIME)
+@Tag("ci")
+public @interface CiTier {}
