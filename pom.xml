@@ -50,6 +50,8 @@
     <nullaway.version>0.14.3</nullaway.version>
     <exempt>-</exempt>
     <junit.version>6.1.3</junit.version>
+    <!-- the tags of dev.kvorum.testing.CiTier and LongTier; the profiles at the end include them -->
+    <excludedGroups>ci,long</excludedGroups>
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=4 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
   </properties>
 
@@ -461,6 +463,31 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>ci-tier</id>
+      <activation>
+        <property>
+          <name>env.KVORUM_TIER</name>
+          <value>ci</value>
+        </property>
+      </activation>
+      <properties>
+        <groups>ci</groups>
+        <excludedGroups/>
+      </properties>
+    </profile>
+    <profile>
+      <id>long-tier</id>
+      <activation>
+        <property>
+          <name>env.KVORUM_TIER</name>
+          <value>long</value>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -12,7 +12,6 @@
   <description>Our bytes and wire against the Go programs and other clients. Tests only.</description>
 
   <properties>
-    <exempt>GoProgram</exempt>
     <netty.version>4.2.17.Final</netty.version>
   </properties>
 

@@ -21,4 +21,44 @@
       <artifactId>junit-jupiter-api</artifactId>
     </dependency>
   </dependencies>
+  <profiles>
+    <profile>
+      <id>report</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <properties>
+        <skipTests>false</skipTests>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>report-at-exit</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>java</goal>
+                </goals>
+                <configuration>
+                  <skip>${skipTests}</skip>
+                  <mainClass>dev.kvorum.testing.ReportAtExit</mainClass>
+                  <arguments>
+                    <argument>${project.build.outputDirectory}</argument>
+                    <argument>${project.basedir}/..</argument>
+                  </arguments>
+                  <!-- the cleanup would destroy the thread group of the shutdown hook -->
+                  <cleanupDaemonThreads>false</cleanupDaemonThreads>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -3,6 +3,7 @@ package dev.kvorum.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.kvorum.testing.CiTier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Our Java client in the program of a user who has Java 17, jetcd, and gRPC, Netty and protobuf of his own.
+@CiTier
 class BesideOlderLibrariesTest {
   @TempDir Path directory;
 

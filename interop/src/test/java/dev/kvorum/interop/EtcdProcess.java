@@ -1,5 +1,6 @@
 package dev.kvorum.interop;
 
+import dev.kvorum.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,8 +23,8 @@ final class EtcdProcess implements AutoCloseable {
 
   private EtcdProcess(Path directory, String scheme, String... flags) throws IOException {
     log = directory.resolve("etcd.log");
-    clientUrl = scheme + "://127.0.0.1:" + Ports.free();
-    int peerPort = Ports.free();
+    clientUrl = scheme + "://127.0.0.1:" + Ports.reserve();
+    int peerPort = Ports.reserve();
     String peerUrl = "http://127.0.0.1:" + peerPort;
     commandLine = new ArrayList<>();
     commandLine.addAll(

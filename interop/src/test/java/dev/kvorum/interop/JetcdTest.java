@@ -3,6 +3,7 @@ package dev.kvorum.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kvorum.testing.CiTier;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KeyValue;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The Java client jetcd against the server under test.
+@CiTier
 class JetcdTest {
   private static final long PATIENCE_SECONDS = 60;
 

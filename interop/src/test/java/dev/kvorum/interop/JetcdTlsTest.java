@@ -2,6 +2,7 @@ package dev.kvorum.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.testing.CiTier;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Watch;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The Java client jetcd over TLS. One certificate is the server's, the client's, and the one that both trust.
+@CiTier
 class JetcdTlsTest {
   private static final long PATIENCE_SECONDS = 60;
   private static final char[] PASSWORD = "password".toCharArray();

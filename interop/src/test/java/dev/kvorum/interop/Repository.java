@@ -17,11 +17,6 @@ public final class Repository {
     throw new IllegalStateException("the tests must run inside the repository");
   }
 
-  /// The Go module of the interop tests.
-  static Path goModule() {
-    return root().resolve("interop/go");
-  }
-
   /// The server under test: `KVORUM_ETCD`, or `bin/etcd` of this repository.
   public static Path server() {
     String given = System.getenv("KVORUM_ETCD");

@@ -1,8 +1,7 @@
 /// Our bytes and wire against other people's programs.
 ///
-/// [GoInteropTest] runs the Go tests under `interop/go`, which compare us with the real etcd, its
-/// tools and its client; [JetcdTest] uses the Java client jetcd. Both start `bin/etcd` as a process
-/// ([EtcdProcess]) and use no class of ours.
+/// [JetcdTest] uses the Java client jetcd. It starts `bin/etcd` as a process ([EtcdProcess]) and uses no class of ours.
+/// The comparisons with the real etcd, its tools and its client are the Go tests under `interop/go`.
 @NullMarked
 package dev.kvorum.interop;
 

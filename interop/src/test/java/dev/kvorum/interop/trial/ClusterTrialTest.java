@@ -1,64 +1,113 @@
 package dev.kvorum.interop.trial;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import dev.kvorum.interop.GoProgram;
 import dev.kvorum.interop.Repository;
-import java.io.IOException;
+import dev.kvorum.interop.trial.Options.Kind;
+import dev.kvorum.testing.CiTier;
+import dev.kvorum.testing.LongTier;
+import dev.kvorum.testing.SeededTest;
+import dev.kvorum.testing.Tier;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.SplittableRandom;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A little of what `bin/trial` does at length: as much as is over in three minutes.
+/// The trials of `bin/trial`: a few faults each in CI, and that command's default numbers in the long tier.
 class ClusterTrialTest {
   private static final Program SERVER = new Program("ours", Repository.server());
+  private static final Path TOOLS = buildRealPrograms();
 
-  @TempDir Path directory;
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
 
-  private void passes(Trial trial, int members, int times) {
-    passes(trial, members, times, null, null);
+  private long seed;
+
+  private static Path buildRealPrograms() {
+    String output = Commands.run(Repository.root().resolve("interop/build-etcd").toString());
+    return Path.of(output.lines().toList().getLast());
   }
 
-  /// @param etcd which of the real programs it is mixed with
-  private void passesBeside(String etcd, Trial trial, int times) throws IOException, InterruptedException {
-    Optional<Path> tools = GoProgram.realPrograms();
-    assumeTrue(tools.isPresent(), "Go is not installed");
-    passes(trial, 3, times, new Program(etcd, tools.get().resolve(etcd)), tools.get());
+  @BeforeEach
+  void keep(long seed) {
+    this.seed = seed;
   }
 
-  private void passes(Trial trial, int members, int times, @Nullable Program etcd, @Nullable Path tools) {
-    int seed = new SplittableRandom().nextInt(Integer.MAX_VALUE);
-    System.out.println(trial.getClass().getSimpleName() + ": seed " + seed);
-    SplittableRandom random = new SplittableRandom(seed);
-    String seen = trial.run(new Trial.Stage(directory, random, members, times, SERVER, etcd, tools));
-    System.out.println(trial.getClass().getSimpleName() + ": " + seen);
+  private void passes(Kind kind) {
+    passes(kind, kind.members, kind.times, "etcd");
   }
 
-  @Test
+  /// @param etcd the real program that a trial of mixed clusters uses
+  private void passes(Kind kind, int members, int times, String etcd) {
+    Program other = new Program(etcd, TOOLS.resolve(etcd));
+    Trial.Stage stage = new Trial.Stage(directory, new SplittableRandom(seed), members, times, SERVER, other, TOOLS);
+    System.out.println(kind.word() + ": logs and data in " + directory + ", kept if the trial fails");
+    System.out.println(kind.word() + ": " + kind.trial.run(stage));
+  }
+
+  @CiTier
+  @SeededTest
   void nothingIsLostWhenLeadersAreKilled() {
-    passes(new Kills(), 3, 3);
+    passes(Kind.KILLS, 3, Tier.count(3, Kind.KILLS.times), "etcd");
   }
 
-  @Test
+  @CiTier
+  @SeededTest
   void usersOfTheJavaClientAreToldTheTruthWhileMembersAreAway() {
-    passes(new Clients(false), 3, 2);
+    passes(Kind.CLIENTS, 3, Tier.count(2, Kind.CLIENTS.times), "etcd");
   }
 
-  @Test
+  @CiTier
+  @SeededTest
+  void membersOfEtcdAndOursTakeTurns() {
+    passes(Kind.EXCHANGES, 3, Tier.count(2, Kind.EXCHANGES.times), "etcd");
+  }
+
+  /// Its leases of 4 s expire on a machine that is too slow to renew them.
+  @LongTier
+  @SeededTest
   void leasesOutliveAStallOfAllMembers() {
-    passes(new Stalls(), 3, 1);
+    passes(Kind.STALLS);
   }
 
-  @Test
-  void membersOfEtcdAndOursTakeTurns() throws IOException, InterruptedException {
-    passesBeside("etcd", new Walk(Walk.Way.EXCHANGE), 2);
+  @LongTier
+  @SeededTest
+  void aClusterGoesDownToEtcd36AndUpAgain() {
+    passes(Kind.DOWNGRADES, 3, Kind.DOWNGRADES.times, "etcd-3.6");
   }
 
-  @Test
-  void aClusterGoesDownToEtcd36AndUpAgain() throws IOException, InterruptedException {
-    passesBeside("etcd-3.6", new Downgrades(), 1);
+  @LongTier
+  @SeededTest
+  void membersOfEtcd36AndOursTakeTurns() {
+    passes(Kind.EXCHANGES, 3, Kind.EXCHANGES.times, "etcd-3.6");
+  }
+
+  @LongTier
+  @SeededTest
+  void membersOfEtcdAndOursReplaceEachOther() {
+    passes(Kind.REPLACEMENTS);
+  }
+
+  @LongTier
+  @SeededTest
+  void aClusterGrowsAndShrinks() {
+    passes(Kind.GROWTH);
+  }
+
+  @LongTier
+  @SeededTest
+  void aSnapshotOfAClusterInUseIsRestored() {
+    passes(Kind.RESTORES);
+  }
+
+  @LongTier
+  @SeededTest
+  void nothingIsLostInNetworkPartitions() {
+    passes(Kind.PARTITIONS);
+  }
+
+  @LongTier
+  @SeededTest
+  void usersOfTheJavaClientAreToldTheTruthInNetworkPartitions() {
+    passes(Kind.CUTS);
   }
 }

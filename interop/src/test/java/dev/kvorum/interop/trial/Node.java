@@ -3,8 +3,8 @@ package dev.kvorum.interop.trial;
 import dev.kvorum.api.etcdserverpb.MaintenanceGrpc;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
-import dev.kvorum.interop.Ports;
 import dev.kvorum.sim.Finding;
+import dev.kvorum.testing.Ports;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
@@ -43,8 +43,8 @@ final class Node implements AutoCloseable {
     this.program = program;
     this.host = host;
     this.directory = directory;
-    this.clientPort = Ports.free();
-    this.peerPort = Ports.free();
+    this.clientPort = Ports.reserve();
+    this.peerPort = Ports.reserve();
     this.channel =
         NettyChannelBuilder.forAddress(host.address(), clientPort)
             .usePlaintext()

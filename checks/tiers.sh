@@ -1,0 +1,65 @@
+# The steps that .ci/run and bin/long-tests are made of. Sourced by bash at the top of the repository.
+
+# Starts the run of the tier $1. Its reports are collected in build/tests/$1.
+begin() {
+  reports=$PWD/build/tests/$1
+  rm -rf "$reports"
+  mkdir -p "$reports"
+  step_times=()
+}
+
+# Runs the command after $1 as the step named $1, and collects the JUnit reports that it writes. A step without reports
+# counts as one test. So does a step that fails although none of its tests did, such as a build that does not compile.
+step() {
+  local name=$1 started=$SECONDS status=0 failure=
+  local step_reports=$reports/$name
+  shift
+  echo "==== $name"
+  mkdir -p "$step_reports"
+  touch "$step_reports/started"
+  "$@" || status=$?
+  find . -maxdepth 4 -path './*/target/*-reports/TEST-*.xml' -newer "$step_reports/started" \
+    -exec cp -t "$step_reports" {} +
+  if ((status != 0)) && ! grep -qsE '<(failure|error)[ >]' "$step_reports"/TEST-*.xml; then
+    failure="<failure message='exit status $status'/>"
+  fi
+  if [[ -n $failure ]] || ! compgen -G "$step_reports/TEST-*.xml" >/dev/null; then
+    echo "<testcase classname='step' name='$name' time='$((SECONDS - started))'>$failure</testcase>" \
+      >"$step_reports/TEST-step.xml"
+  fi
+  step_times+=("$name: $((SECONDS - started)) s")
+  return "$status"
+}
+
+# The Java tests of the module interop, against the archive that is already built.
+interop_java_tests() {
+  mvn -B -ntp -pl interop -am test-compile failsafe:integration-test failsafe:verify
+}
+
+# The Go tests, with the arguments $@ of `go test`.
+go_tests() {
+  interop/build-etcd >/dev/null &&
+    go -C interop/go tool gotestsum --format testname --hide-summary skipped,output \
+      --junitfile "$step_reports/TEST-go.xml" --junitfile-testcase-classname short -- -count=1 -timeout=3h "$@"
+}
+
+go_checks() {
+  local unformatted
+  unformatted=$(gofmt -l interop/go) || return
+  if [[ -n $unformatted ]]; then
+    echo "not formatted by gofmt: $unformatted"
+    return 1
+  fi
+  go -C interop/go vet ./...
+}
+
+# Prints the times and the report, and exits. A skipped test fails the run.
+finish() {
+  local jdk
+  echo "==== report; every test and its time is in ${reports#"$PWD"/}/tests.tsv"
+  printf '%s\n' "${step_times[@]}" "total: $SECONDS s"
+  jdk=$(bin/find-jdk) || exit
+  # compiled here, because the step that failed may be the build
+  "$jdk/bin/javac" -d "$reports/.classes" testing/src/main/java/dev/kvorum/testing/Report.java || exit
+  exec "$jdk/bin/java" -cp "$reports/.classes" dev.kvorum.testing.Report 0 "$reports" "$reports/tests.tsv"
+}
