@@ -8,11 +8,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
+import org.xml.sax.helpers.DefaultHandler;
 
 /// Summarizes the JUnit XML files of a run, from Maven and from Go: each skipped test with its reason, each failed
 /// test, and as the last line `N passed, N failed, N skipped`.
@@ -69,11 +71,9 @@ public final class Report {
 
   private void add(Path file) throws IOException {
     try {
-      NodeList tests =
-          DocumentBuilderFactory.newInstance()
-              .newDocumentBuilder()
-              .parse(file.toFile())
-              .getElementsByTagName("testcase");
+      DocumentBuilder parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
+      parser.setErrorHandler(new DefaultHandler()); // throws without printing
+      NodeList tests = parser.parse(file.toFile()).getElementsByTagName("testcase");
       for (int i = 0; i < tests.getLength(); i++) {
         results.add(result((Element) tests.item(i)));
       }
