@@ -2,11 +2,13 @@ package dev.kvorum.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.client.Condition.Relation;
 import dev.kvorum.client.rpc.Cluster;
 import dev.kvorum.client.rpc.ClusterSettings;
+import dev.kvorum.testing.Ports;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -244,10 +246,14 @@ class EtcdTest {
 
   @Test
   void aClientWithoutAServerSaysSoInTime() {
-    try (Etcd nobody = Etcd.connect(Settings.of("127.0.0.1:1").within(Duration.ofSeconds(3)))) {
-      assertThatThrownBy(() -> nobody.keys().put("a", "b"))
-          .isInstanceOf(NotDoneException.class)
-          .hasMessageContaining("connection refused");
+    Settings absent = Settings.of("127.0.0.1:" + Ports.reserve());
+    String message = "";
+    // a request that ends before the first attempt to connect has failed cannot name the reason
+    for (int millis = 300; !message.contains("connection refused") && millis < 30_000; millis *= 4) {
+      try (Etcd nobody = Etcd.connect(absent.within(Duration.ofMillis(millis)))) {
+        message = String.valueOf(assertThrows(NotDoneException.class, () -> nobody.keys().put("a", "b")).getMessage());
+      }
     }
+    assertThat(message).contains("connection refused");
   }
 }

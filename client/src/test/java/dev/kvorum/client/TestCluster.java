@@ -3,15 +3,12 @@ package dev.kvorum.client;
 import dev.kvorum.server.EtcdServer;
 import dev.kvorum.server.config.Arguments;
 import dev.kvorum.server.config.StartRequest;
+import dev.kvorum.testing.Ports;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -25,12 +22,12 @@ final class TestCluster implements AutoCloseable {
   private final List<Integer> peerPorts = new ArrayList<>();
   private final EtcdServer[] servers;
 
-  private TestCluster(Path directory, int size) throws IOException {
+  private TestCluster(Path directory, int size) {
     this.directory = directory;
     this.servers = new EtcdServer[size];
     for (int i = 0; i < size; i++) {
-      clientPorts.add(freePort());
-      peerPorts.add(freePort());
+      clientPorts.add(Ports.reserve());
+      peerPorts.add(Ports.reserve());
     }
   }
 
@@ -43,21 +40,6 @@ final class TestCluster implements AutoCloseable {
       cluster.awaitReady(i);
     }
     return cluster;
-  }
-
-  /// Below those that the kernel gives to outgoing connections, and none that is meant for another listener.
-  private int freePort() throws IOException {
-    while (true) {
-      int port = ThreadLocalRandom.current().nextInt(11_000, 31_000);
-      if (clientPorts.contains(port) || peerPorts.contains(port)) {
-        continue;
-      }
-      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return socket.getLocalPort();
-      } catch (BindException taken) {
-        continue;
-      }
-    }
   }
 
   private static String url(int port) {

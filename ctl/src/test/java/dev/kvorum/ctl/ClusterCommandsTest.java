@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.ctl.Etcdctl.Outcome;
+import dev.kvorum.testing.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -29,15 +31,17 @@ class ClusterCommandsTest {
 
   @Test
   void aMemberIsAddedNamedAndRemoved() {
-    Outcome added = tool.run("member add n2 --learner --peer-urls http://127.0.0.1:1,http://127.0.0.1:2");
+    // in the order in which the server lists them
+    List<String> urls = Stream.generate(() -> "http://127.0.0.1:" + Ports.reserve()).limit(2).sorted().toList();
+    Outcome added = tool.run("member add n2 --learner --peer-urls " + String.join(",", urls));
     assertThat(added.err()).isEmpty();
     assertThat(added.out())
         .matches("(?s)Member [ 0-9a-f]{16} added as learner to cluster [ 0-9a-f]{16}\n\n.*")
-        .contains("ETCD_NAME=\"n2\"\n", "n2=http://127.0.0.1:1,n2=http://127.0.0.1:2")
+        .contains("ETCD_NAME=\"n2\"\n", "n2=" + String.join(",n2=", urls))
         .endsWith("ETCD_INITIAL_CLUSTER_STATE=\"existing\"\n");
     String id = added.out().substring("Member ".length(), "Member ".length() + 16).strip();
     assertThat(tool.run("member list").out())
-        .contains(id + ", unstarted, , http://127.0.0.1:1,http://127.0.0.1:2, , true\n");
+        .contains(id + ", unstarted, , " + String.join(",", urls) + ", , true\n");
     assertThat(tool.run("member list -w json --hex").out()).contains("{\"ID\":\"" + id + "\",\"peerURLs\":[");
     assertThat(tool.run("member remove " + id).out()).startsWith("Member ").contains(" removed from cluster ");
     assertThat(tool.run("member remove " + id).err()).isEqualTo("Error: etcdserver: member not found\n");
@@ -67,11 +71,18 @@ class ClusterCommandsTest {
 
   @Test
   void whoDoesNotAnswerIsToldAndTheOthersAreShown() {
-    Outcome status = tool.run("endpoint status --command-timeout 3s --endpoints " + tool.endpoint() + ",127.0.0.1:1");
+    String absent = "127.0.0.1:" + Ports.reserve();
+    String line = "endpoint status --endpoints " + tool.endpoint() + "," + absent + " --command-timeout ";
+    String tooShort = "endpoint " + tool.endpoint() + " (context deadline exceeded)";
+    Outcome status = tool.run(line + "250ms");
+    // on a slow machine the running member needs a longer timeout
+    for (int seconds = 1; status.err().contains(tooShort) && seconds <= 16; seconds *= 4) {
+      status = tool.run(line + seconds + "s");
+    }
     assertThat(status.status()).isEqualTo(ExitStatus.ERROR);
     assertThat(status.out()).startsWith(tool.endpoint() + ", ").hasLineCount(1);
     assertThat(status.err())
-        .isEqualTo("Failed to get the status of endpoint 127.0.0.1:1 (context deadline exceeded)\n");
+        .isEqualTo("Failed to get the status of endpoint " + absent + " (context deadline exceeded)\n");
   }
 
   @Test

@@ -4,7 +4,8 @@ import dev.kvorum.server.config.Arguments;
 import dev.kvorum.server.config.StartRequest;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,6 +43,9 @@ final class Training {
 
   private final Path directory;
 
+  /// Keeps the sockets of [#reservePeerUrls] open until this JVM ends.
+  private final List<Socket> reservations = new ArrayList<>();
+
   private Training(Path directory) {
     this.directory = directory;
   }
@@ -68,7 +72,7 @@ final class Training {
   /// The others begin as soon as this one can say in its log what becomes of it, and outlive it: what it leads is
   /// handed over.
   private void liveAmongOthers() throws Exception {
-    List<String> urls = freePeerUrls();
+    List<String> urls = reservePeerUrls();
     StringJoiner founders = new StringJoiner(",");
     for (int i = 0; i < MEMBERS; i++) {
       founders.add("member-" + i + "=" + urls.get(i));
@@ -98,16 +102,16 @@ final class Training {
     throw new IllegalStateException("these flags do not start a server: " + flags);
   }
 
-  private static List<String> freePeerUrls() throws IOException {
-    List<ServerSocket> sockets = new ArrayList<>();
+  /// Each port is held by a socket that is bound and does not listen. Linux gives such a port to no other socket that
+  /// asks for a free port. A member can still listen on the port, because both sockets have `SO_REUSEADDR`.
+  private List<String> reservePeerUrls() throws IOException {
     List<String> urls = new ArrayList<>();
     for (int i = 0; i < MEMBERS; i++) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-      sockets.add(socket);
+      Socket socket = new Socket();
+      reservations.add(socket);
+      socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      socket.setReuseAddress(true); // after the bind, so that the kernel picks a port that no other socket shares
       urls.add("http://127.0.0.1:" + socket.getLocalPort());
-    }
-    for (ServerSocket socket : sockets) {
-      socket.close();
     }
     return urls;
   }

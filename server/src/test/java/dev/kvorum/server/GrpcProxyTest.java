@@ -21,6 +21,7 @@ import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.server.gateway.JsonClient;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.proxy.GrpcProxy;
+import dev.kvorum.testing.Ports;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -114,7 +115,7 @@ class GrpcProxyTest {
 
   @Test
   void whereNobodyIsThereACallWithoutADeadlineIsRefused() throws Exception {
-    int gone = SeveralMembersTest.freePort();
+    int gone = Ports.reserve();
     var put = KVGrpc.newFutureStub(through("--endpoints=127.0.0.1:" + gone)).put(put("a"));
     assertThatThrownBy(() -> put.get(20, TimeUnit.SECONDS)).hasMessageContaining("UNAVAILABLE");
   }

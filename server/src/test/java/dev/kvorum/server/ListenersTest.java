@@ -13,6 +13,7 @@ import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.server.net.Entrance;
 import dev.kvorum.server.net.EventLoops;
+import dev.kvorum.testing.Ports;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -42,8 +43,8 @@ class ListenersTest {
 
   @TempDir Path directory;
 
-  private static InetSocketAddress free() throws IOException {
-    return new InetSocketAddress(InetAddress.getLoopbackAddress(), SeveralMembersTest.freePort());
+  private static InetSocketAddress free() {
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve());
   }
 
   private static String url(InetSocketAddress address) {

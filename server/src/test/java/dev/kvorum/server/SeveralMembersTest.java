@@ -27,6 +27,7 @@ import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.server.config.ServerConfig;
+import dev.kvorum.testing.Ports;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -37,9 +38,6 @@ import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,9 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -61,7 +57,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Several servers in this process, which reach each other over sockets.
 class SeveralMembersTest {
   private static final long PATIENCE_SECONDS = 30;
-  private static final AtomicInteger NEXT_PORT = new AtomicInteger(ThreadLocalRandom.current().nextInt(11_000, 30_000));
 
   @TempDir Path directory;
 
@@ -74,20 +69,8 @@ class SeveralMembersTest {
     servers.values().forEach(EtcdServer::stop);
   }
 
-  /// Below the ports that the kernel gives to outgoing connections: a member that is started again finds its own free.
-  static int freePort() throws IOException {
-    while (true) {
-      int port = NEXT_PORT.incrementAndGet();
-      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return socket.getLocalPort();
-      } catch (BindException taken) {
-        continue;
-      }
-    }
-  }
-
-  private static String freeUrl() throws IOException {
-    return "http://127.0.0.1:" + freePort();
+  private static String freeUrl() {
+    return "http://127.0.0.1:" + Ports.reserve();
   }
 
   private ServerConfig config(String name, String peerUrl, String... more) {

@@ -15,6 +15,7 @@ import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.proxy.GrpcProxy;
 import dev.kvorum.state.Request;
+import dev.kvorum.testing.Ports;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,9 +62,10 @@ public final class TestServer {
   /// @param flags more of them
   static GrpcProxy proxy(EtcdServer server, EventLoops loops, String... flags) throws Exception {
     String endpoint = "127.0.0.1:" + server.clientAddresses().getFirst().getPort();
+    String absent = "127.0.0.1:" + Ports.reserve();
     List<String> words =
         new ArrayList<>(
-            List.of("grpc-proxy", "start", "--listen-addr=127.0.0.1:0", "--endpoints=127.0.0.1:1," + endpoint));
+            List.of("grpc-proxy", "start", "--listen-addr=127.0.0.1:0", "--endpoints=" + absent + "," + endpoint));
     words.addAll(List.of(flags));
     StartRequest request = Arguments.read("etcd", words, Map.of(), () -> "");
     assertThat(request).isInstanceOf(StartRequest.Mediate.class);

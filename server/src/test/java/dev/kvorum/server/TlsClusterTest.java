@@ -7,6 +7,7 @@ import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.server.tls.TestAuthority;
+import dev.kvorum.testing.Ports;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
@@ -40,7 +41,7 @@ class TlsClusterTest {
   private void start(String... security) throws Exception {
     List<String> urls = new ArrayList<>();
     for (int i = 0; i < MEMBERS; i++) {
-      urls.add("https://127.0.0.1:" + SeveralMembersTest.freePort());
+      urls.add("https://127.0.0.1:" + Ports.reserve());
     }
     String cluster = "m0=%s,m1=%s,m2=%s".formatted(urls.toArray());
     for (int i = 0; i < MEMBERS; i++) {

@@ -15,6 +15,7 @@ import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.server.tls.RawHello;
 import dev.kvorum.server.tls.TestAuthority;
 import dev.kvorum.server.tls.TestAuthority.Issued;
+import dev.kvorum.testing.Ports;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
@@ -231,7 +232,7 @@ class TlsServerTest {
                 .setKey(ByteString.copyFromUtf8("/_etcd/registry/t/_config/size"))
                 .setValue(ByteString.copyFromUtf8("1"))
                 .build());
-    String url = "http://127.0.0.1:" + SeveralMembersTest.freePort();
+    String url = "http://127.0.0.1:" + Ports.reserve();
     servers.add(
         TestServer.start(
             file("founder"), "--listen-peer-urls=" + url, "--initial-advertise-peer-urls=" + url,
@@ -241,7 +242,7 @@ class TlsServerTest {
 
   @Test
   void plainHttpAndHttpsCanShareAPort() throws Exception {
-    int port = SeveralMembersTest.freePort();
+    int port = Ports.reserve();
     start("--listen-client-urls=http://127.0.0.1:" + port + ",https://127.0.0.1:" + port);
     assertThat(client(null).range(RANGE).getCount()).isZero();
     assertThat(answerTo("GET /health HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")).startsWith("HTTP/1.1 200 OK");
@@ -252,7 +253,7 @@ class TlsServerTest {
   void httpAndMetricsHavePortsOfTheirOwnUnderTheSameRules() throws Exception {
     List<String> urls = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
-      urls.add("https://localhost:" + SeveralMembersTest.freePort());
+      urls.add("https://localhost:" + Ports.reserve());
     }
     start(
         "--listen-client-http-urls=" + urls.get(0), "--listen-metrics-urls=" + urls.get(1), "--host-whitelist=other");

@@ -8,6 +8,7 @@ import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
 import dev.kvorum.state.RequestCodec;
 import dev.kvorum.state.RequestHeader;
+import dev.kvorum.testing.Ports;
 import dev.kvorum.wal.Wal;
 import dev.kvorum.wal.WalOptions;
 import java.net.InetAddress;
@@ -28,14 +29,15 @@ class RecoveryTest {
 
   @BeforeEach
   void foundThree() throws Exception {
-    other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    other = new ServerSocket(Ports.reserve(), 1, InetAddress.getLoopbackAddress());
     data = directory.resolve("data");
     String url = "http://127.0.0.1:";
+    String own = url + Ports.reserve();
     Run restored =
         Run.of(
             "snapshot", "restore", SavedDb.write(directory.resolve("saved.db"), 5), "--data-dir", data, "--name=a",
-            "--initial-cluster=a=" + url + "1,b=" + url + other.getLocalPort() + ",c=" + url + "2",
-            "--initial-advertise-peer-urls=" + url + "1");
+            "--initial-cluster=a=" + own + ",b=" + url + other.getLocalPort() + ",c=" + url + Ports.reserve(),
+            "--initial-advertise-peer-urls=" + own);
     assertThat(restored.err()).isEmpty();
   }
 

@@ -1,5 +1,6 @@
 package dev.kvorum.client.rpc;
 
+import dev.kvorum.testing.Ports;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,7 +19,7 @@ final class ScriptedServer implements AutoCloseable {
   private final ServerSocket entrance;
 
   ScriptedServer() throws IOException {
-    entrance = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    entrance = new ServerSocket(Ports.reserve(), 50, InetAddress.getLoopbackAddress());
     entrance.setSoTimeout(PATIENCE_MILLIS);
   }
 

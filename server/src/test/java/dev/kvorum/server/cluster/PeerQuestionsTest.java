@@ -28,6 +28,7 @@ import dev.kvorum.server.peer.PeerClient;
 import dev.kvorum.server.peer.PeerRequest;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.schema.Version;
+import dev.kvorum.testing.Ports;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -55,8 +56,8 @@ class PeerQuestionsTest {
 
   @BeforeEach
   void serve() throws Exception {
-    InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    listener = Listener.bind(anyPort, loops, Connections.unlimited());
+    InetSocketAddress reserved = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve());
+    listener = Listener.bind(reserved, loops, Connections.unlimited());
     HttpDeadlines deadlines = HttpDeadlines.ofPeers(TIMEOUT_NANOS, TIMEOUT_NANOS);
     HttpFront front = new HttpFront(new PeerEndpoints(member), new MemoryBudget(64 << 20), deadlines);
     listener.serve(Entrance.OPEN, front::addTo);
@@ -186,8 +187,8 @@ class PeerQuestionsTest {
   void theNextOfItsUrlsIsTried() throws Exception {
     member.says(12L);
     CompletableFuture<Long> ttl = new CompletableFuture<>();
-    PeerApi api =
-        new PeerHttpApi(client, List.of(GoUrl.parse("https://127.0.0.1:1"), url), CLUSTER, TIMEOUT_NANOS);
+    GoUrl absent = GoUrl.parse("https://127.0.0.1:" + Ports.reserve());
+    PeerApi api = new PeerHttpApi(client, List.of(absent, url), CLUSTER, TIMEOUT_NANOS);
     api.renewLease(
         Caller.LOCAL,
         1,

@@ -3,6 +3,7 @@ package dev.kvorum.server.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kvorum.testing.Ports;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
@@ -57,7 +58,8 @@ class ListenerTest {
 
   @Test
   void anAddressIsTakenOnceAndGivenBack() throws Exception {
-    Listener first = Listener.bind(ANY, loops, Connections.unlimited());
+    InetSocketAddress reserved = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve());
+    Listener first = Listener.bind(reserved, loops, Connections.unlimited());
     assertThatThrownBy(() -> Listener.bind(first.address(), loops, Connections.unlimited()))
         .isInstanceOf(IOException.class)
         .hasRootCauseInstanceOf(BindException.class);

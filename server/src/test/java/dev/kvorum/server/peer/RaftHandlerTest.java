@@ -19,6 +19,7 @@ import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.DowngradeInfo;
 import dev.kvorum.state.membership.MembershipView;
+import dev.kvorum.testing.Ports;
 import dev.kvorum.wal.MessageCodec;
 import dev.kvorum.wal.SnapStore;
 import io.netty.buffer.Unpooled;
@@ -51,6 +52,7 @@ class RaftHandlerTest {
   private static final long REMOVED = 0xdeadL;
   private static final long PATIENCE = TimeUnit.SECONDS.toNanos(20);
   private static final String CLUSTER = "e1efa7880d34c317";
+  private static final String PEER_URL = "http://127.0.0.1:" + Ports.reserve();
 
   @TempDir Path directory;
 
@@ -94,7 +96,7 @@ class RaftHandlerTest {
   private static Map<String, String> introduction() {
     return Map.of(
         "X-Server-From", "2bb1d0f680a7b5c5", "X-Server-Version", "3.7.4", "X-Min-Cluster-Version", "3.0.0",
-        "X-Etcd-Cluster-ID", CLUSTER, "X-PeerURLs", "http://127.0.0.1:1");
+        "X-Etcd-Cluster-ID", CLUSTER, "X-PeerURLs", PEER_URL);
   }
 
   private PeerAnswer ask(PeerRequest request) throws Exception {

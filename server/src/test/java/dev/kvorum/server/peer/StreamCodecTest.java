@@ -7,6 +7,7 @@ import dev.kvorum.api.WireFormatException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.Message;
+import dev.kvorum.testing.SeededTest;
 import dev.kvorum.wal.MessageCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -115,12 +116,10 @@ class StreamCodecTest {
     assertThat(decode(appends(), bytes)).containsExactly(messages);
   }
 
-  @Test
-  void appendsSurviveTheTripWhateverPiecesTheyComeIn() throws Exception {
-    long seed = Long.getLong("kvorum.seed", System.nanoTime());
-    System.out.println("appendsSurviveTheTripWhateverPiecesTheyComeIn: -Dkvorum.seed=" + seed);
-    SplittableRandom random = new SplittableRandom(seed);
+  @SeededTest
+  void appendsSurviveTheTripWhateverPiecesTheyComeIn(long seed) throws Exception {
     for (int round = 0; round < 200; round++) {
+      SplittableRandom random = new SplittableRandom(seed + round);
       List<Message> sent = new ArrayList<>();
       AppendStreamCodec.Encoder encoder = new AppendStreamCodec.Encoder();
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -150,7 +149,7 @@ class StreamCodecTest {
         }
       }
       assertThat(decodeInPieces(appends(), bytes.toByteArray(), random))
-          .as("round %d", round)
+          .as("seed %d", seed + round)
           .isEqualTo(sent);
     }
     encodings.forget();

@@ -9,17 +9,18 @@ import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.Entrance;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.net.Listener;
+import dev.kvorum.testing.Ports;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 
-/// A port of the loopback on which a test answers.
+/// A port of the loopback on which a test answers. The port stays reserved after [#close].
 final class TestPort implements AutoCloseable {
   private final Connections connections = Connections.unlimited();
   private final Listener listener;
 
   TestPort(EventLoops loops) throws Exception {
-    this(loops, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    this(loops, new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve()));
   }
 
   TestPort(EventLoops loops, InetSocketAddress address) throws Exception {

@@ -9,6 +9,7 @@ import dev.kvorum.server.config.Arguments;
 import dev.kvorum.server.config.StartRequest;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.tls.TestAuthority;
+import dev.kvorum.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +60,7 @@ class DiscoveredMembersTest {
         new FakeDns(
             Map.of(
                 "_etcd-client-ssl._tcp." + DOMAIN, List.of(ofAnotherName, ofAStranger, right),
-                "_etcd-client._tcp." + DOMAIN, List.of(new FakeDns.Record(1, "127.0.0.1"))))) {
+                "_etcd-client._tcp." + DOMAIN, List.of(new FakeDns.Record(Ports.reserve(), "127.0.0.1"))))) {
       assertThat(find(dns, "--trusted-ca-file=" + authority.write(directory.resolve("ca"))))
           .extracting(Endpoint::port)
           .containsExactly(right.port());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.EventLoops;
+import dev.kvorum.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,7 +29,7 @@ class TcpGatewayTest {
 
   /// Greets with its name, then says again whatever it hears.
   private static final class Member {
-    private final ServerSocket listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final ServerSocket listening = new ServerSocket(Ports.reserve(), 50, InetAddress.getLoopbackAddress());
     private final Thread serving;
 
     Member(String name) throws IOException {
@@ -135,10 +136,7 @@ class TcpGatewayTest {
   /// etcd's once did so until no descriptor was left (CVE-2020-15114).
   @Test
   void aGatewayIsNotLedToItself() throws Exception {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = Ports.reserve();
     for (String listen : List.of("127.0.0.1", "0.0.0.0")) {
       assertThatThrownBy(
               () ->
