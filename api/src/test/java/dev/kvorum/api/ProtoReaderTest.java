@@ -7,6 +7,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnknownFieldSet;
 import dev.kvorum.api.raftpb.ConfState;
 import dev.kvorum.api.raftpb.SnapshotMetadata;
+import dev.kvorum.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -14,8 +15,6 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class ProtoReaderTest {
-  private static final long SEED = Long.getLong("kvorum.seed", System.nanoTime());
-
   private static ProtoReader reader(String digits) {
     return new ProtoReader(bytes(digits));
   }
@@ -161,10 +160,9 @@ class ProtoReaderTest {
     assertThatThrownBy(crossed::skip).as("a group that ends as another").isInstanceOf(WireFormatException.class);
   }
 
-  @Test
-  void whatAMeasuredWriterWroteIsReadBackAndProtobufAgrees() throws Exception {
-    SplittableRandom random = new SplittableRandom(SEED);
-    System.out.println("ProtoReaderTest seed " + SEED);
+  @SeededTest
+  void whatAMeasuredWriterWroteIsReadBackAndProtobufAgrees(long seed) throws Exception {
+    SplittableRandom random = new SplittableRandom(seed);
     for (int round = 0; round < 1_000; round++) {
       long index = random.nextLong() >>> random.nextInt(64);
       long term = random.nextLong() >>> random.nextInt(64);
@@ -217,9 +215,9 @@ class ProtoReaderTest {
     }
   }
 
-  @Test
-  void damageIsReadOrRefusedButNeverCrashes() {
-    SplittableRandom random = new SplittableRandom(SEED);
+  @SeededTest
+  void damageIsReadOrRefusedButNeverCrashes(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
     for (int round = 0; round < 20_000; round++) {
       byte[] noise = new byte[random.nextInt(40)];
       random.nextBytes(noise);

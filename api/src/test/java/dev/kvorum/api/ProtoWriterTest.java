@@ -11,6 +11,7 @@ import dev.kvorum.api.etcdserverpb.ResponseOp;
 import dev.kvorum.api.etcdserverpb.TxnResponse;
 import dev.kvorum.api.mvccpb.KeyValue;
 import dev.kvorum.api.raftpb.HardState;
+import dev.kvorum.testing.SeededTest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,13 +20,12 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class ProtoWriterTest {
-  private static final long SEED = Long.getLong("kvorum.seed", System.nanoTime());
+  /// Each random test sets the seed.
+  private final Random random = new Random(0);
 
-  private final Random random = new Random(SEED);
-
-  @Test
-  void randomNestedAnswersEqualWhatTheGeneratedClassesWrite() throws IOException {
-    System.out.println("ProtoWriterTest seed " + SEED);
+  @SeededTest
+  void randomNestedAnswersEqualWhatTheGeneratedClassesWrite(long seed) throws IOException {
+    random.setSeed(seed);
     for (int i = 0; i < 2_000; i++) {
       TxnResponse message = randomTxn(3);
       ProtoWriter writer = new ProtoWriter(random.nextInt(64));
@@ -196,8 +196,9 @@ class ProtoWriterTest {
     assertThatThrownBy(writer::finish).isInstanceOf(IllegalStateException.class);
   }
 
-  @Test
-  void someFieldsAreToldWithoutReadingTheRest() {
+  @SeededTest
+  void someFieldsAreToldWithoutReadingTheRest(long seed) {
+    random.setSeed(seed);
     RangeResponse message =
         RangeResponse.newBuilder()
             .setHeader(randomHeader())

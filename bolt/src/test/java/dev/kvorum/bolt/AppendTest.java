@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.env.InvariantViolation;
 import dev.kvorum.env.RealDisk;
+import dev.kvorum.testing.SeededTest;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -48,9 +49,8 @@ class AppendTest {
     }
   }
 
-  @Test
-  void whatIsAppendedIsWhatPutsWouldHaveMade() throws Exception {
-    long seed = Long.getLong("kvorum.seed", System.nanoTime());
+  @SeededTest
+  void whatIsAppendedIsWhatPutsWouldHaveMade(long seed) throws Exception {
     Random random = new Random(seed);
     for (int round = 0; round < 12; round++) {
       try (Bolt appended = Bolt.open(new RealDisk(), directory.resolve("appended" + round), FAST);

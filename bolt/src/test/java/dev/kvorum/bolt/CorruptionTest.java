@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.InvariantViolation;
 import dev.kvorum.env.sim.SimDisk;
+import dev.kvorum.testing.SeededTest;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -19,46 +20,43 @@ class CorruptionTest {
   private static final int PAGE = 1024;
   private static final byte[] NAME = {'b'};
 
-  @Test
-  void anyBytesOnAnyPageAreReadOrRefused() throws Exception {
+  @SeededTest
+  void anyBytesOnAnyPageAreReadOrRefused(long seed) throws Exception {
     byte[] sound = database();
-    for (long seed : Seed.seeds(150)) {
-      Seed.run(seed, random -> {
-        byte[] rotten = sound.clone();
-        for (int i = random.nextInt(1, 4); i > 0; i--) {
-          rot(random, rotten);
-        }
-        SimDisk disk = new SimDisk();
-        disk.store(FILE, rotten);
-        use(disk, BoltOptions.reading(), random);
-        use(disk, BoltOptions.defaults().withInitialMapBytes(0), random);
-      });
-    }
+    Rounds.run(seed, 150, random -> {
+      byte[] rotten = sound.clone();
+      for (int i = random.nextInt(1, 4); i > 0; i--) {
+        rot(random, rotten);
+      }
+      SimDisk disk = new SimDisk();
+      disk.store(FILE, rotten);
+      use(disk, BoltOptions.reading(), random);
+      use(disk, BoltOptions.defaults().withInitialMapBytes(0), random);
+    });
   }
 
   /// Else a scan would end early, or a search go astray, and keys be missing that nobody deleted.
-  @Test
-  void aRottenKeyIsRefusedAtOpening() throws Exception {
+  @SeededTest
+  void aRottenKeyIsRefusedAtOpening(long seed) throws Exception {
     int count = 4000;
     byte[] sound = numbered(count);
-    for (long seed : Seed.seeds(300)) {
-      Seed.run(seed, random -> {
-        byte[] rotten = sound.clone();
-        long number = random.nextInt(count - 1);
-        List<Integer> places = placesOf(rotten, number);
-        rotten[places.get(random.nextInt(places.size())) + random.nextInt(8)] ^= (byte) (1 << random.nextInt(8));
-        SimDisk disk = new SimDisk();
-        disk.store(FILE, rotten);
-        try (Bolt bolt = Bolt.open(disk, FILE, BoltOptions.defaults().withInitialMapBytes(0)); ReadTx tx = bolt.beginRead()) {
-          // It was in a page that is not in use any more; or it was the last, which may rot upwards and stay the last.
-          for (long i = 0; i < count - 1; i++) {
-            assertThat(tx.bucket(NAME).get(eight(i))).as("key %d", i).isNotNull();
-          }
-        } catch (CorruptionException refused) {
-          assertThat(refused).hasMessageContaining("/db at offset");
+    Rounds.run(seed, 300, random -> {
+      byte[] rotten = sound.clone();
+      long number = random.nextInt(count - 1);
+      List<Integer> places = placesOf(rotten, number);
+      rotten[places.get(random.nextInt(places.size())) + random.nextInt(8)] ^= (byte) (1 << random.nextInt(8));
+      SimDisk disk = new SimDisk();
+      disk.store(FILE, rotten);
+      try (Bolt bolt = Bolt.open(disk, FILE, BoltOptions.defaults().withInitialMapBytes(0));
+          ReadTx tx = bolt.beginRead()) {
+        // It was in a page that is not in use any more; or it was the last, which may rot upwards and stay the last.
+        for (long i = 0; i < count - 1; i++) {
+          assertThat(tx.bucket(NAME).get(eight(i))).as("key %d", i).isNotNull();
         }
-      });
-    }
+      } catch (CorruptionException refused) {
+        assertThat(refused).hasMessageContaining("/db at offset");
+      }
+    });
   }
 
   /// One flipped bit can do that to a page of two elements.

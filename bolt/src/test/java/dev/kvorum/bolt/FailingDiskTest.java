@@ -8,6 +8,8 @@ import dev.kvorum.env.sim.Faults;
 import dev.kvorum.env.sim.OperationKind;
 import dev.kvorum.env.sim.SimDisk;
 import dev.kvorum.env.sim.Survival;
+import dev.kvorum.testing.SeededTest;
+import dev.kvorum.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /// commit under way says so, the database takes no more, readers read on; and once it is opened again all that was
 /// acknowledged is there, and stays there though the power should fail now.
 ///
-/// `-Dkvorum.seed=` replays one sequence, `-Dkvorum.failingSequences=` asks for more of them.
+/// `-Dkvorum.seed=` names the first sequence, `-Dkvorum.failingSequences=` asks for more of them.
 class FailingDiskTest {
   private static final Path FILE = Path.of("/data/db");
   private static final BoltOptions PLAIN = BoltOptions.defaults().withInitialMapBytes(0);
@@ -36,11 +38,12 @@ class FailingDiskTest {
     boolean failed;
   }
 
-  @Test
-  void aFailureAtAnyOperationLosesNothingAcknowledged() throws Exception {
+  @SeededTest
+  void aFailureAtAnyOperationLosesNothingAcknowledged(long first) {
     long[] failures = new long[2];
-    for (long seed : Seed.seeds(Integer.getInteger("kvorum.failingSequences", 3))) {
-      Seed.run(seed, random -> failEverywhere(seed, random, failures));
+    for (int i = 0; i < Tier.count("kvorum.failingSequences", 1, 3); i++) {
+      long seed = first + i;
+      Rounds.runOne(seed, random -> failEverywhere(seed, random, failures));
     }
     System.out.println("bolt: " + failures[0] + " failed operations, " + failures[1] + " crash points after them");
   }

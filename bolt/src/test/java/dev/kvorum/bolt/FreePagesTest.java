@@ -2,6 +2,8 @@ package dev.kvorum.bolt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.testing.SeededTest;
+import dev.kvorum.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -11,11 +13,9 @@ import org.junit.jupiter.api.Test;
 
 /// Free and pending pages against the obvious way to keep them.
 class FreePagesTest {
-  @Test
-  void takesLowSinglePagesAndAnyRunThereIs() throws Exception {
-    for (long seed : Seed.seeds(50)) {
-      Seed.run(seed, FreePagesTest::takeAndAdd);
-    }
+  @SeededTest
+  void takesLowSinglePagesAndAnyRunThereIs(long seed) {
+    Rounds.run(seed, Tier.count(15, 50), FreePagesTest::takeAndAdd);
   }
 
   private static void takeAndAdd(SplittableRandom random) {
@@ -62,11 +62,9 @@ class FreePagesTest {
 
   private record Page(long id, long allocated, long freed) {}
 
-  @Test
-  void aPageIsFreeAsSoonAsNoStateInUseHasItAndNotBefore() throws Exception {
-    for (long seed : Seed.seeds(200)) {
-      Seed.run(seed, FreePagesTest::commitAndRead);
-    }
+  @SeededTest
+  void aPageIsFreeAsSoonAsNoStateInUseHasItAndNotBefore(long seed) {
+    Rounds.run(seed, 200, FreePagesTest::commitAndRead);
   }
 
   private static void commitAndRead(SplittableRandom random) {

@@ -2,6 +2,7 @@ package dev.kvorum.bolt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.testing.SeededTest;
 import java.util.ArrayDeque;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -23,19 +24,15 @@ class FreeWorkTest {
     return free;
   }
 
-  @Test
-  void aRunIsFoundAmongTenMillionFragmentsAsFastAsAmongAHundredThousand() throws Exception {
-    for (long seed : Seed.seeds(1)) {
-      Seed.run(seed, random -> {
-        double small = workPerOperation(new SplittableRandom(seed), 100_000);
-        double medium = workPerOperation(new SplittableRandom(seed), 1_000_000);
-        double large = workPerOperation(new SplittableRandom(seed), 10_000_000);
-        System.out.printf(
-            "nodes visited per operation at 100k, 1M, 10M free pages: %.1f %.1f %.1f%n", small, medium, large);
-        assertThat(medium).isLessThan(400);
-        assertThat(large).isLessThan(400);
-      });
-    }
+  @SeededTest
+  void aRunIsFoundAmongTenMillionFragmentsAsFastAsAmongAHundredThousand(long seed) throws Exception {
+    double small = workPerOperation(new SplittableRandom(seed), 100_000);
+    double medium = workPerOperation(new SplittableRandom(seed), 1_000_000);
+    double large = workPerOperation(new SplittableRandom(seed), 10_000_000);
+    System.out.printf(
+        "nodes visited per operation at 100k, 1M, 10M free pages: %.1f %.1f %.1f%n", small, medium, large);
+    assertThat(medium).isLessThan(400);
+    assertThat(large).isLessThan(400);
   }
 
   /// Takes and gives back pages, one or several in a row, as a store does that overwrites values of several pages.

@@ -3,6 +3,7 @@ package dev.kvorum.bolt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.sim.SimDisk;
+import dev.kvorum.testing.SeededTest;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,40 +38,37 @@ class LongReadersTest {
   }
 
   /// One from the beginning, one each 500 commits, and a crowd that comes and goes.
-  @Test
-  void theirPagesAreNeverUsedAgainAndNoneBesides() throws Exception {
-    for (long seed : Seed.seeds(1)) {
-      Seed.run(seed, random -> {
-        try (Bolt bolt = open(random.nextBoolean())) {
-          for (int i = 0; i < 100; i++) {
-            commit(bolt, random, i);
-          }
-          long alone = bolt.stats().pageCount();
-          List<ReadTx> held = new ArrayList<>();
-          List<Contents> seen = new ArrayList<>();
-          List<ReadTx> crowd = new ArrayList<>();
-          for (int i = 0; i < COMMITS; i++) {
-            if (i % 500 == 0) {
-              held.add(bolt.beginRead());
-              seen.add(Contents.of(held.getLast().root()));
-            }
-            crowd.add(bolt.beginRead());
-            commit(bolt, random, i);
-            while (crowd.size() > random.nextInt(8)) {
-              crowd.remove(random.nextInt(crowd.size())).close();
-            }
-            if (i % 100 == 0) {
-              assertPinnedIsWhatReadersSee(bolt, held, crowd);
-            }
-          }
-          assertThat(bolt.stats().pageCount()).isLessThan(alone * (held.size() + 10));
-          for (int i = 0; i < held.size(); i++) {
-            assertThat(Contents.of(held.get(i).root()).differenceFrom(seen.get(i))).isEmpty();
-            assertThat(Checker.findings(held.get(i))).isEmpty();
-          }
-          assertPagesComeBack(bolt, random, held, crowd);
+  @SeededTest
+  void theirPagesAreNeverUsedAgainAndNoneBesides(long seed) throws Exception {
+    SplittableRandom random = new SplittableRandom(seed);
+    try (Bolt bolt = open(random.nextBoolean())) {
+      for (int i = 0; i < 100; i++) {
+        commit(bolt, random, i);
+      }
+      long alone = bolt.stats().pageCount();
+      List<ReadTx> held = new ArrayList<>();
+      List<Contents> seen = new ArrayList<>();
+      List<ReadTx> crowd = new ArrayList<>();
+      for (int i = 0; i < COMMITS; i++) {
+        if (i % 500 == 0) {
+          held.add(bolt.beginRead());
+          seen.add(Contents.of(held.getLast().root()));
         }
-      });
+        crowd.add(bolt.beginRead());
+        commit(bolt, random, i);
+        while (crowd.size() > random.nextInt(8)) {
+          crowd.remove(random.nextInt(crowd.size())).close();
+        }
+        if (i % 100 == 0) {
+          assertPinnedIsWhatReadersSee(bolt, held, crowd);
+        }
+      }
+      assertThat(bolt.stats().pageCount()).isLessThan(alone * (held.size() + 10));
+      for (int i = 0; i < held.size(); i++) {
+        assertThat(Contents.of(held.get(i).root()).differenceFrom(seen.get(i))).isEmpty();
+        assertThat(Checker.findings(held.get(i))).isEmpty();
+      }
+      assertPagesComeBack(bolt, random, held, crowd);
     }
   }
 

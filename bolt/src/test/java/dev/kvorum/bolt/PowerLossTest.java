@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.sim.SimDisk;
 import dev.kvorum.env.sim.Survival;
+import dev.kvorum.testing.SeededTest;
+import dev.kvorum.testing.Tier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
 
 /// The power fails before every single write, sync and resize of random sequences of transactions, and leaves
 /// whatever a disk may leave. Each time the file must open, be sound, hold the last acknowledged state or the one being
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /// larger number asks for more crash points than a build has time for.
 class PowerLossTest {
   private static final Path FILE = Path.of("/data/db");
-  private static final int CRASH_POINTS = 60_000;
+  private static final int CRASH_POINTS = Tier.count("kvorum.crashPoints", 3_000, 60_000);
   private static final int RANDOM_SURVIVALS = 6;
 
   private static final BoltOptions PLAIN = BoltOptions.defaults().withInitialMapBytes(0);
@@ -43,18 +44,15 @@ class PowerLossTest {
     }
   }
 
-  @Test
-  void nothingAcknowledgedIsLostWhereverThePowerFails() throws Exception {
-    int wanted = Integer.getInteger("kvorum.crashPoints", CRASH_POINTS);
+  @SeededTest
+  void nothingAcknowledgedIsLostWhereverThePowerFails(long first) {
     long[] points = new long[1];
     int sequences = 0;
-    long first = Seed.seeds(1)[0];
-    for (long seed = first; points[0] < wanted; seed = new SplittableRandom(seed).nextLong()) {
-      Seed.run(seed, random -> points[0] += crashEverywhere(random));
+    for (long seed = first; points[0] < CRASH_POINTS; seed++) {
+      Rounds.runOne(seed, random -> points[0] += crashEverywhere(random));
       sequences++;
     }
-    System.out.println("bolt: " + points[0] + " crash points over " + sequences
-        + " sequences of transactions, -Dkvorum.seed=" + first);
+    System.out.println("bolt: " + points[0] + " crash points over " + sequences + " sequences of transactions");
   }
 
   private static long crashEverywhere(SplittableRandom random) throws Exception {
@@ -124,36 +122,33 @@ class PowerLossTest {
   }
 
   /// A copy without free pages takes the place of the file, as in a defragmentation: before or after, all is there.
-  @Test
-  void aCompactionTakesTheFilesPlaceWithoutAMomentInBetween() throws Exception {
+  @SeededTest
+  void aCompactionTakesTheFilesPlaceWithoutAMomentInBetween(long seed) throws Exception {
     Path temporary = Path.of("/data/db.tmp");
-    for (long seed : Seed.seeds(1)) {
-      Seed.run(seed, random -> {
-        BoltOptions options = PLAIN.withPageSize(1024 << random.nextInt(3));
-        SimDisk disk = new SimDisk();
-        disk.createDirectories(FILE.getParent());
-        disk.syncDirectory(FILE.getParent());
-        disk.syncDirectory(Path.of("/"));
-        Contents state = fill(disk, options);
-        disk.record();
-        long first = disk.operations();
-        try (Bolt source = Bolt.open(disk, FILE, options); Bolt target = Bolt.open(disk, temporary, options)) {
-          try (ReadTx tx = source.beginRead()) {
-            Compaction.copy(tx, target);
-          }
-        }
-        disk.rename(temporary, FILE);
-        disk.syncDirectory(FILE.getParent());
-        for (long op = first; op <= disk.operations(); op++) {
-          for (Survival survival : List.of(Survival.NOTHING, Survival.NO_DATA, Survival.RANDOM, Survival.RANDOM_TORN)) {
-            SimDisk after = disk.afterPowerLoss(op, survival, random);
-            after.delete(temporary);
-            check(after, options, List.of(state), random);
-          }
-        }
-        System.out.println("bolt: " + (disk.operations() - first + 1) * 4 + " crash points of a compaction");
-      });
+    SplittableRandom random = new SplittableRandom(seed);
+    BoltOptions options = PLAIN.withPageSize(1024 << random.nextInt(3));
+    SimDisk disk = new SimDisk();
+    disk.createDirectories(FILE.getParent());
+    disk.syncDirectory(FILE.getParent());
+    disk.syncDirectory(Path.of("/"));
+    Contents state = fill(disk, options);
+    disk.record();
+    long first = disk.operations();
+    try (Bolt source = Bolt.open(disk, FILE, options); Bolt target = Bolt.open(disk, temporary, options)) {
+      try (ReadTx tx = source.beginRead()) {
+        Compaction.copy(tx, target);
+      }
     }
+    disk.rename(temporary, FILE);
+    disk.syncDirectory(FILE.getParent());
+    for (long op = first; op <= disk.operations(); op++) {
+      for (Survival survival : List.of(Survival.NOTHING, Survival.NO_DATA, Survival.RANDOM, Survival.RANDOM_TORN)) {
+        SimDisk after = disk.afterPowerLoss(op, survival, random);
+        after.delete(temporary);
+        check(after, options, List.of(state), random);
+      }
+    }
+    System.out.println("bolt: " + (disk.operations() - first + 1) * 4 + " crash points of a compaction");
   }
 
   /// More keys than a compaction commits at once.

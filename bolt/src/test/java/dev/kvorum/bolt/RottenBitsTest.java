@@ -7,6 +7,8 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.InvariantViolation;
 import dev.kvorum.env.sim.SimDisk;
+import dev.kvorum.testing.SeededTest;
+import dev.kvorum.testing.Tier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,11 +23,18 @@ import org.junit.jupiter.api.Test;
 /// tell, in one key or value that differs; never in another error, a hang, or the loss of more without a word.
 ///
 /// One bit of each byte is flipped, or all; `-Dkvorum.everyBit=true` flips each bit by itself.
+/// The quick tier tries every seventh length, and every seventh byte after the start of a page.
 class RottenBitsTest {
   private static final Path FILE = Path.of("/db");
   private static final Path SALVAGED = Path.of("/salvaged");
   private static final int PAGE = 1024;
   private static final BoltOptions WRITING = BoltOptions.defaults().withInitialMapBytes(0).withPageSize(PAGE);
+
+  /// The start of a page: its header, and its first elements or the fields of a meta page.
+  private static final int HEAD_BYTES = 80;
+
+  /// Odd, so that the steps reach every position within an element.
+  private static final int STEP = Tier.count(7, 1);
 
   private static final int[] EVERY_BIT = {1, 2, 4, 8, 16, 32, 64, 128};
 
@@ -65,32 +74,37 @@ class RottenBitsTest {
     }
   }
 
-  @Test
-  void aRottenByteAnywhere() throws Exception {
+  @SeededTest
+  void aRottenByteAnywhere(long seed) throws Exception {
     boolean everyBit = Boolean.getBoolean("kvorum.everyBit");
-    for (long seed : Seed.seeds(1)) {
-      Seed.run(seed, random -> {
-        int[] outcomes = new int[Outcome.values().length];
-        for (int at = 0; at < sound.length; at += everyBit || used.contains(at / PAGE) ? 1 : 16) {
-          for (int mask : everyBit ? EVERY_BIT : new int[] {random.nextInt(3) == 0 ? 255 : 1 << random.nextInt(8)}) {
-            try {
-              outcomes[use(at, mask, everyBit || random.nextInt(4) == 0).ordinal()]++;
-            } catch (Exception | Error e) {
-              throw new AssertionError("byte " + at + " with bits " + mask + " flipped", e);
-            }
-          }
+    SplittableRandom random = new SplittableRandom(seed);
+    int[] outcomes = new int[Outcome.values().length];
+    for (int at = 0; at < sound.length; at += everyBit ? 1 : step(at)) {
+      for (int mask : everyBit ? EVERY_BIT : new int[] {random.nextInt(3) == 0 ? 255 : 1 << random.nextInt(8)}) {
+        try {
+          outcomes[use(at, mask, everyBit || random.nextInt(4) == 0).ordinal()]++;
+        } catch (Exception | Error e) {
+          throw new AssertionError("byte " + at + " with bits " + mask + " flipped", e);
         }
-        System.out.println("bolt: rotten bytes end in " + List.of(Outcome.values()) + ": " + Arrays.toString(outcomes));
-        assertThat(outcomes[Outcome.REFUSED.ordinal()] + outcomes[Outcome.FOUND_BY_THE_CHECKER.ordinal()]).isPositive();
-        assertThat(outcomes[Outcome.THE_STATE_BEFORE.ordinal()]).isPositive();
-      });
+      }
     }
+    System.out.println("bolt: rotten bytes end in " + List.of(Outcome.values()) + ": " + Arrays.toString(outcomes));
+    assertThat(outcomes[Outcome.REFUSED.ordinal()] + outcomes[Outcome.FOUND_BY_THE_CHECKER.ordinal()]).isPositive();
+    assertThat(outcomes[Outcome.THE_STATE_BEFORE.ordinal()]).isPositive();
+  }
+
+  /// The distance from the rotten byte at `at` to the next one.
+  private static int step(int at) {
+    if (!used.contains(at / PAGE)) {
+      return 16;
+    }
+    return at % PAGE < HEAD_BYTES ? 1 : STEP;
   }
 
   @Test
   void anEndAnywhere() throws Exception {
     // what is left of less than a meta page may be no more than the beginning of a file never finished
-    for (int length = PAGE; length < sound.length; length++) {
+    for (int length = PAGE; length < sound.length; length += STEP) {
       SimDisk disk = new SimDisk();
       disk.store(FILE, Arrays.copyOf(sound, length));
       for (BoltOptions options : List.of(WRITING, BoltOptions.reading())) {

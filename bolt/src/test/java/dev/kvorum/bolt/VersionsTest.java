@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.RealDisk;
+import dev.kvorum.testing.SeededTest;
+import dev.kvorum.testing.Tier;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +14,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Random transactions against sorted maps, of which one is kept for each transaction that a reader still reads.
@@ -117,18 +119,15 @@ class VersionsTest {
     }
   }
 
-  @Test
-  void everyReaderSeesItsVersionWhateverIsWritten() throws Exception {
-    int runs = Integer.getInteger("kvorum.modelRuns", 5);
-    for (long seed : Seed.seeds(runs)) {
-      Seed.run(seed, random -> {
-        Run run = new Run(random, directory.resolve("model-" + Long.toHexString(seed)));
-        for (int round = 0; round < ROUNDS; round++) {
-          run.round(round);
-        }
-        run.close();
-      });
-    }
+  @SeededTest
+  void everyReaderSeesItsVersionWhateverIsWritten(long seed) {
+    Rounds.run(seed, Tier.count("kvorum.modelRuns", 2, 5), random -> {
+      Run run = new Run(random, Files.createTempDirectory(directory, "model").resolve("db"));
+      for (int round = 0; round < ROUNDS; round++) {
+        run.round(round);
+      }
+      run.close();
+    });
   }
 
   /// Compares by each way there is to read: cursors both ways, gets, seeks.

@@ -3,6 +3,7 @@ package dev.kvorum.env;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kvorum.testing.SeededTest;
 import java.text.ParseException;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
@@ -64,10 +65,8 @@ class GoDurationTest {
     assertThatThrownBy(() -> GoDuration.parse("")).hasMessage("time: invalid duration \"\"");
   }
 
-  @Test
-  void whatIsWrittenIsReadBack() throws ParseException {
-    long seed = Long.getLong("kvorum.seed", System.nanoTime());
-    System.out.println("seed " + seed);
+  @SeededTest
+  void whatIsWrittenIsReadBack(long seed) throws ParseException {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
     for (int i = 0; i < 10_000; i++) {
       long nanos = random.nextLong() >> random.nextInt(64);

@@ -3,6 +3,7 @@ package dev.kvorum.env;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.kvorum.testing.SeededTest;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -41,10 +42,8 @@ class NativeTextTest {
     return NativeText.decode(ByteBuffer.wrap(text.getBytes(StandardCharsets.ISO_8859_1)));
   }
 
-  @Test
-  void everyByteOfANameSurvives() throws IOException {
-    long seed = System.nanoTime();
-    System.out.println("everyByteOfANameSurvives: seed " + seed);
+  @SeededTest
+  void everyByteOfANameSurvives(long seed) throws IOException {
     SplittableRandom random = new SplittableRandom(seed);
     for (int i = 0; i < 2_000; i++) {
       byte[] name = new byte[1 + random.nextInt(12)];

@@ -84,11 +84,12 @@ class ThreadLoopTest {
     Loop loop = loops.loop("t", 10, () -> {}, failure -> {});
     loop.execute(
         () -> {
-          Runnable early = () -> seen.add("early"); // linking a lambda takes time: not while the timers run
-          loop.schedule(TimeUnit.MILLISECONDS.toNanos(400), () -> seen.add("late"));
-          loop.schedule(0, early);
-          loop.schedule(TimeUnit.MILLISECONDS.toNanos(200), () -> seen.add("never")).cancel();
-          loop.schedule(TimeUnit.MILLISECONDS.toNanos(500), done::countDown);
+          // The first timer is due last. No pause between these calls can change the order of the timers.
+          loop.schedule(TimeUnit.HOURS.toNanos(1), () -> seen.add("not due"));
+          loop.schedule(0, () -> seen.add("early"));
+          loop.schedule(TimeUnit.MILLISECONDS.toNanos(20), () -> seen.add("never")).cancel();
+          loop.schedule(TimeUnit.MILLISECONDS.toNanos(40), () -> seen.add("late"));
+          loop.schedule(TimeUnit.MILLISECONDS.toNanos(50), done::countDown);
         });
     await(done);
     loop.stop();

@@ -7,11 +7,11 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.raft.ConfChange.Single;
 import dev.kvorum.raft.ConfChange.Transition;
 import dev.kvorum.raft.ConfChange.Type;
+import dev.kvorum.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,9 +66,8 @@ class ConfChangeCodecTest {
     assertThatThrownBy(() -> ConfChangeCodec.decodeV1(hex(text))).isInstanceOf(IllegalArgumentException.class);
   }
 
-  @Test
-  void whatIsWrittenIsRead() {
-    long seed = Long.getLong("kvorum.seed", ThreadLocalRandom.current().nextLong(1L << 40));
+  @SeededTest
+  void whatIsWrittenIsRead(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     for (int i = 0; i < 2_000; i++) {
       byte[] context = new byte[random.nextInt(3) * random.nextInt(200)];

@@ -7,10 +7,10 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.env.InvariantViolation;
 import dev.kvorum.raft.LogStorage.Gap;
 import dev.kvorum.raft.LogStorage.GapException;
+import dev.kvorum.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.ThreadLocalRandom;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -106,9 +106,8 @@ class MemoryLogTest {
     assertGap(Gap.COMPACTED, () -> log.createSnapshot(2, ConfState.EMPTY, Bytes.EMPTY));
   }
 
-  @Test
-  void itBehavesLikeAPlainList() {
-    long seed = Long.getLong("kvorum.seed", ThreadLocalRandom.current().nextLong(1L << 40));
+  @SeededTest
+  void itBehavesLikeAPlainList(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     MemoryLog log = new MemoryLog();
     List<Entry> model = new ArrayList<>();

@@ -2,6 +2,7 @@ package dev.kvorum.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.testing.SeededTest;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -111,6 +112,7 @@ class RulesTableTest {
 
   private static boolean isTest(Method method) {
     return method.isAnnotationPresent(Test.class)
+        || method.isAnnotationPresent(SeededTest.class)
         || method.isAnnotationPresent(ParameterizedTest.class)
         || method.isAnnotationPresent(TestFactory.class);
   }

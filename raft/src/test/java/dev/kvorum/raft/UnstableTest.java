@@ -2,11 +2,11 @@ package dev.kvorum.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
 /// The end of the log that is not saved yet: what it hands out is what was appended last at each index, copied or not.
@@ -32,10 +32,8 @@ class UnstableTest {
     assertThat(told).containsExactly(RaftLog.Level.ROUTINE);
   }
 
-  @Test
-  void everySliceHoldsWhatWasAppendedLast() {
-    long seed = Long.getLong("kvorum.seed", ThreadLocalRandom.current().nextLong(1L << 40));
-    System.out.println("UnstableTest seed " + seed);
+  @SeededTest
+  void everySliceHoldsWhatWasAppendedLast(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     for (int story = 0; story < 200; story++) {
       Unstable unstable = new Unstable(1, RaftLog.SILENT);

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.env.Disk.OpenMode;
 import dev.kvorum.env.DiskFile;
+import dev.kvorum.testing.SeededTest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -258,10 +259,8 @@ class SimDiskPowerTest {
   }
 
   /// Random work on one file, against a plain list of what each sector has held since the last sync.
-  @Test
-  void everySectorAlwaysHoldsAVersionNoOlderThanTheLastSync() throws Exception {
-    long seed = Long.getLong("kvorum.seed", System.nanoTime());
-    System.out.println("seed " + seed);
+  @SeededTest
+  void everySectorAlwaysHoldsAVersionNoOlderThanTheLastSync(long seed) throws Exception {
     SplittableRandom work = new SplittableRandom(seed);
     for (int round = 0; round < 50; round++) {
       SimDisk recorded = SimDisk.recording();

@@ -2,26 +2,20 @@ package dev.kvorum.raft.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.ThreadLocalRandom;
-import org.junit.jupiter.api.Test;
+import dev.kvorum.testing.SeededTest;
+import dev.kvorum.testing.Tier;
 
-/// Random clusters, random faults. Each failure names its seed; `-Dkvorum.seed=N` plays that one again.
+/// Random clusters, random faults. Each failure names its seed; `-Dkvorum.seed=N` plays that one first.
 class RandomClusterTest {
   /// `-Dkvorum.clusters=N` plays more than a build can wait for.
-  private static final int CLUSTERS = Integer.getInteger("kvorum.clusters", 60);
+  private static final int CLUSTERS = Tier.count("kvorum.clusters", 60, 600);
   private static final int STEPS = 12_000;
 
   /// Raft paper figure 3: election safety, leader append-only, log matching, leader completeness and state machine
   /// safety, as [Judges] sees them. Raft paper §5.6: none of it hangs on timing. Raft thesis §6.4: reads see everything
   /// that was committed when they were asked.
-  @Test
-  void raftsPromisesHoldWhateverNetworkDiskAndOperatorDo() {
-    Long asked = Long.getLong("kvorum.seed");
-    if (asked != null) {
-      play(asked);
-      return;
-    }
-    long first = ThreadLocalRandom.current().nextLong(1L << 40);
+  @SeededTest
+  void raftsPromisesHoldWhateverNetworkDiskAndOperatorDo(long first) {
     long committed = 0;
     long reads = 0;
     int stuck = 0;

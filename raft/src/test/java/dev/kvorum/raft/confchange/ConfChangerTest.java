@@ -7,17 +7,17 @@ import dev.kvorum.raft.ConfChange.Single;
 import dev.kvorum.raft.ConfChange.Type;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.tracker.ProgressTracker;
+import dev.kvorum.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class ConfChangerTest {
   private static final int ROUNDS = 5_000;
 
-  private final long seed = Long.getLong("kvorum.seed", ThreadLocalRandom.current().nextLong(1L << 40));
-  private final SplittableRandom random = new SplittableRandom(seed);
+  /// Each random test sets the seed.
+  private final Random random = new Random(0);
 
   private List<Single> changes(int most) {
     List<Single> changes = new ArrayList<>();
@@ -53,8 +53,9 @@ class ConfChangerTest {
     }
   }
 
-  @Test
-  void anyConfigurationIsRestoredFromItsState() throws ConfChangeRefusedException {
+  @SeededTest
+  void anyConfigurationIsRestoredFromItsState(long seed) throws ConfChangeRefusedException {
+    random.setSeed(seed);
     for (int i = 0; i < ROUNDS; i++) {
       ProgressTracker tracker = randomTracker();
       if (random.nextBoolean()) {
@@ -73,8 +74,9 @@ class ConfChangerTest {
 
   /// etcd raft: through a joint configuration one arrives where simple steps lead. Entering and leaving is the same as
   /// making the changes one by one, where that is allowed.
-  @Test
-  void theJointDetourEndsWhereSimpleStepsDo() throws ConfChangeRefusedException {
+  @SeededTest
+  void theJointDetourEndsWhereSimpleStepsDo(long seed) throws ConfChangeRefusedException {
+    random.setSeed(seed);
     for (int i = 0; i < ROUNDS; i++) {
       ProgressTracker joint = randomTracker();
       ConfChanger leaving = draft(joint);
@@ -105,8 +107,9 @@ class ConfChangerTest {
     }
   }
 
-  @Test
-  void aRefusedDraftLeavesTheTrackerAlone() {
+  @SeededTest
+  void aRefusedDraftLeavesTheTrackerAlone(long seed) {
+    random.setSeed(seed);
     ProgressTracker tracker = randomTracker();
     ConfState before = tracker.configuration().confState();
     try {

@@ -2,12 +2,12 @@ package dev.kvorum.raft.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.testing.SeededTest;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
 class QuorumTest {
@@ -28,9 +28,8 @@ class QuorumTest {
   }
 
   /// Raft paper figure 2: the committed index of any set of voters is what more than half of them hold.
-  @Test
-  void committedIndexesAgreeWithSorting() {
-    long seed = Long.getLong("kvorum.seed", ThreadLocalRandom.current().nextLong(1L << 40));
+  @SeededTest
+  void committedIndexesAgreeWithSorting(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     for (int i = 0; i < 20_000; i++) {
       int n = 1 + random.nextInt(9);
@@ -50,9 +49,8 @@ class QuorumTest {
   }
 
   /// etcd raft: a decision, once made by some votes, is not changed by later ones.
-  @Test
-  void decisionsAreFinal() {
-    long seed = Long.getLong("kvorum.seed", ThreadLocalRandom.current().nextLong(1L << 40));
+  @SeededTest
+  void decisionsAreFinal(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     for (int i = 0; i < 5_000; i++) {
       IdSet incoming = randomSet(random, 1);

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.env.InvariantViolation;
+import dev.kvorum.testing.SeededTest;
 import java.util.ArrayDeque;
 import java.util.SplittableRandom;
-import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
 class InflightsTest {
@@ -34,9 +34,8 @@ class InflightsTest {
     assertThat(inflights.bytes()).isZero();
   }
 
-  @Test
-  void itBehavesLikeAPlainQueue() {
-    long seed = Long.getLong("kvorum.seed", ThreadLocalRandom.current().nextLong(1L << 40));
+  @SeededTest
+  void itBehavesLikeAPlainQueue(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     Inflights inflights = new Inflights(100, 0);
     ArrayDeque<Long> model = new ArrayDeque<>();
