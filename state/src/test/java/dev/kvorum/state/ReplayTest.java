@@ -10,6 +10,7 @@ import dev.kvorum.state.backend.WriteBatch;
 import dev.kvorum.state.keys.Compaction;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MembershipChange;
+import dev.kvorum.testing.SeededTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// One log, applied by members that commit, compact and crash at different times, comes to one state and one set of
@@ -31,9 +31,9 @@ class ReplayTest {
   /// An entry of the log: one of the two, or neither for an empty one.
   private record LogEntry(@Nullable Request request, @Nullable MembershipChange change) {}
 
-  @Test
-  void membersAgreeWhateverTheirTiming() throws IOException {
-    Random random = Seeds.random("membersAgreeWhateverTheirTiming");
+  @SeededTest
+  void membersAgreeWhateverTheirTiming(long seed) throws IOException {
+    Random random = new Random(seed);
     List<LogEntry> log = randomLog(random);
     List<String> expected = null;
     int kv = 0;

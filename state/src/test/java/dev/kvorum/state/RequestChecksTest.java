@@ -8,6 +8,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.state.Request.Op;
 import dev.kvorum.state.Request.SortOrder;
 import dev.kvorum.state.Request.SortTarget;
+import dev.kvorum.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -190,9 +191,9 @@ class RequestChecksTest {
   }
 
   /// The rule by brute force: a flat branch conflicts when two puts share a key or a delete covers a put.
-  @Test
-  void flatBranchesConflictExactlyWhenSomeKeyIsChangedTwice() {
-    Random random = Seeds.random("flatBranchesConflictExactlyWhenSomeKeyIsChangedTwice");
+  @SeededTest
+  void flatBranchesConflictExactlyWhenSomeKeyIsChangedTwice(long seed) {
+    Random random = new Random(seed);
     for (int round = 0; round < 20_000; round++) {
       List<Op> ops = new ArrayList<>();
       for (int i = random.nextInt(7); i > 0; i--) {

@@ -13,6 +13,7 @@ import dev.kvorum.api.etcdserverpb.RequestOp;
 import dev.kvorum.api.etcdserverpb.TxnRequest;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.state.alarm.AlarmType;
+import dev.kvorum.testing.SeededTest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -108,9 +109,9 @@ class RequestCodecTest {
     assertThat(InternalRaftRequest.parseFrom(entry).toByteArray()).isEqualTo(entry);
   }
 
-  @Test
-  void randomKvRequestsAreWrittenAsProtobufWritesThemAndReadBack() throws Exception {
-    Random random = Seeds.random("randomKvRequestsAreWrittenAsProtobufWritesThemAndReadBack");
+  @SeededTest
+  void randomKvRequestsAreWrittenAsProtobufWritesThemAndReadBack(long seed) throws Exception {
+    Random random = new Random(seed);
     RandomRequests requests = new RandomRequests(random, 1_000);
     for (int i = 0; i < 3_000; i++) {
       Request request = switch (random.nextInt(4)) {
@@ -228,9 +229,9 @@ class RequestCodecTest {
     return out.toByteArray();
   }
 
-  @Test
-  void everyTruncationAndRandomDamageIsReadOrRefusedButNeverCrashes() {
-    Random random = Seeds.random("everyTruncationAndRandomDamageIsReadOrRefusedButNeverCrashes");
+  @SeededTest
+  void everyTruncationAndRandomDamageIsReadOrRefusedButNeverCrashes(long seed) {
+    Random random = new Random(seed);
     RandomRequests requests = new RandomRequests(random, 10);
     for (int i = 0; i < 300; i++) {
       byte[] entry = RequestCodec.encode(HEADER, requests.txn(2));

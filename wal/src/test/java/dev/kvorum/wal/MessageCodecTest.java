@@ -11,6 +11,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.env.InvariantViolation;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.Message;
+import dev.kvorum.testing.SeededTest;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -70,9 +71,9 @@ class MessageCodecTest {
     assertThat(MessageCodec.decode(MessageCodec.encode(read))).isEqualTo(read);
   }
 
-  @Test
-  void everyMessageThatTravelsSurvivesTheTrip() throws Exception {
-    SplittableRandom random = Seeds.random("everyMessageThatTravelsSurvivesTheTrip");
+  @SeededTest
+  void everyMessageThatTravelsSurvivesTheTrip(long seed) throws Exception {
+    SplittableRandom random = new SplittableRandom(seed);
     for (int round = 0; round < 500; round++) {
       for (Message message : randomMessages(random)) {
         byte[] bytes = MessageCodec.encode(message);

@@ -14,6 +14,7 @@ import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.EntryType;
 import dev.kvorum.raft.HardState;
 import dev.kvorum.raft.Snapshot;
+import dev.kvorum.testing.SeededTest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -81,9 +82,9 @@ class RaftCodecTest {
     assertThat(RaftCodec.decodeConfState(hex("0a04 0102ac02 120104"))).isEqualTo(expected);
   }
 
-  @Test
-  void protobufReadsWhatWeWriteAndBack() throws Exception {
-    SplittableRandom random = Seeds.random("protobufReadsWhatWeWriteAndBack");
+  @SeededTest
+  void protobufReadsWhatWeWriteAndBack(long seed) throws Exception {
+    SplittableRandom random = new SplittableRandom(seed);
     for (int round = 0; round < 2000; round++) {
       Entry entry = randomEntry(random);
       var proto = dev.kvorum.api.raftpb.Entry.parseFrom(RaftCodec.encode(entry));
@@ -109,9 +110,9 @@ class RaftCodecTest {
     }
   }
 
-  @Test
-  void protobufReadsOurConfChanges() throws Exception {
-    SplittableRandom random = Seeds.random("protobufReadsOurConfChanges");
+  @SeededTest
+  void protobufReadsOurConfChanges(long seed) throws Exception {
+    SplittableRandom random = new SplittableRandom(seed);
     for (int round = 0; round < 500; round++) {
       var type = ConfChange.Type.values()[random.nextInt(4)];
       ConfChange.V1 one = new ConfChange.V1(anyLong(random), type, anyLong(random), randomBytes(random));
@@ -143,9 +144,9 @@ class RaftCodecTest {
     assertThatExceptionOfType(WireFormatException.class).isThrownBy(() -> RaftCodec.decodeEntry(hex("0803 1002")));
   }
 
-  @Test
-  void damagedBytesAreRefusedCleanly() {
-    SplittableRandom random = Seeds.random("damagedBytesAreRefusedCleanly");
+  @SeededTest
+  void damagedBytesAreRefusedCleanly(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
     for (int round = 0; round < 20_000; round++) {
       byte[] bytes = RaftCodec.encode(randomSnapshot(random));
       for (int damage = random.nextInt(4); damage >= 0; damage--) {

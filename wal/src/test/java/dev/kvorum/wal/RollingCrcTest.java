@@ -2,6 +2,7 @@ package dev.kvorum.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.testing.SeededTest;
 import java.nio.charset.StandardCharsets;
 import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
@@ -15,9 +16,9 @@ class RollingCrcTest {
     assertThat(crc.value()).isEqualTo(0xE3069283);
   }
 
-  @Test
-  void goesOnFromAnySeed() {
-    SplittableRandom random = Seeds.random("goesOnFromAnySeed");
+  @SeededTest
+  void goesOnFromAnySeed(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
     for (int round = 0; round < 1000; round++) {
       byte[] bytes = new byte[random.nextInt(100)];
       random.nextBytes(bytes);

@@ -9,6 +9,8 @@ import dev.kvorum.env.Disk;
 import dev.kvorum.env.RealDisk;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
+import dev.kvorum.testing.SeededTest;
+import dev.kvorum.testing.Tier;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -315,12 +317,12 @@ class WalDamageTest {
     assertThatExceptionOfType(CorruptionException.class).isThrownBy(this::open);
   }
 
-  @Test
-  void anyDamageGivesAPrefixOrACleanRefusal() throws Exception {
-    SplittableRandom random = Seeds.random("anyDamageGivesAPrefixOrACleanRefusal");
+  @SeededTest
+  void anyDamageGivesAPrefixOrACleanRefusal(long first) throws Exception {
     byte[] whole = Files.readAllBytes(last);
     int refused = 0;
-    for (int round = 0; round < 1500; round++) {
+    for (long seed = first; seed < first + Tier.count(400, 1500); seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
       byte[] damaged = Arrays.copyOf(whole, random.nextInt(4) == 0 ? random.nextInt(whole.length) : whole.length);
       for (int i = random.nextInt(3); i >= 0; i--) {
         damage(damaged, random);
@@ -332,7 +334,7 @@ class WalDamageTest {
       } catch (CorruptionException | WalException clean) {
         refused++;
       } catch (RuntimeException | Error unclean) {
-        fail("round " + round, unclean);
+        fail("-Dkvorum.seed=" + seed, unclean);
       }
     }
     assertThat(refused).isPositive();

@@ -10,6 +10,8 @@ import dev.kvorum.env.sim.SimDisk;
 import dev.kvorum.env.sim.Survival;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
+import dev.kvorum.testing.SeededTest;
+import dev.kvorum.testing.Tier;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /// Disks that fail: the log says so, stops, and what it had acknowledged stays.
 class WalFaultsTest {
-  private static final long POINTS = Long.getLong("kvorum.points", 60_000) / 12;
+  private static final int POINTS = Tier.count("kvorum.points", 6_000, 60_000) / 12;
   private static final WalOptions OPTIONS = new WalOptions(16 << 10, 4096, false);
 
   private static Wal create(SimDisk disk, WalOptions options) throws IOException {
@@ -29,12 +31,10 @@ class WalFaultsTest {
   }
 
   /// Each operation of drawn lives fails once, in each of several ways; then comes a crash of one kind or another.
-  @Test
-  void aFailureOfAnyOperationLosesNothingThatWasAcknowledged() throws Exception {
-    RandomGenerator seeds = Seeds.seeds("aFailureOfAnyOperationLosesNothingThatWasAcknowledged");
+  @SeededTest
+  void aFailureOfAnyOperationLosesNothingThatWasAcknowledged(long first) throws Exception {
     long points = 0;
-    while (points < POINTS) {
-      long seed = seeds.nextLong();
+    for (long seed = first; points < POINTS; seed++) {
       LogLife well = life(seed, Faults.NONE);
       well.live(30);
       for (long operation = 0; operation < well.disk.operations(); operation++) {

@@ -8,20 +8,21 @@ import dev.kvorum.env.sim.Survival;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
 import dev.kvorum.raft.Snapshot;
+import dev.kvorum.testing.SeededTest;
+import dev.kvorum.testing.Tier;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
-import org.junit.jupiter.api.Test;
 
 /// Power fails before each single operation of drawn lives of a log, several lives one behind another.
 ///
 /// `-Dkvorum.points=` asks for more crash points, `-Dkvorum.seed=` for the same ones again. A failure names the seed of
 /// its own log, with which it comes first.
 class WalPowerTest {
-  private static final long POINTS = Long.getLong("kvorum.points", 60_000);
+  private static final int POINTS = Tier.count("kvorum.points", 6_000, 60_000);
   private static final Survival[] UNKIND = {
     Survival.NOTHING, Survival.EVERYTHING, Survival.ONLY_THE_LAST_WRITE, Survival.ALL_BUT_THE_FIRST_WRITE,
     Survival.NO_DATA
@@ -29,13 +30,11 @@ class WalPowerTest {
 
   private long points;
 
-  @Test
-  void whateverPowerFailureLeavesIsALogWithAllThatWasAcknowledged() throws Exception {
-    RandomGenerator seeds = Seeds.seeds("whateverPowerFailureLeavesIsALogWithAllThatWasAcknowledged");
+  @SeededTest
+  void whateverPowerFailureLeavesIsALogWithAllThatWasAcknowledged(long first) throws Exception {
     long begunNanos = cpuNanos();
     int logs = 0;
-    while (points < POINTS) {
-      long seed = seeds.nextLong();
+    for (long seed = first; points < POINTS; seed++) {
       try {
         livesOfOneLog(new SplittableRandom(seed));
       } catch (Throwable e) {
@@ -154,13 +153,11 @@ class WalPowerTest {
   }
 
   /// Disks that tear sectors are beyond what the format can tell from rot: the log may then refuse, but not lie.
-  @Test
-  void tornSectorsNeverChangeWhatWasAcknowledged() throws Exception {
-    RandomGenerator seeds = Seeds.seeds("tornSectorsNeverChangeWhatWasAcknowledged");
+  @SeededTest
+  void tornSectorsNeverChangeWhatWasAcknowledged(long first) throws Exception {
     int refused = 0;
     int crashes = 0;
-    while (crashes < POINTS / 10) {
-      long seed = seeds.nextLong();
+    for (long seed = first; crashes < POINTS / 10; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       SimDisk disk = LogLife.newDisk();
       disk.record();

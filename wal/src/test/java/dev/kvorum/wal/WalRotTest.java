@@ -13,6 +13,7 @@ import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.EntryType;
 import dev.kvorum.raft.HardState;
 import dev.kvorum.raft.Snapshot;
+import dev.kvorum.testing.SeededTest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -88,9 +89,9 @@ class WalRotTest {
     return Entry.normal(term, index, Bytes.wrap(data));
   }
 
-  @Test
-  void aFlippedBitAnywhereIsHarmlessOrRefusedWithItsFile() throws Exception {
-    SplittableRandom random = Seeds.random("aFlippedBitAnywhereIsHarmlessOrRefusedWithItsFile");
+  @SeededTest
+  void aFlippedBitAnywhereIsHarmlessOrRefusedWithItsFile(long seed) throws Exception {
+    SplittableRandom random = new SplittableRandom(seed);
     long refused = 0;
     long harmless = 0;
     for (Path segment : segments) {
@@ -139,12 +140,12 @@ class WalRotTest {
 
   /// What stands behind the end is no part of the log, and is gone once the log is opened to be written. (The length
   /// field at the end is part of it. And the head of a record right behind that is refused, so none is drawn.)
-  @Test
-  void aLogWithGarbageBehindItsEndGoesOn() throws Exception {
+  @SeededTest
+  void aLogWithGarbageBehindItsEndGoesOn(long seed) throws Exception {
     Path last = segments.getLast();
     byte[] bytes = disk.contents(last);
     int end = recordsEnd(bytes);
-    SplittableRandom random = Seeds.random("aLogWithGarbageBehindItsEndGoesOn");
+    SplittableRandom random = new SplittableRandom(seed);
     for (int i = 0; i < 200; i++) {
       SimDisk rotten = disk.copy();
       int from = random.nextBoolean() ? end + 8 : random.nextInt(end + 8, bytes.length);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.env.InvariantViolation;
+import dev.kvorum.testing.SeededTest;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -12,9 +13,8 @@ class MemtableTest {
     return new byte[] {(byte) n, (byte) (n >>> 8)};
   }
 
-  @Test
-  void rowsAreFoundByRevisionHoweverManySubsEachHas() {
-    long seed = Long.getLong("kvorum.seed", System.nanoTime());
+  @SeededTest
+  void rowsAreFoundByRevisionHoweverManySubsEachHas(long seed) {
     Random random = new Random(seed);
     Memtable table = new Memtable();
     long[] mains = new long[5000];

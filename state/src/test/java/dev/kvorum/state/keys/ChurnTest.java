@@ -3,10 +3,10 @@ package dev.kvorum.state.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
+import dev.kvorum.testing.SeededTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A store written to without end, and compacted now and then, does not grow without end.
@@ -16,13 +16,15 @@ class ChurnTest {
 
   @TempDir Path directory;
 
-  private final long seed = Long.getLong("kvorum.seed", System.nanoTime());
-  private final Random random = new Random(seed);
+  private final Random random;
+
+  ChurnTest(long seed) {
+    random = new Random(seed);
+  }
 
   /// Nobody defragments here: what a compaction deletes makes room for what is put next.
-  @Test
+  @SeededTest
   void compactionsMakeRoomForWhatIsPutNext() throws IOException {
-    System.out.println("ChurnTest: -Dkvorum.seed=" + seed);
     long settled = 0;
     try (StoreRig rig = new StoreRig(directory.resolve("db"))) {
       for (int commit = 1; commit <= COMMITS; commit++) {
@@ -43,7 +45,7 @@ class ChurnTest {
           settled = rig.backend.size().bytes();
         }
       }
-      assertThat(rig.backend.size().bytes()).as("seed " + seed).isLessThan(settled * 3 / 2);
+      assertThat(rig.backend.size().bytes()).isLessThan(settled * 3 / 2);
       rig.store.checkInvariants();
     }
   }

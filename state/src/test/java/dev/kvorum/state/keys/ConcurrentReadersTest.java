@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.state.backend.BackendCommit;
 import dev.kvorum.state.backend.Defragmentation;
+import dev.kvorum.testing.SeededTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +15,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Readers on real threads while one writer applies, commits, compacts and defragments.
@@ -32,9 +32,8 @@ class ConcurrentReadersTest {
   private final AtomicLong reads = new AtomicLong();
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
-  @Test
-  void everyViewIsOneMoment() throws Exception {
-    long seed = Long.getLong("kvorum.seed", System.nanoTime());
+  @SeededTest
+  void everyViewIsOneMoment(long seed) throws Exception {
     try (StoreRig rig = new StoreRig(directory.resolve("db"))) {
       KvTxn txn = rig.store.begin();
       for (int i = 0; i < KEYS; i++) {
@@ -112,7 +111,7 @@ class ConcurrentReadersTest {
   private void read(StoreRig rig) {
     try {
       long newest = 0;
-      while (!stopped.get() && failure.get() == null) {
+      do {
         try (KvView view = rig.store.view()) {
           assertThat(view.currentRevision()).isGreaterThanOrEqualTo(newest);
           newest = view.currentRevision();
@@ -121,7 +120,7 @@ class ConcurrentReadersTest {
           assertThat(view.events(newest, newest, 10, null).events()).isNotEmpty();
           reads.incrementAndGet();
         }
-      }
+      } while (!stopped.get() && failure.get() == null);
     } catch (Throwable e) {
       failure.compareAndSet(null, e);
     }

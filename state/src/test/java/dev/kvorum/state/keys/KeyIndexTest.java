@@ -3,24 +3,27 @@ package dev.kvorum.state.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
+import dev.kvorum.testing.SeededTest;
+import dev.kvorum.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class KeyIndexTest {
-  private static final int ROUNDS = 12;
+  private static final int ROUNDS = Tier.count(5, 12);
 
   /// A published tree and what it must say for ever.
   private record Published(IndexView view, TreeMap<Bytes, Long> live) {}
 
-  @Test
-  void publishedTreesNeverChangeWhileTheIndexDoes() {
-    long seed = Long.getLong("kvorum.seed", System.nanoTime());
-    Random random = new Random(seed);
-    for (int round = 0; round < ROUNDS; round++) {
+  @SeededTest
+  void publishedTreesNeverChangeWhileTheIndexDoes(long first) {
+    for (long seed = first; seed < first + ROUNDS; seed++) {
+      // Random starts with almost the same numbers for consecutive seeds, so the seed is mixed first.
+      Random random = new Random(new SplittableRandom(seed).nextLong());
       try {
         run(random, 1 + random.nextInt(4000), 1 + random.nextInt(7));
       } catch (Throwable e) {
@@ -103,9 +106,8 @@ class KeyIndexTest {
   }
 
   /// A tree loaded in bulk says what the one it was read from says, and goes on from there.
-  @Test
-  void aLoadedIndexIsLikeOneThatGrew() {
-    long seed = Long.getLong("kvorum.seed", System.nanoTime());
+  @SeededTest
+  void aLoadedIndexIsLikeOneThatGrew(long seed) {
     Random random = new Random(seed);
     for (int keys : new int[] {0, 1, 28, 29, 1000, 5000}) {
       KeyIndex grown = new KeyIndex();

@@ -9,6 +9,7 @@ import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.state.keys.RangeOptions.SortOrder;
 import dev.kvorum.state.keys.RangeOptions.SortTarget;
+import dev.kvorum.testing.SeededTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,10 +31,8 @@ class KeyScanTest {
     rig = new StoreRig(directory.resolve("db"));
   }
 
-  @Test
-  void anyRangeInKeyOrderIsTheSameInPieces() throws IOException {
-    long seed = Long.getLong("kvorum.seed", System.nanoTime());
-    System.out.println("KeyScanTest: -Dkvorum.seed=" + seed);
+  @SeededTest
+  void anyRangeInKeyOrderIsTheSameInPieces(long seed) throws IOException {
     Random random = new Random(seed);
     fill(random, 400);
     for (int i = 0; i < 300; i++) {

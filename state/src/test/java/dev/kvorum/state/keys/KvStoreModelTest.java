@@ -9,26 +9,27 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.state.backend.BackendCommit;
 import dev.kvorum.state.backend.Defragmentation;
+import dev.kvorum.testing.SeededTest;
+import dev.kvorum.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The store against [NaiveStore] under everything at once: transactions, reads at any revision, batches at any stage
 /// of being committed, compactions half done, defragmentation under way, crashes, views held across all of it.
 class KvStoreModelTest {
-  private static final int ROUNDS = Integer.getInteger("kvorum.rounds", 8);
+  private static final int ROUNDS = Tier.count("kvorum.rounds", 8, 40);
   private static final int STEPS = 400;
 
   @TempDir Path directory;
 
-  private long seed;
   private Random random;
   private StoreRig rig;
   private NaiveStore model;
@@ -39,21 +40,21 @@ class KvStoreModelTest {
   private final List<Consumer<KvStore>> log = new ArrayList<>();
   private final List<KvView> held = new ArrayList<>();
 
-  @Test
-  void theStoreAgreesWithAListOfAllChangesWhateverHappensInBetween() throws IOException {
-    Long given = Long.getLong("kvorum.seed");
-    for (int round = 0; round < (given == null ? ROUNDS : 1); round++) {
-      seed = given == null ? System.nanoTime() : given;
+  @SeededTest
+  void theStoreAgreesWithAListOfAllChangesWhateverHappensInBetween(long first) {
+    for (int round = 0; round < ROUNDS; round++) {
+      long seed = first + round;
       try {
-        run(directory.resolve("db" + round));
+        run(directory.resolve("db" + round), seed);
       } catch (Throwable e) {
         throw new AssertionError("rerun with -Dkvorum.seed=" + seed, e);
       }
     }
   }
 
-  private void run(Path file) throws IOException {
-    random = new Random(seed);
+  private void run(Path file, long seed) throws IOException {
+    // Random starts with almost the same numbers for consecutive seeds, so the seed is mixed first.
+    random = new Random(new SplittableRandom(seed).nextLong());
     model = new NaiveStore();
     log.clear();
     held.clear();

@@ -3,10 +3,10 @@ package dev.kvorum.state.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
+import dev.kvorum.testing.SeededTest;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Test;
 
 class LeaseKeysTest {
   /// Drawn from few, so that ends of spans meet keys.
@@ -18,9 +18,8 @@ class LeaseKeysTest {
     return Bytes.wrap(key);
   }
 
-  @Test
-  void spansHoldAllKeysOfALeaseWhenTheyHoldEach() {
-    long seed = Long.getLong("kvorum.seed", System.nanoTime());
+  @SeededTest
+  void spansHoldAllKeysOfALeaseWhenTheyHoldEach(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     int within = 0;
     for (int round = 0; round < 2_000; round++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.state.StateOptions;
+import dev.kvorum.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ class ManyDeletionsTest {
       for (int i = 0; i < 2; i++) {
         readers.add(Thread.ofPlatform().start(() -> read(rig.store, stopped, failure)));
       }
-      for (int round = 0; round < 20 && failure.get() == null; round++) {
+      for (int round = 0; round < Tier.count(5, 20) && failure.get() == null; round++) {
         KvTxn txn = rig.store.begin();
         assertThat(txn.deleteRange(KeyRange.prefix(Bytes.utf8("many/")))).isEqualTo(KEYS);
         txn.end();

@@ -11,12 +11,12 @@ import dev.kvorum.env.RealDisk;
 import dev.kvorum.env.ThreadLoops;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.RevisionKey;
+import dev.kvorum.testing.SeededTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A file read in runs, by one or by many, gives the index that wrote it.
@@ -26,12 +26,14 @@ class RestoreTest {
 
   @TempDir Path directory;
 
-  private final long seed = Long.getLong("kvorum.seed", System.nanoTime());
-  private final Random random = new Random(seed);
+  private final Random random;
 
-  @Test
+  RestoreTest(long seed) {
+    random = new Random(seed);
+  }
+
+  @SeededTest
   void whoeverReadsTheFileFindsWhatWasWritten() throws IOException {
-    System.out.println("RestoreTest: -Dkvorum.seed=" + seed);
     Path file = directory.resolve("db");
     List<String> written;
     try (StoreRig rig = new StoreRig(file)) {
@@ -54,7 +56,7 @@ class RestoreTest {
   }
 
   /// As a rotten key between them makes two runs do.
-  @Test
+  @SeededTest
   void runsThatDoNotMeetAreRefused() throws IOException {
     Path file = directory.resolve("db");
     try (StoreRig rig = new StoreRig(file)) {

@@ -3,6 +3,7 @@ package dev.kvorum.state.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.state.Request.LeaseCheckpoint.Remaining;
+import dev.kvorum.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -199,10 +200,8 @@ class LeaseExpiryTest {
   }
 
   /// The heap and the table against a plain map.
-  @Test
-  void randomHistoriesExpireWhatAPlainMapExpires() {
-    long seed = Long.getLong("kvorum.seed", System.nanoTime());
-    System.out.println("randomHistoriesExpireWhatAPlainMapExpires: -Dkvorum.seed=" + seed);
+  @SeededTest
+  void randomHistoriesExpireWhatAPlainMapExpires(long seed) {
     Random random = new Random(seed);
     Map<Long, Long> ends = new HashMap<>();
     Map<Long, Long> ttls = new HashMap<>();
