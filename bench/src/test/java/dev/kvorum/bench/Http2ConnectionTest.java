@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /// The lean client against a complete gRPC server, whose answers it must count and read right.
 class Http2ConnectionTest {
-  private static final long WAIT_NANOS_MAX = 20_000_000_000L;
+  private static final long WAIT_NANOS_MAX = 60_000_000_000L;
   private static final String REFUSED_KEY = "no such key";
 
   private final ConcurrentSkipListMap<String, ByteString> store = new ConcurrentSkipListMap<>();

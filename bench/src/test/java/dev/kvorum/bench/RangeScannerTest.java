@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.api.etcdserverpb.ResponseHeader;
 import dev.kvorum.api.mvccpb.KeyValue;
+import dev.kvorum.testing.SeededTest;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -21,10 +22,8 @@ class RangeScannerTest {
     return answer.build().toByteArray();
   }
 
-  @Test
-  void keysAreCountedWhereverTheAnswerIsCut() {
-    long seed = Long.getLong("kvorum.seed", System.nanoTime());
-    System.out.println("kvorum.seed=" + seed);
+  @SeededTest
+  void keysAreCountedWhereverTheAnswerIsCut(long seed) {
     Random random = new Random(seed);
     RangeScanner scanner = new RangeScanner();
     for (int run = 0; run < 200; run++) {

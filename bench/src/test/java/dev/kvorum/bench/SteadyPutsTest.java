@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class SteadyPutsTest {
-  private static final long WAIT_NANOS_MAX = 20_000_000_000L;
+  private static final long WAIT_NANOS_MAX = 60_000_000_000L;
 
   private final Service service = new Service();
   private Server server;

@@ -2,23 +2,22 @@ package dev.kvorum.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.testing.LongTier;
+import dev.kvorum.testing.SeededTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 
 class CampaignTest {
   /// Shared by all targets; two groups of them run at a time. `bin/fuzz all --seconds 3600` is the long version.
   private static final double SECONDS = Double.parseDouble(System.getProperty("kvorum.fuzz.seconds", "60"));
 
-  @Test
-  void aMinuteOfDamageFindsNothing() throws Exception {
-    long seed = Long.getLong("kvorum.seed", new SplittableRandom().nextInt(Integer.MAX_VALUE));
-    System.out.println("aMinuteOfDamageFindsNothing: -Dkvorum.seed=" + seed);
+  @LongTier
+  @SeededTest
+  void aMinuteOfDamageFindsNothing(long seed) throws Exception {
     Path directory = Path.of("target", "fuzz-ci").toAbsolutePath();
     delete(directory);
     Campaign campaign = new Campaign(

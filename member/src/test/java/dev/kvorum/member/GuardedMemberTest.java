@@ -27,12 +27,13 @@ class GuardedMemberTest {
   private static final Caller ROOT = Caller.LOCAL.as(new Login("root", 0));
 
   @TempDir Path directory;
+  private final HeldClock clock = new HeldClock();
   private LiveMember live;
   private final Semaphore heard = new Semaphore(0);
 
   @BeforeEach
   void start() throws Exception {
-    live = LiveMember.start(directory);
+    live = LiveMember.start(directory, clock);
     live.grant(7, 1);
     live.put("leased", "v", 7);
     for (AuthRequest request : List.of(
@@ -55,6 +56,7 @@ class GuardedMemberTest {
     WatchCreateRequest all =
         WatchCreateRequest.newBuilder().setKey(LiveMember.bytes("leased")).setStartRevision(2).build();
     session.create(all, ROOT.login());
+    clock.release();
     EventType last = EventType.PUT;
     while (last != EventType.DELETE) {
       WatchResponse next = next(session);

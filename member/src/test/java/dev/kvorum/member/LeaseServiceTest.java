@@ -41,7 +41,7 @@ class LeaseServiceTest {
       live.put("c", "v", 1);
       live.put("c", "v");
     }
-    try (LiveMember live = LiveMember.start(directory)) {
+    try (LiveMember live = LiveMember.start(directory, new HeldClock())) {
       LeaseTimeToLiveResponse one = timeToLive(live, 1);
       assertThat(one.getKeysList()).extracting(key -> key.toStringUtf8()).containsExactly("a");
       assertThat(one.getGrantedTTL()).isEqualTo(500);
@@ -57,9 +57,11 @@ class LeaseServiceTest {
 
   @Test
   void aLeaseThatRanOutIsGoneWithItsKeysAndItsKeepAliveSaysSo() throws Exception {
-    try (LiveMember live = LiveMember.start(directory)) {
-      live.grant(1, 3);
+    HeldClock clock = new HeldClock();
+    try (LiveMember live = LiveMember.start(directory, clock)) {
+      live.grant(1, 1);
       live.put("a", "v", 1);
+      clock.release();
       while (timeToLive(live, 1).getTTL() >= 0) {
         // a call takes a turn of the apply loop, which has its scans to make in between
       }

@@ -15,6 +15,7 @@ import dev.kvorum.api.etcdserverpb.LeaseLeasesResponse;
 import dev.kvorum.api.etcdserverpb.PutResponse;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.env.Bytes;
+import dev.kvorum.env.Clock;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.RealDisk;
 import dev.kvorum.env.RealWorld;
@@ -60,6 +61,13 @@ final class LiveMember implements AutoCloseable {
     return start(config(directory), new RealDisk());
   }
 
+  static LiveMember start(Path directory, Clock clock) throws Exception {
+    MemberConfig config = config(directory);
+    World real = RealWorld.create(2);
+    World world = new World(clock, real.disk(), real.loops(), real.random());
+    return start(config, world, new MemoryBudget(MEMORY_BYTES), PeerLinks.toNobody(), FirstStart.founding(config));
+  }
+
   /// Starts it and waits until it serves.
   static LiveMember start(MemberConfig config, Disk disk) throws Exception {
     return start(config, disk, new MemoryBudget(MEMORY_BYTES));
@@ -73,6 +81,12 @@ final class LiveMember implements AutoCloseable {
       MemberConfig config, Disk disk, MemoryBudget memory, PeerLinks links, FirstStart firstStart)
       throws Exception {
     World real = RealWorld.create(2);
+    World world = new World(real.clock(), disk, real.loops(), real.random());
+    return start(config, world, memory, links, firstStart);
+  }
+
+  private static LiveMember start(
+      MemberConfig config, World world, MemoryBudget memory, PeerLinks links, FirstStart firstStart) throws Exception {
     CountDownLatch ready = new CountDownLatch(1);
     LinkedBlockingQueue<Throwable> halts = new LinkedBlockingQueue<>();
     AtomicInteger leadersLost = new AtomicInteger();
@@ -94,7 +108,6 @@ final class LiveMember implements AutoCloseable {
             ready.countDown();
           }
         };
-    World world = new World(real.clock(), disk, real.loops(), real.random());
     Member started = Member.start(new Surroundings(world, memory, links, lifecycle), config, firstStart);
     LiveMember live = new LiveMember(started, halts, leadersLost);
     boolean serves = ready.await(DEADLINE_SECONDS, TimeUnit.SECONDS) && halts.isEmpty();

@@ -13,6 +13,7 @@ import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.state.Compare;
 import dev.kvorum.state.Request;
+import dev.kvorum.testing.SeededTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,6 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Random work, many requests in flight, against a simple model: over clean restarts, and over crashes at any moment.
@@ -33,10 +33,15 @@ class MemberModelTest {
   private static final int IN_FLIGHT_MAX = 24;
 
   @TempDir Path directory;
-  private final long seed = Long.getLong("kvorum.seed", new Random().nextLong());
-  private final Random random = new Random(seed);
+  private final long seed;
+  private final Random random;
   private State state = new State();
   private int directories;
+
+  MemberModelTest(long seed) {
+    this.seed = seed;
+    random = new Random(seed);
+  }
 
   /// A key as the store shows it.
   private record Kv(String value, long create, long mod, long version, long lease) {}
@@ -72,7 +77,7 @@ class MemberModelTest {
   /// What was asked of the member, and the model after it.
   private record Step(String what, State after, boolean refused, CompletableFuture<byte[]> answer) {}
 
-  @Test
+  @SeededTest
   void aMemberIsItsModelOverCleanRestarts() throws Exception {
     Path data = next();
     for (int round = 0; round < 6; round++) {
@@ -88,7 +93,7 @@ class MemberModelTest {
     }
   }
 
-  @Test
+  @SeededTest
   void everyAcknowledgedWriteOutlivesACrashAtAnyMoment() throws Exception {
     Path data = next();
     for (int round = 0; round < 8; round++) {

@@ -15,6 +15,7 @@ import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.RealWorld;
+import dev.kvorum.env.World;
 import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.MemoryBudget;
@@ -41,9 +42,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A real member on a real directory, without sockets.
 class MemberTest {
-  private static final long STOP_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long STOP_NANOS = TimeUnit.SECONDS.toNanos(LiveMember.DEADLINE_SECONDS);
 
   @TempDir Path directory;
+  private final HeldClock clock = new HeldClock();
   private Member member;
 
   @BeforeEach
@@ -114,6 +116,7 @@ class MemberTest {
                     Caller.LOCAL,
                     reply));
     assertThat(watched.next().getEvents(0).getType().name()).isEqualTo("PUT");
+    clock.release();
     assertThat(watched.next().getEvents(0).getType().name()).isEqualTo("DELETE");
   }
 
@@ -225,7 +228,7 @@ class MemberTest {
     }
   }
 
-  private static Member start(MemberConfig config) throws Exception {
+  private Member start(MemberConfig config) throws Exception {
     CountDownLatch ready = new CountDownLatch(1);
     List<Throwable> failures = new ArrayList<>();
     Lifecycle lifecycle =
@@ -242,7 +245,9 @@ class MemberTest {
           }
         };
     MemoryBudget memory = new MemoryBudget(LiveMember.MEMORY_BYTES);
-    Surroundings around = new Surroundings(RealWorld.create(2), memory, PeerLinks.toNobody(), lifecycle);
+    World real = RealWorld.create(2);
+    World world = new World(clock, real.disk(), real.loops(), real.random());
+    Surroundings around = new Surroundings(world, memory, PeerLinks.toNobody(), lifecycle);
     Member started = Member.start(around, config, FirstStart.founding(config));
     assertThat(ready.await(30, TimeUnit.SECONDS)).as("ready within 30 s; failures %s", failures).isTrue();
     return started;

@@ -15,6 +15,7 @@ import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.watch.WatchSession;
 import dev.kvorum.state.Request;
+import dev.kvorum.testing.SeededTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,8 +25,7 @@ import java.util.Random;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /// etcd's watch guarantees, each judged over one long random story: writers in bursts, readers that lag, break off and
@@ -36,8 +36,7 @@ class WatchGuaranteesTest {
   private static final int WRITES_PER_ROUND = 700;
   private static final int KEYS = 12;
 
-  private static final long SEED = Long.getLong("kvorum.seed", new Random().nextLong());
-  private static final Random RANDOM = new Random(SEED);
+  private static final Random RANDOM = new Random(0);
 
   /// What happened to one key in one revision.
   private record Change(long revision, String key, @Nullable String value, @Nullable String before, boolean isCreate) {}
@@ -45,7 +44,10 @@ class WatchGuaranteesTest {
   private static final List<Change> HISTORY = new ArrayList<>();
   private static final List<Reader> ALL_READERS = new ArrayList<>();
   private static final Map<String, String> MODEL = new HashMap<>();
-  private static long lastRevision = 1;
+  private static long lastRevision;
+
+  /// The seed of the run that the fields above describe, or null if there is no complete run.
+  private static @Nullable Long playedSeed;
 
   /// One watcher's view of the story, over all its streams.
   private static final class Reader {
@@ -153,8 +155,22 @@ class WatchGuaranteesTest {
     return "k%02d".formatted(n);
   }
 
-  @BeforeAll
-  static void story(@TempDir Path directory) throws Exception {
+  /// Tests with the same seed share one run. In the long tier each test has its own seed, and so its own run.
+  @BeforeEach
+  void play(long seed, @TempDir Path directory) throws Exception {
+    if (playedSeed == null || playedSeed != seed) {
+      playedSeed = null;
+      RANDOM.setSeed(seed);
+      HISTORY.clear();
+      ALL_READERS.clear();
+      MODEL.clear();
+      lastRevision = 1;
+      story(directory);
+      playedSeed = seed;
+    }
+  }
+
+  private static void story(Path directory) throws Exception {
     MemberConfig config =
         LiveMember.config(directory)
             .withRequests(requests -> requests.withProgressNanos(100_000_000).withBytesMax(64 * 1024))
@@ -255,7 +271,7 @@ class WatchGuaranteesTest {
   private static void readToTheEnd(Reader reader, LiveMember live) throws Exception {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LiveMember.DEADLINE_SECONDS);
     while (reader.progressed < lastRevision && reader.start <= lastRevision) {
-      assertThat(System.nanoTime()).as("seed %d: reader at %d of %d", SEED, reader.next, lastRevision).isLessThan(deadline);
+      assertThat(System.nanoTime()).as("reader at %d of %d", reader.next, lastRevision).isLessThan(deadline);
       if (!reader.read(Integer.MAX_VALUE)) {
         if (reader.session == null) {
           reader.open(live);
@@ -268,28 +284,28 @@ class WatchGuaranteesTest {
 
   // ---- The guarantees ----
 
-  @Test
-  void ordered() {
+  @SeededTest
+  void ordered(long seed) {
     for (Reader reader : ALL_READERS) {
       long last = 0;
       for (Event event : reader.events()) {
-        assertThat(event.getKv().getModRevision()).as("seed %d", SEED).isGreaterThanOrEqualTo(last);
+        assertThat(event.getKv().getModRevision()).as("seed %d", seed).isGreaterThanOrEqualTo(last);
         last = event.getKv().getModRevision();
       }
     }
   }
 
-  @Test
-  void unique() {
+  @SeededTest
+  void unique(long seed) {
     for (Reader reader : ALL_READERS) {
       assertThat(reader.events().stream().map(e -> e.getKv().getModRevision() + " " + e.getKv().getKey().toStringUtf8()))
-          .as("seed %d", SEED)
+          .as("seed %d", seed)
           .doesNotHaveDuplicates();
     }
   }
 
-  @Test
-  void reliable() {
+  @SeededTest
+  void reliable(long seed) {
     for (Reader reader : ALL_READERS) {
       List<String> expected =
           HISTORY.stream()
@@ -307,20 +323,20 @@ class WatchGuaranteesTest {
                           + "="
                           + (event.getType() == EventType.DELETE ? null : event.getKv().getValue().toStringUtf8()))
               .toList();
-      assertThat(seen).as("seed %d", SEED).isEqualTo(expected);
+      assertThat(seen).as("seed %d", seed).isEqualTo(expected);
     }
-    assertThat(ALL_READERS).as("seed %d: some events at all", SEED).anyMatch(reader -> reader.events().size() > 100);
+    assertThat(ALL_READERS).as("seed %d: some events at all", seed).anyMatch(reader -> reader.events().size() > 100);
   }
 
-  @Test
-  void atomic() {
+  @SeededTest
+  void atomic(long seed) {
     for (Reader reader : ALL_READERS) {
       Map<Long, Integer> whole = new HashMap<>();
       int response = 0;
       for (WatchResponse part : reader.responses) {
         for (Event event : part.getEventsList()) {
           Integer first = whole.putIfAbsent(event.getKv().getModRevision(), response);
-          assertThat(first == null || first == response).as("seed %d: a revision in one response", SEED).isTrue();
+          assertThat(first == null || first == response).as("seed %d: a revision in one response", seed).isTrue();
         }
         response += part.getFragment() ? 0 : 1;
         assertThat(reader.fragment || !part.getFragment()).isTrue();
@@ -328,21 +344,21 @@ class WatchGuaranteesTest {
     }
   }
 
-  @Test
-  void resumable() {
+  @SeededTest
+  void resumable(long seed) {
     for (Reader reader : ALL_READERS) {
       for (int at : reader.resumed) {
         if (at < reader.responses.size()) {
           WatchResponse first = reader.responses.get(at);
-          assertThat(first.getCreated()).as("seed %d: created comes first", SEED).isTrue();
+          assertThat(first.getCreated()).as("seed %d: created comes first", seed).isTrue();
         }
       }
     }
     assertThat(ALL_READERS).anyMatch(reader -> reader.resumed.size() > ROUNDS);
   }
 
-  @Test
-  void bookmarkable() {
+  @SeededTest
+  void bookmarkable(long seed) {
     for (Reader reader : ALL_READERS) {
       long promised = 0;
       int at = 0;
@@ -351,50 +367,50 @@ class WatchGuaranteesTest {
           promised = 0;
         }
         for (Event event : response.getEventsList()) {
-          assertThat(event.getKv().getModRevision()).as("seed %d: after progress", SEED).isGreaterThan(promised);
+          assertThat(event.getKv().getModRevision()).as("seed %d: after progress", seed).isGreaterThan(promised);
         }
         if (response.getEventsCount() == 0 && !response.getCreated()) {
           promised = response.getHeader().getRevision();
-          assertThat(promised).as("seed %d: not before the start", SEED).isGreaterThanOrEqualTo(reader.start);
+          assertThat(promised).as("seed %d: not before the start", seed).isGreaterThanOrEqualTo(reader.start);
         }
       }
     }
   }
 
-  @Test
-  void prevKv() {
+  @SeededTest
+  void prevKv(long seed) {
     Map<String, Change> changes = changes();
     for (Reader reader : ALL_READERS) {
       for (Event event : reader.events()) {
         Change change = changes.get(event.getKv().getModRevision() + event.getKv().getKey().toStringUtf8());
         if (event.hasPrevKv()) {
           assertThat(reader.prevKv).isTrue();
-          assertThat(event.getPrevKv().getValue().toStringUtf8()).as("seed %d", SEED).isEqualTo(change.before());
+          assertThat(event.getPrevKv().getValue().toStringUtf8()).as("seed %d", seed).isEqualTo(change.before());
         }
       }
     }
   }
 
-  @Test
-  void isCreate() {
+  @SeededTest
+  void isCreate(long seed) {
     Map<String, Change> changes = changes();
     for (Reader reader : ALL_READERS) {
       for (Event event : reader.events()) {
         var kv = event.getKv();
         Change change = changes.get(kv.getModRevision() + kv.getKey().toStringUtf8());
         boolean creates = event.getType() == EventType.PUT && kv.getCreateRevision() == kv.getModRevision();
-        assertThat(creates).as("seed %d", SEED).isEqualTo(change.isCreate());
+        assertThat(creates).as("seed %d", seed).isEqualTo(change.isCreate());
         assertThat(kv.getVersion() == 1).isEqualTo(change.isCreate());
       }
     }
   }
 
-  @Test
-  void filter() {
+  @SeededTest
+  void filter(long seed) {
     for (Reader reader : ALL_READERS) {
       for (Event event : reader.events()) {
         boolean delete = event.getType() == EventType.DELETE;
-        assertThat(delete ? reader.noDelete : reader.noPut).as("seed %d", SEED).isFalse();
+        assertThat(delete ? reader.noDelete : reader.noPut).as("seed %d", seed).isFalse();
       }
     }
   }

@@ -2,12 +2,12 @@ package dev.kvorum.member.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.testing.SeededTest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
 
 class IntervalTreeTest {
   private record Range(byte[] begin, byte[] end, int id) {
@@ -16,10 +16,8 @@ class IntervalTreeTest {
     }
   }
 
-  @Test
-  void aKeyFindsExactlyTheRangesThatHoldIt() {
-    long seed = Long.getLong("kvorum.seed", System.nanoTime());
-    System.out.println("IntervalTreeTest seed " + seed);
+  @SeededTest
+  void aKeyFindsExactlyTheRangesThatHoldIt(long seed) {
     Random random = new Random(seed);
     IntervalTree<Integer> tree = new IntervalTree<>();
     List<Range> model = new ArrayList<>();

@@ -6,6 +6,8 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.state.Compare;
 import dev.kvorum.state.Request;
+import dev.kvorum.testing.LongTier;
+import dev.kvorum.testing.SeededTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -276,21 +278,28 @@ class LinearizerTest {
         .isInstanceOf(Linearizer.Verdict.Violation.class);
   }
 
-  @Test
-  void tenThousandOperationsOfFiftyClientsAreJudgedWithinAMinute() {
-    RandomHistory random = new RandomHistory(RandomHistory.seed(), 50, 10_000);
+  @SeededTest
+  void aLongHistoryOfFiftyClientsIsJudged(long seed) {
+    RandomHistory random = new RandomHistory(seed, 50, 2_000);
+    assertThat(Linearizer.check(random.operations(), new Known(random.seen(), null)))
+        .isInstanceOf(Linearizer.Verdict.Linearizable.class);
+  }
+
+  @LongTier
+  @SeededTest
+  void tenThousandOperationsOfFiftyClientsAreJudgedWithinAMinute(long seed) {
+    RandomHistory random = new RandomHistory(seed, 50, 10_000);
     var seen = random.seen();
     long begun = System.nanoTime();
     Linearizer.Verdict verdict = Linearizer.check(random.operations(), new Known(seen, null));
     Duration took = Duration.ofNanos(System.nanoTime() - begun);
-    System.out.println("linearizability of 10,000 operations of 50 clients, seed " + random.drawnFrom() + ": " + took);
-    assertThat(verdict).as("seed %d", random.drawnFrom()).isInstanceOf(Linearizer.Verdict.Linearizable.class);
+    System.out.println("linearizability of 10,000 operations of 50 clients: " + took);
+    assertThat(verdict).isInstanceOf(Linearizer.Verdict.Linearizable.class);
     assertThat(took).isLessThan(Duration.ofMinutes(1));
   }
 
-  @Test
-  void oneWrongAnswerAmongManyIsFound() {
-    long seed = RandomHistory.seed();
+  @SeededTest
+  void oneWrongAnswerAmongManyIsFound(long seed) {
     for (int i = 0; i < 40; i++) {
       RandomHistory random = new RandomHistory(seed + i, 8, 300);
       assertThat(Linearizer.check(random.operations()))

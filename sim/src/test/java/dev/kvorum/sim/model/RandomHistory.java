@@ -7,14 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
-import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// What many clients may have heard of a store that does everything right.
 final class RandomHistory {
-  private final long seed;
   private final SplittableRandom random;
   private final List<Operation> operations = new ArrayList<>();
   private Store store = Store.EMPTY;
@@ -22,12 +20,7 @@ final class RandomHistory {
   /// A request on its way: asked, then carried out, then answered.
   private record Pending(int client, Request request, long asked, long happens, long answered) {}
 
-  static long seed() {
-    return Long.getLong("kvorum.seed", new Random().nextLong());
-  }
-
   RandomHistory(long seed, int clients, int count) {
-    this.seed = seed;
     this.random = new SplittableRandom(seed);
     PriorityQueue<Pending> pending =
         new PriorityQueue<>(java.util.Comparator.comparingLong(Pending::happens).thenComparing(Pending::client));
@@ -49,10 +42,6 @@ final class RandomHistory {
       }
       pending.add(next(one.client(), one.answered() + 1 + random.nextLong(200)));
     }
-  }
-
-  long drawnFrom() {
-    return seed;
   }
 
   List<Operation> operations() {

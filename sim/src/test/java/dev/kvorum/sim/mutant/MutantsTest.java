@@ -2,12 +2,14 @@ package dev.kvorum.sim.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.testing.LongTier;
+import dev.kvorum.testing.SeededTest;
+import dev.kvorum.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -26,14 +28,18 @@ class MutantsTest {
     List<Mutant> all = all();
     assertThat(all).hasSizeGreaterThanOrEqualTo(30);
     for (Mutant mutant : all) {
+      assertThat(mutant.plant(root())).as(mutant.name()).isNotEmpty();
+    }
+    // Compiling is the slow part, so only the long tier compiles all mutants.
+    for (Mutant mutant : all.subList(0, Tier.count(1, all.size()))) {
       Planted.plant(mutant, root()).close();
     }
   }
 
   /// A few of those that are found soon, with seeds that nobody has played.
-  @Test
-  void mutantsDrawnByChanceAreFound() throws IOException, InterruptedException {
-    long seed = Long.getLong("kvorum.seed", new Random().nextLong() >>> 24);
+  @LongTier
+  @SeededTest
+  void mutantsDrawnByChanceAreFound(long seed) throws IOException, InterruptedException {
     List<Mutant> left = new ArrayList<>(all().stream().filter(mutant -> mutant.rarity() == Mutant.Rarity.QUICK).toList());
     SplittableRandom random = new SplittableRandom(seed);
     for (int i = 0; i < DRAWN; i++) {
