@@ -34,7 +34,7 @@ func watchKey(ctx context.Context, conn *grpc.ClientConn, create *pb.WatchCreate
 }
 
 func TestTenThousandStreamsStayOpenAndAreServed(t *testing.T) {
-	count := harness.Count(t, "KVORUM_STREAMS", 10_000, 10_000)
+	count := harness.Count(t, "KVORUM_STREAMS", 1_000, 10_000)
 	m := harness.StartSubject(t)
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
 	defer cancel()

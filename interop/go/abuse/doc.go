@@ -2,5 +2,5 @@
 // full disks, crowds of streams, clients that neither read nor say goodbye, and
 // signals. Where etcd defines the outcome, the real etcd is asked for it.
 //
-//	KVORUM_STREAMS  open streams at once, default 10,000
+//	KVORUM_STREAMS  open streams at once, default 1,000; in the long tier 10,000
 package abuse

@@ -34,7 +34,7 @@ type small struct {
 func startSmall(t *testing.T, flags ...string) *small {
 	t.Helper()
 	if harness.SubjectIsReal() {
-		t.Skip("etcd has no limit of its memory")
+		t.Skip("needs Kvorum as the server under test: etcd has no memory limit")
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
 	t.Cleanup(cancel)
@@ -176,6 +176,7 @@ func TestValuesOfTenTimesTheirUsualSize(t *testing.T) {
 
 // Ten times what is usual, and then a restart that meets it in the log again.
 func TestRequestsOfAnySizeFitASmallMember(t *testing.T) {
+	harness.LongTier(t)
 	s := startSmall(t, "--max-txn-ops=10000")
 	many, large := harness.Count(t, "KVORUM_KEYS", 1_000_000, 1_000_000), harness.Count(t, "KVORUM_LARGE", 300, 300)
 	var deleted int64

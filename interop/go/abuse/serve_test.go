@@ -46,8 +46,14 @@ func refuseTxnOf(t *testing.T, m *harness.Member, ops int) {
 func fill(t *testing.T, m *harness.Member, prefix string, count, size int) (int, error) {
 	t.Helper()
 	client := m.Client(t)
+	running, stop := context.WithCancel(t.Context())
+	defer stop()
+	go func(p *harness.Process) { // the client would wait for a server that has ended
+		p.AwaitExit(time.Hour)
+		stop()
+	}(m.Process())
 	for i := range count {
-		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+		ctx, cancel := context.WithTimeout(running, patience)
 		_, err := client.Put(ctx, fmt.Sprintf("%s%06d", prefix, i), fmt.Sprintf("%d %s", i, make([]byte, size)))
 		cancel()
 		if err != nil {

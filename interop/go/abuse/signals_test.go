@@ -14,8 +14,9 @@ import (
 )
 
 // stopLimit is how long a stop may take under load. A loaded machine may need
-// more now and then, so one of a few stops must keep it.
-const stopLimit = 5 * time.Second
+// more now and then, so one of a few stops must keep it. Only the long tier
+// checks the limit.
+const stopLimit = 1500 * time.Millisecond
 
 // limit is the stop limit; the real etcd waits up to 7 s for open streams.
 func limit() time.Duration {
@@ -47,12 +48,12 @@ func TestASignalStopsTheServerSoonUnderLoad(t *testing.T) {
 				m.Start(t)
 				mustHold(t, m, prefix, n)
 				m.Kill()
-				if best < limit() {
+				if best < limit() || !harness.IsLongTier() {
 					break
 				}
 			}
 			t.Logf("stopped in %v, %d writes acknowledged", best, written)
-			if best >= limit() {
+			if harness.IsLongTier() && best >= limit() {
 				t.Errorf("the fastest stop took %v", best)
 			}
 		})

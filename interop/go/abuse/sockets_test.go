@@ -16,10 +16,10 @@ import (
 )
 
 func TestTenThousandConnectionsWatchThroughTheGateway(t *testing.T) {
-	count := harness.Count(t, "KVORUM_STREAMS", 10_000, 10_000)
+	count := harness.Count(t, "KVORUM_STREAMS", 1_000, 10_000)
 	var files syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &files); err != nil || files.Max < uint64(count)+1_000 {
-		t.Skipf("only %d files may be open", files.Max)
+		t.Skipf("needs a limit of %d open files, and has %d", count+1_000, files.Max)
 	}
 	m := harness.StartSubject(t)
 	const watch = `{"create_request":{"key":"aw=="}}`
@@ -65,7 +65,7 @@ func TestTwoMembersMayShareAPort(t *testing.T) {
 
 func TestMemoryIsLockedOnRequest(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("others than root may lock too little")
+		t.Skip("needs root: other users may lock too little memory")
 	}
 	m := harness.StartSubject(t, "--memory-mlock")
 	mustServe(t, m)

@@ -135,7 +135,7 @@ func TestUnusablePlacesAreRefused(t *testing.T) {
 // that ran on would keep its ports and its directory, and serve nobody.
 func TestAStartThatCannotGoOnEnds(t *testing.T) {
 	if harness.SubjectIsReal() {
-		t.Skip("it has no classes")
+		t.Skip("needs Kvorum as the server under test: etcd has no classes")
 	}
 	classes := t.TempDir()
 	spoilt := filepath.Join(classes, "dev", "kvorum", "server", "grpc", "GrpcFront.class")
@@ -201,8 +201,12 @@ func TestASecondProcessOnADirectoryWaits(t *testing.T) {
 	second := harness.NewMember(t, "ours", harness.Subject())
 	second.Dir = m.Dir
 	p := second.Launch(t)
-	if err := p.AwaitLog(readyMessage, 5*time.Second); err == nil {
-		t.Fatal("two processes serve one directory")
+	if err := p.AwaitLog("db file is flocked by another process", patience); err != nil {
+		t.Fatal(err)
+	}
+	mustServe(t, m)
+	if !p.Running() || strings.Contains(p.Output(), readyMessage) {
+		t.Fatalf("the second process does not wait:\n%s", second.LogTail(5))
 	}
 	second.Kill()
 	mustServe(t, m)

@@ -32,6 +32,9 @@ func TestEachReadsAndChangesWhatTheOtherWrote(t *testing.T) {
 			name := fmt.Sprintf("pages=%d,list=%t,type=%s,begun-by-us=%t",
 				pageSize, !options.NoFreelistSync, options.FreelistType, oursBegins)
 			t.Run(name, func(t *testing.T) {
+				if pageSize != 1024 && pageSize != 4096 {
+					harness.LongTier(t)
+				}
 				swap(t, rand.New(rand.NewSource(seed+int64(i*4+variant))), options, oursBegins)
 			})
 		}
@@ -115,6 +118,9 @@ func TestSurgeryOfEitherSuitsTheOther(t *testing.T) {
 	r := rand.New(rand.NewSource(harness.Seed(t)))
 	for _, pageSize := range []int{1024, 4096, 16384} {
 		t.Run(fmt.Sprint(pageSize), func(t *testing.T) {
+			if pageSize != 4096 {
+				harness.LongTier(t)
+			}
 			dir := t.TempDir()
 			path := filepath.Join(dir, "db")
 			db := open(t, path, bbolt.Options{PageSize: pageSize})

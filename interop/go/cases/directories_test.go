@@ -25,6 +25,7 @@ var origins = []origin{
 // TestEveryDirectoryOpensWhole also goes there and back: what the server under
 // test leaves behind, the real etcd must read alike.
 func TestEveryDirectoryOpensWhole(t *testing.T) {
+	harness.Needs(t, "tar", "xz")
 	for _, from := range origins {
 		for _, archive := range shared(t, filepath.FromSlash(from.pattern)) {
 			name := strings.TrimSuffix(filepath.Base(archive), ".tar.xz")

@@ -2,7 +2,6 @@ package cases
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -20,6 +19,8 @@ const patience = 5 * time.Minute
 var required = regexp.MustCompile(`(?m)^command -v (\S+) `)
 
 func TestEveryScriptPasses(t *testing.T) {
+	harness.Needs(t, "curl")
+	etcdctl := patientEtcdctl(t)
 	for _, script := range shared(t, "cases", "scripts", "*.sh") {
 		t.Run(strings.TrimSuffix(filepath.Base(script), ".sh"), func(t *testing.T) {
 			text, err := os.ReadFile(script)
@@ -27,14 +28,12 @@ func TestEveryScriptPasses(t *testing.T) {
 				t.Fatal(err)
 			}
 			if harness.SubjectIsReal() && strings.Contains(string(text), "# etcd has this too") {
-				t.Skip("etcd fails it")
+				t.Skip("needs Kvorum as the server under test: etcd fails this script")
 			}
 			for _, tool := range required.FindAllStringSubmatch(string(text), -1) {
-				if _, err := exec.LookPath(tool[1]); err != nil {
-					t.Skipf("%s is not installed", tool[1])
-				}
+				harness.Needs(t, tool[1])
 			}
-			environment := []string{"ETCDCTL=" + harness.Tool("etcdctl"), "PORT=" + strconv.Itoa(freePair(t))}
+			environment := []string{"ETCDCTL=" + etcdctl, "PORT=" + strconv.Itoa(harness.ReservePortPair(t))}
 			// timeout ends the server, too
 			o := harness.Run(patience+time.Minute, "", environment,
 				"timeout", strconv.Itoa(int(patience.Seconds())), script, harness.Subject())
@@ -46,13 +45,16 @@ func TestEveryScriptPasses(t *testing.T) {
 	}
 }
 
-// freePair is the first of two free ports in a row.
-func freePair(t *testing.T) int {
-	for {
-		if port := harness.FreePort(t); harness.IsFree(port + 1) {
-			return port
-		}
+// patientEtcdctl is the real etcdctl with timeouts that a busy machine keeps.
+// A script's own flags override them.
+func patientEtcdctl(t *testing.T) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "etcdctl")
+	script := "#!/bin/sh\nexec '" + harness.Tool("etcdctl") + "' --dial-timeout=30s --command-timeout=30s \"$@\"\n"
+	if err := os.WriteFile(path, []byte(script), 0o755); err != nil {
+		t.Fatal(err)
 	}
+	return path
 }
 
 // shared lists what matches a pattern in the folder beside the repository.
@@ -60,7 +62,7 @@ func shared(t *testing.T, pattern ...string) []string {
 	t.Helper()
 	folder := filepath.Join(harness.Root(), "..", "shared")
 	if _, err := os.Stat(folder); err != nil {
-		t.Skip("there is no ../shared")
+		t.Skipf("the folder %s is missing", folder)
 	}
 	found, err := filepath.Glob(filepath.Join(append([]string{folder}, pattern...)...))
 	if err != nil || len(found) == 0 {

@@ -190,7 +190,12 @@ func TestMirroringAndOrderingWork(t *testing.T) {
 }
 
 func TestHealthAndMaintenanceAnswer(t *testing.T) {
-	ctx, m, c := start(t)
+	m := harness.NewMember(t, "ours", harness.Subject())
+	m.Flags = []string{"--advertise-client-urls=http://" + m.Endpoint()} // Sync makes the client dial this URL
+	m.Start(t)
+	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+	defer cancel()
+	c := m.Client(t)
 	health := grpc_health_v1.NewHealthClient(m.Dial(t))
 	answer := must(health.Check(ctx, &grpc_health_v1.HealthCheckRequest{}))(t)
 	if answer.Status != grpc_health_v1.HealthCheckResponse_SERVING {

@@ -8,10 +8,13 @@ import (
 	"testing"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/client/v3/concurrency"
 	recipe "go.etcd.io/etcd/client/v3/experimental/recipes"
 	"go.etcd.io/etcd/client/v3/leasing"
+
+	"kvorum.dev/interop/harness"
 )
 
 func TestMutexesExcludeEachOther(t *testing.T) {
@@ -179,53 +182,83 @@ func TestSoftwareTransactionsLoseNoUpdate(t *testing.T) {
 	}
 }
 
-func TestKeptLeasesLiveAndForgottenOnesExpire(t *testing.T) {
-	ctx, _, c := start(t)
-	kept, forgotten := must(c.Grant(ctx, 6))(t), must(c.Grant(ctx, 1))(t)
-	if forgotten.TTL != 2 {
-		t.Errorf("the least TTL is %d, not 2", forgotten.TTL)
+// putLeased puts a key with a new lease. If the lease expires before the put,
+// putLeased grants another one.
+func putLeased(ctx context.Context, t *testing.T, c *clientv3.Client, key string, ttl int64) (*clientv3.LeaseGrantResponse, int64) {
+	t.Helper()
+	for {
+		began := time.Now()
+		lease := must(c.Grant(ctx, ttl))(t)
+		put, err := c.Put(ctx, key, "v", clientv3.WithLease(lease.ID))
+		if !errors.Is(err, rpctypes.ErrLeaseNotFound) || time.Since(began) < time.Duration(lease.TTL)*time.Second {
+			return lease, must(put, err)(t).Header.Revision
+		}
 	}
-	must(c.Put(ctx, "kept", "v", clientv3.WithLease(kept.ID)))(t)
-	put := must(c.Put(ctx, "forgotten", "v", clientv3.WithLease(forgotten.ID)))(t)
-	gone := c.Watch(ctx, "forgotten", clientv3.WithRev(put.Header.Revision+1))
+}
+
+// keepsAlive tells whether renewals keep a lease for longer than its TTL.
+func keepsAlive(ctx context.Context, t *testing.T, c *clientv3.Client, ttl int64) bool {
+	t.Helper()
+	kept, _ := putLeased(ctx, t, c, "kept", ttl)
+	overdue := time.Now().Add(time.Duration(ttl+1) * time.Second)
 	alive := must(c.KeepAlive(ctx, kept.ID))(t)
-	if e := (<-gone).Events; len(e) != 1 || e[0].Type != clientv3.EventTypeDelete {
-		t.Errorf("%v", e)
-	}
-	for range 2 {
-		if answer := <-alive; answer == nil || answer.TTL != 6 {
+	for time.Now().Before(overdue) {
+		answer := <-alive
+		if answer == nil {
+			return false
+		}
+		if answer.TTL != ttl {
 			t.Fatalf("%v", answer)
 		}
 	}
-	if got := must(c.Get(ctx, "kept"))(t); got.Count != 1 {
+	if must(c.Get(ctx, "kept"))(t).Count != 1 {
+		return false
+	}
+	if _, err := c.Revoke(ctx, kept.ID); err != nil {
+		t.Logf("revoking: %v", err)
+		return false
+	}
+	for answer := range alive { // closes once the client learns of it
+		_ = answer
+	}
+	return true
+}
+
+func TestKeptLeasesLiveAndForgottenOnesExpire(t *testing.T) {
+	ctx, _, c := start(t)
+	forgotten, revision := putLeased(ctx, t, c, "forgotten", 1)
+	if forgotten.TTL != 2 {
+		t.Errorf("the least TTL is %d, not 2", forgotten.TTL)
+	}
+	// A stall of the machine can end a short lease. A server that ignores renewals loses the long ones too.
+	if !keepsAlive(ctx, t, c, 2) && !keepsAlive(ctx, t, c, 8) && !keepsAlive(ctx, t, c, 32) {
 		t.Error("a kept lease has expired")
+	}
+	gone := c.Watch(ctx, "forgotten", clientv3.WithRev(revision+1))
+	if e := (<-gone).Events; len(e) != 1 || e[0].Type != clientv3.EventTypeDelete {
+		t.Errorf("%v", e)
 	}
 	if left := must(c.TimeToLive(ctx, forgotten.ID))(t); left.TTL != -1 {
 		t.Errorf("%v", left)
-	}
-	must(c.Revoke(ctx, kept.ID))(t)
-	for answer := range alive { // closes once the client learns of it
-		_ = answer
 	}
 }
 
 func TestLeasesSurviveARestart(t *testing.T) {
 	ctx, m, c := start(t)
-	lease := must(c.Grant(ctx, 1000))(t)
-	short := must(c.Grant(ctx, 4))(t)
-	must(c.Put(ctx, "long", "v", clientv3.WithLease(lease.ID)))(t)
-	must(c.Put(ctx, "short", "v", clientv3.WithLease(short.ID)))(t)
+	lease, _ := putLeased(ctx, t, c, "long", 1000)
+	putLeased(ctx, t, c, "short", 2)
 	m.Kill()
 	m.Start(t)
 	left := must(c.TimeToLive(ctx, lease.ID, clientv3.WithAttachedKeys()))(t)
 	if left.GrantedTTL != 1000 || len(left.Keys) != 1 {
 		t.Errorf("%+v", left)
 	}
-	for deadline := time.Now().Add(30 * time.Second); must(c.Get(ctx, "short"))(t).Count > 0; time.Sleep(50 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("a short lease never expires after a restart")
+	harness.Await(t, "the short lease to expire after the restart", func() error {
+		if must(c.Get(ctx, "short"))(t).Count > 0 {
+			return errors.New("its key is still there")
 		}
-	}
+		return nil
+	})
 }
 
 func TestLeasingCachesStayCoherent(t *testing.T) {

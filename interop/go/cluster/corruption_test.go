@@ -34,6 +34,9 @@ func withFalsifiedMember(t *testing.T, leader, last string, flags ...string) []*
 	t.Helper()
 	members := []*harness.Member{newMember(t, "m0", leader), newMember(t, "m1", harness.Reference()), newMember(t, "m2", last)}
 	members[0].Flags = append(members[0].Flags, flags...)
+	for _, m := range members { // only the leader checks the others
+		m.Flags = append(m.Flags, harness.SteadyLeader)
+	}
 	startAll(t, members)
 	lead(t, members, members[0])
 	etcdctl(t, members[0], "put", "key", "true")
@@ -63,6 +66,7 @@ func mustAccuse(t *testing.T, leader, accused *harness.Member) {
 func TestAMemberThatHoldsSomethingElseIsFound(t *testing.T) {
 	real, ours := harness.Reference(), harness.Subject()
 	t.Run("ours, by itself at its start and then by a real leader", func(t *testing.T) {
+		harness.LongTier(t)
 		members := withFalsifiedMember(t, real, ours, "--corrupt-check-time=1s")
 		last := members[2]
 		last.Flags = append(last.Flags, "--feature-gates=InitialCorruptCheck=true")
@@ -80,6 +84,7 @@ func TestAMemberThatHoldsSomethingElseIsFound(t *testing.T) {
 		mustAccuse(t, members[0], members[2])
 	})
 	t.Run("a real one, by our check of compactions", func(t *testing.T) {
+		harness.LongTier(t)
 		members := withFalsifiedMember(t, ours, real, "--feature-gates=CompactHashCheck=true", "--compact-hash-check-time=1s")
 		members[2].Start(t)
 		etcdctl(t, members[0], "put", "other", "value")

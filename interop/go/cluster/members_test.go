@@ -23,7 +23,6 @@ func newMember(t *testing.T, name, binary string) *harness.Member {
 		"--name=" + name,
 		"--initial-advertise-peer-urls=" + peerURL(m),
 		"--advertise-client-urls=http://" + m.Endpoint(),
-		harness.SteadyLeader,
 	}
 	return m
 }
@@ -52,17 +51,15 @@ func startAll(t *testing.T, members []*harness.Member) {
 	t.Helper()
 	for _, m := range members {
 		m.Flags = append(m.Flags, initialCluster(members))
-		m.Launch(t)
 	}
-	for _, m := range members {
-		m.AwaitReady(t)
-	}
+	harness.StartAll(t, members...)
 }
 
-// etcdctl runs the real etcdctl against a member; it must succeed.
+// etcdctl runs the real etcdctl against a member; it must succeed. An election
+// makes it run again, so the command must be idempotent.
 func etcdctl(t *testing.T, m *harness.Member, words ...string) string {
 	t.Helper()
-	o := harness.Run(patience, "", nil, harness.Etcdctl(m.Endpoint(), words...)...)
+	o := harness.RunAcrossElections(t, harness.Etcdctl(m.Endpoint(), words...))
 	if o.Status != 0 {
 		t.Fatalf("etcdctl %v at %s: status %d\n%s%s", words, m.Name, o.Status, o.Stdout, o.Stderr)
 	}
@@ -74,15 +71,19 @@ func etcdctl(t *testing.T, m *harness.Member, words ...string) string {
 // before the leader has heard how far it is.
 func change(t *testing.T, m *harness.Member, words ...string) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
-		o := harness.Run(patience, "", nil, harness.Etcdctl(m.Endpoint(), words...)...)
-		if o.Status == 0 {
+	alreadyDone := map[string]string{
+		"add": "Peer URLs already exists", "promote": "can only promote a learner member", "remove": "member not found",
+	}[words[1]]
+	for deadline, again := time.Now().Add(2*patience), false; ; again = true {
+		o := harness.RunAcrossElections(t, harness.Etcdctl(m.Endpoint(), words...), alreadyDone)
+		if o.Status == 0 || again && strings.Contains(o.Stderr, alreadyDone) {
 			return
 		}
 		early := strings.Contains(o.Stderr, "unhealthy cluster") || strings.Contains(o.Stderr, "in sync with leader")
 		if time.Now().After(deadline) || !early {
 			t.Fatalf("etcdctl %v at %s: status %d\n%s%s", words, m.Name, o.Status, o.Stdout, o.Stderr)
 		}
+		time.Sleep(250 * time.Millisecond)
 	}
 }
 
@@ -138,7 +139,10 @@ func TestAnyMixOfMembersIsOneCluster(t *testing.T) {
 func TestTheRealEtcdctlChangesTheMembers(t *testing.T) {
 	real, ours := harness.Reference(), harness.Subject()
 	t.Run("ours alone", func(t *testing.T) { changeMembers(t, ours, ours, ours) })
-	t.Run("one of ours joins two real ones", func(t *testing.T) { changeMembers(t, real, real, ours) })
+	t.Run("one of ours joins two real ones", func(t *testing.T) {
+		harness.LongTier(t)
+		changeMembers(t, real, real, ours)
+	})
 }
 
 // changeMembers grows a cluster of one to three, of which the last learns

@@ -31,9 +31,10 @@ func TestAProxyFollowsItsClusterAsMembersDie(t *testing.T) {
 	read(read(0)) // it has heard of more than the one it was given
 	ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
 	defer cancel()
-	if _, err := ordered.Get(ctx, "k", clientv3.WithSerializable()); err != nil {
-		t.Fatal(err)
-	}
+	harness.Await(t, "an ordered read", func() error { // the first one needs a leader
+		_, err := ordered.Get(ctx, "k", clientv3.WithSerializable())
+		return err
+	})
 	watch := ordered.Watch(clientv3.WithRequireLeader(ctx), "k")
 
 	members[0].Kill()

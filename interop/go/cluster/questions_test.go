@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
@@ -63,7 +62,7 @@ var questions = []question{
 func prepare(t *testing.T, m *harness.Member) {
 	t.Helper()
 	m.AwaitStorageVersion(t)
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	conn := m.Dial(t)
 	kv := pb.NewKVClient(conn)
@@ -103,7 +102,7 @@ func ask(t *testing.T, m *harness.Member, q question) string {
 		request.Header.Set("X-Etcd-Cluster-ID", q.clusterID)
 	}
 	client := &http.Client{
-		Timeout:       20 * time.Second,
+		Timeout:       patience,
 		Transport:     &http.Transport{DisableKeepAlives: true},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
@@ -124,7 +123,7 @@ func ask(t *testing.T, m *harness.Member, q question) string {
 }
 
 func TestMembersAnswerEachOtherAsTheRealEtcdDoes(t *testing.T) {
-	real, ours := harness.StartReference(t), harness.StartSubject(t)
+	real, ours := harness.StartBoth(t)
 	prepare(t, real)
 	prepare(t, ours)
 	for _, q := range questions {

@@ -20,17 +20,18 @@ func TestSnapshotsOfEitherAreRestoredByEitherAndServedByEither(t *testing.T) {
 		saved, restoring string
 		served           []string
 		flags            []string
+		long             bool
 	}{
-		{"ours by theirs for ours", ours, realTool, []string{ours, ours, ours}, nil},
-		{"ours by theirs for ours at a later revision", ours, realTool, []string{ours}, later},
-		{"theirs by ours for theirs", real, ourTool, []string{real, real, real}, nil},
-		{"theirs by ours for theirs at a later revision", real, ourTool, []string{real, real, real}, later},
-		{"theirs by ours for ours", real, ourTool, []string{ours}, nil},
-		{"ours by ours for both", ours, ourTool, []string{ours, real, ours}, later},
+		{"ours by theirs for ours", ours, realTool, []string{ours, ours, ours}, nil, true},
+		{"ours by theirs for ours at a later revision", ours, realTool, []string{ours}, later, false},
+		{"theirs by ours for theirs", real, ourTool, []string{real, real, real}, nil, true},
+		{"theirs by ours for theirs at a later revision", real, ourTool, []string{real, real, real}, later, true},
+		{"theirs by ours for ours", real, ourTool, []string{ours}, nil, false},
+		{"ours by ours for both", ours, ourTool, []string{ours, real, ours}, later, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if c.restoring == "" {
-				t.Skip("there is no etcdutl under test")
+			if c.long {
+				harness.LongTier(t)
 			}
 			restore(t, c.saved, c.restoring, c.served, c.flags)
 		})

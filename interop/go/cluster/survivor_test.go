@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
-	"slices"
 	"testing"
 	"time"
 
@@ -24,11 +23,8 @@ var holdsUpTo = regexp.MustCompile(`holds all up to revision (\d+)\.`)
 // may not have heard yet that this write is committed.
 func TestTheSurvivorOfThreeServesAlone(t *testing.T) {
 	etcdutl := harness.SubjectTool("etcdutl")
-	if etcdutl == "" {
-		t.Skip("there is no etcdutl under test")
-	}
 	random := rand.New(rand.NewPCG(uint64(harness.Seed(t)), 11))
-	for i := range harness.Count(t, "KVORUM_LOSSES", 4, 4) {
+	for i := range harness.Count(t, "KVORUM_LOSSES", 1, 6) {
 		survivor := harness.Subject()
 		if random.IntN(4) == 0 {
 			survivor = harness.Reference()
@@ -56,7 +52,6 @@ func loseTwo(t *testing.T, etcdutl, binary string, writes int, clean bool) {
 		survivor.Kill()
 	}
 
-	survivor.Flags = slices.DeleteFunc(survivor.Flags, func(flag string) bool { return flag == harness.SteadyLeader })
 	began := time.Now()
 	o := harness.Run(patience, "", nil, etcdutl, "recover", "--data-dir="+survivor.Dir)
 	said := holdsUpTo.FindStringSubmatch(o.Stdout)
@@ -69,7 +64,7 @@ func loseTwo(t *testing.T, etcdutl, binary string, writes int, clean bool) {
 		t.Errorf("the first write has revision %d, not %d", revision, last+1)
 	}
 	t.Logf("writable after %.2f s", time.Since(began).Seconds())
-	if took := time.Since(began); took > 10*time.Second {
+	if took := time.Since(began); harness.IsLongTier() && took > 10*time.Second {
 		t.Errorf("it took %v until a write", took)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
@@ -90,9 +85,12 @@ func put(t *testing.T, client *clientv3.Client, key string) int64 {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	for ; ; time.Sleep(20 * time.Millisecond) {
+	// A request that was forwarded to a dead leader gets no answer, so each try has a timeout.
+	for timeout := time.Second; ; timeout += time.Second {
+		try, cancel := context.WithTimeout(ctx, timeout)
 		absent := clientv3.Compare(clientv3.CreateRevision(key), "=", 0)
-		answer, err := client.Txn(ctx).If(absent).Then(clientv3.OpPut(key, "value")).Else(clientv3.OpGet(key)).Commit()
+		answer, err := client.Txn(try).If(absent).Then(clientv3.OpPut(key, "value")).Else(clientv3.OpGet(key)).Commit()
+		cancel()
 		if err == nil && answer.Succeeded {
 			return answer.Header.Revision
 		}
@@ -102,5 +100,6 @@ func put(t *testing.T, client *clientv3.Client, key string) int64 {
 		if ctx.Err() != nil {
 			t.Fatalf("put %s: %v", key, err)
 		}
+		time.Sleep(20 * time.Millisecond)
 	}
 }

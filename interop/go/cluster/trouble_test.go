@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"path/filepath"
@@ -37,8 +38,13 @@ func lead(t *testing.T, members []*harness.Member, leader *harness.Member) {
 	for _, m := range members {
 		endpoints = append(endpoints, m.Endpoint())
 	}
-	etcdctl(t, leader, "--endpoints="+strings.Join(endpoints, ","), "move-leader", idOf(t, leader, leader.Name))
-	awaitPage(t, leader, "/metrics", "\netcd_server_is_leader 1\n")
+	harness.Await(t, leader.Name+" to lead", func() error { // an election may undo the move
+		etcdctl(t, leader, "--endpoints="+strings.Join(endpoints, ","), "move-leader", idOf(t, leader, leader.Name))
+		if !strings.Contains(harness.Page(t, leader.Endpoint(), "/metrics"), "\netcd_server_is_leader 1\n") {
+			return errors.New("its metrics say that it does not")
+		}
+		return nil
+	})
 }
 
 func TestAMemberWithoutALeaderIsAliveAndNotHealthy(t *testing.T) {
@@ -71,11 +77,13 @@ func TestAMemberWithoutALeaderIsAliveAndNotHealthy(t *testing.T) {
 }
 
 func TestAFollowerWithoutRoomForTheDatabaseCatchesUpOnceThereIs(t *testing.T) {
+	harness.LongTier(t)
 	disk := harness.NewSmallDisk(t, "90m") // a segment of the log, and less than 30 MB
 	var members []*harness.Member
 	for i := range 3 {
 		m := newMember(t, fmt.Sprintf("m%d", i), harness.Subject())
-		m.Flags = append(m.Flags, "--snapshot-count=20", "--snapshot-catchup-entries=5")
+		// the log and the metrics of the leader are checked
+		m.Flags = append(m.Flags, "--snapshot-count=20", "--snapshot-catchup-entries=5", harness.SteadyLeader)
 		members = append(members, m)
 	}
 	leader, follower := members[0], members[2]

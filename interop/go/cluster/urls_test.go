@@ -54,7 +54,7 @@ func TestNoPeerURLIsTakenThatTheRealEtcdRefuses(t *testing.T) {
 		"unix://name:port", "ftp://localhost:1", "http:localhost:1",
 	}
 	random := rand.New(rand.NewPCG(uint64(harness.Seed(t)), 13))
-	for range harness.Count(t, "KVORUM_URLS", 2000, 2000) {
+	for range harness.Count(t, "KVORUM_URLS", 300, 2000) {
 		doubtful = append(doubtful, drawURL(random, good))
 	}
 	for _, url := range doubtful {

@@ -1,6 +1,10 @@
 package ctl
 
-import "testing"
+import (
+	"testing"
+
+	"kvorum.dev/interop/harness"
+)
 
 func TestLeases(t *testing.T) {
 	b := startPairs(t)
@@ -15,7 +19,7 @@ func TestLeases(t *testing.T) {
 		ctl("get a --keys-only -w fields").masking(lease...),
 	)
 	for _, f := range formats {
-		b.run(
+		b.sample(
 			ctl("lease grant 500 -w "+f).masking(lease...),
 			ctl("lease timetolive $LEASE1 -w "+f).masking(lease...),
 			ctl("lease keep-alive --once $LEASE1 -w "+f).masking(lease...),
@@ -45,7 +49,7 @@ func TestMembersEndpointsAndAlarms(t *testing.T) {
 		if f == "table" {
 			masks = table
 		}
-		b.run(
+		b.sample(
 			ctl("member list -w "+f), ctl("endpoint health -w "+f).masking(masks...),
 			ctl("endpoint status -w "+f).masking(masks...), ctl("endpoint hashkv -w "+f), ctl("alarm list -w "+f),
 			ctl("alarm disarm -w "+f),
@@ -53,10 +57,12 @@ func TestMembersEndpointsAndAlarms(t *testing.T) {
 	}
 	b.run(
 		ctl("member list --hex"), ctl("member list --hex -w json"), ctl("member list --consistency s"),
-		ctl("endpoint health --endpoints $ENDPOINT,127.0.0.1:1 --command-timeout 3s --dial-timeout 1s").
-			masking(newMask(`(?s)\{"level".*?\}\n`, "")),
 		ctl("alarm list extra"), ctl("alarm disarm extra"), ctl("version"), ctl("nonsense"), ctl("member"),
 	)
+	if harness.IsLongTier() { // one endpoint must answer within the timeout that the other uses up
+		b.run(ctl("endpoint health --endpoints $ENDPOINT,$NOBODY --command-timeout 3s --dial-timeout 1s").
+			masking(newMask(`(?s)\{"level".*?\}\n`, "")))
+	}
 }
 
 func TestAUserAndAPasswordDoNoHarmWhileAuthenticationIsOff(t *testing.T) {

@@ -15,9 +15,6 @@ const tab, clearLine = "\t", "\x15"
 // of a command, a flag, or a flag's value.
 func TestShellsCompleteByTab(t *testing.T) {
 	ours := harness.SubjectTool("etcdctl")
-	if ours == "" {
-		t.Skip("our etcdctl has not been built")
-	}
 	dir := t.TempDir()
 	if err := os.Symlink(ours, filepath.Join(dir, "etcdctl")); err != nil {
 		t.Fatal(err)
@@ -29,7 +26,7 @@ func TestShellsCompleteByTab(t *testing.T) {
 		t.Run(shell, func(t *testing.T) {
 			path, err := exec.LookPath(shell)
 			if err != nil {
-				t.Skipf("no %s here", shell)
+				t.Skipf("%s is not installed", shell)
 			}
 			source := "source <(etcdctl completion " + shell + "); echo rea''dy\n"
 			if shell == "zsh" {

@@ -8,4 +8,9 @@
 // hashes stay equal and are compared as they are. Masked are only ports, times,
 // sizes, raft indexes and lease ids that a server draws itself. Of what two
 // different tools say, their [essence] is compared.
+//
+// The long tier runs every command line on every pair. Other runs take a fixed
+// sample: see [pairs.sample].
+//
+//	KVORUM_ONE_LINE_IN  size of the sample, default 4; in the long tier 1, which is all
 package ctl

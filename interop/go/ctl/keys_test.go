@@ -24,8 +24,9 @@ func TestPutGetAndDeleteOfRanges(t *testing.T) {
 	for i := range 12 {
 		b.run(ctl(fmt.Sprintf("put k%02d v%d", i, (i*7)%5)))
 	}
-	b.run(inFormats("put fmt a", "put fmt b --prev-kv", "get fmt", "get k --prefix --limit 3", "get k00 k04")...)
-	b.run(
+	b.run(inFormats("put fmt a")...)
+	b.sample(inFormats("put fmt b --prev-kv", "get fmt", "get k --prefix --limit 3", "get k00 k04")...)
+	b.sample(
 		ctl("get k03 --from-key"), ctl("get k --prefix --keys-only"), ctl("get k --prefix --count-only -w fields"),
 		ctl("get k --prefix --count-only"), ctl("get k --prefix --print-value-only"), ctl("get '' --from-key"),
 		ctl("get k --prefix --consistency s"), ctl("get k --prefix --consistency l"), ctl("get k --prefix --consistency x"),
@@ -40,10 +41,10 @@ func TestPutGetAndDeleteOfRanges(t *testing.T) {
 			if by == "VERSION" {
 				line = fmt.Sprintf("get k03 k04 --sort-by %s --order %s", by, order)
 			}
-			b.run(ctl(line), ctl(line+" --limit 3 -w json"))
+			b.sample(ctl(line), ctl(line+" --limit 3 -w json"))
 		}
 	}
-	b.run(
+	b.sample(
 		ctl("get k --prefix --order DESCEND"), ctl("get k --prefix --sort-by VALUE --limit 1 --print-value-only"),
 		ctl("get k --prefix --sort-by nonsense"), ctl("get k --prefix --order nonsense"),
 		ctl("get k --prefix --rev 8"), ctl("get k --prefix --rev 8 --keys-only"), ctl("get k --rev 1000"),
@@ -62,7 +63,7 @@ func TestPutGetAndDeleteOfRanges(t *testing.T) {
 		step{args: []string{"get", "\xff\xfe\x01", "-w", "fields"}}, step{args: []string{"get", "\xff\xfe\x01", "--hex"}},
 		ctl("put html <&>"), ctl("get html -w json"),
 	)
-	b.run(
+	b.sample(
 		ctl("del nothing"), ctl("del k00"), ctl("del k01 --prev-kv"), ctl("del k02 k04 --range --prev-kv"),
 		ctl("del k05 k06"), ctl("del k06 -w json --prev-kv"), ctl("del"), ctl("del a b c"), ctl("del a b --prefix"),
 		ctl("del k --prefix -w fields --prev-kv"), ctl("del p --from-key"), ctl("del '' --prefix -w protobuf"),
@@ -82,9 +83,9 @@ func TestTransactions(t *testing.T) {
 	all := "val(\"a\") = \"1\"\nver(\"b\") > \"1\"\n\nput a 2\nget b\ndel c\n\nput fail yes\n\n"
 	failing := "mod(\"a\") < \"2\"\n\nput a 3\n\nget a b --limit 5\nget '' --prefix --keys-only\nput fail yes\n\n"
 	for _, f := range formats {
-		b.run(txn("-w "+f, all), txn("-w "+f, failing))
+		b.sample(txn("-w "+f, all), txn("-w "+f, failing))
 	}
-	b.run(
+	b.sample(
 		txn("-i", all), txn("-i", failing), txn("", "\n\n\n"), txn("", ""), txn("", "\nput x y\n\n"),
 		txn("", "create(\"new\") = \"0\"\n\nput new \"quo ted\"\nget new\n\n\n"),
 		txn("", "c(\"a\") != \"0\"\nm(\"a\") > \"1\"\nversion(\"a\") > \"0\"\nvalue(\"a\") != \"x\"\n\nget a --rev 2\n\n\n"),

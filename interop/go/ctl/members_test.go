@@ -10,12 +10,12 @@ import (
 )
 
 // startThree starts a cluster of three. The commands go to m0; $IDn, $EPn and
-// $PEERn are a member's id, client endpoint and peer URL, and $PEER3 is a URL
-// that nobody has.
+// $PEERn are a member's id, client endpoint and peer URL, and $PEER3 to $PEER5
+// are URLs that nobody has.
 func startThree(t *testing.T, name, binary, etcdctl string) *target {
 	var members []*harness.Member
 	var all []string
-	values := map[string]string{"PEER3": freeURL(t)}
+	values := map[string]string{"PEER3": freeURL(t), "PEER4": freeURL(t), "PEER5": freeURL(t)}
 	for i := range 3 {
 		m := harness.NewMember(t, name, binary)
 		peer := fmt.Sprintf("http://127.0.0.1:%d", m.PeerPort)
@@ -43,7 +43,7 @@ func startThree(t *testing.T, name, binary, etcdctl string) *target {
 	return x
 }
 
-func freeURL(t *testing.T) string { return fmt.Sprintf("http://127.0.0.1:%d", harness.FreePort(t)) }
+func freeURL(t *testing.T) string { return "http://" + harness.ReserveAddress(t) }
 
 // inAnyOrder compares rows without regard to their order, which is that of
 // the members' ids.
@@ -62,6 +62,7 @@ func sortRows(text string) string {
 }
 
 func TestThreeMembers(t *testing.T) {
+	harness.LongTier(t)
 	b := &pairs{t: t}
 	for _, etcdctl := range harness.Both("etcdctl") {
 		b.all = append(b.all, startThree(t, "real", harness.Reference(), etcdctl))
@@ -104,8 +105,8 @@ func TestThreeMembers(t *testing.T) {
 		cluster("member update 1234 --peer-urls $PEER3"), cluster("member update $ID1"), cluster("member update $ID1 --peer-urls $PEER0"),
 
 		cluster("member add m3 --learner --peer-urls $PEER3").naming("ID3", `Member *(\w+) added`),
-		cluster("member list"), cluster("member add m4 --learner --peer-urls http://127.0.0.1:1"),
-		cluster("member promote $ID3"), cluster("member update $ID3 --peer-urls http://127.0.0.1:2"), cluster("member list"),
+		cluster("member list"), cluster("member add m4 --learner --peer-urls $PEER4"),
+		cluster("member promote $ID3"), cluster("member update $ID3 --peer-urls $PEER5"), cluster("member list"),
 		cluster("member remove $ID3"), cluster("member remove $ID3"), cluster("member list"),
 	)
 	for _, f := range []string{"simple", "json", "fields", "table"} {
@@ -116,7 +117,7 @@ func TestThreeMembers(t *testing.T) {
 			cluster("member add m3 --learner --peer-urls $PEER3 -w "+f),
 			cluster("member list").naming("ID3", `(\w+), unstarted`),
 			cluster("member promote $ID3 -w "+f),
-			cluster("member update $ID3 --peer-urls http://127.0.0.1:2 -w "+f),
+			cluster("member update $ID3 --peer-urls $PEER5 -w "+f),
 			cluster("member remove $ID3 -w "+f),
 		)
 	}

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"kvorum.dev/interop/harness"
 )
 
 // TestAMirrorFollowsItsSource copies keys of a server to another prefix on it.
@@ -41,6 +43,7 @@ func (x *target) awaitKey(t *testing.T, key, value string) {
 }
 
 func TestTheMemoryThatDataTakes(t *testing.T) {
+	harness.LongTier(t)
 	b := startPairs(t)
 	size := newMask(`used : -?[\d.]+ MB`, "used : N MB")
 	progress := newMask(`(?s)[^\n]*\d+ / \d+.*`, "")

@@ -1,6 +1,8 @@
 package ctl
 
 import (
+	"fmt"
+	"hash/crc32"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -26,7 +28,8 @@ type target struct {
 
 // pairs is each server with each etcdctl. Every pair has a server of its own,
 // for most commands change what is stored. The first pair is the real etcd with
-// the real etcdctl, and says what is right.
+// the real etcdctl, and says what is right. Only the long tier has the pair of
+// our etcdctl and the real etcd; [startTools] has it in every tier.
 type pairs struct {
 	t     *testing.T
 	all   []*target
@@ -36,33 +39,35 @@ type pairs struct {
 func startPairs(t *testing.T, flags ...string) *pairs {
 	b := &pairs{t: t}
 	for _, etcdctl := range harness.Both("etcdctl") {
-		b.all = append(b.all,
-			newTarget(t, harness.StartReference(t, flags...), etcdctl),
-			newTarget(t, harness.StartSubject(t, flags...), etcdctl))
+		if len(b.all) == 0 || harness.IsLongTier() {
+			b.all = append(b.all, newTarget(t, harness.NewMember(t, "real", harness.Reference(), flags...), etcdctl))
+		}
+		b.all = append(b.all, newTarget(t, harness.NewMember(t, "ours", harness.Subject(), flags...), etcdctl))
 	}
-	b.awaitVersions()
+	b.start()
 	return b
 }
 
 // startTools is both tools with a real etcd each: for what hardly gets to a
 // server.
 func startTools(t *testing.T) *pairs {
-	if harness.SubjectTool("etcdctl") == "" {
-		t.Skip("there is no etcdctl of ours")
-	}
 	b := &pairs{t: t}
 	for _, etcdctl := range harness.Both("etcdctl") {
-		b.all = append(b.all, newTarget(t, harness.StartReference(t), etcdctl))
+		b.all = append(b.all, newTarget(t, harness.NewMember(t, "real", harness.Reference()), etcdctl))
 	}
-	b.awaitVersions()
+	b.start()
 	return b
 }
 
-// awaitVersions waits for the version of each cluster, which comes shortly
-// after the start.
-func (b *pairs) awaitVersions() {
+// start starts all servers, and waits for the version of each cluster, which
+// comes shortly after the start.
+func (b *pairs) start() {
 	for _, side := range b.all {
-		side.awaitOutput(b.t, []string{"endpoint", "status", "-w", "json"}, `"storageVersion":"3.7.0"`)
+		side.member.Launch(b.t)
+	}
+	for _, side := range b.all {
+		side.member.AwaitReady(b.t)
+		side.member.AwaitStorageVersion(b.t)
 	}
 }
 
@@ -71,7 +76,7 @@ func newTarget(t *testing.T, m *harness.Member, etcdctl string) *target {
 	if etcdctl != harness.Tool("etcdctl") {
 		tool = "our etcdctl"
 	}
-	return &target{tool + " at " + m.Name, m, etcdctl, t.TempDir(), map[string]string{}}
+	return &target{tool + " at " + m.Name, m, etcdctl, t.TempDir(), map[string]string{"NOBODY": harness.ReserveAddress(t)}}
 }
 
 func (x *target) toolIsReal() bool { return x.etcdctl == harness.Tool("etcdctl") }
@@ -123,8 +128,17 @@ func (x *target) commandLine(s step) []string {
 	line := []string{x.etcdctl}
 	if s.program != "" {
 		line[0] = harness.Tool(s.program)
-	} else if !hasEndpoints(s) {
-		line = append(line, "--endpoints="+x.member.Endpoint())
+	} else {
+		if !s.sets("--endpoints", "ETCDCTL_ENDPOINTS=$ENDPOINT") { // without it etcdctl dials port 2379
+			line = append(line, "--endpoints="+x.member.Endpoint())
+		}
+		// The defaults of two and five seconds are too short for a busy machine.
+		if !s.sets("--dial-timeout", "ETCDCTL_DIAL_TIMEOUT") {
+			line = append(line, "--dial-timeout=1m")
+		}
+		if !s.sets("--command-timeout", "ETCDCTL_COMMAND_TIMEOUT") {
+			line = append(line, "--command-timeout=1m")
+		}
 	}
 	for _, word := range s.args {
 		line = append(line, x.expand(word))
@@ -132,9 +146,9 @@ func (x *target) commandLine(s step) []string {
 	return line
 }
 
-func hasEndpoints(s step) bool {
-	line := strings.Join(append(s.args, s.env...), " ")
-	return strings.Contains(line, "$ENDPOINT") || strings.Contains(line, "--endpoints")
+// sets tells whether a step has a flag among its arguments, or a variable in its environment.
+func (s step) sets(flag, variable string) bool {
+	return strings.Contains(strings.Join(s.args, " "), flag) || strings.Contains(strings.Join(s.env, " "), variable)
 }
 
 func (x *target) run(s step) harness.Outcome {
@@ -170,6 +184,18 @@ func (b *pairs) run(steps ...step) {
 	}
 }
 
+// sample is run for steps that no later step needs. The long tier performs all
+// of them. Other runs perform a quarter, chosen by a checksum of each step.
+func (b *pairs) sample(steps ...step) {
+	b.t.Helper()
+	oneIn := uint32(harness.Count(b.t, "KVORUM_ONE_LINE_IN", 4, 1))
+	for _, s := range steps {
+		if crc32.ChecksumIEEE(fmt.Append(nil, s.args, s.env, s.stdin))%oneIn == 0 {
+			b.run(s)
+		}
+	}
+}
+
 func (b *pairs) compare(title string, outcomes []harness.Outcome) {
 	b.t.Helper()
 	for i, side := range b.all[1:] {
@@ -188,7 +214,7 @@ func (x *target) awaitOutput(t *testing.T, args []string, text string) {
 	t.Helper()
 	var last harness.Outcome
 	for deadline := time.Now().Add(commandTimeout); time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {
-		line := append([]string{harness.Tool("etcdctl"), "--endpoints=" + x.member.Endpoint()}, args...)
+		line := harness.Etcdctl(x.member.Endpoint(), args...)
 		if last = harness.Run(commandTimeout, "", nil, line...); strings.Contains(last.Stdout+last.Stderr, text) {
 			return
 		}

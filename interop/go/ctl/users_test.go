@@ -21,7 +21,7 @@ func TestTheCommandsOfTheSecurityGuide(t *testing.T) {
 		ctl("auth enable"), ctl("auth status"), ctl("auth status --user root:secret -w json"),
 	)
 	for _, user := range []string{"", "--user ann:pw", "--user ann --password pw", "--user root:secret", "--user ann:wrong", "--user bot:x"} {
-		b.run(
+		b.sample(
 			ctl("get k "+user), ctl("get /a/ --prefix "+user), ctl("get '' --from-key "+user), ctl("put k v "+user),
 			ctl("put z v "+user), ctl("del z --prev-kv "+user), ctl("txn "+user).input("\nget k\n\nput z v\n\n"),
 			ctl("user list "+user), ctl("role get reader "+user), ctl("user get ann "+user), ctl("member list "+user),

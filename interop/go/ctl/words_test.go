@@ -18,14 +18,14 @@ const single = "compaction completion defrag del elect get help lock make-mirror
 
 func TestHelpOffersTheSameCommandsAndFlags(t *testing.T) {
 	b := startTools(t)
-	b.run(ctl(""), ctl("help"), ctl("--help"), ctl("-h"), ctl("options"), ctl("version"), ctl("version -w json"), ctl("ver"))
+	b.sample(ctl(""), ctl("help"), ctl("--help"), ctl("-h"), ctl("options"), ctl("version"), ctl("version -w json"), ctl("ver"))
 	for _, name := range strings.Fields(single) {
-		b.run(ctl("help "+name), ctl(name+" --help"))
+		b.sample(ctl("help "+name), ctl(name+" --help"))
 	}
 	for group, commands := range groups {
-		b.run(ctl(group), ctl(group+" --help"), ctl("help "+group))
+		b.sample(ctl(group), ctl(group+" --help"), ctl("help "+group))
 		for _, name := range strings.Fields(commands) {
-			b.run(ctl(group + " " + name + " -h"))
+			b.sample(ctl(group + " " + name + " -h"))
 		}
 	}
 	t.Logf("%d command lines compared", b.steps)
@@ -34,12 +34,12 @@ func TestHelpOffersTheSameCommandsAndFlags(t *testing.T) {
 func TestCommandLinesThatAreWrong(t *testing.T) {
 	b := startTools(t)
 	for group, commands := range groups {
-		b.run(ctl(group+" nonsense"), ctl(group+" --nonsense"), ctl(group+" "+strings.Fields(commands)[0]+" --nonsense"))
+		b.sample(ctl(group+" nonsense"), ctl(group+" --nonsense"), ctl(group+" "+strings.Fields(commands)[0]+" --nonsense"))
 	}
 	for _, name := range strings.Fields(single) {
-		b.run(ctl(name+" --nonsense"), ctl(name+" -z"))
+		b.sample(ctl(name+" --nonsense"), ctl(name+" -z"))
 	}
-	b.run(
+	b.sample(
 		ctl("nonsense"), ctl("gte k"), ctl("--nonsense get k"), ctl("help nonsense"), ctl("completion"), ctl("completion tcsh"),
 		ctl("get k --limit x"), ctl("get k --limit 99999999999999999999"), ctl("get k --limit"), ctl("get k --prefix=maybe"),
 		ctl("get k --rev -1"), ctl("get k --limit=0x10"), ctl("get k --prefix=false"), ctl("get k --prefix=T"), ctl("get k -w"),
@@ -65,9 +65,9 @@ func TestCommandLinesThatAreWrong(t *testing.T) {
 		ctl("move-leader a b"), ctl("version extra"), ctl("options extra"),
 	)
 	// etcd names the value that get has
-	b.run(ctl("member list --consistency x").masking(newMask(`consistency flag ".*"`, "consistency flag")))
+	b.sample(ctl("member list --consistency x").masking(newMask(`consistency flag ".*"`, "consistency flag")))
 	for _, f := range []string{"fields", "protobuf", "table", "json"} {
-		b.run(
+		b.sample(
 			ctl("move-leader 1 -w "+f), ctl("downgrade validate 3.7 -w "+f), ctl("user list -w "+f), ctl("role list -w "+f),
 			ctl("auth status -w "+f), ctl("lease list -w "+f), ctl("member remove 1 -w "+f), ctl("compaction 99 -w "+f),
 		)
@@ -79,11 +79,12 @@ func TestOptionsFromTheEnvironment(t *testing.T) {
 	b := startTools(t)
 	b.run(ctl("put k v"))
 	get := func(env ...string) step { return ctl("get k").environment(env...) }
-	b.run(
+	b.sample(
 		get("ETCDCTL_WRITE_OUT=json"), get("ETCDCTL_WRITE_OUT=fields", "ETCDCTL_HEX=true"), get("ETCDCTL_WRITE_OUT=xml"),
 		get("ETCDCTL_API=3"), get("ETCDCTL_API=2"), get("ETCDCTL_NONSENSE=1"), get("ETCDCTL_HEX=maybe"),
-		get("ETCDCTL_COMMAND_TIMEOUT=x"), get("ETCDCTL_DIAL_TIMEOUT=3s"), get("ETCDCTL_ENDPOINTS=127.0.0.1:1"),
-		get("ETCDCTL_CERT="), get("ETCDCTL_USER=a:b"), get("ETCDCTL_WATCH_KEY=k"), get("ETCDCTL_INSECURE_TRANSPORT=false"),
+		get("ETCDCTL_COMMAND_TIMEOUT=x"), get("ETCDCTL_DIAL_TIMEOUT=90s"), get("ETCDCTL_ENDPOINTS=$NOBODY"),
+		get("ETCDCTL_CERT="), get("ETCDCTL_USER=a:b"), get("ETCDCTL_WATCH_KEY=k"),
+		ctl("get k --command-timeout 2s --dial-timeout 2s").environment("ETCDCTL_INSECURE_TRANSPORT=false"), // times out
 		ctl("get k -w json").environment("ETCDCTL_WRITE_OUT=fields"), ctl("get k --hex").environment("ETCDCTL_HEX=true"),
 		ctl("version").environment("ETCDCTL_WRITE_OUT=xml"), ctl("version").environment("ETCDCTL_ENDPOINTS=x", "ETCDCTL_HEX=maybe"),
 	)
@@ -92,9 +93,6 @@ func TestOptionsFromTheEnvironment(t *testing.T) {
 // TestNobodyAnswers shows what a tool says of endpoints where nobody listens.
 func TestNobodyAnswers(t *testing.T) {
 	b := startTools(t)
-	for _, side := range b.all {
-		side.values["NOBODY"] = "127.0.0.1:1"
-	}
 	dead := " --endpoints $NOBODY --command-timeout 500ms --dial-timeout 200ms"
 	for _, line := range []string{
 		"get k", "put k v", "del k", "compaction 1", "lease grant 5", "lease revoke 5", "member list", "member remove 1",
@@ -102,9 +100,9 @@ func TestNobodyAnswers(t *testing.T) {
 		"endpoint status --cluster", "defrag", "alarm list", "alarm disarm", "move-leader 1", "downgrade cancel", "auth status",
 		"auth enable", "snapshot save $DIR/s.db",
 	} {
-		b.run(ctl(line + dead))
+		b.sample(ctl(line + dead))
 	}
-	b.run(ctl("get k --endpoints $NOBODY,$ENDPOINT"), ctl("get k --endpoints ftp://$ENDPOINT --command-timeout 500ms"),
-		ctl("get k --endpoints https://$ENDPOINT --command-timeout 500ms"),
+	b.sample(ctl("get k --endpoints $NOBODY,$ENDPOINT"), ctl("get k --endpoints ftp://$ENDPOINT --command-timeout 500ms --dial-timeout 200ms"),
+		ctl("get k --endpoints https://$ENDPOINT --command-timeout 500ms --dial-timeout 200ms"),
 		ctl("snapshot save $DIR/s.db --endpoints $ENDPOINT,$ENDPOINT"))
 }

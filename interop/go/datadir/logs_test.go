@@ -20,19 +20,34 @@ import (
 	"kvorum.dev/interop/harness"
 )
 
+// classes is the directory that testdata/Logs.java is compiled into, once for all tests.
+var classes string
+
+func TestMain(m *testing.M) {
+	var err error
+	if classes, err = os.MkdirTemp("", "kvorum-classes-"); err != nil {
+		panic(err)
+	}
+	defer os.RemoveAll(classes)
+	m.Run()
+}
+
 // logs runs testdata/Logs.java on the subject's own classes.
 func logs(t *testing.T, arguments ...string) string {
 	t.Helper()
 	if harness.SubjectIsReal() {
-		t.Skip("the subject is a Go program")
+		t.Skip("needs Kvorum as the server under test: the test runs its classes")
 	}
 	root := filepath.Dir(filepath.Dir(harness.Subject()))
 	lib := filepath.Join(root, "dist", "target", "kvorum", "lib")
 	if _, err := os.Stat(lib); err != nil {
 		harness.Run(time.Minute*10, "", nil, harness.Subject(), "--version") // builds it
 	}
-	commandLine := []string{jdk(t), "-Xmx512m", "--enable-native-access=ALL-UNNAMED", "-cp", lib + "/*",
-		filepath.Join("testdata", "Logs.java")}
+	java := jdk(t)
+	if _, err := os.Stat(filepath.Join(classes, "Logs.class")); err != nil {
+		mustSucceed(t, java+"c", "-proc:none", "-cp", lib+"/*", "-d", classes, filepath.Join("testdata", "Logs.java"))
+	}
+	commandLine := []string{java, "-Xmx512m", "--enable-native-access=ALL-UNNAMED", "-cp", lib + "/*:" + classes, "Logs"}
 	o := harness.Run(10*time.Minute, "", nil, append(commandLine, arguments...)...)
 	if o.Status != 0 {
 		t.Fatalf("Logs %v: status %d\n%s", arguments, o.Status, o.Stderr)
@@ -128,7 +143,10 @@ func TestGoReadsOurLogsEntryForEntry(t *testing.T) {
 		}
 		mustAgree(t, "Go reads ours", written, goReads(t, dir))
 		mustAgree(t, "we read ours", written, logs(t, "read", dir))
-		mustDump(t, data, written)
+		t.Run("etcd-dump-logs", func(t *testing.T) {
+			harness.LongTier(t) // the program must be downloaded and built
+			mustDump(t, data, written)
+		})
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"kvorum.dev/interop/harness"
 )
@@ -75,7 +74,7 @@ func TestEachWaitsForTheOther(t *testing.T) {
 			second := harness.NewMember(t, "second", binaries[1])
 			second.Dir = first.Dir
 			// etcd says so after ten seconds
-			if err := second.Launch(t).AwaitLog("db file is flocked by another process", 30*time.Second); err != nil {
+			if err := second.Launch(t).AwaitLog("db file is flocked by another process", patience); err != nil {
 				t.Fatal(err)
 			}
 			mustGrow(t, first, 2)

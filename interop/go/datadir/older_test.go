@@ -29,7 +29,7 @@ func TestTheWayBackToEtcd36(t *testing.T) {
 		awaitStorage(t, m, "3.7.0")
 		ctl("put", "k", "ours")
 		ctl("downgrade", "enable", "3.6")
-		if err := m.Process().AwaitLog("The server is ready to downgrade", 30*time.Second); err != nil {
+		if err := m.Process().AwaitLog("The server is ready to downgrade", patience); err != nil {
 			t.Fatal(err)
 		}
 		stop()
@@ -51,7 +51,7 @@ func TestTheWayBackToEtcd36(t *testing.T) {
 
 func awaitStorage(t *testing.T, m *harness.Member, version string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	for {
 		status, err := m.Client(t).Status(ctx, m.Endpoint())

@@ -23,12 +23,13 @@ func changeOwner(m *harness.Member, turn int) {
 }
 
 func TestServersSwapAfterCleanStops(t *testing.T) {
-	seed, rounds := harness.Seed(t), harness.Count(t, "KVORUM_ROUNDS", 2, 2)
+	seed, rounds := harness.Seed(t), harness.Count(t, "KVORUM_ROUNDS", 1, 4)
 	random := rand.New(rand.NewPCG(uint64(seed), 1))
 	first := random.IntN(2)
 	m := harness.NewMember(t, "", "", flags...)
 	changeOwner(m, first)
 	m.Start(t)
+	m.AwaitStorageVersion(t)
 	for turn := range 2 * rounds {
 		load(t, m, random, turn, 400, 22)
 		before := takePicture(t, m, 0)

@@ -28,12 +28,13 @@ import (
 //   - acknowledged leases are there, revoked ones are not, and neither revision,
 //     compaction nor raft's index and term have gone back.
 func TestServersSwapUnderLoad(t *testing.T) {
-	seed, swaps := harness.Seed(t), harness.Count(t, "KVORUM_SWAPS", 10, 10)
+	seed, swaps := harness.Seed(t), harness.Count(t, "KVORUM_SWAPS", 4, 20)
 	s := &swapping{random: rand.New(rand.NewPCG(uint64(seed), 2)), history: harness.NewHistory()}
 	s.member = harness.NewMember(t, "", "", flags...)
 	first := s.random.IntN(2)
 	changeOwner(s.member, first)
 	s.member.Start(t)
+	s.member.AwaitStorageVersion(t)
 	began := time.Now()
 	for turn := range swaps {
 		s.swap(t, turn, first+turn+1)

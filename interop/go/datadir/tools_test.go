@@ -45,7 +45,7 @@ func snapshotAndRestore(t *testing.T, m *harness.Member) string {
 	t.Helper()
 	dir := t.TempDir()
 	file, restored := filepath.Join(dir, "s.db"), filepath.Join(dir, "restored")
-	mustSucceed(t, harness.Tool("etcdctl"), "--endpoints="+m.Endpoint(), "snapshot", "save", file)
+	mustSucceed(t, harness.Etcdctl(m.Endpoint(), "snapshot", "save", file)...)
 	mustSucceed(t, harness.Tool("etcdutl"), "snapshot", "restore", file, "--data-dir="+restored,
 		"--name=m0", "--initial-cluster=m0=http://127.0.0.1:2380", "--initial-cluster-token=interop",
 		"--initial-advertise-peer-urls=http://127.0.0.1:2380")

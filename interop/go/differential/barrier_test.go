@@ -261,7 +261,7 @@ func (p *pair) requestProgress(s *watchPair) {
 	for i, side := range s.sides() {
 		answered := func() bool { return len(side.progress) > 0 }
 		// A server may find a watcher not yet in step: then it says nothing.
-		for range 20 {
+		for deadline := time.Now().Add(callTimeout); time.Now().Before(deadline); {
 			if side.await(250*time.Millisecond, answered) {
 				break
 			}
@@ -276,5 +276,6 @@ func (p *pair) requestProgress(s *watchPair) {
 	if !proto.Equal(first[0], first[1]) {
 		p.mismatch("progress differs\nreal: %s\nours: %s", describe(first[0]), describe(first[1]))
 	}
+	p.fence(s) // no answer to a repeated request may come after the next barrier
 	p.compareStream(s)
 }

@@ -22,7 +22,7 @@ type run struct {
 }
 
 func startRun(t *testing.T, seed int64, flags ...string) *run {
-	real, ours := harness.StartReference(t, flags...), harness.StartSubject(t, flags...)
+	real, ours := harness.StartBoth(t, flags...)
 	p := &pair{
 		t: t, real: newSide(t, real), ours: newSide(t, ours),
 		kinds: map[string]int{}, refusals: map[string]int{},
@@ -38,7 +38,7 @@ func startRun(t *testing.T, seed int64, flags ...string) *run {
 }
 
 func TestTheSameRequestsGetTheSameAnswers(t *testing.T) {
-	seed, ops := harness.Seed(t), harness.Count(t, "KVORUM_OPS", 10_000, 10_000)
+	seed, ops := harness.Seed(t), harness.Count(t, "KVORUM_OPS", 1_200, 10_000)
 	began := time.Now()
 	r := startRun(t, seed)
 	for r.operation = 1; r.operation <= ops; r.operation++ {
@@ -49,15 +49,22 @@ func TestTheSameRequestsGetTheSameAnswers(t *testing.T) {
 		}
 	}
 	r.finish()
-	if (r.fragments[0] > 0) != (r.fragments[1] > 0) {
-		t.Errorf("only one server cuts large responses: %v", r.fragments)
+	if r.fragments[0] == 0 || r.fragments[1] == 0 {
+		t.Errorf("a server does not cut large responses: %v", r.fragments)
 	}
 	fmt.Printf("%d operations, %d watch events and %v fragments compared in %v\n%s\n%s\n", ops, r.events, r.fragments,
 		time.Since(began).Round(time.Second), summary("requests", r.kinds), summary("refusals", r.refusals))
 }
 
 // finish clears alarms, compares everything once more, and the whole backend.
+// It first performs every action once, because a short run may not draw the rare ones.
 func (r *run) finish() {
+	for _, a := range actions {
+		if r.world.alarm != nil {
+			r.dropAlarm()
+		}
+		a.value(r)
+	}
 	if r.world.alarm != nil {
 		r.dropAlarm()
 	}

@@ -13,5 +13,5 @@
 // within two seconds, and how many revisions one catch-up response carries.
 //
 //	KVORUM_SEED  reruns one run
-//	KVORUM_OPS   number of operations, default 10,000
+//	KVORUM_OPS   number of operations, default 1,200; in the long tier 10,000
 package differential

@@ -103,7 +103,7 @@ func (p page) counted(series string) bool {
 }
 
 func TestTheSameRequestsAreCountedAlike(t *testing.T) {
-	seed, ops := harness.Seed(t), harness.Count(t, "KVORUM_OPS", 10_000, 10_000)
+	seed, ops := harness.Seed(t), harness.Count(t, "KVORUM_OPS", 1_200, 10_000)
 	r := startRun(t, seed)
 	watchEverything(t, r.ours) // as the run does on the other side
 	for r.operation = 1; r.operation <= ops; r.operation++ {

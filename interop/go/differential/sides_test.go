@@ -18,7 +18,7 @@ import (
 	"kvorum.dev/interop/harness"
 )
 
-const callTimeout = 30 * time.Second
+const callTimeout = 60 * time.Second
 
 // side is one of the two servers, reached by raw gRPC.
 type side struct {

@@ -133,8 +133,8 @@ func TestTheSamplingRateBeginsTraces(t *testing.T) {
 
 func TestAMemberServesAndStopsWithoutItsCollector(t *testing.T) {
 	for address, warning := range map[string]string{
-		fmt.Sprintf("127.0.0.1:%d", harness.FreePort(t)): "the collector takes no traces",
-		"127.0.0.1:no port": "nothing is traced",
+		harness.ReserveAddress(t): "the collector takes no traces",
+		"127.0.0.1:no port":       "nothing is traced",
 	} {
 		m := harness.StartSubject(t, "--enable-distributed-tracing", "--distributed-tracing-sampling-rate=1000000",
 			"--distributed-tracing-address="+address)

@@ -42,10 +42,10 @@ type society struct {
 // servers, which must let in and refuse alike, while others change what they
 // may; in the end the databases are equal, users and roles included.
 func TestSeveralUsersGetTheSameAnswers(t *testing.T) {
-	seed, ops := harness.Seed(t), harness.Count(t, "KVORUM_OPS", 10_000, 10_000)
+	seed, ops := harness.Seed(t), harness.Count(t, "KVORUM_OPS", 1_200, 10_000)
 	began := time.Now()
-	real := newSide(t, harness.StartReference(t, "--bcrypt-cost=4"))
-	ours := newSide(t, harness.StartSubject(t, "--bcrypt-cost=4"))
+	reference, subject := harness.StartBoth(t, "--bcrypt-cost=4")
+	real, ours := newSide(t, reference), newSide(t, subject)
 	real.member.AwaitStorageVersion(t)
 	ours.member.AwaitStorageVersion(t)
 	p := &pair{t: t, real: real, ours: ours, kinds: map[string]int{}, refusals: map[string]int{}}
@@ -60,6 +60,9 @@ func TestSeveralUsersGetTheSameAnswers(t *testing.T) {
 		if s.operation%500 == 0 {
 			s.as(root, hashKVCall(0))
 		}
+	}
+	for _, deed := range deeds { // a short run may not draw the rare ones
+		deed.value(s)
 	}
 	s.signIn(root)
 	s.as(root, authCall(&pb.AuthDisableRequest{}, pb.AuthClient.AuthDisable))

@@ -8,5 +8,5 @@
 // its own messages about JSON, too. Not compared are terms, sizes and indexes.
 //
 //	KVORUM_SEED      reruns one run
-//	KVORUM_REQUESTS  number of requests, default 2,500
+//	KVORUM_REQUESTS  number of requests, default 1,000; in the long tier 10,000
 package gateway

@@ -20,7 +20,7 @@ import (
 	"kvorum.dev/interop/harness"
 )
 
-const patience = 20 * time.Second
+const patience = 60 * time.Second
 
 // compared are the headers that tell a client something.
 var compared = []string{"Content-Type", "Grpc-Metadata-Content-Type", "Www-Authenticate", "Location", "Allow"}
@@ -119,12 +119,12 @@ func both(t *testing.T, real, ours *harness.Member, q request) (answer, answer) 
 func TestRequestsAreAnsweredAlike(t *testing.T) {
 	seed := harness.Seed(t)
 	r := rand.New(rand.NewPCG(uint64(seed), 0))
-	real, ours := harness.StartReference(t, "--bcrypt-cost=4"), harness.StartSubject(t, "--bcrypt-cost=4")
+	real, ours := harness.StartBoth(t, "--bcrypt-cost=4")
 	real.AwaitStorageVersion(t)
 	ours.AwaitStorageVersion(t)
 	statuses := map[int]int{}
 	different := 0
-	requests := harness.Count(t, "KVORUM_REQUESTS", 2500, 2500)
+	requests := harness.Count(t, "KVORUM_REQUESTS", 1_000, 10_000)
 	for i := range requests {
 		q := draw(r)
 		a, b := both(t, real, ours, q)
@@ -141,7 +141,7 @@ func TestRequestsAreAnsweredAlike(t *testing.T) {
 }
 
 func TestLocksAndElectionsAreAnsweredAlike(t *testing.T) {
-	real, ours := harness.StartReference(t), harness.StartSubject(t)
+	real, ours := harness.StartBoth(t)
 	for _, q := range [][2]string{
 		{"/v3/lease/grant", `{"ID":1,"TTL":600}`},
 		{"/v3/lock/lock", `{"name":"bA==","lease":1}`},
@@ -208,7 +208,7 @@ func lines(t *testing.T, m *harness.Member, path, body, last string) []any {
 }
 
 func TestStreamsHaveTheSameLines(t *testing.T) {
-	real, ours := harness.StartReference(t), harness.StartSubject(t)
+	real, ours := harness.StartBoth(t)
 	for _, body := range []string{`{"key":"YQ==","value":"MQ=="}`, `{"key":"Yg==","value":"Mg=="}`, `{"key":"YQ==","value":"ZW5k"}`} {
 		both(t, real, ours, request{"POST", "/v3/kv/put", body, nil})
 	}

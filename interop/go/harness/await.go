@@ -13,7 +13,8 @@ const awaitTimeout = 4 * time.Minute
 // Await asks a condition until it has no objection; the last one fails the test.
 func Await(tb testing.TB, what string, objection func() error) {
 	tb.Helper()
-	for deadline := time.Now().Add(awaitTimeout); ; time.Sleep(250 * time.Millisecond) {
+	deadline := time.Now().Add(awaitTimeout)
+	for pause := 10 * time.Millisecond; ; pause = min(2*pause, 250*time.Millisecond) {
 		err := objection()
 		if err == nil {
 			return
@@ -21,6 +22,7 @@ func Await(tb testing.TB, what string, objection func() error) {
 		if time.Now().After(deadline) {
 			tb.Fatalf("waited in vain for %s: %v", what, err)
 		}
+		time.Sleep(pause)
 	}
 }
 

@@ -40,9 +40,9 @@ func clientOf(tb testing.TB, endpoint string) *clientv3.Client {
 	tb.Helper()
 	client, err := clientv3.New(clientv3.Config{
 		Endpoints:            []string{endpoint},
-		DialTimeout:          10 * time.Second,
+		DialTimeout:          patience,
 		DialKeepAliveTime:    10 * time.Second,
-		DialKeepAliveTimeout: 5 * time.Second,
+		DialKeepAliveTimeout: patience,
 		Logger:               zap.NewNop(),
 	})
 	if err != nil {
@@ -70,7 +70,7 @@ func Page(tb testing.TB, endpoint, path string) string {
 // HashKV asks for the hash of all revisions up to one (0 means the newest).
 func (m *Member) HashKV(tb testing.TB, revision int64) *pb.HashKVResponse {
 	tb.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	answer, err := pb.NewMaintenanceClient(m.Dial(tb)).HashKV(ctx, &pb.HashKVRequest{Revision: revision})
 	if err != nil {

@@ -14,7 +14,7 @@ func NewSmallDisk(tb testing.TB, size string) SmallDisk {
 	tb.Helper()
 	dir := tb.TempDir()
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size="+size); err != nil {
-		tb.Skipf("mounting a small file system needs more rights: %v", err)
+		tb.Skipf("the right to mount a tmpfs is missing (run as root): %v", err)
 	}
 	tb.Cleanup(func() {
 		if err := syscall.Unmount(dir, syscall.MNT_DETACH); err != nil {

@@ -2,13 +2,16 @@ package harness
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"net"
+	"syscall"
 	"testing"
-	"time"
 )
 
 func TestMembersShareTheirIdsWhateverPortsTheyListenOn(t *testing.T) {
-	a, b := StartReference(t), StartSubject(t)
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	a, b := StartBoth(t)
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	left, err := a.Client(t).Put(ctx, "k", "v")
 	if err != nil {
@@ -23,5 +26,25 @@ func TestMembersShareTheirIdsWhateverPortsTheyListenOn(t *testing.T) {
 	}
 	if left.Header.Revision != right.Header.Revision {
 		t.Fatalf("revisions differ:\nreal %v\nours %v", left.Header, right.Header)
+	}
+}
+
+func TestAReservedPortRefusesConnectionsUntilAServerListens(t *testing.T) {
+	first := ReservePortPair(t)
+	for _, port := range []int{ReservePort(t), first, first + 1} {
+		address := fmt.Sprintf("127.0.0.1:%d", port)
+		for range 2 { // as over a restart
+			if _, _, err := reserve(port); !errors.Is(err, syscall.EADDRINUSE) {
+				t.Fatalf("a second reservation of port %d: %v", port, err)
+			}
+			if _, err := net.Dial("tcp", address); !errors.Is(err, syscall.ECONNREFUSED) {
+				t.Fatalf("a connection to port %d: %v", port, err)
+			}
+			listener, err := net.Listen("tcp", address)
+			if err != nil {
+				t.Fatal(err)
+			}
+			listener.Close()
+		}
 	}
 }

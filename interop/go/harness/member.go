@@ -27,7 +27,9 @@ var memberCount atomic.Int64
 //
 // Every member advertises the same URLs, whatever ports it listens on. As ids
 // are derived from them, two members answer with equal cluster and member ids
-// and their answers can be compared without masking ids.
+// and their answers can be compared without masking ids. Another etcd may
+// listen on those URLs, so a test whose client follows the member list must
+// override --advertise-client-urls.
 type Member struct {
 	Name       string   // in failure messages: "real" or "ours"
 	Binary     string   // the server's executable; may change between starts
@@ -49,8 +51,8 @@ func NewMember(tb testing.TB, name, binary string, flags ...string) *Member {
 		Name:       name,
 		Binary:     binary,
 		Dir:        filepath.Join(dir, "data"),
-		ClientPort: FreePort(tb),
-		PeerPort:   FreePort(tb),
+		ClientPort: ReservePort(tb),
+		PeerPort:   ReservePort(tb),
 		Flags:      flags,
 		LogPath:    filepath.Join(dir, fmt.Sprintf("%s-%d.log", name, memberCount.Add(1))),
 	}
@@ -77,6 +79,25 @@ func StartSubject(tb testing.TB, flags ...string) *Member {
 	m := NewMember(tb, "ours", Subject(), flags...)
 	m.Start(tb)
 	return m
+}
+
+// StartBoth starts a fresh real etcd and a fresh server under test at the same time.
+func StartBoth(tb testing.TB, flags ...string) (real, ours *Member) {
+	tb.Helper()
+	real, ours = NewMember(tb, "real", Reference(), flags...), NewMember(tb, "ours", Subject(), flags...)
+	StartAll(tb, real, ours)
+	return real, ours
+}
+
+// StartAll starts members at the same time, and waits until all serve clients.
+func StartAll(tb testing.TB, members ...*Member) {
+	tb.Helper()
+	for _, m := range members {
+		m.Launch(tb)
+	}
+	for _, m := range members {
+		m.AwaitReady(tb)
+	}
 }
 
 // Endpoint is host:port of the client listener.
@@ -127,9 +148,9 @@ func (m *Member) Terminate(tb testing.TB) (took time.Duration) {
 	tb.Helper()
 	began := time.Now()
 	m.process.Signal(syscall.SIGTERM)
-	if !m.process.AwaitExit(30 * time.Second) {
+	if !m.process.AwaitExit(patience) {
 		m.Kill()
-		tb.Fatalf("%s ignored SIGTERM for 30 s", m.Name)
+		tb.Fatalf("%s ignored SIGTERM for %v", m.Name, patience)
 	}
 	return time.Since(began)
 }

@@ -18,7 +18,8 @@ func Needs(tb testing.TB, programs ...string) {
 // NeedsNamespaces skips a test unless it may give processes a world of their own.
 func NeedsNamespaces(tb testing.TB) {
 	tb.Helper()
+	Needs(tb, "unshare")
 	if out, err := exec.Command("unshare", "--pid", "--ipc", "--net", "--fork", "--mount-proc", "true").CombinedOutput(); err != nil {
-		tb.Skipf("namespaces take root: %v: %s", err, out)
+		tb.Skipf("the right to create namespaces is missing (run as root): %v: %s", err, out)
 	}
 }

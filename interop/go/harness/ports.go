@@ -2,45 +2,73 @@ package harness
 
 import (
 	"fmt"
-	"math/rand/v2"
-	"net"
-	"sync"
+	"syscall"
 	"testing"
 )
 
-var (
-	portsMutex sync.Mutex
-	portsTaken = map[int]bool{}
-)
-
-// FreePort is a loopback port that nobody listens on. It lies below the
-// kernel's ephemeral range, so that no outgoing connection takes it while a
-// member is down between two starts.
-func FreePort(tb testing.TB) int {
+// ReservePort reserves a port of 127.0.0.1 until the test ends.
+//
+// A reservation is a socket that is bound with SO_REUSEADDR and does not listen.
+// Linux gives its port neither to another socket that binds port 0 nor to an
+// outgoing connection. A server can still listen on the port, because Go and
+// Java set SO_REUSEADDR on listeners. While no server listens, connections to
+// the port are refused.
+func ReservePort(tb testing.TB) int {
 	tb.Helper()
-	portsMutex.Lock()
-	defer portsMutex.Unlock()
-	for range 1000 {
-		port := 11000 + rand.IntN(20000)
-		if portsTaken[port] {
-			continue
-		}
-		if !IsFree(port) {
-			continue
-		}
-		portsTaken[port] = true
-		return port
+	socket, port, err := reserve(0)
+	if err != nil {
+		tb.Fatal(err)
 	}
-	tb.Fatal("no free port on 127.0.0.1")
-	return 0
+	tb.Cleanup(func() { syscall.Close(socket) })
+	return port
 }
 
-// IsFree tells whether nobody listens on a loopback port.
-func IsFree(port int) bool {
-	listener, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
+// ReservePortPair reserves two consecutive ports, and returns the first.
+func ReservePortPair(tb testing.TB) (port int) {
+	tb.Helper()
+	Await(tb, "two consecutive ports", func() error {
+		first, chosen, err := reserve(0)
+		if err != nil {
+			return err
+		}
+		second, _, err := reserve(chosen + 1)
+		if err != nil {
+			syscall.Close(first)
+			return err
+		}
+		tb.Cleanup(func() {
+			syscall.Close(first)
+			syscall.Close(second)
+		})
+		port = chosen
+		return nil
+	})
+	return port
+}
+
+// ReserveAddress is host:port of a reserved port.
+func ReserveAddress(tb testing.TB) string {
+	tb.Helper()
+	return fmt.Sprintf("127.0.0.1:%d", ReservePort(tb))
+}
+
+// reserve binds a new socket to a port. For port 0 the kernel chooses the port.
+func reserve(wanted int) (socket, port int, err error) {
+	socket, err = syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
 	if err != nil {
-		return false
+		return 0, 0, fmt.Errorf("reserving a port: %w", err)
 	}
-	listener.Close()
-	return true
+	var bound syscall.Sockaddr
+	err = syscall.Bind(socket, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}, Port: wanted})
+	if err == nil { // after the bind, so that no other socket shares the port
+		err = syscall.SetsockoptInt(socket, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1)
+	}
+	if err == nil {
+		bound, err = syscall.Getsockname(socket)
+	}
+	if err != nil {
+		syscall.Close(socket)
+		return 0, 0, fmt.Errorf("reserving port %d: %w", wanted, err)
+	}
+	return socket, bound.(*syscall.SockaddrInet4).Port, nil
 }

@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"fmt"
 	"path/filepath"
 	"testing"
 
@@ -17,7 +16,7 @@ type Proxy struct {
 // StartProxy runs one of these services in front of a member.
 func (m *Member) StartProxy(tb testing.TB, service string, flags ...string) Proxy {
 	tb.Helper()
-	address := fmt.Sprintf("127.0.0.1:%d", FreePort(tb))
+	address := ReserveAddress(tb)
 	dir := tb.TempDir()
 	commandLine := []string{Subject(), service, "start", "--listen-addr=" + address, "--endpoints=" + m.Endpoint()}
 	ready := "ready to proxy client requests"

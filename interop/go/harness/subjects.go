@@ -6,10 +6,6 @@ import (
 	"testing"
 )
 
-// SteadyLeader is a flag for clusters whose requests must all succeed: by
-// default a stall of one second brings an election, in which proposals are lost.
-const SteadyLeader = "--election-timeout=4000"
-
 // StartSubjects starts a fresh cluster of n servers under test. Unlike a
 // member that is alone, each advertises where it listens.
 func StartSubjects(tb testing.TB, n int) []*Member {

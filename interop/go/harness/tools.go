@@ -102,26 +102,16 @@ func Subject() string {
 }
 
 // SubjectTool is the path of a command line tool under test, etcdctl or etcdutl:
-// KVORUM_ETCDCTL and KVORUM_ETCDUTL, or else the repository's own. It is ""
-// where there is none.
+// KVORUM_ETCDCTL and KVORUM_ETCDUTL, or else the repository's own.
 func SubjectTool(name string) string {
-	path := os.Getenv("KVORUM_" + strings.ToUpper(name))
-	if path == "" {
-		path = filepath.Join(Root(), "bin", name)
+	if path := os.Getenv("KVORUM_" + strings.ToUpper(name)); path != "" {
+		return path
 	}
-	if _, err := os.Stat(path); err != nil {
-		return ""
-	}
-	return path
+	return filepath.Join(Root(), "bin", name)
 }
 
-// Both is the real Go tool and, where there is one, ours.
-func Both(name string) []string {
-	if ours := SubjectTool(name); ours != "" {
-		return []string{Tool(name), ours}
-	}
-	return []string{Tool(name)}
-}
+// Both is the real Go tool and ours.
+func Both(name string) []string { return []string{Tool(name), SubjectTool(name)} }
 
 // SubjectIsReal tells whether the subject is a Go program: the real etcd. Only
 // tests of what Kvorum deliberately does better than etcd may ask.

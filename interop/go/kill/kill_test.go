@@ -16,10 +16,11 @@ import (
 const patience = 60 * time.Second
 
 func TestNothingAcknowledgedIsLostByKills(t *testing.T) {
-	seed, kills := harness.Seed(t), harness.Count(t, "KVORUM_KILLS", 20, 20)
+	seed, kills := harness.Seed(t), harness.Count(t, "KVORUM_KILLS", 6, 60)
 	random := rand.New(rand.NewPCG(uint64(seed), 9))
 	m := harness.NewMember(t, "ours", harness.Subject(), "--snapshot-count=500", "--snapshot-catchup-entries=200")
 	h, began, writes := harness.NewHistory(), time.Now(), 0
+	killedStarting := 0
 	m.Start(t)
 	for life := 0; life < kills; life++ {
 		_, wait := h.Follow(t, m)
@@ -30,7 +31,8 @@ func TestNothingAcknowledgedIsLostByKills(t *testing.T) {
 		m.Kill()
 		acknowledged := w.stop()
 		wait()
-		if random.IntN(4) == 0 && life+1 < kills { // die again while starting
+		if (random.IntN(4) == 0 || life == 3) && life+1 < kills { // die again while starting, at least once
+			killedStarting++
 			life++
 			m.Launch(t)
 			time.Sleep(time.Duration(random.IntN(600)) * time.Millisecond)
@@ -43,8 +45,8 @@ func TestNothingAcknowledgedIsLostByKills(t *testing.T) {
 			t.Fatalf("after kill %d", life+1)
 		}
 	}
-	fmt.Printf("%d kills, %d acknowledged writes, %d revisions, watch resumed %d times, %v\n",
-		kills, writes, h.Newest(), h.Resumed(), time.Since(began).Round(time.Second))
+	fmt.Printf("%d kills, %d of them while starting, %d acknowledged writes, %d revisions, watch resumed %d times, %v\n",
+		kills, killedStarting, writes, h.Newest(), h.Resumed(), time.Since(began).Round(time.Second))
 	finish(t, m, h)
 }
 

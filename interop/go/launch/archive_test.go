@@ -58,7 +58,7 @@ func archive(t *testing.T) string {
 	archives, err := filepath.Glob(filepath.Join(harness.Root(), "dist", "target", "kvorum-*.tar.gz"))
 	must(t, err)
 	if len(archives) != 1 {
-		t.Skipf("mvn package makes one archive; there are %d", len(archives))
+		t.Skipf("needs the one archive that mvn package leaves in dist/target; there are %d", len(archives))
 	}
 	return archives[0]
 }
@@ -82,7 +82,7 @@ func unpacked(t *testing.T) string {
 func bare(t *testing.T, program, writable string, env ...string) string {
 	t.Helper()
 	if os.Getuid() != 0 || exec.Command("unshare", "--mount", "true").Run() != nil {
-		t.Skip("only root can take a program's rights away like this")
+		t.Skip("needs root and unshare, to take a program's rights away")
 	}
 	must(t, os.Chown(writable, nobody, nobody))
 	script := fmt.Sprintf(`#!/bin/sh
@@ -104,8 +104,7 @@ exec unshare --mount sh -euc '
 func mustAnswer(t *testing.T, m *harness.Member) {
 	t.Helper()
 	for _, words := range [][]string{{"put", "greeting", "hello"}, {"get", "greeting"}} {
-		o := harness.Run(patience, "", nil,
-			append([]string{harness.Tool("etcdctl"), "--endpoints=" + m.Endpoint()}, words...)...)
+		o := harness.Run(patience, "", nil, harness.Etcdctl(m.Endpoint(), words...)...)
 		if o.Status != 0 || words[0] == "get" && o.Stdout != "greeting\nhello\n" {
 			t.Fatalf("%v: status %d\n%s%s", words, o.Status, o.Stdout, o.Stderr)
 		}

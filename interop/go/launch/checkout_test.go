@@ -211,8 +211,7 @@ func TestAMemberServesOnWhileItsBuildIsReplaced(t *testing.T) {
 	// asks for classes that it had no use for yet
 	mustAnswer(t, m)
 	for _, words := range [][]string{{"defrag"}, {"lease", "grant", "60"}, {"snapshot", "save", c.path("snapshot")}} {
-		o := harness.Run(patience, "", nil,
-			append([]string{harness.Tool("etcdctl"), "--endpoints=" + m.Endpoint()}, words...)...)
+		o := harness.Run(patience, "", nil, harness.Etcdctl(m.Endpoint(), words...)...)
 		if o.Status != 0 {
 			t.Errorf("%v: status %d\n%s", words, o.Status, o.Stderr)
 		}
@@ -235,7 +234,7 @@ func TestAMachineThatCannotBuildSaysWhatIsMissing(t *testing.T) {
 	} {
 		t.Run(text, func(t *testing.T) {
 			if _, err := os.Stat(hidden); err != nil || os.Getuid() != 0 {
-				t.Skip("only root can hide " + hidden)
+				t.Skipf("needs root and the directory %s, to hide it", hidden)
 			}
 			c := newCheckout(t)
 			must(t, os.RemoveAll(c.path("tools")))

@@ -1,6 +1,7 @@
 package launch
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -14,26 +15,42 @@ import (
 )
 
 // playground is bin/cluster beside the server under test, with data of its own.
+// bin/cluster uses etcd's usual ports, so it runs in a network namespace of its own.
 type playground struct {
-	t    *testing.T
-	home string
+	t       *testing.T
+	home    string
+	network string // the path of the namespace
 }
 
 func newPlayground(t *testing.T) playground {
+	harness.Needs(t, "ip", "nsenter", "pgrep")
+	harness.NeedsNamespaces(t)
 	home := openDir(t)
+	holder := harness.Launch(t, []string{"unshare", "--net", "sh", "-c", "ip link set lo up && echo ready && exec sleep infinity"},
+		nil, filepath.Join(t.TempDir(), "log"))
+	must(t, holder.AwaitLog("ready", patience))
 	sh(t, `
 mkdir "$2/bin"
 cp "$1/bin/cluster" "$2/bin"
 printf '#!/bin/sh\nexec "%s" "$@"\n' "$3" >"$2/bin/etcd"
 chmod +x "$2/bin/etcd"`, harness.Root(), home, harness.Subject())
-	return playground{t, home}
+	return playground{t, home, fmt.Sprintf("/proc/%d/ns/net", holder.Pid())}
+}
+
+// inside is a command line that runs another in the playground's network.
+func (p playground) inside(commandLine ...string) []string {
+	return append([]string{"nsenter", "--net=" + p.network}, commandLine...)
 }
 
 // start starts it and waits until it serves.
 func (p playground) start() (cluster *harness.Process, endpoints string) {
 	p.t.Helper()
-	log := filepath.Join(p.home, fmt.Sprintf("said-%d", harness.FreePort(p.t)))
-	cluster = harness.Launch(p.t, []string{filepath.Join(p.home, "bin", "cluster")}, nil, log)
+	log := filepath.Join(p.t.TempDir(), "log")
+	cluster = harness.Launch(p.t, p.inside(filepath.Join(p.home, "bin", "cluster")), nil, log)
+	p.t.Cleanup(func() { // a failed test leaves no members behind
+		cluster.Signal(syscall.SIGINT)
+		cluster.AwaitExit(patience)
+	})
 	must(p.t, cluster.AwaitLog("leads, as process", patience))
 	return cluster, p.find(cluster, `ETCDCTL_ENDPOINTS=(.*)`)
 }
@@ -49,7 +66,7 @@ func (p playground) find(cluster *harness.Process, pattern string) string {
 }
 
 func (p playground) tryEtcdctl(endpoints string, words ...string) harness.Outcome {
-	return harness.Run(patience, "", nil, append([]string{harness.Tool("etcdctl"), "--endpoints=" + endpoints}, words...)...)
+	return harness.RunAcrossElections(p.t, p.inside(harness.Etcdctl(endpoints, words...)...))
 }
 
 func (p playground) etcdctl(endpoints string, words ...string) string {
@@ -84,7 +101,7 @@ func TestAClusterToPlayWith(t *testing.T) {
 	await(t, "somebody else leads", func() bool {
 		return p.find(cluster, `leads, as process (\d+)`) != strconv.Itoa(leader)
 	})
-	second := harness.Run(patience, "", nil, filepath.Join(p.home, "bin", "cluster"))
+	second := harness.Run(patience, "", nil, p.inside(filepath.Join(p.home, "bin", "cluster"))...)
 	if second.Status != 1 || !strings.Contains(second.Stderr, "does it run already?") {
 		t.Errorf("a second one on the same data: %+v", second)
 	}
@@ -112,7 +129,7 @@ func TestAClusterSaysWhyItCannotStart(t *testing.T) {
 		{"--log-outputs=" + file, "read from the members' logs"},
 		{"--no-such-flag", "no-such-flag"},
 	} {
-		o := harness.Run(patience, "", nil, filepath.Join(p.home, "bin", "cluster"), c.words)
+		o := harness.Run(patience, "", nil, p.inside(filepath.Join(p.home, "bin", "cluster"), c.words)...)
 		if o.Status != 1 || !strings.Contains(o.Stderr, c.text) {
 			t.Errorf("%s: %+v", c.words, o)
 		}
@@ -125,8 +142,12 @@ func TestAClusterGoesOnWithoutARemovedMember(t *testing.T) {
 	members := p.etcdctl(endpoints, "member", "list")
 	id := regexp.MustCompile(`(\w+), started, m3,`).FindStringSubmatch(members)[1]
 	others := endpoints[:strings.LastIndex(endpoints, ",")]
-	await(t, "the members have been connected for long enough to let one go", func() bool {
-		return p.tryEtcdctl(others, "member", "remove", id).Status == 0
+	harness.Await(t, "the members to be connected for long enough to let one go", func() error {
+		// A removal that meets an election may fail and still take effect.
+		if o := p.tryEtcdctl(others, "member", "remove", id); o.Status != 0 && !strings.Contains(o.Stderr, "member not found") {
+			return errors.New(o.Stderr)
+		}
+		return nil
 	})
 	must(t, cluster.AwaitLog("m3 was removed from the cluster", patience))
 	p.mustEnd(cluster)

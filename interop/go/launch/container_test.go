@@ -40,7 +40,7 @@ func needsContainers(t *testing.T) {
 ln -s usr/lib usr/lib64 bundle/rootfs`, dir)
 	trial := pod{command: []string{"/usr/bin/true"}, volumes: map[string]string{"/usr": "/usr"}, memoryBytes: 64 << 20}
 	if c := trial.run(t, filepath.Join(dir, "bundle")); !c.AwaitExit(patience) || c.Status() != 0 {
-		t.Skipf("this machine runs no containers: %s", c.Output())
+		t.Skipf("needs a machine on which runc can run a container with a memory limit: %s", c.Output())
 	}
 }
 

@@ -61,6 +61,7 @@ func etcdctlIn(t *testing.T, c container, words ...string) string {
 }
 
 func TestTheImageRunsThePodOfKubeadm(t *testing.T) {
+	harness.LongTier(t)
 	harness.Needs(t, "openssl")
 	needsContainers(t)
 	image := filepath.Join(t.TempDir(), "an image.tar")

@@ -53,14 +53,14 @@ func medianCost(t *testing.T, runs int, env []string, commandLine ...string) cos
 // TestScriptsCanCallTheToolsAThousandTimes shows what a call costs, beside the
 // real tool's. That is a matter of the start-up cache, which the JVM passes over
 // without a word when it does not fit: with it, a put takes two thirds at most
-// of the processor time that it takes without.
+// of the processor time that it takes without. Only the long tier compares the times.
 func TestScriptsCanCallTheToolsAThousandTimes(t *testing.T) {
 	ours := harness.SubjectTool("etcdctl")
-	if ours == "" || strings.HasPrefix(ours, harness.Tool("")) {
-		t.Skip("there is no etcdctl of ours")
+	if strings.HasPrefix(ours, harness.Tool("")) {
+		t.Skip("needs Kvorum's etcdctl as the tool under test")
 	}
 	server := harness.StartSubject(t)
-	runs := harness.Count(t, "KVORUM_STARTS", 20, 20)
+	runs := harness.Count(t, "KVORUM_STARTS", 1, 20)
 	commands := [][]string{
 		{"put", "key", "value", "--endpoints=" + server.Endpoint()},
 		{"get", "key", "--endpoints=" + server.Endpoint()},
@@ -81,6 +81,10 @@ func TestScriptsCanCallTheToolsAThousandTimes(t *testing.T) {
 	t.Log("\n" + table)
 
 	put := append([]string{ours}, commands[0]...)
+	costOf(t, []string{mustUseCache}, put...)
+	if !harness.IsLongTier() {
+		return
+	}
 	var cached, plain time.Duration
 	const turns = 9
 	for range turns { // in turns, so that a change in the machine's speed meets both

@@ -11,7 +11,7 @@ import (
 func TestSystemdTakesTheUnitAndMakesItsUser(t *testing.T) {
 	harness.Needs(t, "systemd-analyze", "systemd-sysusers", "systemctl")
 	if os.Getuid() != 0 {
-		t.Skip("only root makes users")
+		t.Skip("needs root, to create a user")
 	}
 	root := t.TempDir()
 	sh(t, `cd "$1"

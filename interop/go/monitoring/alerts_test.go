@@ -16,6 +16,7 @@ import (
 var metricName = regexp.MustCompile(`\b(etcd|grpc_server|kvorum|process)_\w+`)
 
 func TestEachAlertFiresInItsTroubleAndInNoOther(t *testing.T) {
+	harness.LongTier(t)
 	harness.Needs(t, "promtool")
 	if o := harness.Run(patience, "", nil, "promtool", "test", "rules", "testdata/troubles.yml"); o.Status != 0 {
 		t.Errorf("status %d\n%s%s", o.Status, o.Stdout, o.Stderr)
@@ -24,6 +25,7 @@ func TestEachAlertFiresInItsTroubleAndInNoOther(t *testing.T) {
 
 // An alert that takes minutes to fire counts here once it is pending.
 func TestAlertsFollowAClusterIntoTrouble(t *testing.T) {
+	harness.LongTier(t)
 	harness.Needs(t, "prometheus")
 	t.Parallel()
 	members := harness.StartSubjects(t, 3)

@@ -67,6 +67,7 @@ func queriesOfOurs(t *testing.T) (queries []string) {
 }
 
 func TestEveryQueryOfEtcdsDashboardAndOfOursHasData(t *testing.T) {
+	harness.LongTier(t)
 	harness.Needs(t, "prometheus")
 	t.Parallel()
 	members := harness.StartSubjects(t, 3)

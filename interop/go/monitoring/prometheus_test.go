@@ -42,7 +42,7 @@ func shipped(name string) string { return filepath.Join(harness.Root(), "dist", 
 // scrape starts a Prometheus with our alerts, and waits until it has reached all members.
 func scrape(t *testing.T, members []*harness.Member) prometheus {
 	t.Helper()
-	dir, address := t.TempDir(), fmt.Sprintf("127.0.0.1:%d", harness.FreePort(t))
+	dir, address := t.TempDir(), harness.ReserveAddress(t)
 	file := filepath.Join(dir, "prometheus.yml")
 	must(t, os.WriteFile(file, fmt.Appendf(nil, configuration, shipped("alerts.yml"), harness.Endpoints(members)), 0o644))
 	process := harness.Launch(t, []string{

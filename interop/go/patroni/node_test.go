@@ -73,8 +73,8 @@ func launch(t *testing.T, name string, members []*harness.Member) *node {
 	must(t, err)
 	t.Cleanup(func() { harness.Await(t, "the end of "+name, func() error { return os.RemoveAll(dir) }) })
 	must(t, os.Chown(dir, nobody, nobody))
-	n := &node{name: name, file: filepath.Join(dir, "patroni.yml"), port: harness.FreePort(t)}
-	text := fmt.Appendf(nil, configuration, name, harness.Endpoints(members), harness.FreePort(t), n.port, postgres(""), dir)
+	n := &node{name: name, file: filepath.Join(dir, "patroni.yml"), port: harness.ReservePort(t)}
+	text := fmt.Appendf(nil, configuration, name, harness.Endpoints(members), harness.ReservePort(t), n.port, postgres(""), dir)
 	must(t, os.WriteFile(n.file, text, 0o644))
 	n.process = harness.Launch(t, []string{
 		"unshare", "--pid", "--ipc", "--mount-proc", "--kill-child", "--wd=" + dir,

@@ -21,6 +21,7 @@ func TestPatroniKeepsAPrimaryThoughOurLeaderIsKilledAtEachStep(t *testing.T) {
 // live takes two nodes through their life, on a cluster of that size to which
 // harm is done as each step begins.
 func live(t *testing.T, size int, harm func(*testing.T, []*harness.Member)) {
+	harness.LongTier(t)
 	harness.Needs(t, "/usr/bin/patroni", postgres("postgres"))
 	harness.NeedsNamespaces(t)
 	t.Parallel() // half of the time goes in waiting for a lease to end

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -12,14 +14,22 @@ import (
 )
 
 // letsIn tells whether curl is answered at an address when it shows a certificate, or none.
-func letsIn(t *testing.T, address string, ca *authority, shown pair, options ...string) bool {
+// If curl is not answered, the member must log that it has refused the certificate.
+func letsIn(t *testing.T, m *harness.Member, address string, ca *authority, shown pair, options ...string) bool {
 	t.Helper()
 	harness.Needs(t, "curl")
 	line := append([]string{"curl", "-fs", "--noproxy", "*", "--cacert", ca.File, "https://" + address + "/version"}, options...)
 	if shown != (pair{}) {
 		line = append(line, "--cert", shown.Cert, "--key", shown.Key)
 	}
-	return harness.Run(patience, "", nil, line...).Status == 0
+	from := len(m.Process().Output())
+	o := harness.Run(patience, "", nil, line...)
+	if o.Status != 0 {
+		harness.Await(t, fmt.Sprintf("the reason why curl ended with status %d", o.Status), func() error {
+			return rejection(m, from, byTheServer)
+		})
+	}
+	return o.Status == 0
 }
 
 // joined is a new file with what all these hold.
@@ -83,7 +93,7 @@ func TestBothHoldAuthoritiesToTheirLimits(t *testing.T) {
 		m.Start(t)
 		for name, v := range visitors {
 			for _, version := range []string{"1.2", "1.3"} {
-				if letsIn(t, m.Endpoint(), ca, v.shown, "--tlsv"+version, "--tls-max", version) != v.in {
+				if letsIn(t, m, m.Endpoint(), ca, v.shown, "--tlsv"+version, "--tls-max", version) != v.in {
 					t.Errorf("%s over TLS %s: a client %s: let in %v", m.Name, version, name, !v.in)
 				}
 			}
@@ -94,14 +104,14 @@ func TestBothHoldAuthoritiesToTheirLimits(t *testing.T) {
 func TestARevokedCertificateIsRefusedWhereHTTPHasAPortOfItsOwn(t *testing.T) {
 	ca := newAuthority(t, "ca")
 	server, alice, revoked := ca.issue(t, "server", loopback, nil), ca.issue(t, "alice", nil, nil), ca.issue(t, "bob", nil, nil)
-	pages := fmt.Sprintf("127.0.0.1:%d", harness.FreePort(t))
+	pages := harness.ReserveAddress(t)
 	m := overTLS(t, "ours", harness.Subject(), "--cert-file="+server.Cert, "--key-file="+server.Key, "--client-cert-auth",
 		"--trusted-ca-file="+ca.File, "--client-crl-file="+ca.revoke(t, revoked), "--listen-client-http-urls=https://"+pages)
 	m.Start(t)
-	for _, v := range []visitor{{alice, true}, {revoked, false}} {
-		o := over(harness.Tool("etcdctl"), m, patienceFor(v.in), "--cacert="+ca.File, "--cert="+v.shown.Cert, "--key="+v.shown.Key, "get", "a")
-		if calls, reads := o.Status == 0, letsIn(t, pages, ca, v.shown); calls != v.in || reads != v.in {
-			t.Errorf("let in by gRPC %v, by HTTP %v, want %v", calls, reads, v.in)
+	for shown, refusal := range map[pair]*regexp.Regexp{alice: nil, revoked: isRevoked} {
+		mustFare(t, "gRPC", harness.Tool("etcdctl"), m, refusal, "--cacert="+ca.File, "--cert="+shown.Cert, "--key="+shown.Key, "get", "a")
+		if in := letsIn(t, m, pages, ca, shown); in != (refusal == nil) {
+			t.Errorf("let in by HTTP %v, want %v", in, !in)
 		}
 	}
 }
@@ -116,15 +126,21 @@ func TestBothLetTheSamePeersIn(t *testing.T) {
 		"--peer-crl-file=" + ca.revoke(t, revoked): {{member, true}, {revoked, false}},
 		"--peer-skip-client-san-verification":      {{elsewhere, true}},
 	} {
-		for _, binary := range []string{harness.Reference(), harness.Subject()} {
-			m := cluster(t, append(peerFlags(member, ca.File), flag), binary)[0]
-			for i, v := range visitors {
-				if letsIn(t, fmt.Sprintf("127.0.0.1:%d", m.PeerPort), ca, v.shown, "--http1.1") != v.in {
-					t.Errorf("%s %s: peer %d: let in %v", binary, flag, i, !v.in)
-				}
+		name, _, _ := strings.Cut(flag[2:], "=")
+		t.Run(name, func(t *testing.T) {
+			if name != "peer-cert-allowed-cn" {
+				harness.LongTier(t)
 			}
-			m.Kill()
-		}
+			for _, binary := range []string{harness.Reference(), harness.Subject()} {
+				m := cluster(t, append(peerFlags(member, ca.File), flag), binary)[0]
+				for i, v := range visitors {
+					if letsIn(t, m, fmt.Sprintf("127.0.0.1:%d", m.PeerPort), ca, v.shown, "--http1.1") != v.in {
+						t.Errorf("%s %s: peer %d: let in %v", binary, flag, i, !v.in)
+					}
+				}
+				m.Kill()
+			}
+		})
 	}
 }
 

@@ -56,7 +56,7 @@ func TestTheGoClientIsServedOverEachVersionWithAndWithoutACertificate(t *testing
 			t.Run(fmt.Sprintf("%s a certificate, %s", name, tls.VersionName(version)), func(t *testing.T) {
 				converse(t, dial(t, m, version, ca, shown))
 				number := strings.TrimPrefix(tls.VersionName(version), "TLS ")
-				if letsIn(t, m.Endpoint(), ca, pair{}, "--tlsv"+number, "--tls-max", number) != (shown == nil) {
+				if letsIn(t, m, m.Endpoint(), ca, pair{}, "--tlsv"+number, "--tls-max", number) != (shown == nil) {
 					t.Error("curl without a certificate fares otherwise")
 				}
 			})

@@ -15,7 +15,7 @@ import (
 // TestTenThousandUnfinishedHandshakesAreInNobodysWay has a crowd that connects
 // and says nothing, half of a greeting, or all of it, and then no more.
 func TestTenThousandUnfinishedHandshakesAreInNobodysWay(t *testing.T) {
-	count := harness.Count(t, "KVORUM_HANDSHAKES", 10_000, 10_000)
+	count := harness.Count(t, "KVORUM_HANDSHAKES", 2_000, 10_000) // a member keeps 1,000 at most
 	ca := newAuthority(t, "ca")
 	server := ca.issue(t, "server", loopback, nil)
 	m := overTLS(t, "ours", harness.Subject(), "--cert-file="+server.Cert, "--key-file="+server.Key)
@@ -48,7 +48,7 @@ func TestTenThousandUnfinishedHandshakesAreInNobodysWay(t *testing.T) {
 	if grown > 256<<20 {
 		t.Errorf("they took %d MB", grown>>20)
 	}
-	if slowest > 10*time.Second { // by then the crowd's own deadlines would have made room
+	if harness.IsLongTier() && slowest > 10*time.Second { // by then the crowd's own deadlines would have made room
 		t.Errorf("others waited %v", slowest)
 	}
 }

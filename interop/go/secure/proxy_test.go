@@ -1,7 +1,6 @@
 package secure
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
@@ -17,7 +16,7 @@ func TestAProxyLendsItsClientsNoName(t *testing.T) {
 	m.Start(t)
 	for _, program := range []string{harness.Reference(), harness.Subject()} {
 		o := harness.Run(patience, "", nil, program, "grpc-proxy", "start", "--endpoints="+m.Endpoint(),
-			fmt.Sprintf("--listen-addr=127.0.0.1:%d", harness.FreePort(t)),
+			"--listen-addr="+harness.ReserveAddress(t),
 			"--cacert="+ca.File, "--cert="+named.Cert, "--key="+named.Key)
 		if o.Status != 1 || !strings.Contains(o.Stderr, "cert has non empty Common Name (root): "+named.Cert) {
 			t.Errorf("%s ends with %d:\n%s", program, o.Status, o.Stderr)

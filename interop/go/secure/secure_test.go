@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -26,20 +27,12 @@ func overTLS(t *testing.T, name, binary string, flags ...string) *harness.Member
 	return m
 }
 
-// patienceFor is long for who will be answered: a slow machine is no refusal.
-func patienceFor(answered bool) time.Duration {
-	if answered {
-		return patience
-	}
-	return 2 * time.Second
-}
-
 // over runs an etcdctl over TLS.
 func over(tool string, m *harness.Member, timeout time.Duration, words ...string) harness.Outcome {
 	common := []string{
-		tool, "--endpoints=https://" + m.Endpoint(), fmt.Sprintf("--command-timeout=%v", timeout),
+		tool, "--endpoints=https://" + m.Endpoint(), fmt.Sprintf("--dial-timeout=%v", timeout), fmt.Sprintf("--command-timeout=%v", timeout),
 	}
-	return harness.Run(patience, "", nil, append(common, words...)...)
+	return harness.Run(2*patience, "", nil, append(common, words...)...)
 }
 
 func mustServe(t *testing.T, m *harness.Member, words ...string) string {
@@ -56,19 +49,19 @@ func TestBothLetTheSameClientsIn(t *testing.T) {
 	server := ca.issue(t, "server", loopback, nil)
 	revoked := ca.issue(t, "revoked", nil, nil)
 	cases := []struct {
-		name  string
-		shown pair
-		in    bool
+		name    string
+		shown   pair
+		refusal *regexp.Regexp // nil for a client that is let in
 	}{
-		{"a client that the authority vouches for", ca.issue(t, "alice", nil, nil), true},
-		{"one of another authority", stranger.issue(t, "alice", nil, nil), false},
+		{"a client that the authority vouches for", ca.issue(t, "alice", nil, nil), nil},
+		{"one of another authority", stranger.issue(t, "alice", nil, nil), regexp.MustCompile("signed by unknown authority")},
 		{"one whose certificate has expired", ca.issue(t, "alice", nil, func(c *x509.Certificate) {
 			c.NotAfter = time.Now().Add(-time.Second)
-		}), false},
+		}), regexp.MustCompile("certificate has expired")},
 		{"one whose certificate is for servers alone", ca.issue(t, "alice", nil, func(c *x509.Certificate) {
 			c.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
-		}), false},
-		{"one whose certificate was taken back", revoked, false},
+		}), regexp.MustCompile("incompatible key usage")},
+		{"one whose certificate was taken back", revoked, isRevoked},
 	}
 	crl := ca.revoke(t, revoked)
 	for _, m := range []*harness.Member{
@@ -79,10 +72,7 @@ func TestBothLetTheSameClientsIn(t *testing.T) {
 		m.Start(t)
 		for _, c := range cases {
 			for _, tool := range harness.Both("etcdctl") {
-				o := over(tool, m, patienceFor(c.in), "--cacert="+ca.File, "--cert="+c.shown.Cert, "--key="+c.shown.Key, "get", "a")
-				if (o.Status == 0) != c.in {
-					t.Errorf("%s: %s with %s: let in %v, want %v\n%s", m.Name, c.name, tool, o.Status == 0, c.in, o.Stderr)
-				}
+				mustFare(t, c.name, tool, m, c.refusal, "--cacert="+ca.File, "--cert="+c.shown.Cert, "--key="+c.shown.Key, "get", "a")
 			}
 		}
 		if !strings.Contains(m.LogTail(200), "rejected connection on client endpoint") {
@@ -103,11 +93,12 @@ func TestBothToolsTrustTheSameServers(t *testing.T) {
 			"--cacert=" + ca.File: shown == here, "--cacert=" + stranger.File: false,
 			"--insecure-transport=false": false, "--insecure-skip-tls-verify": true,
 		} {
+			refusal := byTheClient
+			if trusted {
+				refusal = nil
+			}
 			for _, tool := range harness.Both("etcdctl") {
-				if o := over(tool, m, patienceFor(trusted), flag, "get", "a"); (o.Status == 0) != trusted {
-					t.Errorf("%s %s at a server that shows %s: trusted %v, want %v\n%s",
-						tool, flag, shown.Cert, o.Status == 0, trusted, o.Stderr)
-				}
+				mustFare(t, flag+" for a server that shows "+shown.Cert, tool, m, refusal, flag, "get", "a")
 			}
 		}
 	}
@@ -147,6 +138,9 @@ func TestMembersOfBothKindsTrustEachOther(t *testing.T) {
 		"by certificates of their own": {"--peer-auto-tls"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "by an authority" {
+				harness.LongTier(t)
+			}
 			members := cluster(t, flags, harness.Reference(), harness.Subject(), harness.Subject())
 			for i, m := range members {
 				key := fmt.Sprintf("key-%d", i)
@@ -163,7 +157,8 @@ func TestMembersOfBothKindsTrustEachOther(t *testing.T) {
 
 func run(t *testing.T, m *harness.Member, words ...string) string {
 	t.Helper()
-	o := harness.Run(patience, "", nil, harness.Etcdctl(m.Endpoint(), words...)...)
+	// The errors are those of a repeated "user add", "role add" and "auth enable".
+	o := harness.RunAcrossElections(t, harness.Etcdctl(m.Endpoint(), words...), "name already exists", "user name is empty")
 	if o.Status != 0 {
 		t.Fatalf("etcdctl %v at %s:\n%s%s\n%s", words, m.Name, o.Stdout, o.Stderr, m.LogTail(5))
 	}
@@ -180,16 +175,13 @@ func cluster(t *testing.T, flags []string, binaries ...string) []*harness.Member
 		url := fmt.Sprintf("https://127.0.0.1:%d", m.PeerPort)
 		m.Flags = append([]string{
 			"--name=" + m.Name, "--listen-peer-urls=" + url, "--initial-advertise-peer-urls=" + url,
-			"--advertise-client-urls=http://" + m.Endpoint(), harness.SteadyLeader,
+			"--advertise-client-urls=http://" + m.Endpoint(),
 		}, flags...)
 		members, initial = append(members, m), append(initial, m.Name+"="+url)
 	}
 	for _, m := range members {
 		m.Flags = append(m.Flags, "--initial-cluster="+strings.Join(initial, ","))
-		m.Launch(t)
 	}
-	for _, m := range members {
-		m.AwaitReady(t)
-	}
+	harness.StartAll(t, members...)
 	return members
 }

@@ -28,7 +28,7 @@ func mustKnow(t *testing.T, m *harness.Member, users ...string) {
 			"--user=U:wrong get U": "authentication failed", "get U": "user name is empty",
 		} {
 			words := strings.Fields(strings.ReplaceAll(line, "U", user))
-			o := harness.Run(patience, "", nil, harness.Etcdctl(m.Endpoint(), words...)...)
+			o := harness.RunAcrossElections(t, harness.Etcdctl(m.Endpoint(), words...))
 			if !strings.Contains(o.Stdout+o.Stderr, want) {
 				t.Errorf("%v at %s: no %q in\n%s%s", words, m.Binary, want, o.Stdout, o.Stderr)
 			}
@@ -54,18 +54,29 @@ func TestEachAnswersTheUsersOfTheOthersDirectory(t *testing.T) {
 func TestMembersOfBothKindsShareUsersAndTokens(t *testing.T) {
 	key := newAuthority(t, "ca").issue(t, "tokens", nil, nil).Key
 	for _, tokens := range []string{"simple", "jwt,sign-method=ES256,priv-key=" + key} {
-		members := cluster(t, []string{"--peer-auto-tls", "--bcrypt-cost=4", "--auth-token=" + tokens}, harness.Subject(), harness.Reference())
-		enableAuth(t, members[0])
-		for i, user := range []string{"ann", "bob"} {
-			one, other := members[i], members[1-i]
-			admit(t, one, user)
-			login, err := one.Client(t).Authenticate(t.Context(), user, "pw-"+user)
-			if err != nil {
-				t.Fatal(err)
+		kind, _, _ := strings.Cut(tokens, ",")
+		t.Run(kind, func(t *testing.T) {
+			if kind != "simple" {
+				harness.LongTier(t)
 			}
-			mustKnow(t, other, user)
-			run(t, other, "--auth-jwt-token="+login.Token, "get", user)
-		}
+			members := cluster(t, []string{"--peer-auto-tls", "--bcrypt-cost=4", "--auth-token=" + tokens}, harness.Subject(), harness.Reference())
+			enableAuth(t, members[0])
+			for i, user := range []string{"ann", "bob"} {
+				one, other := members[i], members[1-i]
+				admit(t, one, user)
+				var token string
+				client := one.Client(t)
+				harness.Await(t, "a token", func() error { // an election may fail the call
+					login, err := client.Authenticate(t.Context(), user, "pw-"+user)
+					if err == nil {
+						token = login.Token
+					}
+					return err
+				})
+				mustKnow(t, other, user)
+				run(t, other, "--auth-jwt-token="+token, "get", user)
+			}
+		})
 	}
 }
 

@@ -23,14 +23,10 @@ type side struct{ name, tool, dir string }
 func sides(t *testing.T) []side {
 	t.Helper()
 	ours := harness.SubjectTool("etcdutl")
-	if ours == "" {
-		t.Skip("there is no etcdutl under test")
-	}
 	m := harness.StartReference(t)
 	run := func(words ...string) {
 		t.Helper()
-		line := append([]string{harness.Tool("etcdctl"), "--endpoints=" + m.Endpoint()}, words...)
-		if o := harness.Run(patience, "", nil, line...); o.Status != 0 {
+		if o := harness.Run(patience, "", nil, harness.Etcdctl(m.Endpoint(), words...)...); o.Status != 0 {
 			t.Fatalf("%v: %s", words, o.Stderr)
 		}
 	}
@@ -40,6 +36,7 @@ func sides(t *testing.T) []side {
 	run("del", "key1", "key15")
 	run("lease", "grant", "6000")
 	run("compact", "12", "--physical") // else the files may hold half of it
+	m.AwaitStorageVersion(t)
 	file := filepath.Join(t.TempDir(), "snapshot")
 	run("snapshot", "save", file)
 	m.Terminate(t)
