@@ -52,7 +52,9 @@
     <junit.version>6.1.3</junit.version>
     <!-- the tags of dev.kvorum.testing.CiTier and LongTier; the profiles at the end include them -->
     <excludedGroups>ci,long</excludedGroups>
-    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=4 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
+    <!-- C1 alone: short tests end before C2 has paid for its CPU time -->
+    <test.jit.level>1</test.jit.level>
+    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -487,6 +489,7 @@
       </activation>
       <properties>
         <excludedGroups/>
+        <test.jit.level>4</test.jit.level>
       </properties>
     </profile>
   </profiles>
