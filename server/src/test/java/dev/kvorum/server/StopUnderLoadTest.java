@@ -13,6 +13,10 @@ import dev.kvorum.api.etcdserverpb.SnapshotRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
+import dev.kvorum.env.Failpoints;
+import dev.kvorum.server.config.ServerConfig;
+import dev.kvorum.testing.Ports;
+import dev.kvorum.testing.Tier;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -39,10 +43,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Clients go on at another member after "unavailable". After "cancelled", Go's and Java's end a watch for good.
 class StopUnderLoadTest {
-  private static final int ROUNDS = 5;
+  private static final int ROUNDS = Tier.count(2, 5);
   private static final int OPEN_AT_ONCE = 50;
   private static final int OPEN_AT_LAST = 1_000;
   private static final int REFUSED_ENOUGH = 200;
+  private static final long BUDGET_BYTES = 1L << 40;
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
 
@@ -69,9 +74,14 @@ class StopUnderLoadTest {
   @Test
   void noCallEndsOtherwiseThanUnavailableHoweverYoungItIs() throws Exception {
     Map<String, Integer> ends = new ConcurrentHashMap<>();
+    // The clients go on dialling after a stop, so no other server may get the port.
+    ServerConfig config = TestServer.config(directory, "--listen-client-urls=http://127.0.0.1:" + Ports.reserve());
+    // The budget has room for all calls that can be open at once, however late the stop begins.
+    SharedResources shared =
+        SharedResources.create(ProcessMemory.ofThisProcess().withBudget(BUDGET_BYTES), Failpoints.NONE);
     for (int round = 0; round < ROUNDS; round++) {
       stopping = false;
-      EtcdServer server = TestServer.start(directory);
+      EtcdServer server = TestServer.start(config, shared, PATIENCE.toNanos());
       List<Thread> clients = new ArrayList<>();
       CountDownLatch busy = new CountDownLatch(KINDS.size());
       for (Kind<?, ?> kind : KINDS) {
@@ -86,10 +96,7 @@ class StopUnderLoadTest {
       }
     }
     assertThat(ends.keySet()).as("how calls ended: %s", ends).contains("Watch UNAVAILABLE");
-    // each answer in pieces books megabytes: of a thousand that are in before the stop, memory admits only some
-    assertThat(ends.keySet())
-        .as("how calls ended: %s", ends)
-        .allMatch(end -> end.matches(".* (UNAVAILABLE|OK)|(RangeStream|Snapshot) RESOURCE_EXHAUSTED"));
+    assertThat(ends.keySet()).as("how calls ended: %s", ends).allMatch(end -> end.matches(".* (UNAVAILABLE|OK)"));
     assertThat(ends.keySet()).as("how calls ended: %s", ends).doesNotContain("Watch OK", "LeaseKeepAlive OK");
   }
 
@@ -116,6 +123,7 @@ class StopUnderLoadTest {
 
   private static final class Call<Q, A> extends ClientCall.Listener<A> {
     final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final CompletableFuture<Void> answered = new CompletableFuture<>();
     private final Kind<Q, A> kind;
     private final Map<String, Integer> ends;
     private final AtomicInteger refused;
@@ -135,9 +143,16 @@ class StopUnderLoadTest {
       }
     }
 
+    /// Waits for the first answer. Otherwise a fast client fills the queues of a slow server with cancelled calls.
     void giveUp() {
+      answered.join();
       givenUp = true;
       call.cancel("room for the next", null);
+    }
+
+    @Override
+    public void onMessage(A answer) {
+      answered.complete(null);
     }
 
     @Override
@@ -146,6 +161,7 @@ class StopUnderLoadTest {
         ends.merge(kind.method().getBareMethodName() + " " + meaning(status), 1, Integer::sum);
         refused.addAndGet(status.isOk() ? 0 : 1);
       }
+      answered.complete(null);
       ended.complete(null);
     }
 

@@ -16,6 +16,7 @@ import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.proxy.GrpcProxy;
 import dev.kvorum.state.Request;
 import dev.kvorum.testing.Ports;
+import dev.kvorum.testing.Tier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,7 @@ public final class TestServer {
 
   private TestServer() {}
 
-  /// Without syncs: one that takes a second makes a leader resign.
+  /// Syncs only in the long tier: a sync that takes a second makes a leader resign.
   ///
   /// @param more flags
   static ServerConfig config(Path directory, String... more) {
@@ -39,7 +40,7 @@ public final class TestServer {
             List.of(
                 "--name=m", "--data-dir=" + directory.resolve("data"), "--listen-client-urls=" + ANY_PORT,
                 "--advertise-client-urls=" + ANY_PORT, "--listen-peer-urls=" + ANY_PORT,
-                "--initial-advertise-peer-urls=" + ANY_PORT, "--unsafe-no-fsync"));
+                "--initial-advertise-peer-urls=" + ANY_PORT, "--unsafe-no-fsync=" + (Tier.current() != Tier.LONG)));
     words.addAll(List.of(more));
     StartRequest request = Arguments.read("etcd", words, Map.of(), () -> "");
     assertThat(request).isInstanceOf(StartRequest.Serve.class);
@@ -51,7 +52,17 @@ public final class TestServer {
   }
 
   static EtcdServer start(ServerConfig config) throws Exception {
-    EtcdServer server = EtcdServer.start(config, (what, cause) -> {});
+    return serve(EtcdServer.start(config, (what, cause) -> {}));
+  }
+
+  /// Starts a server with other resources than those of this process.
+  ///
+  /// @param stallNanos how long a large answer waits for a client that does not read
+  static EtcdServer start(ServerConfig config, SharedResources shared, long stallNanos) throws Exception {
+    return serve(EtcdServer.start(config, (what, cause) -> {}, shared, stallNanos));
+  }
+
+  private static EtcdServer serve(EtcdServer server) throws Exception {
     server.whenReady().get(30, TimeUnit.SECONDS);
     server.serveClients();
     return server;

@@ -8,6 +8,7 @@ import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.http.HttpStream;
 import dev.kvorum.server.net.EventLoops;
+import dev.kvorum.testing.Tier;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -127,7 +128,8 @@ class PeerClientTest {
   void nobodyIsWaitedForWhoAcceptsAndNeverAnswers() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       GoUrl url = GoUrl.parse("http://127.0.0.1:" + silent.getLocalPort());
-      fails(client.ask(PeerRequest.get(url, "/"), SHORT, MANY), "no answer in time");
+      // asked on the loop, so that the timeout of the answer starts before the equal timeout of the dial
+      fails(client.loop().submit(() -> client.ask(PeerRequest.get(url, "/"), SHORT, MANY)).get(), "no answer in time");
       PeerClient.Deadlines deadlines = new PeerClient.Deadlines(LONG, LONG, SHORT);
       fails(client.ask(PeerRequest.get(url, "/"), deadlines, MANY), "i/o timeout");
     }
@@ -166,7 +168,7 @@ class PeerClientTest {
 
   @Test
   void aBodyOfAnyLengthGoesNoFasterThanItIsTaken() throws Exception {
-    long length = 160 << 20;
+    long length = (long) Tier.count(64, 160) << 20;
     AtomicLong taken = new AtomicLong();
     port.serve(
         exchange ->
@@ -194,23 +196,23 @@ class PeerClientTest {
             PeerRequest.upload(port.url(), "/", "a/b"),
             deadlines,
             MANY,
-            body -> write(body, length, () -> taken.get(), aheadMax));
+            body -> write(body, length, () -> length - taken.get(), aheadMax));
     assertThat(await(answer).status()).isEqualTo(204);
     assertThat(taken).hasValue(length);
-    assertThat(aheadMax.get()).isLessThan(40 << 20); // the 4 and 32 MiB that Linux may keep, and little more
+    assertThat(aheadMax.get()).isLessThan(16 << 20); // what the kernel keeps, and little more
   }
 
   private static void write(
-      HttpStream body, long left, LongSupplier taken, AtomicLong aheadMax) {
+      HttpStream body, long left, LongSupplier notTaken, AtomicLong aheadMax) {
     if (left == 0) {
       body.end();
       return;
     }
     int length = (int) Math.min(left, 1 << 16);
     body.write(Unpooled.wrappedBuffer(new byte[length]));
-    long ahead = (64L << 20) - left + length - taken.getAsLong();
+    long ahead = notTaken.getAsLong() - (left - length);
     aheadMax.accumulateAndGet(ahead, Math::max);
-    body.whenWritable(() -> write(body, left - length, taken, aheadMax));
+    body.whenWritable(() -> write(body, left - length, notTaken, aheadMax));
   }
 
   @Test

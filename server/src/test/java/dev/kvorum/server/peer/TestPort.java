@@ -10,12 +10,16 @@ import dev.kvorum.server.net.Entrance;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.net.Listener;
 import dev.kvorum.testing.Ports;
+import io.netty.channel.ChannelOption;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 
 /// A port of the loopback on which a test answers. The port stays reserved after [#close].
 final class TestPort implements AutoCloseable {
+  /// Without a fixed size, Linux lets a receive buffer grow to 32 MiB.
+  private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
+
   private final Connections connections = Connections.unlimited();
   private final Listener listener;
 
@@ -28,9 +32,14 @@ final class TestPort implements AutoCloseable {
   }
 
   void serve(HttpHandler handler) {
-    long patience = TimeUnit.SECONDS.toNanos(5);
+    long patience = TimeUnit.SECONDS.toNanos(30);
     HttpFront front = new HttpFront(handler, new MemoryBudget(1 << 30), HttpDeadlines.ofPeers(patience, patience));
-    listener.serve(Entrance.OPEN, front::addTo);
+    listener.serve(
+        Entrance.OPEN,
+        pipeline -> {
+          pipeline.channel().config().setOption(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES);
+          front.addTo(pipeline);
+        });
   }
 
   InetSocketAddress address() {
