@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.client.Condition.Relation;
+import dev.kvorum.client.rpc.Cluster;
+import dev.kvorum.client.rpc.ClusterSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -14,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,13 +64,16 @@ class RestartsTest {
   @Test
   @Timeout(120)
   void aLockThatIsGivenBackWhileNobodyAnswersComesFree() throws Exception {
+    HurriedTimer time = new HurriedTimer();
     try (TestCluster cluster = TestCluster.start(directory, 1);
-        Etcd hasty = Etcd.connect(Settings.of(cluster.endpoints()).within(Duration.ofSeconds(4)));
+        Etcd hasty = Etcd.over(new Cluster(ClusterSettings.of(List.of(cluster.endpoints()))), time, HurriedTimer.STEP);
         Etcd etcd = Etcd.connect(Settings.of(cluster.endpoints()).within(Duration.ofSeconds(60)))) {
       Lease next = etcd.leases().keep(Duration.ofHours(1));
       Lock lock = hasty.lock("lock", hasty.leases().keep(Duration.ofHours(1)));
       cluster.stop(0);
+      time.hurries = true;
       assertThatThrownBy(lock::close).isInstanceOf(RequestException.class);
+      time.hurries = false;
       cluster.startAgain(0);
       assertThat(etcd.tryLock("lock", next, ChronoUnit.FOREVER.getDuration())).isPresent();
     }
@@ -106,6 +112,24 @@ class RestartsTest {
       Txn once = Txn.when(Condition.modRevision(key, Relation.EQUAL, before)).then(Put.of(key, value));
       etcd.keys().repeating().within(Duration.ofSeconds(60)).run(once);
       written.add(value);
+    }
+  }
+
+  /// Real time. While it hurries, each reading adds [#STEP], so that a request with that timeout ends at once.
+  private static final class HurriedTimer implements Timer {
+    static final Duration STEP = Duration.ofSeconds(60);
+
+    volatile boolean hurries;
+    private final AtomicLong aheadNanos = new AtomicLong();
+
+    @Override
+    public long nanos() {
+      return REAL.nanos() + aheadNanos.addAndGet(hurries ? STEP.toNanos() : 0);
+    }
+
+    @Override
+    public void after(long nanos, Runnable task) {
+      REAL.after(nanos, task);
     }
   }
 

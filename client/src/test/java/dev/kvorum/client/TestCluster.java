@@ -4,6 +4,7 @@ import dev.kvorum.server.EtcdServer;
 import dev.kvorum.server.config.Arguments;
 import dev.kvorum.server.config.StartRequest;
 import dev.kvorum.testing.Ports;
+import dev.kvorum.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -58,7 +59,8 @@ final class TestCluster implements AutoCloseable {
             "--name=m" + member, "--data-dir=" + directory.resolve("m" + member), "--listen-client-urls=" + clientUrl,
             "--advertise-client-urls=" + clientUrl, "--listen-peer-urls=" + peerUrl,
             "--initial-advertise-peer-urls=" + peerUrl, "--initial-cluster=" + founders,
-            "--heartbeat-interval=50", "--election-timeout=500");
+            "--heartbeat-interval=50", "--election-timeout=500",
+            "--unsafe-no-fsync=" + (Tier.current() != Tier.LONG)); // a leader resigns over a slow sync
     StartRequest request = Arguments.read("etcd", words, Map.of(), () -> "");
     servers[member] = EtcdServer.start(((StartRequest.Serve) request).config(), (what, cause) -> {});
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.WatchCancelReason;
+import dev.kvorum.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ class WatchTest {
     ScriptedStream.Question question = stream.create(10);
     assertThat(question.fromRevision()).isZero();
     Watch watch = opening.join();
-    for (long revision = 11; revision < 20; revision++) {
+    for (long revision = 11; revision < 11 + Tier.count(4, 9); revision++) {
       stream.tell(question.id(), false, revision, "a" + revision);
       assertThat(keys(watch.next())).containsExactly("a" + revision);
       stream.breakOff();

@@ -7,6 +7,7 @@ import dev.kvorum.env.NativeText;
 import dev.kvorum.server.EtcdServer;
 import dev.kvorum.server.config.Arguments;
 import dev.kvorum.server.config.StartRequest;
+import dev.kvorum.testing.Tier;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -38,6 +39,7 @@ final class Etcdctl implements AutoCloseable {
   static Etcdctl start(Path directory, String... more) throws Exception {
     String url = "http://127.0.0.1:0";
     List<String> flags = new ArrayList<>(List.of(more));
+    flags.add("--unsafe-no-fsync=" + (Tier.current() != Tier.LONG)); // a leader resigns over a slow sync
     flags.addAll(
         List.of(
             "--name=m", "--data-dir=" + directory.resolve("data"), "--listen-client-urls=" + url,
@@ -87,6 +89,11 @@ final class Etcdctl implements AutoCloseable {
     Map<String, String> all = new HashMap<>(variables);
     if (!List.of(words).contains("--endpoints")) {
       all.put("ETCDCTL_ENDPOINTS", endpoint);
+    }
+    // The default timeouts are too short for a busy machine. A snapshot has no timeout by default.
+    all.put("ETCDCTL_DIAL_TIMEOUT", "30s");
+    if (!List.of(words).contains("--command-timeout") && !List.of(words).contains("snapshot")) {
+      all.put("ETCDCTL_COMMAND_TIMEOUT", "30s");
     }
     Terminal terminal = new Terminal(new Input(in), new Output(out), new Output(err), all);
     return Main.program().run(new ArrayList<>(List.of(words)), terminal);

@@ -170,7 +170,8 @@ class DirectoryUseTest {
   @Test
   void aLogMayHaveAFileSystemOfItsOwn() throws Exception {
     Path mount = Files.createDirectory(directory.resolve("wal"));
-    boolean mounted = run("mount", "-t", "tmpfs", "-o", "size=200m", "tmpfs", mount.toString());
+    // through env, so that a missing program is a failed mount
+    boolean mounted = run("env", "mount", "-t", "tmpfs", "-o", "size=200m", "tmpfs", mount.toString());
     try {
       Files.createDirectory(mount.resolve("lost+found"));
       Files.createFile(mount.resolve("stray"));
@@ -188,7 +189,7 @@ class DirectoryUseTest {
         assertThat(System.nanoTime() - deadline).as("no file is left open").isNegative();
       }
     }
-    assumeTrue(mounted, "only root can mount; a plain directory was taken instead");
+    assumeTrue(mounted, "mount or the right to use it is missing; a plain directory was taken instead");
   }
 
   private static boolean run(String... words) throws IOException, InterruptedException {

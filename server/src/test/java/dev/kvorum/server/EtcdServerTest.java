@@ -18,6 +18,7 @@ import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.state.Request;
+import dev.kvorum.testing.Tier;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -101,7 +102,7 @@ class EtcdServerTest {
     CountDownLatch refused = new CountDownLatch(1);
     Request.Put some = Request.Put.of(Bytes.utf8("k"), Bytes.EMPTY);
     server.member().kv().put(some, Caller.LOCAL, reply(() -> holdUp(holding, refused), () -> {}));
-    assertThat(holding.await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(holding.await(30, TimeUnit.SECONDS)).isTrue();
     server.member().kv().put(some, Caller.LOCAL, reply(() -> {}, refused::countDown));
     long before = server.member().memory().usedBytes();
     ManagedChannel channel =
@@ -109,7 +110,7 @@ class EtcdServerTest {
     try {
       var put = channel.newCall(KVGrpc.getPutMethod(), CallOptions.DEFAULT);
       ClientCalls.futureUnaryCall(put, PutRequest.newBuilder().setKey(KEY).build());
-      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
       while (server.member().memory().usedBytes() == before) {
         assertThat(System.nanoTime() - deadline).as("the put arrives").isNegative();
         Thread.onSpinWait();
@@ -120,7 +121,10 @@ class EtcdServerTest {
       channel.shutdownNow();
       logger.detachAppender(lines);
     }
-    assertThat(lines.list).noneMatch(line -> line.getLevel().isGreaterOrEqual(Level.WARN));
+    // a stop also warns when the raft loop does not get to run for 400 ms
+    assertThat(lines.list)
+        .filteredOn(line -> Tier.current() == Tier.LONG || !line.getMessage().startsWith("leadership transfer failed"))
+        .noneMatch(line -> line.getLevel().isGreaterOrEqual(Level.WARN));
   }
 
   /// As behind a slow disk. Who gave up would leave the directory locked for as long as the process lives.

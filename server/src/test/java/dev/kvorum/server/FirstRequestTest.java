@@ -65,7 +65,7 @@ class FirstRequestTest {
 
   @Test
   void curlIsAnsweredInEitherVersion() throws Exception {
-    assumeTrue(isCurlThere(), "a curl that speaks HTTP/2");
+    assumeTrue(isCurlThere(), "curl with HTTP/2 is missing");
     String healthy = "{\"health\":\"true\",\"reason\":\"\"}";
     assertThat(curl("--http1.1", "/health")).startsWith("HTTP/1.1 200 OK\r\n").endsWith(healthy);
     assertThat(curl("--http2", "/health")).startsWith("HTTP/1.1 200 OK\r\n").endsWith(healthy);
@@ -98,7 +98,7 @@ class FirstRequestTest {
         connection.send(version(2 * i + 1));
       }
       connection.awaitAnswer(99);
-      assertThat(memory.usedBytes()).isEqualTo(49 * 16 * 1024);
+      TestServer.await("49 requests are booked", () -> memory.usedBytes() == 49 * 16 * 1024);
     }
     TestServer.await("given back when the client goes", () -> memory.usedBytes() == 0);
   }

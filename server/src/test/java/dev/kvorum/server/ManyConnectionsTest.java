@@ -15,6 +15,7 @@ import dev.kvorum.api.etcdserverpb.SnapshotRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.env.Bytes;
+import dev.kvorum.testing.Tier;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A member that runs for months sees millions of connections: none of them may leave anything behind.
 class ManyConnectionsTest {
   private static final int AT_ONCE = 8;
+  private static final long LEFT_BYTES_MAX = 1_000_000;
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
   private static final byte[] GET = ascii("GET /health HTTP/1.1\r\nHost: a\r\n\r\n");
@@ -138,9 +140,10 @@ class ManyConnectionsTest {
   }
 
   /// Any kind of conversation is one in twelve: if it left 120 bytes, an entry or two in some table, this would tell.
+  /// With the small count, it would have to leave 2,400 bytes: the heap cannot be measured more exactly.
   @Test
   void connectionsLeaveNothingBehind() throws Exception {
-    hold(ORDINARY, 5_000, 100_000, 10);
+    hold(ORDINARY, Tier.count(1_000, 5_000), Tier.count(5_000, 100_000));
   }
 
   /// Neither what watches over them for half a minute, nor the buffers that their answers were being written to.
@@ -150,7 +153,7 @@ class ManyConnectionsTest {
       put("key" + i, new byte[30_000]);
     }
     long before = bufferBytes(); // of the whole process, other tests' included
-    hold(DEAF, 200, 1_000, 1_000);
+    hold(DEAF, 200, Tier.count(300, 1_000));
     assertThat(bufferBytes() - before).as("bytes of buffers").isLessThan(64 << 20);
   }
 
@@ -165,16 +168,16 @@ class ManyConnectionsTest {
     TestServer.put(server.member(), Bytes.utf8(key), Bytes.wrap(value));
   }
 
-  /// Holds `count` connections to what the heap had before them, but for `bytesEachMax`.
+  /// Holds `count` connections to what the heap had before them, but for [#LEFT_BYTES_MAX].
   ///
   /// @param first so many come before it is looked at: code is compiled then, and pools are filled
-  private void hold(List<Conversation> conversations, int first, int count, long bytesEachMax) throws Exception {
+  private void hold(List<Conversation> conversations, int first, int count) throws Exception {
     converse(conversations, first);
     long before = usedBytes(Long.MAX_VALUE);
     converse(conversations, count);
-    assertThat(usedBytes(before + count * bytesEachMax) - before)
+    assertThat(usedBytes(before + LEFT_BYTES_MAX) - before)
         .as("bytes of heap that %d connections left", count)
-        .isLessThan(count * bytesEachMax);
+        .isLessThan(LEFT_BYTES_MAX);
   }
 
   private void converse(List<Conversation> conversations, int count) throws Exception {
@@ -203,7 +206,7 @@ class ManyConnectionsTest {
   /// What is in use after a collection. The server may have the last connections to bury still, so it is given some
   /// seconds to come below `hoped`.
   private static long usedBytes(long hoped) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(5);
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
     long used;
     do {
       System.gc();

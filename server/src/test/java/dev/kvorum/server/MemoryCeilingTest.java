@@ -8,6 +8,7 @@ import dev.kvorum.api.etcdserverpb.CompactionRequest;
 import dev.kvorum.api.etcdserverpb.DeleteRangeRequest;
 import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.PutRequest;
+import dev.kvorum.api.etcdserverpb.PutResponse;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest.SortOrder;
 import dev.kvorum.api.etcdserverpb.RangeRequest.SortTarget;
@@ -21,19 +22,18 @@ import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.member.call.MemoryBudget;
-import dev.kvorum.server.config.Arguments;
-import dev.kvorum.server.config.StartRequest;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -64,31 +64,22 @@ class MemoryCeilingTest {
   }
 
   private void start(String name, long stallNanos) throws Exception {
-    String anyPort = "http://127.0.0.1:0";
-    List<String> words =
-        List.of(
-            "--name=m", "--data-dir=" + directory.resolve(name), "--listen-client-urls=" + anyPort,
-            "--advertise-client-urls=" + anyPort, "--listen-peer-urls=" + anyPort,
-            "--initial-advertise-peer-urls=" + anyPort);
-    StartRequest.Serve request = (StartRequest.Serve) Arguments.read("etcd", words, Map.of(), () -> "");
     ProcessMemory memory = ProcessMemory.ofThisProcess().withBudget(BUDGET_BYTES);
     SharedResources shared = SharedResources.create(memory, Failpoints.NONE);
-    server = EtcdServer.start(request.config(), (what, cause) -> {}, shared, stallNanos);
-    server.whenReady().get(30, TimeUnit.SECONDS);
-    server.serveClients();
+    server = TestServer.start(TestServer.config(directory.resolve(name)), shared, stallNanos);
     KVGrpc.KVBlockingStub kv = kv();
     for (int i = 0; i < KEYS; i++) {
       write(kv, i);
     }
+    TestServer.await("the puts are written", () -> shared.budget().usedBytes() == 0);
   }
 
   /// Puts are refused, too, while the disk has more to take than there is memory for.
-  private static void write(KVGrpc.KVBlockingStub kv, int i) {
+  private static PutResponse write(KVGrpc.KVBlockingStub kv, int i) {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
     while (true) {
       try {
-        kv.put(put(i));
-        return;
+        return kv.put(put(i));
       } catch (StatusRuntimeException e) {
         if (e.getStatus().getCode() != Status.Code.RESOURCE_EXHAUSTED || System.nanoTime() > deadline) {
           throw e;
@@ -120,7 +111,7 @@ class MemoryCeilingTest {
 
   private static ByteString value(int i) {
     byte[] bytes = new byte[VALUE_BYTES];
-    new java.util.Random(i).nextBytes(bytes);
+    new SplittableRandom(i).nextBytes(bytes);
     return ByteString.copyFrom(bytes);
   }
 
@@ -197,7 +188,7 @@ class MemoryCeilingTest {
   void whatIsCompactedWhileItIsBeingReadIsReadToItsEnd() throws Exception {
     StalledRange reader = new StalledRange(channel(), everything().build());
     KVGrpc.KVBlockingStub kv = kv();
-    long revision = kv.put(put(1)).getHeader().getRevision();
+    long revision = write(kv, 1).getHeader().getRevision();
     kv.compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
     reader.readOn();
     assertIsEverything(reader.answer.get(60, TimeUnit.SECONDS));
@@ -252,10 +243,12 @@ class MemoryCeilingTest {
   @Test
   void requestsThatDoNotFitTogetherAreRefusedWhileTheyAreRead() throws Exception {
     ManagedChannel channel = channel();
+    long refusals = server.member().memory().refusals();
     List<UnfinishedPut> puts = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
       puts.add(new UnfinishedPut(channel, i));
     }
+    TestServer.await("the memory is full", () -> server.member().memory().refusals() > refusals);
     int refused = 0;
     for (UnfinishedPut put : puts) {
       put.call.halfClose();
@@ -299,6 +292,7 @@ class MemoryCeilingTest {
     for (int i = 0; i < 8; i++) {
       idle.add(new Watch(channel(), 2));
     }
+    TestServer.await("the idle watchers hold the memory", () -> server.member().watches().isShortOfMemory());
     Watch reader = new Watch(channel(), 2);
     reader.call.request(1);
     assertThat(reader.next.get(60, TimeUnit.SECONDS)).isEqualTo(KEYS + 2);
@@ -403,11 +397,13 @@ class MemoryCeilingTest {
 
   /// A put that is sent and not ended, so that the server keeps it.
   private static final class UnfinishedPut {
-    final ClientCall<PutRequest, dev.kvorum.api.etcdserverpb.PutResponse> call;
+    final ClientCall<PutRequest, PutResponse> call;
     final CompletableFuture<Status> status = new CompletableFuture<>();
 
     UnfinishedPut(ManagedChannel channel, int i) {
-      call = channel.newCall(KVGrpc.getPutMethod(), CallOptions.DEFAULT);
+      // gRPC holds the request of a unary call back until the call is half-closed
+      var streaming = KVGrpc.getPutMethod().toBuilder().setType(MethodDescriptor.MethodType.CLIENT_STREAMING).build();
+      call = channel.newCall(streaming, CallOptions.DEFAULT);
       call.start(
           new ClientCall.Listener<>() {
             @Override

@@ -112,7 +112,7 @@ class SlownessTest {
         new Clock() {
           @Override
           public long nanos() {
-            return real.clock().nanos() + ahead.get();
+            return ahead.get(); // only syncs take time
           }
 
           @Override
@@ -157,7 +157,7 @@ class SlownessTest {
     assertThat(line.getLevel()).isEqualTo(Level.WARN);
     assertThat(fields(line)).containsOnlyKeys("took", "expected-duration");
     assertThat(fields(line)).containsEntry("expected-duration", Duration.ofSeconds(1));
-    assertThat((Duration) fields(line).get("took")).isBetween(Duration.ofMillis(1_001), Duration.ofSeconds(30));
+    assertThat((Duration) fields(line).get("took")).isEqualTo(Duration.ofMillis(1_001));
   }
 
   @Test
@@ -227,10 +227,12 @@ class SlownessTest {
         .extracting(line -> fields(line).get("prefix") + "" + fields(line).get("request"))
         .anyMatch(text -> text.matches("header:<ID:\\d+> put:<key:\"key\" value_size:3>"))
         .contains("read-only range key:\"key\"");
-    assertThat(applied.getLast().getKeyValuePairs())
+    ILoggingEvent range =
+        applied.stream().filter(line -> "read-only range ".equals(fields(line).get("prefix"))).toList().getLast();
+    assertThat(range.getKeyValuePairs())
         .extracting(pair -> pair.key)
         .containsExactly("took", "expected-duration", "prefix", "request", "response");
-    assertThat(fields(applied.getLast()))
+    assertThat(fields(range))
         .extractingByKey("response")
         .asString()
         .startsWith("range_response_count:1 size:");

@@ -3,6 +3,7 @@ package dev.kvorum.client.rpc;
 import dev.kvorum.server.EtcdServer;
 import dev.kvorum.server.config.Arguments;
 import dev.kvorum.server.config.StartRequest;
+import dev.kvorum.testing.Tier;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ record LocalServer(EtcdServer served, String scheme) implements AutoCloseable {
                 "--name=m", "--data-dir=" + directory.resolve("data"), "--listen-client-urls=" + clients,
                 "--advertise-client-urls=" + clients, "--listen-peer-urls=" + peers,
                 "--initial-advertise-peer-urls=" + peers));
+    flags.add("--unsafe-no-fsync=" + (Tier.current() != Tier.LONG)); // a leader resigns over a slow sync
     flags.addAll(List.of(more));
     if (!(Arguments.read("etcd", flags, Map.of(), () -> "") instanceof StartRequest.Serve request)) {
       throw new IllegalArgumentException("flags: " + flags);

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.client.rpc.ScriptedServer.Talk;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -283,22 +285,33 @@ class UglyServerTest {
 
   @Test
   void aSilentServerIsAskedForASignOfLifeAndLeft() throws Exception {
-    try (ScriptedServer silent = new ScriptedServer();
-        Cluster asking = new Cluster(impatient(silent.settings()));
-        Talk talk = silent.greet()) {
-      CompletableFuture<byte[]> call = asking.ask(WRITE, REQUEST, CallOptions.NONE);
-      talk.awaitCall();
-      byte[] ping = talk.await(Frame.PING);
-      talk.send(Frame.PING, Frame.ACK, 0, ping);
-      talk.await(Frame.PING);
-      assertThat(failureOf(call).text())
-          .isEqualTo("connection error: desc = \"keepalive ping failed to receive ACK within timeout\"");
+    // on a slow machine the test needs a longer timeout to answer the first ping
+    Duration timeout = Duration.ofMillis(200);
+    while (!isLeftAfterTheSecondPing(timeout)) {
+      timeout = timeout.multipliedBy(4);
+      assertThat(timeout).as("an answered ping keeps the connection").isLessThan(Duration.ofSeconds(20));
     }
   }
 
-  private static ClusterSettings impatient(ClusterSettings usual) {
+  /// Answers only the first ping. @return false if the client left before its second ping
+  private static boolean isLeftAfterTheSecondPing(Duration timeout) throws IOException {
+    try (ScriptedServer silent = new ScriptedServer();
+        Cluster asking = new Cluster(impatient(silent.settings(), timeout))) {
+      CompletableFuture<byte[]> call = asking.ask(WRITE, REQUEST, CallOptions.NONE);
+      try (Talk talk = silent.greet()) {
+        talk.send(Frame.PING, Frame.ACK, 0, talk.await(Frame.PING));
+        talk.await(Frame.PING);
+        assertThat(failureOf(call).text())
+            .isEqualTo("connection error: desc = \"keepalive ping failed to receive ACK within timeout\"");
+        return true;
+      } catch (EOFException | SocketException left) {
+        return false;
+      }
+    }
+  }
+
+  private static ClusterSettings impatient(ClusterSettings usual, Duration timeout) {
     Duration time = Duration.ofMillis(50);
-    Duration timeout = Duration.ofSeconds(3); // within which the test has to answer the first ping
     return new ClusterSettings(usual.endpoints(), null, null, time, timeout, 1_000, 1_000);
   }
 

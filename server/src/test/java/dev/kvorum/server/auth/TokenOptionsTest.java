@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.gson.JsonParser;
 import dev.kvorum.member.access.SignedTokens;
 import dev.kvorum.state.auth.Identity;
+import dev.kvorum.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -48,6 +49,8 @@ class TokenOptionsTest {
       KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
       if (curve != null) {
         generator.initialize(new ECGenParameterSpec(curve));
+      } else if (algorithm.equals("RSA")) {
+        generator.initialize(Tier.count(2_048, 3_072));
       }
       known = generator.generateKeyPair();
       PAIRS.put(name, known);
@@ -140,9 +143,11 @@ class TokenOptionsTest {
   void aTokenLivesAsLongAsIsSaidAndFiveMinutesIfNothingIs() throws Exception {
     Path secret = Files.writeString(directory.resolve("secret"), "secret");
     long now = Instant.now().getEpochSecond();
-    assertThat(end(tokens("jwt,sign-method=HS256,priv-key=" + secret).sign(ANN))).isBetween(now + 300, now + 330);
-    assertThat(end(tokens("jwt,sign-method=HS256,ttl=1h,priv-key=" + secret).sign(ANN)))
-        .isBetween(now + 3600, now + 3630);
+    long usual = end(tokens("jwt,sign-method=HS256,priv-key=" + secret).sign(ANN));
+    long anHour = end(tokens("jwt,sign-method=HS256,ttl=1h,priv-key=" + secret).sign(ANN));
+    long after = Instant.now().getEpochSecond();
+    assertThat(usual).isBetween(now + 300, after + 300);
+    assertThat(anHour).isBetween(now + 3600, after + 3600);
   }
 
   private static long end(String token) {

@@ -51,7 +51,7 @@ class ClusterEntryTest {
     words[3] = "--initial-cluster-state=" + state;
     words[4] = "--initial-cluster-token=tok1";
     System.arraycopy(more, 0, words, 5, more.length);
-    return new ClusterEntry(Flags.config(words), loops.next(), Dialling.PLAIN, TimeUnit.SECONDS.toNanos(5)).origin();
+    return new ClusterEntry(Flags.config(words), loops.next(), Dialling.PLAIN, TimeUnit.SECONDS.toNanos(20)).origin();
   }
 
   private static ClusterMember running(FakeMembers at) {

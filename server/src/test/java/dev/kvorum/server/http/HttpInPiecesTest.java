@@ -3,6 +3,7 @@ package dev.kvorum.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.server.TestServer;
 import dev.kvorum.server.http.HttpExchange.BodyReader;
 import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.Entrance;
@@ -164,7 +165,9 @@ class HttpInPiecesTest {
     HttpHandler handler = exchange -> exchange.read(new Counter(exchange, counted, begin));
     try (SocketChannel client = connect(handler, PATIENT).getChannel()) {
       send(client.socket(), "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: " + LARGE + "\r\n\r\n");
-      long sent = sendWhileTaken(client);
+      long sent = client.write(ByteBuffer.allocate(1));
+      TestServer.await("the first piece is read", () -> counted.get() > 0);
+      sent += sendWhileTaken(client);
       assertThat(sent).as("bytes sent to nobody").isLessThan(UNDER_WAY_MAX);
       assertThat(counted.get()).as("bytes read").isBetween(1L, (long) PIECE);
       begin.complete(null);

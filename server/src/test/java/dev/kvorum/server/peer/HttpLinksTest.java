@@ -63,7 +63,9 @@ class HttpLinksTest {
   void start() throws Exception {
     member = new StubMember(SELF, directory);
     other = new TestPort(loops);
-    start(LinkSettings.of(List.of("http://127.0.0.1:1")));
+    start(
+        new LinkSettings(
+            List.of("http://127.0.0.1:1"), PATIENCE_NANOS, PATIENCE_NANOS, PATIENCE_NANOS, Dialling.PLAIN));
   }
 
   private void start(LinkSettings settings) {

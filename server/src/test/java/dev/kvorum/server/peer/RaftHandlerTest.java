@@ -33,6 +33,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -85,11 +86,11 @@ class RaftHandlerTest {
   }
 
   @AfterEach
-  void end() {
+  void end() throws Exception {
     links.stop();
     client.close();
     port.close();
-    assertThat(memory.usedBytes()).isZero();
+    TestServer.await("all memory is given back", () -> memory.usedBytes() == 0);
     loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 
@@ -285,9 +286,14 @@ class RaftHandlerTest {
       say(socket, "GET /raft/stream/message/2bb1d0f680a7b5c5 HTTP/1.1", "X-Raft-To: 1fe5fea60ea7a394");
       InputStream in = socket.getInputStream();
       assertThat(head(in)).startsWith("HTTP/1.1 200 OK").containsIgnoringCase("transfer-encoding: chunked");
-      assertThat(chunk(in)).isEqualTo(framed(new byte[] {8, 8})); // 1.7 s later at most
+      byte[] linkHeartbeat = framed(new byte[] {8, 8});
+      assertThat(chunk(in)).isEqualTo(linkHeartbeat); // 1.7 s later at most
       links.send(heartbeat(PEER, SELF));
-      assertThat(chunk(in)).isEqualTo(framed(MessageCodec.encode(heartbeat(PEER, SELF))));
+      byte[] next = chunk(in);
+      for (int i = 0; i < 10 && Arrays.equals(next, linkHeartbeat); i++) { // more may come on a slow machine
+        next = chunk(in);
+      }
+      assertThat(next).isEqualTo(framed(MessageCodec.encode(heartbeat(PEER, SELF))));
     }
     assertThat(member.unreachable.poll(20, TimeUnit.SECONDS)).isEqualTo(PEER);
   }
