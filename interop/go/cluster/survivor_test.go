@@ -26,7 +26,7 @@ func TestTheSurvivorOfThreeServesAlone(t *testing.T) {
 	random := rand.New(rand.NewPCG(uint64(harness.Seed(t)), 11))
 	for i := range harness.Count(t, "KVORUM_LOSSES", 1, 6) {
 		survivor := harness.Subject()
-		if random.IntN(4) == 0 {
+		if random.IntN(4) == 0 && i > 0 { // the shortest run tests ours
 			survivor = harness.Reference()
 		}
 		writes, clean := 1+random.IntN(60), random.IntN(2) == 0

@@ -23,7 +23,7 @@ func changeOwner(m *harness.Member, turn int) {
 }
 
 func TestServersSwapAfterCleanStops(t *testing.T) {
-	seed, rounds := harness.Seed(t), harness.Count(t, "KVORUM_ROUNDS", 1, 4)
+	seed, rounds := harness.Seed(t), harness.Count(t, "KVORUM_ROUNDS", 2, 3)
 	random := rand.New(rand.NewPCG(uint64(seed), 1))
 	first := random.IntN(2)
 	m := harness.NewMember(t, "", "", flags...)

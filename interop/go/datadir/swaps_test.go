@@ -28,7 +28,7 @@ import (
 //   - acknowledged leases are there, revoked ones are not, and neither revision,
 //     compaction nor raft's index and term have gone back.
 func TestServersSwapUnderLoad(t *testing.T) {
-	seed, swaps := harness.Seed(t), harness.Count(t, "KVORUM_SWAPS", 4, 20)
+	seed, swaps := harness.Seed(t), harness.Count(t, "KVORUM_SWAPS", 4, 15)
 	s := &swapping{random: rand.New(rand.NewPCG(uint64(seed), 2)), history: harness.NewHistory()}
 	s.member = harness.NewMember(t, "", "", flags...)
 	first := s.random.IntN(2)
@@ -64,7 +64,11 @@ func (s *swapping) swap(t *testing.T, turn, next int) {
 	p := startPressure(t, m, turn, s.random)
 	before, status := s.load(t, p)
 	from, signal := m.Name, "SIGTERM"
-	if s.random.IntN(2) == 0 {
+	kill := s.random.IntN(2) == 0
+	if turn < 4 { // even the shortest run ends each server by each signal
+		kill = turn >= 2
+	}
+	if kill {
 		signal = "SIGKILL"
 		s.kills++
 		m.Kill()

@@ -8,5 +8,5 @@
 //     twice;
 //   - what a Range shows is what the watched history adds up to.
 //
-// KVORUM_KILLS sets how many kills, default 6; in the long tier 60.
+// KVORUM_KILLS sets how many kills, default 6; in the long tier 40.
 package kill

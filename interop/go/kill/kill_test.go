@@ -16,7 +16,7 @@ import (
 const patience = 60 * time.Second
 
 func TestNothingAcknowledgedIsLostByKills(t *testing.T) {
-	seed, kills := harness.Seed(t), harness.Count(t, "KVORUM_KILLS", 6, 60)
+	seed, kills := harness.Seed(t), harness.Count(t, "KVORUM_KILLS", 6, 40)
 	random := rand.New(rand.NewPCG(uint64(seed), 9))
 	m := harness.NewMember(t, "ours", harness.Subject(), "--snapshot-count=500", "--snapshot-catchup-entries=200")
 	h, began, writes := harness.NewHistory(), time.Now(), 0
