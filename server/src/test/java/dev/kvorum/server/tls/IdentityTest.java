@@ -9,6 +9,7 @@ import dev.kvorum.api.tls.KeyReader;
 import dev.kvorum.api.tls.Pem;
 import dev.kvorum.api.tls.SubjectNames;
 import dev.kvorum.server.tls.TestAuthority.Issued;
+import dev.kvorum.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
@@ -40,7 +41,11 @@ class IdentityTest {
   @Test
   void keysAreReadInEveryNotation() throws Exception {
     for (String algorithm : new String[] {"RSA", "EC", "Ed25519"}) {
-      KeyPair pair = KeyPairGenerator.getInstance(algorithm).generateKeyPair();
+      KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+      if (algorithm.equals("RSA")) {
+        generator.initialize(Tier.count(2_048, 3_072));
+      }
+      KeyPair pair = generator.generateKeyPair();
       assertThat(KeyReader.read(Pem.blocksOf(Pem.encode("PRIVATE KEY", pair.getPrivate().getEncoded()))))
           .isEqualTo(pair.getPrivate());
       if (algorithm.equals("RSA")) {
