@@ -264,6 +264,8 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>${test.jvm.args}</argLine>
+            <!-- the default order is that of the file system, which differs between clones -->
+            <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -297,6 +299,8 @@
     </pluginManagement>
     <plugins>
       <plugin>
+        <!-- .mvn/maven.config builds two modules at a time, and .mvn/jvm.config hides Maven's warning that this plugin is
+             not marked thread-safe. The plugin writes its cache of JDKs for this parent, before any module starts. -->
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.3.0</version>
         <executions>

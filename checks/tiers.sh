@@ -38,9 +38,10 @@ interop_java_tests() {
 
 # The Go tests, with the arguments $@ of `go test`.
 go_tests() {
-  interop/build-etcd >/dev/null &&
-    go -C interop/go tool gotestsum --format testname --hide-summary skipped,output \
-      --junitfile "$step_reports/TEST-go.xml" --junitfile-testcase-classname short -- -count=1 -timeout=3h "$@"
+  local tools
+  tools=$(interop/build-etcd) || return
+  KVORUM_TOOLS=$tools go -C interop/go tool gotestsum --format testname --hide-summary skipped,output \
+    --junitfile "$step_reports/TEST-go.xml" --junitfile-testcase-classname short -- -count=1 -timeout=3h "$@"
 }
 
 go_checks() {

@@ -8,16 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
-	"syscall"
 )
-
-// programs are the packages whose binaries the tests compare against.
-var programs = []string{
-	"./cmd/etcd",
-	"go.etcd.io/bbolt/cmd/bbolt",
-	"go.etcd.io/etcd/etcdctl/v3",
-	"go.etcd.io/etcd/etcdutl/v3",
-}
 
 // Root is the repository's top directory.
 var Root = sync.OnceValue(func() string {
@@ -37,55 +28,19 @@ var Root = sync.OnceValue(func() string {
 	}
 })
 
-// tools is the directory of the Go binaries, built when one is missing.
+// tools is the directory of the Go binaries, which interop/build-etcd keeps up to date.
 var tools = sync.OnceValue(func() string {
 	if dir := os.Getenv("KVORUM_TOOLS"); dir != "" {
 		return dir
 	}
-	dir := filepath.Join(Root(), "interop", "target", "go", "bin")
-	if err := buildTools(dir); err != nil {
-		panic(err)
-	}
-	return dir
-})
-
-func buildTools(dir string) error {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return err
-	}
-	// Packages are tested in parallel processes: only one of them builds.
-	lock, err := os.Create(filepath.Join(dir, ".lock"))
+	build := exec.Command(filepath.Join(Root(), "interop", "build-etcd"))
+	build.Stderr = os.Stderr
+	dir, err := build.Output()
 	if err != nil {
-		return err
+		panic(fmt.Errorf("building the Go programs: %w", err))
 	}
-	defer lock.Close()
-	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
-		return err
-	}
-	complete := true
-	for _, name := range []string{"etcd", "etcd-3.6", "etcdctl", "etcdutl", "bbolt"} {
-		if _, err := os.Stat(filepath.Join(dir, name)); err != nil {
-			complete = false
-		}
-	}
-	if complete {
-		return nil
-	}
-	if err := goBuild(".", dir+"/", programs...); err != nil {
-		return err
-	}
-	// one module cannot have two versions of etcd
-	return goBuild("etcd36", filepath.Join(dir, "etcd-3.6"), "go.etcd.io/etcd/server/v3")
-}
-
-func goBuild(module, output string, packages ...string) error {
-	build := exec.Command("go", append([]string{"build", "-buildvcs=false", "-o", output}, packages...)...)
-	build.Dir = filepath.Join(Root(), "interop", "go", module)
-	if out, err := build.CombinedOutput(); err != nil {
-		return fmt.Errorf("building the Go programs: %w\n%s", err, out)
-	}
-	return nil
-}
+	return strings.TrimSpace(string(dir))
+})
 
 // Tool is the path of a real Go binary: etcd, etcd-3.6, etcdctl, etcdutl or bbolt.
 func Tool(name string) string { return filepath.Join(tools(), name) }

@@ -17,7 +17,9 @@ final class Commands {
 
   static String run(List<String> commandLine) {
     try {
-      Process process = new ProcessBuilder(commandLine).redirectErrorStream(true).start();
+      ProcessBuilder builder = new ProcessBuilder(commandLine).redirectErrorStream(true);
+      builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD")); // they conflict with flags
+      Process process = builder.start();
       process.getOutputStream().close();
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       int status = process.waitFor();
