@@ -52,6 +52,9 @@
     <junit.version>6.1.3</junit.version>
     <!-- the tags of dev.kvorum.testing.CiTier and LongTier; the profiles at the end include them -->
     <excludedGroups>ci,long</excludedGroups>
+    <skipTests>false</skipTests>
+    <!-- true leaves only the tests of interop, as skipITs leaves only the others -->
+    <skipUnitTests>${skipTests}</skipUnitTests>
     <!-- C1 alone: short tests end before C2 has paid for its CPU time -->
     <test.jit.level>1</test.jit.level>
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit.level} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
@@ -264,6 +267,7 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>${test.jvm.args}</argLine>
+            <skipTests>${skipUnitTests}</skipTests>
             <!-- the default order is that of the file system, which differs between clones -->
             <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>

@@ -33,7 +33,7 @@ step() {
 
 # The Java tests of the module interop, against the archive that is already built.
 interop_java_tests() {
-  mvn -B -ntp -pl interop -am test-compile failsafe:integration-test failsafe:verify
+  mvn -B -ntp -pl interop -am verify -DskipUnitTests -Dexec.skip
 }
 
 # The Go tests, with the arguments $@ of `go test`.

@@ -29,9 +29,6 @@
           <name>!maven.test.skip</name>
         </property>
       </activation>
-      <properties>
-        <skipTests>false</skipTests>
-      </properties>
       <build>
         <plugins>
           <plugin>
@@ -45,7 +42,7 @@
                   <goal>java</goal>
                 </goals>
                 <configuration>
-                  <skip>${skipTests}</skip>
+                  <skip>${skipUnitTests}</skip>
                   <mainClass>dev.kvorum.testing.ReportAtExit</mainClass>
                   <arguments>
                     <argument>${project.build.outputDirectory}</argument>
