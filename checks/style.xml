@@ -36,6 +36,13 @@
       <property name="customImportOrderRules" value="STATIC###THIRD_PARTY_PACKAGE"/>
       <property name="sortImportsInGroupAlphabetically" value="true"/>
     </module>
+    <module name="IllegalImport">
+      <property name="illegalPkgs" value=""/>
+      <property name="illegalClasses" value="io.netty.handler.codec.http.EmptyHttpHeaders"/>
+      <!-- It and its superclass HttpHeaders initialize each other. Netty's own code begins with the superclass. -->
+      <message key="import.illegal"
+        value="{0} can deadlock with an event loop during class initialization; use DefaultHttpHeaders."/>
+    </module>
     <module name="RedundantImport"/>
     <module name="UnusedImports"/>
     <!-- lines -->

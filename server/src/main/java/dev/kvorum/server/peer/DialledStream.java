@@ -6,7 +6,7 @@ import dev.kvorum.member.metrics.Counter;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.state.membership.MemberIds;
 import io.netty.buffer.ByteBuf;
-import io.netty.handler.codec.http.EmptyHttpHeaders;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.io.EOFException;
 import java.io.IOException;
@@ -75,7 +75,7 @@ final class DialledStream {
     private final long begunNanos = System.nanoTime();
     private final CompletableFuture<PeerAnswer> refusal = new CompletableFuture<>();
     private final WholeAnswer refused = new WholeAnswer(REFUSAL_BYTES_MAX, refusal, none -> {});
-    private HttpHeaders headers = EmptyHttpHeaders.INSTANCE;
+    private HttpHeaders headers = new DefaultHttpHeaders();
     private @Nullable StreamDecoder decoder; // once the stream stands
 
     Attempt(GoUrl url) {

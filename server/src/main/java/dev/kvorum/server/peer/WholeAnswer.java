@@ -2,7 +2,7 @@ package dev.kvorum.server.peer;
 
 import dev.kvorum.server.http.HttpStream;
 import io.netty.buffer.ByteBuf;
-import io.netty.handler.codec.http.EmptyHttpHeaders;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,7 +15,7 @@ final class WholeAnswer implements AnswerReader {
   private final CompletableFuture<PeerAnswer> answer;
   private final Consumer<HttpStream> onConnected;
   private final ByteArrayOutputStream body = new ByteArrayOutputStream(0);
-  private HttpHeaders headers = EmptyHttpHeaders.INSTANCE;
+  private HttpHeaders headers = new DefaultHttpHeaders();
   private int status;
 
   /// @param onConnected begins to write the request's body
