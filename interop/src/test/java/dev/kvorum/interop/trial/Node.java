@@ -36,6 +36,7 @@ final class Node implements AutoCloseable {
   private volatile @Nullable Process process;
   private volatile boolean paused;
   private volatile long id;
+  private volatile String lastStatus = "none";
 
   /// @param directory of its own, for its data and log
   Node(String name, Program program, Host host, Path directory) {
@@ -185,24 +186,41 @@ final class Node implements AutoCloseable {
               .withDeadlineAfter(1, TimeUnit.SECONDS)
               .status(StatusRequest.getDefaultInstance());
       id = status.getHeader().getMemberId();
+      lastStatus = "leader " + Long.toHexString(status.getLeader());
       return status;
     } catch (StatusRuntimeException e) {
+      lastStatus = e.getStatus().toString();
       return null;
     }
   }
 
   /// Waits until it answers and knows a leader.
   void awaitReady() {
-    Patience.until(
-        this + " serves in its cluster",
-        Patience.LONG,
-        () -> {
-          if (hasEnded()) {
-            throw new Finding.Found("starts", this + " has ended:\n" + logTail());
-          }
-          StatusResponse status = status();
-          return status != null && status.getLeader() != 0;
-        });
+    try {
+      Patience.until(this + " serves in its cluster", Patience.LONG, () -> hasEnded() || knowsLeader());
+    } catch (Finding.Found e) {
+      String report = "%s; last status: %s; log:%n%s".formatted(e.finding().message(), lastStatus, logTail());
+      throw new Finding.Found(e.finding().judge(), report + "\n" + threadDump());
+    }
+    if (hasEnded()) {
+      throw new Finding.Found("starts", this + " has ended:\n" + logTail());
+    }
+  }
+
+  private boolean knowsLeader() {
+    StatusResponse status = status();
+    return status != null && status.getLeader() != 0;
+  }
+
+  /// The stacks of a member that is a JVM, or the reason why there are none.
+  private String threadDump() {
+    Process running = process;
+    Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+    try {
+      return running == null ? "" : Commands.run(jcmd.toString(), Long.toString(running.pid()), "Thread.print");
+    } catch (IllegalStateException e) {
+      return "no thread dump: " + e.getMessage();
+    }
   }
 
   private Path log() {
