@@ -14,6 +14,9 @@
     <!-- the report runs on Maven's own JVM -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <!-- for ReportAtExit -->
+    <report.classes>${project.build.outputDirectory}</report.classes>
+    <report.repository>${project.basedir}/..</report.repository>
   </properties>
   <dependencies>
     <dependency>
@@ -44,10 +47,6 @@
                 <configuration>
                   <skip>${skipUnitTests}</skip>
                   <mainClass>dev.kvorum.testing.ReportAtExit</mainClass>
-                  <arguments>
-                    <argument>${project.build.outputDirectory}</argument>
-                    <argument>${project.basedir}/..</argument>
-                  </arguments>
                   <!-- the cleanup would destroy the thread group of the shutdown hook -->
                   <cleanupDaemonThreads>false</cleanupDaemonThreads>
                 </configuration>

@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -23,6 +25,12 @@ import org.xml.sax.helpers.DefaultHandler;
 /// `SINCE`, in milliseconds of the epoch. The file `LIST` receives the result, seconds and name of every test. The exit
 /// status is 0 only if tests ran and all of them passed.
 public final class Report {
+  /// The system property that is `true` after a build that failed.
+  static final String BUILD_FAILED = "kvorum.buildFailed";
+
+  /// What a [SeededTest] prints.
+  private static final Pattern SEED = Pattern.compile("-Dkvorum[.]seed=-?\\d+");
+
   /// The message of `harness.LongTier` in the Go tests.
   private static final String LONG_TIER = "belongs to the long tier";
 
@@ -46,6 +54,9 @@ public final class Report {
 
   public static void main(String[] arguments) throws IOException {
     Report report = read(Path.of(arguments[1]), Instant.ofEpochMilli(Long.parseLong(arguments[0])));
+    if (Boolean.getBoolean(BUILD_FAILED)) {
+      report.buildFailed();
+    }
     if (arguments.length > 2) {
       Files.write(Path.of(arguments[2]), report.list());
     }
@@ -82,12 +93,20 @@ public final class Report {
     }
   }
 
+  /// A build that fails although no test did counts as one failed test: a compile error, or a test JVM that crashed.
+  void buildFailed() {
+    if (count(Outcome.FAILED) == 0) {
+      results.add(new Result("build", Outcome.FAILED, "0", "see Maven's errors above"));
+    }
+  }
+
   private static Result result(Element test) {
     String name = test.getAttribute("classname") + "." + test.getAttribute("name");
     String seconds = test.getAttribute("time");
     for (String kind : List.of("failure", "error")) {
       if (test.getElementsByTagName(kind).item(0) instanceof Element failure) {
-        return new Result(name, Outcome.FAILED, seconds, reason(failure));
+        Matcher seed = SEED.matcher(test.getTextContent());
+        return new Result(seed.find() ? name + " " + seed.group() : name, Outcome.FAILED, seconds, reason(failure));
       }
     }
     if (test.getElementsByTagName("skipped").item(0) instanceof Element skip) {
@@ -116,6 +135,9 @@ public final class Report {
   void print(PrintStream out) {
     for (Outcome outcome : List.of(Outcome.SKIPPED, Outcome.FAILED)) {
       with(outcome).forEach(result -> out.println(outcome + " " + result.name() + ": " + result.reason()));
+    }
+    if (results.isEmpty()) {
+      out.println("No test ran.");
     }
     out.printf(
         "%s passed, %s failed, %s skipped%n", count(Outcome.PASSED), count(Outcome.FAILED), count(Outcome.SKIPPED));

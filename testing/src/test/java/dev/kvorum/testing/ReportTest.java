@@ -28,8 +28,12 @@ class ReportTest {
   }
 
   private List<String> lines() throws IOException {
+    return lines(report());
+  }
+
+  private static List<String> lines(Report report) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    report().print(new PrintStream(out, true, UTF_8));
+    report.print(new PrintStream(out, true, UTF_8));
     return out.toString(UTF_8).lines().toList();
   }
 
@@ -68,6 +72,31 @@ class ReportTest {
   }
 
   @Test
+  void aFailedRandomTestIsNamedWithItsSeed() throws IOException {
+    write(
+        "java",
+        "<testcase classname='a.BTest' name='fails'><failure message='1 is not 2'/>"
+            + "<system-out>fails: -Dkvorum.seed=77\n</system-out></testcase>");
+
+    assertThat(lines()).first().isEqualTo("FAILED a.BTest.fails -Dkvorum.seed=77: 1 is not 2");
+  }
+
+  @Test
+  void aFailedBuildCountsAsOneFailureUnlessATestHasFailed() throws IOException {
+    write("first", PASSED);
+    Report crashed = report();
+    write("second", "<testcase classname='a.BTest' name='fails'><failure message='1 is not 2'/></testcase>");
+    Report failed = report();
+
+    crashed.buildFailed();
+    failed.buildFailed();
+
+    assertThat(lines(crashed))
+        .containsExactly("FAILED build: see Maven's errors above", "1 passed, 1 failed, 0 skipped");
+    assertThat(lines(failed)).containsExactly("FAILED a.BTest.fails: 1 is not 2", "1 passed, 1 failed, 0 skipped");
+  }
+
+  @Test
   void aGoTestOfTheLongTierIsListedButNotCounted() throws IOException {
     write(
         "go",
@@ -84,7 +113,7 @@ class ReportTest {
   void reportsOfAnEarlierRunDoNotCountAndNoTestIsNoPass() throws IOException {
     Files.setLastModifiedTime(write("old", PASSED), FileTime.fromMillis(0));
 
-    assertThat(lines()).containsExactly("0 passed, 0 failed, 0 skipped");
+    assertThat(lines()).containsExactly("No test ran.", "0 passed, 0 failed, 0 skipped");
     assertThat(report().allPassed()).isFalse();
   }
 
