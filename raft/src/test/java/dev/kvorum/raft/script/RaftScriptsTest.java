@@ -1,7 +1,7 @@
 package dev.kvorum.raft.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -28,7 +28,10 @@ class RaftScriptsTest {
 
   @TestFactory
   Stream<DynamicTest> etcdsScriptsGiveWhatTheySay() throws IOException {
-    assumeTrue(Files.isDirectory(ETCDS), "etcd raft's scripts are not beside this repository");
+    if (!Files.isDirectory(ETCDS)) {
+      // Surefire reports a skipped test, but not a skipped factory
+      return Stream.of(DynamicTest.dynamicTest("all", () -> abort("etcd raft's scripts are not in ../shared")));
+    }
     return tests(ETCDS);
   }
 
