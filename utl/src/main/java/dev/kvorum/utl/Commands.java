@@ -68,7 +68,11 @@ final class Commands {
           Flag.truth("mark-compacted", "ends all watches of older revisions; goes with --bump-revision"));
 
   private static final Command STATUS =
-      new Command("status", "<filename>", "Checks a saved database, and tells its hash, revision, keys and size");
+      new Command(
+          "status",
+          "<filename>",
+          "Checks a saved database, and tells its hash, revision, keys and size",
+          Flag.truth("skip-hash-check", "accepts a snapshot whose checksum is missing or wrong"));
 
   static final Command TOOL =
       Command.tool(

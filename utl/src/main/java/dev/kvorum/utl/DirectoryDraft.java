@@ -9,83 +9,112 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The files of a new member while they are being written: beside their place, so that a server never takes half of
-/// them for a member. [#finish] moves them there, whole and durable. What is closed before leaves nothing behind.
+/// The files of a new member while they are being written. They are in draft directories, so that a server never starts
+/// on a part of them. [#finish] moves them into place. Closing before that leaves nothing behind.
 ///
-/// They lie within the data directory already, for that may be a disk of its own, or the root of one.
+/// The data directory, `member` and the WAL directory may each be the root of a volume. Each draft is therefore on the
+/// volume of its target.
 final class DirectoryDraft implements AutoCloseable {
-  private static final String SUFFIX = ".restoring";
+  /// `mkfs` creates it in the root of an ext4 volume. Usually only root can read it.
+  private static final String LOST_AND_FOUND = "lost+found";
 
   private final Disk disk;
-  private final Path member;
-  private final Path memberDraft;
   private final Path walDir;
+  private final Path snapDraft;
   private final Path walDraft;
+  /// The WAL moves first, because every server refuses a restored WAL without its database.
+  private final List<DraftMove> moves;
   private final List<Path> created = new ArrayList<>();
-  private boolean hasWalPlace;
   private boolean finished;
 
   private DirectoryDraft(Disk disk, Path dataDir, Path walDir) {
     this.disk = disk;
-    this.member = dataDir.resolve("member");
-    this.memberDraft = dataDir.resolve("member" + SUFFIX);
     this.walDir = walDir;
-    this.walDraft =
-        isWithin(walDir, member)
-            ? memberDraft.resolve(member.relativize(walDir))
-            : walDir.resolveSibling(walDir.getFileName() + SUFFIX);
+    Path member = dataDir.resolve("member");
+    boolean memberExists = disk.exists(member);
+    DraftMove state = new DraftMove(disk, memberExists ? member.resolve("snap") : member);
+    this.snapDraft = memberExists ? state.draft() : state.draft().resolve("snap");
+    if (!memberExists && isWithin(walDir, member)) {
+      this.walDraft = state.draft().resolve(member.relativize(walDir));
+      this.moves = List.of(state);
+    } else {
+      DraftMove wal = new DraftMove(disk, walDir);
+      this.walDraft = wal.draft();
+      this.moves = List.of(wal, state);
+    }
   }
 
   private static boolean isWithin(Path path, Path directory) {
     return path.isAbsolute() == directory.isAbsolute() && path.startsWith(directory);
   }
 
-  /// @param dataDir absent, or empty but for what a killed predecessor left
-  /// @param walDir absent
-  /// @throws IOException when something is there already
+  /// Each directory must be absent or unused. An unused directory may hold `lost+found`, the drafts of a restore that
+  /// was killed, and the unused volumes of `member` and of the WAL.
+  ///
+  /// @throws IOException when a directory holds anything else
   static DirectoryDraft begin(Disk disk, Path dataDir, Path walDir) throws IOException {
     DirectoryDraft draft = new DirectoryDraft(disk, dataDir, walDir);
-    if (disk.exists(dataDir) && !draft.isFree(dataDir)) {
+    if (disk.exists(dataDir) && !draft.isUnused(dataDir)) {
       throw new IOException("data-dir " + quote(dataDir) + " not empty or could not be read");
     }
-    if (disk.exists(walDir)) {
+    if (disk.exists(walDir) && !draft.isUnused(walDir)) {
       throw new IOException("wal-dir " + quote(walDir) + " exists");
     }
     return draft;
   }
 
-  private boolean isFree(Path dataDir) {
+  private boolean isUnused(Path directory) {
     try {
-      return disk.list(dataDir).stream().map(dataDir::resolve).allMatch(memberDraft::equals);
+      for (String name : disk.list(directory)) {
+        if (!mayExist(directory.resolve(name))) {
+          return false;
+        }
+      }
+      return true;
     } catch (IOException e) {
       return false;
     }
+  }
+
+  private boolean mayExist(Path entry) throws IOException {
+    if (!disk.isDirectory(entry)) {
+      return false;
+    }
+    if (entry.endsWith(LOST_AND_FOUND) || moves.stream().anyMatch(move -> move.draft().equals(entry))) {
+      return true;
+    }
+    if (entry.equals(walDir)) {
+      return isUnused(entry);
+    }
+    boolean leadsToTarget = moves.stream().anyMatch(move -> isWithin(move.target(), entry));
+    return leadsToTarget && !disk.list(entry).isEmpty() && isUnused(entry);
   }
 
   private static String quote(Path path) {
     return GoText.quote(NativeText.text(path));
   }
 
-  /// Makes room for the files.
+  /// Creates the draft directories.
   void create() throws IOException {
-    disk.deleteTree(memberDraft);
-    disk.deleteTree(walDraft);
-    noteMissing(memberDraft);
-    noteMissing(walDraft);
-    disk.createDirectories(snapDir());
+    for (DraftMove move : moves) {
+      disk.deleteTree(move.draft());
+      noteMissing(move.draft());
+      disk.createDirectories(move.draft());
+    }
+    disk.createDirectories(snapDraft);
     disk.createDirectories(walDraft);
   }
 
-  /// From the outermost on.
   private void noteMissing(Path path) {
+    int at = created.size();
     for (Path above = path.getParent(); above != null && !disk.exists(above); above = above.getParent()) {
-      created.addFirst(above);
+      created.add(at, above);
     }
   }
 
   /// Where the database and the snapshot's file are written.
   Path snapDir() {
-    return memberDraft.resolve("snap");
+    return snapDraft;
   }
 
   /// Where the log is written.
@@ -93,17 +122,12 @@ final class DirectoryDraft implements AutoCloseable {
     return walDraft;
   }
 
-  /// Puts all in place: the log first if it lies elsewhere, for a log without a database is refused by every server.
+  /// Moves all files into place, durably.
   void finish() throws IOException {
-    if (!isWithin(walDir, member)) {
-      disk.rename(walDraft, walDir);
-      hasWalPlace = true;
-      disk.syncNames(walDir);
+    for (DraftMove move : moves) {
+      move.run();
     }
-    disk.syncDirectory(memberDraft);
-    disk.rename(memberDraft, member);
     finished = true;
-    disk.syncNames(member);
   }
 
   @Override
@@ -111,8 +135,9 @@ final class DirectoryDraft implements AutoCloseable {
     if (finished) {
       return;
     }
-    disk.deleteTree(memberDraft);
-    disk.deleteTree(hasWalPlace ? walDir : walDraft);
+    for (DraftMove move : moves.reversed()) {
+      move.undo();
+    }
     for (Path directory : created.reversed()) {
       try {
         disk.delete(directory);

@@ -14,6 +14,8 @@ import dev.kvorum.server.config.ClusterText;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ValueException;
 import dev.kvorum.state.Refounding;
+import dev.kvorum.state.membership.ClusterMember;
+import dev.kvorum.state.membership.MemberIds;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -65,6 +67,7 @@ final class Restore {
       }
       genesis.write(disk, draft.walDir(), draft.snapDir());
       draft.finish();
+      logMembers(founder);
       describe(source, dataDir, walDir).log("restored snapshot");
     }
   }
@@ -93,8 +96,22 @@ final class Restore {
         .addKeyValue("initial-memory-map-size", call.number("initial-memory-map-size"));
   }
 
+  /// Scripts wait for these lines, so they follow the last write.
+  private static void logMembers(Origin.Founder founder) {
+    for (ClusterMember member : founder.members()) {
+      LOG.atInfo()
+          .addKeyValue("cluster-id", MemberIds.toHex(founder.clusterId()))
+          .addKeyValue("local-member-id", "0") // as etcdutl, which is not a member
+          .addKeyValue("added-peer-id", MemberIds.toHex(member.id()))
+          .addKeyValue("added-peer-peer-urls", member.peerUrls())
+          .addKeyValue("added-peer-is-learner", member.isLearner())
+          .log("added member");
+    }
+  }
+
   private void refound(Path db, Genesis genesis) throws IOException {
     try (Refounding state = Refounding.begin(disk, db, boltOptions())) {
+      LOG.info("Trimming membership information from the backend...");
       state.members(genesis.founder().members());
       if (call.truth("mark-compacted")) {
         skip(state, call.number("bump-revision"));

@@ -1,5 +1,7 @@
 package dev.kvorum.utl;
 
+import dev.kvorum.bolt.ReadTx;
+import dev.kvorum.bolt.SnapshotReader;
 import dev.kvorum.cli.Progress;
 import dev.kvorum.cli.Terminal;
 import dev.kvorum.env.ByteSize;
@@ -13,6 +15,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.LoggerFactory;
 
 /// A saved database: its pages, and behind them the SHA-256 of all their bytes. One that was copied out of a data
 /// directory has no checksum.
@@ -27,29 +30,88 @@ record SnapshotFile(Path path, boolean isTrusted) {
 
   private static final int CHUNK_BYTES = 1 << 20;
 
+  /// Takes the pages in chunks, in their order.
+  @FunctionalInterface
+  private interface PageSink {
+    void take(ByteBuffer chunk, long offset) throws IOException;
+  }
+
   /// Writes the pages to `target`, which must not exist.
   ///
   /// @param terminal told how far it has come
   /// @throws IOException also when the checksum is missing or wrong
   void copyTo(Disk disk, Path target, Terminal terminal) throws IOException {
     try (DiskFile source = open(disk)) {
-      long size = size(source);
-      boolean hasChecksum = size % SECTOR_BYTES == CHECKSUM_BYTES;
-      if (!hasChecksum && !isTrusted) {
-        throw new IOException("snapshot missing hash but --skip-hash-check=false");
+      if (!hasChecksum(size(source)) && !isTrusted) {
+        throw missingChecksum();
       }
-      long pagesEnd = hasChecksum ? size - CHECKSUM_BYTES : size;
-      MessageDigest digest = sha256();
-      AtomicLong done = new AtomicLong();
-      try (Progress _ =
-          Progress.show(
-              terminal, () -> "copied " + ByteSize.text(done.get()) + " of " + ByteSize.text(pagesEnd))) {
-        copy(disk, source, target, pagesEnd, digest, done);
-      }
-      if (!isTrusted) {
-        requireChecksum(source, pagesEnd, digest.digest());
+      try (DiskFile copy = disk.open(target, Disk.OpenMode.CREATE_NEW)) {
+        read(source, copy::write, "copied ", terminal);
+        copy.sync();
       }
     }
+  }
+
+  /// Compares the checksum with the pages, if the file has a checksum and is not trusted.
+  ///
+  /// @throws IOException when they differ
+  void verifyChecksum(Disk disk, Terminal terminal) throws IOException {
+    try (DiskFile source = open(disk)) {
+      if (hasChecksum(source.size()) && !isTrusted) {
+        read(source, (chunk, offset) -> {}, "verified ", terminal);
+      }
+    }
+  }
+
+  /// Refuses a saved snapshot that has lost its checksum, or a part of it. A member's own database never has a checksum.
+  /// That database passes under its own name. A copy under another name passes with a warning.
+  ///
+  /// @param tx reads this file
+  void requireComplete(Disk disk, ReadTx tx) throws IOException {
+    try (DiskFile source = open(disk)) {
+      long size = source.size();
+      if (isTrusted || hasChecksum(size)) {
+        return;
+      }
+      if (size % SECTOR_BYTES != 0) {
+        throw missingChecksum();
+      }
+      if (hasMemberFileName()) {
+        return;
+      }
+      if (size == tx.sizeBytes() && hasSnapshotMetaPages(source, tx)) {
+        throw missingChecksum();
+      }
+      LoggerFactory.getLogger(SnapshotFile.class)
+          .atWarn()
+          .addKeyValue("path", path.toString())
+          .log("file has no checksum; restoring it needs --skip-hash-check");
+    }
+  }
+
+  private boolean hasMemberFileName() {
+    return path.endsWith("db") || String.valueOf(path.getFileName()).matches("[0-9a-f]{16}\\.snap\\.db");
+  }
+
+  /// A snapshot has the same state in both meta pages. A member's database has its previous commit in one of them.
+  private static boolean hasSnapshotMetaPages(DiskFile source, ReadTx tx) throws IOException {
+    int length = (int) Math.min(CHUNK_BYTES, tx.sizeBytes());
+    ByteBuffer found = ByteBuffer.allocate(length);
+    source.readFully(found, 0);
+    ByteBuffer saved = ByteBuffer.allocate(length);
+    SnapshotReader snapshot = tx.snapshot();
+    while (saved.hasRemaining()) {
+      snapshot.read(saved);
+    }
+    return found.flip().equals(saved.flip());
+  }
+
+  private static boolean hasChecksum(long size) {
+    return size % SECTOR_BYTES == CHECKSUM_BYTES;
+  }
+
+  private static IOException missingChecksum() {
+    return new IOException("snapshot missing hash but --skip-hash-check=false");
   }
 
   private DiskFile open(Disk disk) throws IOException {
@@ -73,20 +135,28 @@ record SnapshotFile(Path path, boolean isTrusted) {
     return size;
   }
 
-  private void copy(Disk disk, DiskFile source, Path target, long end, MessageDigest digest, AtomicLong done)
-      throws IOException {
-    try (DiskFile copy = disk.open(target, Disk.OpenMode.CREATE_NEW)) {
+  /// Passes the pages to `sink`, then compares the checksum unless the file is trusted.
+  ///
+  /// @param verb begins the progress line
+  private void read(DiskFile source, PageSink sink, String verb, Terminal terminal) throws IOException {
+    long size = source.size();
+    long end = hasChecksum(size) ? size - CHECKSUM_BYTES : size;
+    MessageDigest digest = sha256();
+    AtomicLong done = new AtomicLong();
+    try (Progress _ = Progress.show(terminal, () -> verb + ByteSize.text(done.get()) + " of " + ByteSize.text(end))) {
       ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
       for (long at = 0; at < end; at += chunk.limit()) {
         chunk.clear().limit((int) Math.min(CHUNK_BYTES, end - at));
         source.readFully(chunk, at);
-        copy.write(chunk.flip(), at);
+        sink.take(chunk.flip(), at);
         if (!isTrusted) {
-          digest.update(chunk.flip());
+          digest.update(chunk.rewind());
         }
         done.set(at + chunk.limit());
       }
-      copy.sync();
+    }
+    if (!isTrusted) {
+      requireChecksum(source, end, digest.digest());
     }
   }
 

@@ -25,7 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// `snapshot status`: what a saved database holds, having checked each of its pages.
+/// `snapshot status`: what a saved database holds, having checked its checksum and each of its pages.
 ///
 /// @param hash CRC-32C over all of it
 /// @param keys there are now
@@ -36,7 +36,9 @@ record SnapshotStatus(int hash, long revision, int keys, long bytes, String vers
   static void run(Disk disk, Invocation call) throws IOException, ToolException, InterruptedException {
     Database database = Database.ofFile(Etcdutl.onlyWord(call), call);
     Format format = Format.of(call);
-    SnapshotStatus status = database.whenFree(() -> of(disk, database.file()));
+    SnapshotFile snapshot = new SnapshotFile(database.file(), call.truth("skip-hash-check"));
+    snapshot.verifyChecksum(disk, call.terminal());
+    SnapshotStatus status = database.whenFree(() -> of(disk, snapshot));
     format.write(
         List.of(
             new Format.Item(
@@ -48,9 +50,11 @@ record SnapshotStatus(int hash, long revision, int keys, long bytes, String vers
         call);
   }
 
-  private static SnapshotStatus of(Disk disk, Path file) throws IOException {
+  private static SnapshotStatus of(Disk disk, SnapshotFile snapshot) throws IOException {
+    Path file = snapshot.path();
     try (Bolt bolt = Bolt.open(disk, file, BoltOptions.reading());
         ReadTx tx = bolt.beginRead()) {
+      snapshot.requireComplete(disk, tx);
       List<String> findings = Checker.findings(tx);
       if (!findings.isEmpty()) {
         throw new IOException(
