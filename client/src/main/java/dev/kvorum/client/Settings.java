@@ -2,6 +2,7 @@ package dev.kvorum.client;
 
 import dev.kvorum.client.rpc.ClusterSettings;
 import dev.kvorum.client.rpc.Credentials;
+import dev.kvorum.client.rpc.Endpoints;
 import dev.kvorum.client.rpc.Tls;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// Settings.of("https://a:2379", "https://b:2379").as("app", password).within(Duration.ofSeconds(5))
 /// ```
 ///
+/// @param endpoints each `host:port` or a URL, or several of these separated by commas. If the first endpoint has the
+///     scheme `https` or `unixs`, all connections use TLS
 /// @param tls whom it believes, and what it shows, where endpoints are encrypted; null for what is usual
 /// @param credentials null for none
 /// @param patience for each request with all its repeats
@@ -27,7 +30,7 @@ public record Settings(
   private static final Duration PATIENCE = Duration.ofSeconds(15);
 
   public Settings {
-    endpoints = List.copyOf(endpoints);
+    endpoints = Endpoints.split(endpoints);
     if (patience.isZero() || patience.isNegative()) {
       throw new IllegalArgumentException("patience must be more than " + patience);
     }
@@ -67,7 +70,9 @@ public record Settings(
     return new Settings(endpoints, tls, credentials, patience, true);
   }
 
+  /// @throws IllegalArgumentException if every endpoint is malformed
   ClusterSettings cluster() {
+    Endpoints.requireUsable(endpoints);
     return ClusterSettings.of(endpoints).withTls(tls).withCredentials(credentials);
   }
 }

@@ -1,10 +1,12 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.net.NameCache;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.ToolException;
 import dev.kvorum.client.rpc.ClusterSettings;
 import dev.kvorum.client.rpc.Credentials;
+import dev.kvorum.client.rpc.Endpoints;
 import dev.kvorum.client.rpc.Tls;
 import dev.kvorum.env.NativeText;
 import dev.kvorum.env.SrvRecords;
@@ -24,8 +26,12 @@ final class ConnectionFlags {
     if (call.truth("debug")) {
       tellFlags(call);
     }
-    return ClusterSettings.of(endpoints(call))
-        .withTls(tls(call, "", !call.truth("insecure-skip-tls-verify")))
+    List<String> endpoints = endpoints(call);
+    if (hasHostName(endpoints)) {
+      NameCache.forgetSoon();
+    }
+    return ClusterSettings.of(endpoints)
+        .withTls(tls(call, "", endpoints, !call.truth("insecure-skip-tls-verify")))
         .withCredentials(credentials(call))
         .withKeepAlive(call.flags().duration("keepalive-time"), call.flags().duration("keepalive-timeout"))
         .withMessageLimits(
@@ -35,21 +41,37 @@ final class ConnectionFlags {
 
   /// Where `make-mirror` copies to: by flags of the same names behind `dest-`, and in all else as `source`.
   static ClusterSettings destination(Invocation call, ClusterSettings source) throws ToolException {
+    List<String> endpoints = List.of(call.words().getFirst());
     return source
-        .withEndpoints(List.of(call.words().getFirst()))
-        .withTls(tls(call, "dest-", true))
+        .withEndpoints(endpoints)
+        .withTls(tls(call, "dest-", endpoints, true))
         .withCredentials(password(call, "dest-", "Destination Password: "));
   }
 
   /// @param prefix of the flags' names; @return null for none
-  private static @Nullable Tls tls(Invocation call, String prefix, boolean verifies) throws ToolException {
+  private static @Nullable Tls tls(Invocation call, String prefix, List<String> endpoints, boolean verifies)
+      throws ToolException {
     Path certificate = file(call, prefix + "cert");
     Path key = file(call, prefix + "key");
     Path authorities = file(call, prefix + "cacert");
     boolean isWanted = !verifies || !call.truth(prefix + "insecure-transport");
-    return isWanted || certificate != null || key != null || authorities != null
-        ? checked(new Tls(authorities, certificate, key, verifies))
-        : null;
+    if (isWanted || certificate != null || key != null || authorities != null) {
+      return checked(new Tls(authorities, certificate, key, verifies));
+    }
+    // commands such as `endpoint health` dial each endpoint alone, and must use TLS for the `b` of `https://a,b` too
+    return Endpoints.requireTls(endpoints) ? Tls.USUAL : null;
+  }
+
+  /// Whether an endpoint has a letter after its scheme. The JVM's cache settings cost a tool some milliseconds.
+  private static boolean hasHostName(List<String> endpoints) {
+    for (String endpoint : endpoints) {
+      for (int i = endpoint.indexOf("//") + 1; i < endpoint.length(); i++) {
+        if (Character.isLetter(endpoint.charAt(i))) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private static void tellFlags(Invocation call) {

@@ -1,5 +1,6 @@
 package dev.kvorum.server;
 
+import dev.kvorum.api.net.NameCache;
 import dev.kvorum.env.NativeText;
 import dev.kvorum.server.config.Arguments;
 import dev.kvorum.server.config.DefaultHost;
@@ -13,7 +14,6 @@ import dev.kvorum.server.config.ValueException;
 import dev.kvorum.server.log.LogMarkers;
 import dev.kvorum.server.log.Logs;
 import dev.kvorum.server.metrics.Descriptors;
-import dev.kvorum.server.net.NameCache;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -101,7 +101,7 @@ public final class Cluster implements Calls {
       for (String endpoint : new LinkedHashSet<>(endpoints)) {
         Route known = before.remove(endpoint);
         if (known == null) {
-          known = new Route(this, Endpoint.parse(endpoint));
+          known = new Route(this, Endpoint.parse(endpoint, settings.endpoints()));
           known.connect();
         }
         next.add(known);

@@ -1,30 +1,47 @@
 package dev.kvorum.client.rpc;
 
+import dev.kvorum.api.net.Addresses;
+import dev.kvorum.api.net.HttpProxy;
+import dev.kvorum.api.net.NameCache;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Makes connections, and waits for [#PATIENCE_MILLIS] at most with each address of a host.
+/// Makes connections, directly or through the proxy in `HTTPS_PROXY`. It waits at most [#PATIENCE_MILLIS] for each
+/// address of a host, and as long for a proxy's response.
 final class Dialler {
   private static final int PATIENCE_MILLIS = 10_000;
-  private static final String FAILED = "transport: Error while dialing: dial ";
+  private static final String FAILED = "transport: Error while dialing: ";
 
   private Dialler() {}
 
   /// @param tls for endpoints that leave it open whether they are encrypted, and for those that are; null for none
   /// @throws IOException in the words of etcd's client
   static Line dial(Endpoint endpoint, @Nullable Tls tls) throws IOException {
+    return dial(endpoint, tls, System.getenv());
+  }
+
+  /// @param variables the environment, which may name a proxy
+  static Line dial(Endpoint endpoint, @Nullable Tls tls, Map<String, String> variables) throws IOException {
     Tls used =
         switch (endpoint.security()) {
           case NONE -> null;
           case OPTIONAL -> tls;
           case TLS -> tls == null ? Tls.USUAL : tls;
         };
-    Socket socket = endpoint.path() == null ? connect(endpoint) : connect(endpoint.path());
+    Socket socket;
+    try {
+      socket = endpoint.path() == null ? connect(endpoint, variables) : connect(endpoint.path());
+    } catch (IOException e) {
+      throw new IOException(FAILED + e.getMessage(), e.getCause());
+    }
     try {
       return used == null
           ? new Line(socket.getInputStream(), socket.getOutputStream(), false, socket)
@@ -39,34 +56,74 @@ final class Dialler {
     try {
       return new UnixSocket(path);
     } catch (IOException e) {
-      throw new IOException(FAILED + "unix " + path + ": " + FailureText.of(e), e);
+      throw new IOException("dial unix " + path + ": " + FailureText.of(e), e);
     }
   }
 
-  private static Socket connect(Endpoint endpoint) throws IOException {
-    if (endpoint.port() < 0) {
-      throw new IOException(FAILED + "tcp: address " + endpoint.host() + ": missing port in address");
+  private static Socket connect(Endpoint endpoint, Map<String, String> variables) throws IOException {
+    String defect = endpoint.defect();
+    if (defect != null) {
+      throw new IOException("dial tcp: " + defect);
     }
+    // tools without the variable do not load the class
+    boolean named = variables.containsKey("HTTPS_PROXY") || variables.containsKey("https_proxy");
+    HttpProxy proxy = named ? HttpProxy.forGrpc(variables, endpoint.host(), endpoint.port()) : null;
+    if (proxy == null) {
+      return connect(endpoint.host(), endpoint.port());
+    }
+    try {
+      return tunnel(proxy, endpoint.authority());
+    } catch (IOException e) {
+      throw new IOException("HTTPS_PROXY " + proxy + ": " + FailureText.of(e), e);
+    }
+  }
+
+  private static Socket tunnel(HttpProxy proxy, String target) throws IOException {
+    byte[] request = proxy.connectRequest(target);
+    Socket socket = connect(proxy.host(), proxy.port());
+    try {
+      socket.setSoTimeout(PATIENCE_MILLIS);
+      socket.getOutputStream().write(request);
+      InputStream in = socket.getInputStream();
+      StringBuilder head = new StringBuilder();
+      while (!HttpProxy.isTunnelOpen(head)) {
+        int next = in.read();
+        if (next < 0) {
+          throw new EOFException();
+        }
+        head.append((char) next);
+      }
+      socket.setSoTimeout(0);
+      return socket;
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
+  }
+
+  private static Socket connect(String host, int port) throws IOException {
     InetAddress[] addresses;
     try {
-      addresses = InetAddress.getAllByName(endpoint.host());
+      addresses = NameCache.addressesOf(host);
     } catch (UnknownHostException e) {
-      throw new IOException(FAILED + "tcp: lookup " + endpoint.host() + ": no such host", e);
+      throw new IOException("dial tcp: lookup " + host + ": no such host", e);
     }
-    IOException failure = new IOException(FAILED + "tcp: no address");
-    for (InetAddress address : addresses) {
-      Socket socket = new Socket(Proxy.NO_PROXY); // looking for one costs a start ten milliseconds
-      try {
-        socket.setTcpNoDelay(true);
-        socket.connect(new InetSocketAddress(address, endpoint.port()), PATIENCE_MILLIS);
-        return socket;
-      } catch (IOException e) {
-        socket.close();
-        String text = address.getHostAddress();
-        String at = (text.indexOf(':') < 0 ? text : "[" + text + "]") + ":" + endpoint.port();
-        failure = new IOException(FAILED + "tcp " + at + ": " + FailureText.of(e), e);
-      }
+    if (addresses.length > 1) {
+      return ConnectRace.run(Addresses.interleave(addresses), (socket, address) -> connect(socket, address, port));
     }
-    throw failure;
+    Socket socket = new Socket(Proxy.NO_PROXY); // looking for one costs a start ten milliseconds
+    connect(socket, addresses[0], port);
+    return socket;
+  }
+
+  private static void connect(Socket socket, InetAddress address, int port) throws IOException {
+    try {
+      socket.setTcpNoDelay(true);
+      socket.setKeepAlive(true);
+      socket.connect(new InetSocketAddress(address, port), PATIENCE_MILLIS);
+    } catch (IOException | IllegalArgumentException e) {
+      socket.close();
+      throw new IOException("dial tcp " + Addresses.join(address.getHostAddress(), port) + ": " + FailureText.of(e), e);
+    }
   }
 }

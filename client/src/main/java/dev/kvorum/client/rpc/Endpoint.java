@@ -1,5 +1,6 @@
 package dev.kvorum.client.rpc;
 
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -13,11 +14,21 @@ import org.jspecify.annotations.Nullable;
 /// @param path of a unix socket, else null
 /// @param security whether its connections are encrypted
 record Endpoint(String text, String host, int port, @Nullable String path, Security security) {
+  private static final int PORT_MAX = 65_535;
+
   enum Security {
     NONE,
     /// When the client has been given anything to do it with.
     OPTIONAL,
     TLS
+  }
+
+  /// One endpoint of a client, configured or learned from the cluster.
+  ///
+  /// @param configured the client's endpoints; see [Endpoints#requireTls]
+  static Endpoint parse(String text, List<String> configured) {
+    Endpoint own = parse(text);
+    return Endpoints.requireTls(configured) ? new Endpoint(text, own.host, own.port, own.path, Security.TLS) : own;
   }
 
   static Endpoint parse(String text) {
@@ -34,10 +45,13 @@ record Endpoint(String text, String host, int port, @Nullable String path, Secur
     if (!scheme.equals("http") && !scheme.equals("https")) {
       return new Endpoint(text, text, -1, null, Security.TLS); // leads nowhere: a slip in `https` must not mean plain
     }
-    String address = text.substring(colon + 3);
-    int slash = address.indexOf('/');
-    Security security = scheme.equals("https") ? Security.TLS : Security.NONE;
-    return ofAddress(text, slash < 0 ? address : address.substring(0, slash), security);
+    int end = colon + 3;
+    while (end < text.length() && "/?#".indexOf(text.charAt(end)) < 0) {
+      end++;
+    }
+    String authority = text.substring(colon + 3, end);
+    String address = authority.substring(authority.lastIndexOf('@') + 1).replace("%25", "%");
+    return ofAddress(text, address, scheme.equals("https") ? Security.TLS : Security.NONE);
   }
 
   private static Endpoint ofAddress(String text, String address, Security security) {
@@ -55,12 +69,28 @@ record Endpoint(String text, String host, int port, @Nullable String path, Secur
         security);
   }
 
+  /// Why this endpoint can never be dialled, in Go's words; null if it is well-formed.
+  @Nullable String defect() {
+    if (path != null || port >= 0 && port <= PORT_MAX) {
+      return null;
+    }
+    if (port > PORT_MAX) {
+      return "address " + port + ": invalid port";
+    }
+    if (host.contains("://")) {
+      return "address " + host + ": the scheme is not http, https, unix or unixs";
+    }
+    boolean tooManyColons = host.indexOf(':') >= 0 && text.indexOf('[') < 0;
+    return "address " + host + (tooManyColons ? ": too many colons in address" : ": missing port in address");
+  }
+
   /// `host:port`, as HTTP/2's `:authority` has it.
   String authority() {
     if (path != null) {
       return "localhost";
     }
-    return (host.indexOf(':') < 0 ? host : "[" + host + "]") + (port < 0 ? "" : ":" + port);
+    String name = host.isEmpty() ? "localhost" : host;
+    return (name.indexOf(':') < 0 ? name : "[" + name + "]") + (port < 0 ? "" : ":" + port);
   }
 
   @Override

@@ -2,20 +2,16 @@ package dev.kvorum.client.rpc;
 
 import dev.kvorum.api.tls.Authorities;
 import dev.kvorum.api.tls.Identity;
+import dev.kvorum.api.tls.PemFiles;
+import dev.kvorum.api.tls.ServerName;
 import dev.kvorum.api.tls.ShownIdentity;
-import dev.kvorum.api.tls.SubjectNames;
 import dev.kvorum.api.tls.TlsFailure;
 import dev.kvorum.api.tls.Verifier;
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.util.List;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -24,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What a client has for TLS: whom it believes, and what it shows of itself.
 ///
-/// The files are read for each connection, so that what replaces them counts from the next one on.
+/// The files are read for each connection, so that what replaces them counts from the next one on. A pipe is read
+/// only once.
 ///
 /// @param authorities a PEM file; null for those that this machine trusts
 /// @param certificate a PEM file; null to show none
@@ -51,11 +48,11 @@ public record Tls(
         throw new IOException(
             "KeyFile and CertFile must both be present[key: " + textOf(key) + ", cert: " + textOf(certificate) + "]");
       }
-      shown = new KeyManager[] {new ShownIdentity(Identity.of(read(certificate), read(key)))};
+      shown = new KeyManager[] {new ShownIdentity(Identity.of(PemFiles.read(certificate), PemFiles.read(key)))};
     }
     Verifier.Rule rule = (chain, host) -> {};
     if (verifies) {
-      rule = (authorities == null ? Authorities.ofSystem() : Authorities.of(read(authorities)))::checkServer;
+      rule = (authorities == null ? Authorities.ofSystem() : Authorities.of(PemFiles.read(authorities)))::checkServer;
     }
     try {
       SSLContext context = SSLContext.getInstance("TLS");
@@ -70,32 +67,24 @@ public record Tls(
     return file == null ? "" : file.toString();
   }
 
-  private static byte[] read(Path file) throws IOException {
-    try {
-      return Files.readAllBytes(file);
-    } catch (NoSuchFileException e) {
-      throw new IOException("open " + file + ": no such file or directory", e);
-    } catch (AccessDeniedException e) {
-      throw new IOException("open " + file + ": permission denied", e);
-    }
-  }
-
   /// Shakes hands with the server at the other end of `plain`. @param host what its certificate must speak for
   Line secure(Socket plain, String host) throws IOException {
     SSLContext context;
     try {
+      if (host.isEmpty() && verifies) {
+        throw new IOException("tls: either ServerName or InsecureSkipVerify must be specified in the tls.Config");
+      }
       context = context();
     } catch (IOException e) {
       throw new IOException("transport: authentication handshake failed: " + e.getMessage(), e);
     }
     try {
-      SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(plain, host, plain.getPort(), true);
+      String peer = host.isEmpty() ? "localhost" : host; // without a name the JDK would look one up
+      SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(plain, peer, plain.getPort(), true);
       SSLParameters parameters = socket.getSSLParameters();
       parameters.setProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
       parameters.setApplicationProtocols(new String[] {"h2"});
-      if (!SubjectNames.isAddress(host)) {
-        parameters.setServerNames(List.of(new SNIHostName(host))); // also of names without a dot
-      }
+      parameters.setServerNames(ServerName.of(host));
       socket.setSSLParameters(parameters);
       plain.setSoTimeout(PATIENCE_MILLIS);
       socket.startHandshake();

@@ -1,5 +1,6 @@
 package dev.kvorum.server.net;
 
+import dev.kvorum.api.net.NameCache;
 import io.netty.channel.EventLoop;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Future;
@@ -39,7 +40,7 @@ public final class HostNames {
         .start(
             () -> {
               try {
-                answer.setSuccess(InetAddress.getAllByName(host));
+                answer.setSuccess(NameCache.addressesOf(host));
               } catch (UnknownHostException | RuntimeException e) {
                 answer.setFailure(e);
               }

@@ -18,14 +18,16 @@ import org.jspecify.annotations.Nullable;
 public final class DiscoveryTls {
   private DiscoveryTls() {}
 
-  /// @param endpoint with or without a scheme; without one, the other flags tell whether TLS is spoken
+  /// @param endpoint with or without a scheme; without one, the other flags tell whether TLS is spoken. As in
+  ///     etcd's client, every endpoint uses TLS if the first one in `settings` does
   /// @return null for plain HTTP/2
   /// @throws IOException when a file cannot be used, and says which
   public static @Nullable SslContext to(String endpoint, Discovery settings) throws IOException {
     boolean given = !settings.certFile().isEmpty() || !settings.keyFile().isEmpty();
     boolean wanted =
         given || !settings.caFile().isEmpty() || !settings.insecureTransport() || settings.insecureSkipTlsVerify();
-    if (endpoint.startsWith("http:") || !endpoint.startsWith("https:") && !wanted) {
+    boolean required = isTls(endpoint) || !settings.endpoints().isEmpty() && isTls(settings.endpoints().getFirst());
+    if (!required && (hasScheme(endpoint, "http:") || !wanted)) {
       return null;
     }
     SslContextBuilder context = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
@@ -33,6 +35,14 @@ public final class DiscoveryTls {
       context.keyManager(new ShownIdentity(shown(settings)));
     }
     return context.trustManager(new Verifier(rule(settings))).build();
+  }
+
+  private static boolean isTls(String endpoint) {
+    return hasScheme(endpoint, "https:") || hasScheme(endpoint, "unixs:");
+  }
+
+  private static boolean hasScheme(String endpoint, String scheme) {
+    return endpoint.regionMatches(true, 0, scheme, 0, scheme.length());
   }
 
   /// The certificate and key that `settings` name.

@@ -1,5 +1,6 @@
 package dev.kvorum.server.tls;
 
+import dev.kvorum.api.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -141,11 +142,7 @@ final class Reread<T> {
   private List<byte[]> contents() throws IOException {
     List<byte[]> contents = new ArrayList<>();
     for (Path file : files) {
-      try {
-        contents.add(Files.readAllBytes(file));
-      } catch (NoSuchFileException e) {
-        throw missing(file, e);
-      }
+      contents.add(PemFiles.read(file));
     }
     return contents;
   }

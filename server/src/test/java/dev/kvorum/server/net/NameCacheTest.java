@@ -2,6 +2,7 @@ package dev.kvorum.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.api.net.NameCache;
 import dev.kvorum.testing.Tier;
 import java.io.BufferedReader;
 import java.io.File;
