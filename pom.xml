@@ -34,6 +34,7 @@
     <module>utl</module>
     <module>dist</module>
     <module>interop/beside</module>
+    <module>interop/dependent</module>
     <module>interop</module>
     <module>bench</module>
     <module>fuzz</module>

@@ -56,6 +56,20 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <!-- a test reads the class path that Maven resolves for it -->
+      <groupId>dev.kvorum</groupId>
+      <artifactId>dependent</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- what the trials of clusters speak, and judge by -->
     <dependency>
       <groupId>dev.kvorum</groupId>

@@ -1,0 +1,30 @@
+package dev.kvorum.interop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// A Maven project that depends on `dev.kvorum:server` does not inherit our `dependencyManagement`.
+class ServerAsDependencyTest {
+  @Test
+  void aDependentProjectGetsExactlyTheLibrariesOfTheArchive() throws IOException {
+    assertThat(librariesOf("interop/dependent"))
+        .anyMatch(name -> name.startsWith("protobuf-java-"))
+        .containsExactlyInAnyOrderElementsOf(librariesOf("dist"));
+  }
+
+  /// The file names, with their versions, of the jars that Maven resolved for a module. Our own jars are left out.
+  private static List<String> librariesOf(String module) throws IOException {
+    String classPath = Files.readString(Repository.root().resolve(module).resolve("target/classpath"));
+    return Stream.of(classPath.strip().split(File.pathSeparator))
+        .map(File::new)
+        .filter(jar -> !"target".equals(jar.getParentFile().getName()) && !jar.getPath().contains("/dev/kvorum/"))
+        .map(File::getName)
+        .toList();
+  }
+}
