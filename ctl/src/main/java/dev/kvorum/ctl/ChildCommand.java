@@ -2,112 +2,118 @@ package dev.kvorum.ctl;
 
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.GoText;
+import dev.kvorum.env.NativeProcess;
 import dev.kvorum.env.NativeText;
-import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/// Runs what users have put behind `--`, on the same streams.
+/// Runs the command of `lock` or `watch` with the environment and the descriptors of the caller of `etcdctl`.
 final class ChildCommand {
   /// Where `bin/etcdctl` keeps the environment that it was started with, before a shell and a JVM have had their way.
   private static final String GIVEN = "KVORUM_GIVEN_ENVIRONMENT";
 
-  /// The system's reason, within what the JDK says of a start that failed.
-  private static final Pattern REASON = Pattern.compile("error[:=] ?\\d+,? \\(?([^)]+)");
+  /// The descriptors that `bin/etcdctl` was started with, each followed by a comma.
+  private static final String DESCRIPTORS_PROPERTY = "kvorum.descriptors";
+
+  /// The end of the entry that the launcher puts first in `PATH`. The `etcdctl` in that directory is a bare JVM.
+  private static final String LAUNCHER_ENTRY = "/runtime/libexec:";
 
   private ChildCommand() {}
 
   /// How a command ended.
   ///
   /// @param failure as Go says it, such as `exit status 1`; empty for status 0
-  record Ending(int status, String failure) {}
-
-  /// Runs `words` to their end, with nothing to read. Who is interrupted meanwhile waits all the same: a signal from
-  /// the terminal has reached the command, too.
-  ///
-  /// @param variables which it gets beside those of this process
-  static Ending run(List<String> words, Map<String, String> variables) {
-    ProcessBuilder builder = builder(words, variables).inheritIO().redirectInput(new File("/dev/null"));
-    try {
-      int status = waitFor(builder.start());
+  record Ending(int status, String failure) {
+    static Ending of(int status) {
       return new Ending(status, status == 0 ? "" : "exit status " + status);
+    }
+  }
+
+  /// Runs `words` to their end. An interrupt does not end the wait.
+  ///
+  /// @param variables added to the caller's environment
+  static Ending run(List<String> words, Map<String, String> variables) {
+    try {
+      return Ending.of(start(words, variables).waitFor());
     } catch (IOException notStarted) {
-      return new Ending(ExitStatus.ERROR, whyNot(words.getFirst(), notStarted));
+      return new Ending(ExitStatus.ERROR, String.valueOf(notStarted.getMessage()));
     }
   }
 
-  private static String whyNot(String command, IOException notStarted) {
-    String said = String.valueOf(notStarted.getMessage());
-    Matcher reason = REASON.matcher(said);
-    String why = reason.find() ? reason.group(1).toLowerCase(Locale.ROOT) : said;
-    return !command.contains("/") && (why.startsWith("no such file") || why.equals("permission denied"))
-        ? "exec: " + GoText.quote(command) + ": executable file not found in $PATH"
-        : "fork/exec " + command + ": " + why;
-  }
-
-  /// The JVM hands text on in the locale's encoding, which may not know all of it. The rest goes through a shell, in a
-  /// script that is ASCII.
-  private static ProcessBuilder builder(List<String> words, Map<String, String> variables) {
-    ProcessBuilder builder = new ProcessBuilder(words);
-    restore(builder.environment());
-    if (survive(words) && survive(variables.values())) {
-      builder.environment().putAll(variables);
-      return builder;
+  /// @param variables added to the caller's environment
+  /// @throws IOException with Go's text for a command that cannot be started
+  static NativeProcess start(List<String> words, Map<String, String> variables) throws IOException {
+    String file = find(words.getFirst());
+    try {
+      return NativeProcess.start(file, words, environment(variables), inheritedDescriptors());
+    } catch (IOException e) {
+      throw new IOException("fork/exec " + file + ": " + e.getMessage(), e);
     }
-    StringBuilder script = new StringBuilder("set --\n");
-    variables.forEach((name, value) -> append(script, name + "=" + value));
-    words.forEach(word -> append(script, word));
-    return builder.command("sh", "-c", script.append("exec env \"$@\"").toString());
   }
 
-  /// Puts back only what was changed: the rest keeps its bytes, whatever they are.
-  private static void restore(Map<String, String> environment) {
-    String given = environment.get(GIVEN);
+  private static String find(String command) throws IOException {
+    if (command.contains("/")) {
+      return command;
+    }
+    for (String directory : searchPath().split(":", -1)) {
+      String file = (directory.isEmpty() ? "." : directory) + "/" + command;
+      Path path = NativeText.path(file);
+      if (Files.isRegularFile(path) && Files.isExecutable(path)) {
+        return file;
+      }
+    }
+    throw new IOException("exec: " + GoText.quote(command) + ": executable file not found in $PATH");
+  }
+
+  private static String searchPath() {
+    String path = NativeText.variables().getOrDefault("PATH", "/usr/bin:/bin");
+    int second = path.indexOf(':') + 1;
+    return path.substring(0, second).endsWith(LAUNCHER_ENTRY) ? path.substring(second) : path;
+  }
+
+  private static List<String> environment(Map<String, String> added) {
+    Map<String, String> variables = callersVariables();
+    variables.putAll(added);
+    List<String> entries = new ArrayList<>();
+    for (Map.Entry<String, String> variable : variables.entrySet()) {
+      entries.add(variable.getKey() + "=" + variable.getValue());
+    }
+    return entries;
+  }
+
+  private static Map<String, String> callersVariables() {
+    Map<String, String> variables = new LinkedHashMap<>();
+    String given = System.getenv(GIVEN);
     if (given == null) {
-      return;
+      variables.putAll(NativeText.variables());
+      variables.replace("PATH", searchPath());
+      return variables;
     }
-    Set<String> names = new HashSet<>();
-    for (String entry : new String(Base64.getMimeDecoder().decode(given), StandardCharsets.UTF_8).split("\0")) {
+    for (String entry : NativeText.decode(Base64.getMimeDecoder().decode(given)).split("\0")) {
       String[] pair = entry.split("=", 2);
-      if (pair.length == 2 && names.add(pair[0]) && !pair[1].equals(environment.get(pair[0]))) {
-        environment.put(pair[0], pair[1]);
+      if (pair.length == 2) {
+        variables.putIfAbsent(pair[0], pair[1]);
       }
     }
-    environment.keySet().retainAll(names);
+    return variables;
   }
 
-  private static boolean survive(Collection<String> texts) {
-    return texts.stream().allMatch(NativeText::survivesTheJvm);
-  }
-
-  /// Has `script` add a word to those it will run, byte by byte. The `x` keeps the shell from cutting off ends of
-  /// lines.
-  private static void append(StringBuilder script, String word) {
-    script.append("w=$(printf '");
-    for (byte b : NativeText.encode(word)) {
-      script.append('\\').append((char) ('0' + (b >> 6 & 3))).append((char) ('0' + (b >> 3 & 7)));
-      script.append((char) ('0' + (b & 7)));
-    }
-    script.append("x'); set -- \"$@\" \"${w%x}\"\n");
-  }
-
-  private static int waitFor(Process child) {
-    while (true) {
-      try {
-        return child.waitFor();
-      } catch (InterruptedException e) {
-        // its end is awaited
+  private static Set<Integer> inheritedDescriptors() {
+    Set<Integer> descriptors = new HashSet<>();
+    for (String number : System.getProperty(DESCRIPTORS_PROPERTY, "").split(",")) {
+      if (!number.isEmpty()) {
+        descriptors.add(Integer.valueOf(number));
       }
     }
+    return descriptors;
   }
 
   /// `["echo" "hello"]`.

@@ -1,29 +1,44 @@
 package dev.kvorum.ctl;
 
 import dev.kvorum.cli.ExitStatus;
-import java.io.IOException;
+import dev.kvorum.env.Posix;
 import java.util.ArrayList;
 import java.util.List;
 import sun.misc.Signal;
 import sun.misc.SignalHandler;
 
 /// Lets a command that is interrupted (SIGINT, SIGTERM) give back what it holds, until this is closed.
+///
+/// As in Go, SIGHUP and SIGINT stay ignored if the caller ignored them, unless a command waits for SIGINT.
 final class Interruption implements AutoCloseable {
   private static final List<String> SIGNALS = List.of("INT", "TERM");
 
+  private final List<String> names;
   private final List<SignalHandler> before = new ArrayList<>();
 
   /// Has signals end this process as they end one of Go, at once and visibly: a shell leaves its loop only when it sees
   /// that the command in it has died of SIGINT, not when this exits with some status.
   static void killsThisProcess() {
-    for (String name : SIGNALS) {
-      Signal.handle(new Signal(name), SignalHandler.SIG_DFL);
-    }
+    Signal.handle(new Signal("HUP"), SignalHandler.SIG_DFL);
+    Signal.handle(new Signal("INT"), SignalHandler.SIG_DFL);
+    handleEvenIfIgnored(new Signal("TERM"), SignalHandler.SIG_DFL);
   }
 
-  private Interruption(SignalHandler handler) {
-    for (String name : SIGNALS) {
-      before.add(Signal.handle(new Signal(name), handler));
+  /// The JVM refuses to handle one of these signals while it is ignored, as SIGINT is in a script's background job.
+  private static SignalHandler handleEvenIfIgnored(Signal signal, SignalHandler handler) {
+    SignalHandler before = Signal.handle(signal, handler);
+    if (before == SignalHandler.SIG_IGN) {
+      Posix.restoreSignal(signal.getNumber());
+      Signal.handle(signal, handler);
+    }
+    return before;
+  }
+
+  private Interruption(List<String> names, SignalHandler handler, boolean evenIfIgnored) {
+    this.names = names;
+    for (String name : names) {
+      Signal signal = new Signal(name);
+      before.add(evenIfIgnored ? handleEvenIfIgnored(signal, handler) : Signal.handle(signal, handler));
     }
   }
 
@@ -31,32 +46,30 @@ final class Interruption implements AutoCloseable {
   /// back, too.
   static Interruption reachesThisThread() {
     Thread worker = Thread.currentThread();
-    return new Interruption(signal -> worker.interrupt());
+    return new Interruption(SIGNALS, signal -> worker.interrupt(), true);
   }
 
   /// Has `lastWork` done before the process ends, for threads that wait where no interrupt reaches them.
   static Interruption delayedBy(Runnable lastWork) {
     return new Interruption(
+        SIGNALS,
         signal -> {
           lastWork.run();
-          Signal.handle(signal, SignalHandler.SIG_DFL);
-          sendAgain(signal);
-        });
+          Posix.dieOf(signal.getNumber());
+          Runtime.getRuntime().halt(ExitStatus.INTERRUPTED);
+        },
+        false);
   }
 
-  /// By the shell: the JDK raises only what it handles itself.
-  private static void sendAgain(Signal signal) {
-    try {
-      new ProcessBuilder("sh", "-c", "kill -s " + signal.getName() + " " + ProcessHandle.current().pid()).start();
-    } catch (IOException e) {
-      Runtime.getRuntime().halt(ExitStatus.INTERRUPTED);
-    }
+  /// Runs `action` on SIGHUP instead of ending the process.
+  static Interruption onHangup(Runnable action) {
+    return new Interruption(List.of("HUP"), signal -> action.run(), false);
   }
 
   @Override
   public void close() {
-    for (int i = 0; i < SIGNALS.size(); i++) {
-      Signal.handle(new Signal(SIGNALS.get(i)), before.get(i));
+    for (int i = 0; i < names.size(); i++) {
+      Signal.handle(new Signal(names.get(i)), before.get(i));
     }
   }
 }

@@ -9,7 +9,6 @@ import dev.kvorum.client.Lock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 
 /// `lock`: holds a lock while a command runs, or until it is interrupted.
@@ -41,11 +40,13 @@ final class LockCommand {
         Recipe.showKey(session, lock.key());
         awaitInterruption(lock);
       } else {
-        runChild(child, lock);
+        new CommandUnderLock(etcd, lease, lock).run(child);
       }
     } finally {
       Thread.interrupted(); // that has been heeded; the next one may cut this short
-      lease.close();
+      if (lease.hold() != Lease.Hold.DOUBTFUL) { // else the cluster does not answer, and the lease is over anyway
+        lease.close();
+      }
     }
   }
 
@@ -57,16 +58,6 @@ final class LockCommand {
       // this is how it ends
     } catch (ExecutionException e) {
       throw new IllegalStateException(e);
-    }
-  }
-
-  private static void runChild(List<String> words, Lock lock) throws ToolException {
-    ChildCommand.Ending ending =
-        ChildCommand.run(
-            words,
-            Map.of("ETCD_LOCK_KEY", lock.key().text(), "ETCD_LOCK_REV", Long.toString(lock.revision())));
-    if (!ending.failure().isEmpty()) {
-      throw new ToolException(ending.status(), ending.failure());
     }
   }
 }

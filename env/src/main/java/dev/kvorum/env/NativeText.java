@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Text as the operating system has it, which is bytes: words of a command line, environment variables, names of files.
 ///
@@ -156,6 +157,10 @@ public final class NativeText {
   /// @throws IllegalArgumentException when `text` holds a zero, which no name can
   public static Path path(String text) {
     Path path = name(text);
+    String removed = removedWorkingDirectory();
+    if (removed != null) {
+      return resolveInRemoved(Path.of(removed), path);
+    }
     return path.isAbsolute() || isWorkingDirectoryKnown() ? path : workingDirectory().resolve(path);
   }
 
@@ -185,6 +190,27 @@ public final class NativeText {
   private static boolean isWorkingDirectoryKnown() {
     String directory = System.getProperty("user.dir", "");
     return IS_UTF_8 ? isWhole(directory) : isAscii(directory) && directory.indexOf('?') < 0;
+  }
+
+  /// The path by which the launcher passes a working directory that was removed; null if the directory exists. The
+  /// JVM itself then runs in another directory.
+  static @Nullable String removedWorkingDirectory() {
+    String directory = System.getProperty("user.dir", "");
+    return directory.startsWith("/proc/self/fd/") ? directory : null;
+  }
+
+  /// A removed directory is empty, but `..` still leads to its parent. That parent gets its own name, because callers
+  /// normalize paths and sync the directories above a file.
+  private static Path resolveInRemoved(Path link, Path path) {
+    if (!path.startsWith("..")) {
+      return link.resolve(path);
+    }
+    try {
+      int names = path.getNameCount();
+      return Files.readSymbolicLink(link).resolveSibling(names == 1 ? Path.of(".") : path.subpath(1, names));
+    } catch (IOException e) {
+      return link.resolve(path);
+    }
   }
 
   private static Path workingDirectory() {

@@ -15,6 +15,7 @@ import java.lang.foreign.StructLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.OptionalLong;
 
 /// The few system calls the JDK does not offer: locks that Go's programs respect, maps past the end of a file, reserved
@@ -116,6 +117,25 @@ public final class Posix {
   public static void raise(int number) {
     try (Arena arena = Arena.ofConfined()) {
       call(RAISE, callState(arena), number, 0, 0);
+    }
+  }
+
+  /// Ends this process by a signal whose default action does so. Returns if the signal is blocked, and in process 1.
+  public static void dieOf(int number) {
+    restoreSignal(number);
+    raise(number);
+  }
+
+  /// Calls a function of the C library that returns an int.
+  ///
+  /// @param arguments at most six
+  /// @return the result, or the negated `errno` if the result is -1
+  static int call(String name, long... arguments) {
+    long[] all = Arrays.copyOf(arguments, 6);
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment state = callState(arena);
+      int result = (int) call(function(name), state, all[0], all[1], all[2], all[3], all[4], all[5]);
+      return result == -1 ? -errno(state) : result;
     }
   }
 
