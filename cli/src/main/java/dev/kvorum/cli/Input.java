@@ -4,10 +4,14 @@ import dev.kvorum.env.NativeText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// What a tool reads: lines, or all there is.
 public final class Input {
+  private static final String EAGAIN = "Resource temporarily unavailable";
+  private static final long RETRY_NANOS = 5_000_000;
+
   private final InputStream from;
   private final byte[] buffer = new byte[1 << 13];
   private int position;
@@ -53,7 +57,21 @@ public final class Input {
 
   private boolean fill() throws IOException {
     position = 0;
-    limit = Math.max(0, from.read(buffer));
+    limit = Math.max(0, read());
     return limit > 0;
+  }
+
+  /// Waits for input also if the caller has set O_NONBLOCK on the stream.
+  private int read() throws IOException {
+    while (true) {
+      try {
+        return from.read(buffer);
+      } catch (IOException e) {
+        if (!EAGAIN.equals(e.getMessage())) {
+          throw e;
+        }
+        LockSupport.parkNanos(RETRY_NANOS);
+      }
+    }
   }
 }

@@ -3,6 +3,7 @@ package dev.kvorum.cli;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Objects;
 
 /// Runs a tool: finds the command that its words mean, has it done, and says how it went.
 ///
@@ -49,7 +50,7 @@ public final class Program {
       terminal.err().flush();
       return status;
     } catch (UncheckedIOException e) {
-      return String.valueOf(e.getMessage()).contains("Broken pipe") ? ExitStatus.BROKEN_PIPE : ExitStatus.IO;
+      return terminal.reportFailure(Objects.requireNonNull(e.getCause()));
     }
   }
 

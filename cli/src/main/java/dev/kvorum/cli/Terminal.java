@@ -1,10 +1,11 @@
 package dev.kvorum.cli;
 
 import dev.kvorum.env.NativeText;
+import dev.kvorum.env.Posix;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
-import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What surrounds a running tool: its three streams and its environment variables, as [NativeText].
 public final class Terminal {
+  private static final int SIGPIPE = 13;
+
   private final Input in;
   private final Output out;
   private final Output err;
@@ -36,8 +39,8 @@ public final class Terminal {
   public static Terminal ofProcess() {
     return new Terminal(
         new Input(new FileInputStream(FileDescriptor.in)),
-        new Output(new FileOutputStream(FileDescriptor.out)),
-        new Output(new FileOutputStream(FileDescriptor.err)),
+        new Output(StandardOutput.stdout()),
+        new Output(StandardOutput.stderr()),
         true,
         null);
   }
@@ -65,6 +68,22 @@ public final class Terminal {
     } catch (IOException e) {
       return false; // whoever can tell us is not there
     }
+  }
+
+  /// Reports a failed write and returns the exit status. A broken pipe kills the process by SIGPIPE instead.
+  int reportFailure(IOException failure) {
+    if (StandardOutput.isBrokenPipe(failure)) {
+      if (isOfProcess) {
+        Posix.dieOf(SIGPIPE);
+      }
+      return ExitStatus.BROKEN_PIPE;
+    }
+    try {
+      err.line("Error: " + failure.getMessage()).flush();
+    } catch (UncheckedIOException stderrFailed) {
+      // only the exit status is left
+    }
+    return ExitStatus.IO;
   }
 
   public Map<String, String> variables() {
