@@ -82,10 +82,14 @@ interrupted() {
 }
 
 build() {
-  if ! { mkdir -p "$root/build" && command exec 8>"$root/build/lock"; } 2>/dev/null; then
+  if ! { mkdir -p "$root/build" && true >"$root/build/lock"; } 2>/dev/null; then
     say "this checkout has to be built, and only who may write to $root can do that"
     exit 1
   fi
+  build_under_lock 8>"$root/build/lock" # the shell restores the caller's descriptor 8 afterwards
+}
+
+build_under_lock() {
   if ! flock -n 8; then
     say "waiting for another start, which is building"
     flock 8
@@ -101,7 +105,6 @@ build() {
     wait "$builder" || exit 1
     trap - HUP INT TERM
   fi
-  command exec 8>&-
 }
 
 use_current_build() {

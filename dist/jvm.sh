@@ -12,9 +12,27 @@ fail() {
   exit 1
 }
 
+# The JVM would open its own files in the place of a closed standard stream. Go's runtime opens /dev/null there, too.
+if [ -d /proc/self/fd ]; then
+  [ -h /proc/self/fd/0 ] || exec </dev/null
+  [ -h /proc/self/fd/1 ] || exec >/dev/null
+  [ -h /proc/self/fd/2 ] || exec 2>/dev/null
+fi
+
+# Opens the directory $1 as a descriptor that the caller has not passed in, and sets `descriptor` to its number.
+open_directory() {
+  for descriptor in 9 8 7 6 5 4 3; do
+    if [ ! -h "/proc/self/fd/$descriptor" ]; then
+      eval "command exec $descriptor<\"\$1\""
+      return
+    fi
+  done
+  return 1
+}
+
 # In a checkout home is a copy of what was built, which later builds remove once nobody holds it.
 if [ -e "$home/../../pom.xml" ]; then
-  { command exec 9<"$home" && flock -s 9; } 2>/dev/null
+  { open_directory "$home" && flock -s "$descriptor"; } 2>/dev/null || true
   [ -e "$home/lib" ] || exec "$0" "$@"
 fi
 
@@ -32,9 +50,28 @@ case $home in
 esac
 jar=$home/lib/kvorum.jar
 
+# Replaces the shell with a JVM whose process is named $1. The other arguments are the JVM's.
+exec_java() {
+  name=$1
+  shift
+  # A JVM does not start in a removed directory. It starts in a directory where no file can be created, and resolves
+  # relative paths through a descriptor of the removed one.
+  if ! [ "${PWD:-}" -ef . ] && [ -z "$(pwd -P 2>/dev/null)" ]; then
+    ! open_directory . 2>/dev/null || set -- "-Duser.dir=/proc/self/fd/$descriptor" "$@"
+    cd /proc/self/task || exit 1
+  fi
+  [ -z "${KVORUM_JAVA_HOME:-}" ] || exec "$java" "$@"
+  # runtime/libexec has a copy of `java` for each name. Only a search of PATH makes sh pass the bare name as argument 0.
+  PATH=$home/runtime/libexec:$PATH
+  exec "$name" "$@"
+}
+
+# The start-up caches must hold no machine code: it would be for the processor of the build machine.
+portable_cache="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching"
+
 # Nothing of the JVM's own may reach stdout or stderr.
 jvm_options="-Xlog:disable -Xlog:all=off -XX:-PrintWarnings -XX:+DisplayVMOutputToStderr
-  -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError
+  -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError $portable_cache
   --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
   -Dfile.encoding=UTF-8 -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8"
 
@@ -51,7 +88,9 @@ collector=-XX:+UseSerialGC
 tool_options="$jvm_options -XX:+UseSerialGC -XX:CompileThresholdScaling=10"
 # What waits for servers need never be compiled well; hashing a database does.
 etcdctl_options="$tool_options -XX:TieredStopAtLevel=1"
-etcdutl_options=$tool_options
+# SIGHUP, SIGINT, SIGQUIT and SIGTERM kill the process, which a calling shell can tell from an exit status.
+default_signals="-Xrs -XX:+DisableAttachMechanism"
+etcdutl_options="$tool_options $default_signals"
 
 # The JVM takes a start-up cache, $1, only while the jar has the time it had in training, and not every copying keeps it.
 jar_time=200001010000
@@ -109,7 +148,11 @@ set_memory() {
   # "id:controllers:path" a line; version 2 has no controllers
   while IFS=: read -r _ controllers path; do
     case ,$controllers, in
-      ,,) lower_to_cgroup /sys/fs/cgroup "${path%/}" memory.max ;;
+      ,,)
+        lower_to_cgroup /sys/fs/cgroup "${path%/}" memory.max
+        # above this limit the kernel throttles the process
+        lower_to_cgroup /sys/fs/cgroup "${path%/}" memory.high
+        ;;
       *,memory,*) lower_to_cgroup /sys/fs/cgroup/memory "${path%/}" memory.limit_in_bytes ;;
     esac
   done 2>/dev/null </proc/self/cgroup

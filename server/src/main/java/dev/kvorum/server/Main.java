@@ -107,6 +107,7 @@ public final class Main {
       return new Ending(1);
     }
     Logs.write(notes);
+    StartupCache.warnIfUnused();
     try {
       return serveUntilToldToStop(config, signals);
     } catch (Error e) {
@@ -119,7 +120,7 @@ public final class Main {
   private static Ending serveUntilToldToStop(ServerConfig config, Signals signals) {
     EtcdServer server;
     try {
-      server = EtcdServer.start(config, Main::die);
+      server = EtcdServer.start(FallbackDataDirectory.apply(config), Main::die);
     } catch (IOException | RuntimeException e) {
       FailureText.fatal(logger(), e).log("discovery failed");
       return new Ending(1);

@@ -35,6 +35,7 @@ final class ProxyProcess {
     List<String> all = new ArrayList<>(List.of("etcd"));
     all.addAll(words);
     logger().atInfo().addKeyValue("args", all).log("Running: ");
+    StartupCache.warnIfUnused();
     Runnable stop;
     try {
       EventLoops loops = new EventLoops(Runtime.getRuntime().availableProcessors());
