@@ -1,0 +1,66 @@
+package cases
+
+import (
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"kvorum.dev/interop/harness"
+)
+
+// slowOperations wait for elections or leases in real time.
+var slowOperations = []string{
+	"command-goes-on-without-its-lock", "snapshot-restored-on-one-of-three", "watch-outlives-a-killed-leader",
+}
+
+// knownToFail need gRPC and plain HTTP on one HTTP/2 connection; see "Known
+// problems" in docs/operating/differences.md.
+var knownToFail = []string{"grpc-and-http-behind-haproxy", "late-first-request"}
+
+func TestEveryScriptOfOperationsPasses(t *testing.T) {
+	harness.Needs(t, "curl", "openssl", "pgrep", "python3")
+	for _, script := range shared(t, "cases", "operations", "*.sh") {
+		t.Run(nameOf(script), func(t *testing.T) {
+			if slices.Contains(slowOperations, nameOf(script)) {
+				harness.LongTier(t)
+			}
+			bin := harness.ReleaseBin()
+			runIsolated(t, []string{"ETCDCTL=" + filepath.Join(bin, "etcdctl")}, script, filepath.Join(bin, "etcd"))
+		})
+	}
+}
+
+func TestEveryScriptOfNetworksPasses(t *testing.T) {
+	harness.LongTier(t)
+	harness.Needs(t, "curl", "nginx", "openssl", "python3", "qemu-x86_64")
+	for _, script := range shared(t, "cases", "network", "*.sh") {
+		if slices.Contains(knownToFail, nameOf(script)) {
+			continue
+		}
+		t.Run(nameOf(script), func(t *testing.T) {
+			runIsolated(t, []string{"JAVA25=" + harness.Java()}, script, harness.ReleaseBin(), filepath.Dir(harness.Reference()))
+		})
+	}
+}
+
+func nameOf(script string) string { return strings.TrimSuffix(filepath.Base(script), ".sh") }
+
+// runIsolated gives a script its own network, with only loopback in it, because
+// the scripts use fixed ports.
+func runIsolated(t *testing.T, environment []string, script string, arguments ...string) {
+	t.Helper()
+	harness.Needs(t, "ip", "unshare")
+	harness.NeedsNamespaces(t)
+	command := []string{
+		"timeout", strconv.Itoa(int(patience.Seconds())), // ends the servers, too
+		"unshare", "--net", "sh", "-c", `ip link set lo up && exec bash "$@"`, "sh", script,
+	}
+	o := harness.Run(patience+time.Minute, "", environment, append(command, arguments...)...)
+	t.Log(strings.TrimSpace(o.Stdout + o.Stderr))
+	if o.Status != 0 {
+		t.Errorf("status %d", o.Status)
+	}
+}
