@@ -191,6 +191,11 @@ public final class Member {
     return replica.raftLoop.status().lead() != 0;
   }
 
+  /// Whether the member has a leader, or has only just lost one. Calls that require a leader are accepted then.
+  public boolean expectsLeader() {
+    return replica.raftLoop.expectsLeader();
+  }
+
   public boolean isLeader() {
     return replica.raftLoop.status().leader();
   }
@@ -260,8 +265,10 @@ public final class Member {
 
   /// Reads as a health check does. `done` hears null when that works, else why not.
   public void probe(boolean linearizable, Caller caller, Consumer<@Nullable String> done) {
-    if (linearizable) {
-      replica.raftLoop.readIndex().await(caller.home(), () -> done.accept(null), why -> done.accept(why.text()));
+    if (linearizable && !replica.isReady()) {
+      done.accept("etcdserver: the member is starting");
+    } else if (linearizable) {
+      replica.raftLoop.readIndex().probe(caller.home(), () -> done.accept(null), why -> done.accept(why.text()));
     } else {
       try (KvView view = view()) {
         Objects.requireNonNull(view);

@@ -21,6 +21,7 @@ import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.consensus.RequestIds;
 import dev.kvorum.member.corruption.ClusterHashes;
 import dev.kvorum.member.corruption.CorruptionChecks;
+import dev.kvorum.member.corruption.RestoreCheck;
 import dev.kvorum.member.host.Surroundings;
 import dev.kvorum.member.kv.QuotaGuard;
 import dev.kvorum.member.lease.LeaseKeeper;
@@ -88,9 +89,11 @@ final class Replica {
   private final LogLoop logLoop;
   private final AutoCompactor autoCompactor;
   private final CorruptionChecks corruption;
+  private final RestoreCheck restoreCheck;
   private final Roster roster;
   private final MembershipLog membershipLog;
   private final AtomicBoolean halted = new AtomicBoolean();
+  private volatile boolean ready;
 
   Replica(Surroundings around, MemberConfig config, Bootstrap boot) {
     World world = around.world();
@@ -121,7 +124,8 @@ final class Replica {
         new SnapshotSending(world, machine, applyLoop, backendLoop, upkeep.commits(), links);
     this.raftLoop =
         new RaftLoop(
-            around, config, boot.node(), boot.log(), logLoop, applyLoop, snapshotSending, ids, waiters, this::halt);
+            around, config, boot.node(), boot.log(), logLoop, applyLoop, snapshotSending, ids, waiters,
+            this::haltRaft);
 
     this.headers = new Headers(boot.clusterId(), memberId, () -> raftLoop.status().term());
     this.proposals = new Proposals(config, ids, waiters, raftLoop, applyLoop, upkeep.memory(), times, state::rights);
@@ -131,11 +135,15 @@ final class Replica {
         new LeaseKeeper(
             world, config, applyLoop, proposals, raftLoop.readIndex(), around.meters(), leaseExpiry(world));
     this.autoCompactor = new AutoCompactor(world.clock(), config.compaction().auto(), applyLoop, proposals);
+    this.keyHasher = new KeyHasher(state, world, around.meters());
+    this.restoreCheck =
+        new RestoreCheck(
+            world, config, applyLoop.loop(), memberId, boot.founds(), state, raftLoop.readIndex(), keyHasher, links,
+            this::halt);
     this.versions =
         new Versions(
             world.failpoints(), config, applyLoop, machine, proposals, links, upkeep.snapshots(), upkeep.commits(),
-            memberId, membershipLog, around.lifecycle()::ready);
-    this.keyHasher = new KeyHasher(state, world, around.meters());
+            memberId, membershipLog, restoreCheck::begin, () -> restoreCheck.beforeServing(this::becomeReady));
     this.corruption =
         new CorruptionChecks(
             new ClusterHashes(
@@ -179,6 +187,16 @@ final class Replica {
     applyLoop.loop().execute(roster::retireIfRemoved);
   }
 
+  private void becomeReady() {
+    ready = true;
+    around.lifecycle().ready();
+  }
+
+  /// Whether clients may be served. Any thread.
+  boolean isReady() {
+    return ready;
+  }
+
   private LeaseExpiry leaseExpiry(World world) {
     return machine.leaseExpiry(
         config.requestTimeoutNanos(),
@@ -207,6 +225,11 @@ final class Replica {
     if (version != null) {
       around.meters().clusterVersion(version.major() + "." + version.minor());
     }
+  }
+
+  private void haltRaft(String what, Throwable cause) {
+    restoreCheck.explainRaftFailure();
+    halt(what, cause);
   }
 
   private void halt(String what, Throwable cause) {

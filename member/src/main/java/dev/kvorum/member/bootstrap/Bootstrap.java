@@ -107,6 +107,11 @@ public record Bootstrap(
     }
   }
 
+  /// Whether this start founds the cluster with an empty store. Call it before the member takes part.
+  public boolean founds() {
+    return fresh && node.lastIndex() > 0;
+  }
+
   /// Before the database that a leader sent takes the place of the one in use: whether the log behind it can be read.
   private static void requireReadable(Disk disk, MemberConfig config, WalSnapshot mark) throws IOException {
     try (WalOpening log = WalOpening.find(disk, config.walDir(), mark, config.log().wal())) {
@@ -289,6 +294,11 @@ public record Bootstrap(
     long clusterId = log.metadata().clusterId();
     HardState hardState = log.hardState();
     List<Entry> entries = log.entries();
+    RestoreMarker marker = new RestoreMarker(world.disk(), config);
+    if (Genesis.isWholeLog(start, entries) && machine.membership().view().members().size() > 1) {
+      marker.markUnchecked();
+    }
+    marker.requireNotRefused();
     if (config.cluster().forceNew()) {
       LoneMember lone = new LoneMember(self, machine.membership().view(), machine.backend().committedIndex());
       LoneMember.Forced forced = lone.force(hardState, entries);

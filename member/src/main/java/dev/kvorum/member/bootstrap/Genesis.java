@@ -32,6 +32,11 @@ public record Genesis(Origin.Founder founder) {
     return Founding.TERM;
   }
 
+  /// Whether a log is as a restore has left it. No leader writes an entry in the term of the founding.
+  static boolean isWholeLog(WalSnapshot start, List<Entry> entriesAfter) {
+    return start.term() == Founding.TERM && entriesAfter.isEmpty();
+  }
+
   /// Writes the log and the snapshot's file, durable on return.
   ///
   /// @param walDir must not hold a log

@@ -4,6 +4,8 @@ import com.google.protobuf.MessageLite;
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Invariant;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Where the one answer to a request goes. Exactly one of the two is called, once, from any thread; neither blocks.
@@ -26,6 +28,21 @@ public interface Reply<T> {
       @Override
       public void refuse(EtcdException why) {
         reply.refuse(why);
+      }
+    };
+  }
+
+  /// Hands the answer or the refusal over to `loop`.
+  static <A> Reply<A> on(Executor loop, Consumer<A> complete, Consumer<EtcdException> refuse) {
+    return new Reply<>() {
+      @Override
+      public void complete(A answer) {
+        loop.execute(() -> complete.accept(answer));
+      }
+
+      @Override
+      public void refuse(EtcdException why) {
+        loop.execute(() -> refuse.accept(why));
       }
     };
   }

@@ -51,6 +51,7 @@ public final class Versions {
   private final BackendCommits commits;
   private final long memberId;
   private final MembershipLog log;
+  private final Runnable published;
   private final Runnable ready;
   /// What reading the log takes, by the entry that takes it.
   private final TreeMap<Long, Version> logNeeds = new TreeMap<>();
@@ -62,6 +63,7 @@ public final class Versions {
   private String clusterTrouble = "";
   private volatile @Nullable Version storage;
 
+  /// @param published runs once, on the apply loop, when the member has applied the publication of its name and URLs
   /// @param ready runs once, on the apply loop, when the cluster knows this member's name and URLs, and its own version
   public Versions(
       Failpoints failpoints,
@@ -74,6 +76,7 @@ public final class Versions {
       BackendCommits commits,
       long memberId,
       MembershipLog log,
+      Runnable published,
       Runnable ready) {
     this.failpoints = failpoints;
     this.config = config;
@@ -85,6 +88,7 @@ public final class Versions {
     this.commits = commits;
     this.memberId = memberId;
     this.log = log;
+    this.published = published;
     this.ready = ready;
     this.storage = machine.schema().recorded();
   }
@@ -112,6 +116,7 @@ public final class Versions {
         outcome -> {
           log.published(config);
           isPublished = true;
+          published.run();
           tellReady();
         },
         why -> applyLoop.loop().schedule(RETRY_NANOS, this::publish));

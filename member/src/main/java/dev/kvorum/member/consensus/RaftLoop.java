@@ -48,9 +48,6 @@ public final class RaftLoop implements ApplyLoop.Source {
   /// Messages of others that may wait for a turn.
   private static final int RECEIVED_MAX = 8_192;
 
-  /// So many election timeouts without a leader are no mere election.
-  private static final int LEADER_LOST_ELECTIONS = 3;
-
   /// How long, and how often, a starting member looks whether others are in reach.
   private static final int ADVANCE_TRIES = 100;
 
@@ -81,6 +78,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final Heartbeats heartbeats;
   private final ConfChangeFence fence;
   private final Vacancy vacancy;
+  private final LeaderAbsence leaderAbsence;
   private final LeadershipLog leadershipLog;
   private final Loop loop;
   private final Consumer<List<Message.StorageAppend>> whenDurable;
@@ -88,7 +86,6 @@ public final class RaftLoop implements ApplyLoop.Source {
   private List<ProposedEntry> proposed = new ArrayList<>();
   private final Queue<ProposedChange> proposedChanges = new ArrayDeque<>();
   private boolean resigning;
-  private int ticksWithoutLeader;
   private boolean soleVoter;
   private final AtomicInteger received = new AtomicInteger();
   private volatile boolean started;
@@ -132,6 +129,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     this.tap = around.tap();
     this.snapshots = snapshots;
     this.waiters = waiters;
+    this.leaderAbsence = new LeaderAbsence(config.raft().electionTicks(), lifecycle::leaderLost);
     this.leadershipLog = new LeadershipLog(node.id());
     this.timeoutCause = new TimeoutCause(config, node, links);
     this.heartbeats = new Heartbeats(world.clock(), config.raft().tickNanos(), around.meters()::heartbeatLate);
@@ -199,6 +197,11 @@ public final class RaftLoop implements ApplyLoop.Source {
   /// What everyone may know of raft, as of the last Ready. Any thread.
   public RaftStatus status() {
     return status;
+  }
+
+  /// See [LeaderAbsence#expectsLeader]. Any thread.
+  public boolean expectsLeader() {
+    return leaderAbsence.expectsLeader();
   }
 
   public ReadIndex readIndex() {
@@ -402,6 +405,7 @@ public final class RaftLoop implements ApplyLoop.Source {
       }
       stepOwn(append.responses());
     }
+    readIndex.logAdvanced();
   }
 
   private void stepOwn(List<Message> responses) {
@@ -433,8 +437,8 @@ public final class RaftLoop implements ApplyLoop.Source {
         config.raft().tickNanos(),
         () -> {
           tick();
-          lookForLeader();
-          readIndex.tick();
+          leaderAbsence.tick(node.lead());
+          readIndex.tick(isLogStalled());
           waiters.refuseLate(timeoutCause);
           // nobody waits for these, and no leader took them
           proposed.removeIf(entry -> !waiters.isParked(entry.id()));
@@ -443,26 +447,26 @@ public final class RaftLoop implements ApplyLoop.Source {
         });
   }
 
-  private void lookForLeader() {
-    ticksWithoutLeader = node.lead() == 0 ? ticksWithoutLeader + 1 : 0;
-    if (ticksWithoutLeader == LEADER_LOST_ELECTIONS * config.raft().electionTicks()) {
-      lifecycle.leaderLost();
-    }
+  /// Whether an append is not durable yet. On this loop.
+  boolean isAppending() {
+    return !appending.isEmpty();
+  }
+
+  private boolean isLogStalled() {
+    return isAppending() && world.clock().nanos() - appending.element() > config.raft().electionNanos();
   }
 
   /// A leader whose disk hangs would go on being heard, and so lead for ever a cluster that it keeps from working: its
   /// clock stops instead, and nobody hears from it as a leader any more. It offers leadership to another, which is quicker
   /// than their waiting for an election.
   private void tick() {
-    Long oldest = appending.peek();
-    boolean stalled = oldest != null && world.clock().nanos() - oldest > config.raft().electionNanos();
-    if (!stalled || soleVoter || !node.isLeader()) {
+    if (!isLogStalled() || soleVoter || !node.isLeader()) {
       resigning = false;
       vacancy.beforeTick();
       node.tick();
     } else if (!resigning) {
       resigning = true;
-      leadershipLog.resigning(world.clock().nanos() - oldest);
+      leadershipLog.resigning(world.clock().nanos() - appending.element());
       long heir = longestActiveVoter();
       if (heir != 0) {
         node.transferLeader(heir);
@@ -596,6 +600,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private void publish(SoftState soft) {
     RaftStatus before = status;
     RaftStatus now = RaftStatus.of(node, soleVoter);
+    leaderAbsence.changed(before, now);
     status = now;
     if (now.lead() != before.lead()) {
       if (now.lead() != 0) {

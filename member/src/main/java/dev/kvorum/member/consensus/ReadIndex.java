@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// A sole voter that leads needs no round: nobody else can have been elected without its vote, so the commit index it
 /// has published is the one to wait for, and the reader's own thread can see to it.
+///
+/// While an append to the log takes longer than an election timeout, reads wait for it, as in etcd. The data could be
+/// served, but tools such as `etcdctl endpoint health` take a linearizable read as proof that the member works.
 public final class ReadIndex {
   private static final Logger LOG = LoggerFactory.getLogger(ReadIndex.class);
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -39,11 +43,13 @@ public final class ReadIndex {
   private final ApplyLoop applyLoop;
   private final RequestIds ids;
   private final Meters meters;
+  private List<Reader> waitingForLog = new ArrayList<>();
   private List<Reader> gathering = new ArrayList<>();
   private List<Reader> inRound = List.of();
   private final Set<Bytes> roundIds = new LinkedHashSet<>();
   private long roundSentNanos;
   private long sentId;
+  private volatile boolean logStalled;
 
   private record Reader(Runnable serve, Consumer<EtcdException> refuse, Executor home, long deadlineNanos) {
     void refuse(EtcdError why) {
@@ -64,7 +70,7 @@ public final class ReadIndex {
   /// `home`. Any thread.
   public void await(Executor home, Runnable serve, Consumer<EtcdException> refuse) {
     RaftStatus raft = raftLoop.status();
-    if (raft.leader() && raft.soleVoter() && applyLoop.appliedTerm() == raft.term()) {
+    if (raft.leader() && raft.soleVoter() && applyLoop.appliedTerm() == raft.term() && !logStalled) {
       if (applyLoop.appliedIndex() >= raft.committed()) {
         serve.run();
       } else {
@@ -74,12 +80,48 @@ public final class ReadIndex {
     }
     Reader reader = new Reader(serve, refuse, home, clock.nanos() + config.requestTimeoutNanos());
     // Behind what its loop has in hand: all reads of that turn share a round, and none could be served before its end.
-    home.execute(() -> gather(reader));
+    home.execute(() -> gather(reader, false));
   }
 
-  private void gather(Reader reader) {
-    if (!raftLoop.loop().offer(() -> gathering.add(reader))) {
+  /// Like [#await], for a health check: it also waits for the append that is under way, however short, and the request
+  /// timeout includes the wait for the apply loop.
+  public void probe(Executor home, Runnable healthy, Consumer<EtcdException> refuse) {
+    AtomicBoolean answered = new AtomicBoolean();
+    Consumer<Runnable> once =
+        answer -> {
+          if (answered.compareAndSet(false, true)) {
+            answer.run();
+          }
+        };
+    long timeoutNanos = config.requestTimeoutNanos();
+    Reader reader =
+        new Reader(
+            () -> once.accept(healthy), why -> once.accept(() -> refuse.accept(why)), home,
+            clock.nanos() + timeoutNanos);
+    raftLoop.loop().schedule(timeoutNanos, () -> reader.refuse(EtcdError.TIMEOUT));
+    gather(reader, true);
+  }
+
+  private void gather(Reader reader, boolean isProbe) {
+    if (!raftLoop.loop().offer(() -> enqueue(reader, isProbe))) {
       reader.refuse.accept(raftLoop.refusal());
+    }
+  }
+
+  private void enqueue(Reader reader, boolean isProbe) {
+    if (logStalled || (isProbe && raftLoop.isAppending())) {
+      waitingForLog.add(reader);
+    } else {
+      gathering.add(reader);
+    }
+  }
+
+  /// An append has become durable.
+  void logAdvanced() {
+    logStalled = false;
+    if (!waitingForLog.isEmpty()) {
+      gathering.addAll(waitingForLog);
+      waitingForLog.clear();
     }
   }
 
@@ -129,8 +171,10 @@ public final class ReadIndex {
     return readers;
   }
 
-  void tick() {
+  void tick(boolean isLogStalled) {
+    logStalled = isLogStalled;
     long now = clock.nanos();
+    waitingForLog = refuseLate(waitingForLog, now);
     gathering = refuseLate(gathering, now);
     if (!inRound.isEmpty()) {
       inRound = refuseLate(inRound, now);
@@ -172,6 +216,8 @@ public final class ReadIndex {
 
   void stop() {
     List<Reader> all = new ArrayList<>(endRound());
+    all.addAll(waitingForLog);
+    waitingForLog.clear();
     all.addAll(gathering);
     gathering = new ArrayList<>();
     for (Reader reader : all) {

@@ -228,16 +228,6 @@ public final class CorruptionChecks {
   }
 
   private <T> Reply<T> onLoop(Consumer<T> complete, Consumer<EtcdException> refuse) {
-    return new Reply<>() {
-      @Override
-      public void complete(T answer) {
-        loop.execute(() -> complete.accept(answer));
-      }
-
-      @Override
-      public void refuse(EtcdException why) {
-        loop.execute(() -> refuse.accept(why));
-      }
-    };
+    return Reply.on(loop, complete, refuse);
   }
 }

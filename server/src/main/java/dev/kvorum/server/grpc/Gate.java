@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What is asked of every call before its handler sees it, and who counts it.
 ///
-/// @param hasLeader whether this member knows a leader now
+/// @param hasLeader whether this member knows a leader, or expects one from the election that is under way
 /// @param isLearner whether it has no vote yet
 /// @param streams where streams register while they are open
 /// @param stats tells the log of slow calls

@@ -41,7 +41,7 @@ public final class GrpcFront extends HandlerRegistry {
       Member member, int maxRequestBytes, RpcObserver observer, CallTracer tracer, long slowNanos, long stallNanos) {
     this.gate =
         new Gate(
-            member::hasLeader, member::isLearner, observer, tracer, new OpenStreams(), new RequestStats(slowNanos),
+            member::expectsLeader, member::isLearner, observer, tracer, new OpenStreams(), new RequestStats(slowNanos),
             stallNanos);
     this.memory = member.memory();
     this.requestBytesMax = maxRequestBytes + REQUEST_OVERHEAD_BYTES;

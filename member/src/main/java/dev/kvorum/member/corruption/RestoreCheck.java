@@ -1,0 +1,225 @@
+package dev.kvorum.member.corruption;
+
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.env.Clock;
+import dev.kvorum.env.Loop;
+import dev.kvorum.env.World;
+import dev.kvorum.member.apply.AppliedState;
+import dev.kvorum.member.apply.DiskFailure;
+import dev.kvorum.member.apply.Halt;
+import dev.kvorum.member.bootstrap.RestoreMarker;
+import dev.kvorum.member.bootstrap.StartupException;
+import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.consensus.ReadIndex;
+import dev.kvorum.member.corruption.RestoreComparison.Result;
+import dev.kvorum.member.maintenance.KeyHasher;
+import dev.kvorum.member.peer.PeerApi.KeyHash;
+import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.state.keys.KvView;
+import dev.kvorum.state.membership.ClusterMember;
+import dev.kvorum.state.membership.MemberIds;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Stops a member that has started from other data than the rest of its cluster. Owned by the apply loop.
+///
+/// A restore gives a member the same log as a new cluster has, so Raft cannot see that the data under the log differs.
+/// The member therefore catches up, and then compares its keys with those of all other members. The check passes when
+/// no member differs and a quorum has the same keys. ADR 11 gives the reasons.
+public final class RestoreCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(RestoreCheck.class);
+
+  /// A member that restarts between two questions can appear to differ in one round.
+  private static final int DIFFERING_ROUNDS = 3;
+
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final int BACKOFF_ROUNDS_MAX = 25;
+
+  private final Clock clock;
+  private final Loop loop;
+  private final long timeoutNanos;
+  private final long memberId;
+  private final AppliedState state;
+  private final ReadIndex readIndex;
+  private final KeyHasher hasher;
+  private final PeerLinks links;
+  private final Halt halt;
+  private final RestoreMarker marker;
+  private final boolean founding;
+  /// Whether the member was restored and has not passed the check yet.
+  private boolean restored;
+  private Runnable waiting = () -> {};
+  private int rounds;
+  private int differingRounds;
+
+  /// @param founding whether this start founds the cluster with an empty store
+  public RestoreCheck(
+      World world,
+      MemberConfig config,
+      Loop applyLoop,
+      long memberId,
+      boolean founding,
+      AppliedState state,
+      ReadIndex readIndex,
+      KeyHasher hasher,
+      PeerLinks links,
+      Halt halt) {
+    this.clock = world.clock();
+    this.loop = applyLoop;
+    this.timeoutNanos = config.requestTimeoutNanos();
+    this.memberId = memberId;
+    this.founding = founding;
+    this.state = state;
+    this.readIndex = readIndex;
+    this.hasher = hasher;
+    this.links = links;
+    this.halt = halt;
+    this.marker = new RestoreMarker(world.disk(), config);
+    this.restored = marker.isUnchecked();
+  }
+
+  /// Call this once, when the member has caught up with its leader.
+  public void begin() {
+    if (restored) {
+      LOG.info("comparing the restored keys with the other members before serving");
+    }
+    if (restored || founding) {
+      round();
+    }
+  }
+
+  /// Runs `serve` when the check allows it.
+  ///
+  /// A restored member waits for the check. A founding member differs only if the other members were restored. It
+  /// serves during the check, so that the check does not delay the start of every new cluster.
+  public void beforeServing(Runnable serve) {
+    if (restored) {
+      waiting = serve;
+    } else {
+      serve.run();
+    }
+  }
+
+  /// A leader that remembers this member's earlier log makes Raft fail before the check begins. Any thread.
+  public void explainRaftFailure() {
+    if (marker.isUnchecked()) {
+      LOG.error("this member was restored from a snapshot, and its log does not fit. {}", RestoreMarker.REMEDY);
+    }
+  }
+
+  private void round() {
+    List<ClusterMember> others =
+        state.membership().members().stream().filter(member -> member.id() != memberId).toList();
+    if (others.isEmpty()) {
+      pass();
+      return;
+    }
+    rounds = Math.min(rounds + 1, BACKOFF_ROUNDS_MAX);
+    long begun = clock.nanos();
+    hasher.hash(0, Reply.on(loop, own -> askAll(others, own, clock.nanos() - begun), this::retry));
+  }
+
+  /// @param hashNanos how long this member took to hash. The others hash as much, for several members at once.
+  private void askAll(List<ClusterMember> others, KeyHash own, long hashNanos) {
+    List<PeerHash> answers = new ArrayList<>();
+    Consumer<PeerHash> collect =
+        answer -> {
+          answers.add(answer);
+          if (answers.size() == others.size()) {
+            readIndex.await(loop, () -> conclude(own, answers), why -> loop.execute(() -> retry(why)));
+          }
+        };
+    others.forEach(other -> ask(other, own.hashRevision(), (timeoutNanos + 4 * hashNanos) * rounds, collect));
+  }
+
+  /// The question about a downgrade is the only one of etcd's peer API that makes a member do a linearizable read.
+  private void ask(ClusterMember other, long revision, long hashTimeoutNanos, Consumer<PeerHash> answered) {
+    Consumer<EtcdException> refused = why -> answered.accept(new PeerHash.Untold(other, why));
+    Reply<KeyHash> hashed = Reply.on(loop, hash -> answered.accept(new PeerHash.Told(other, hash)), refused);
+    Runnable askForHash =
+        () ->
+            links.ask(
+                other.id(), (peer, reply) -> peer.hashKv(Caller.LOCAL, revision, reply), hashTimeoutNanos, hashed);
+    Reply<Boolean> upToDate = Reply.on(loop, _ -> askForHash.run(), refused);
+    links.ask(other.id(), (peer, reply) -> peer.isDowngrading(Caller.LOCAL, reply), timeoutNanos, upToDate);
+  }
+
+  private void conclude(KeyHash own, List<PeerHash> answers) {
+    RestoreComparison comparison;
+    try (KvView view = state.view()) {
+      comparison = new RestoreComparison(own, view.currentRevision(), view.compactRevision());
+    }
+    List<ClusterMember> different = membersWith(Result.DIFFERENT, comparison, answers);
+    differingRounds = different.isEmpty() ? 0 : differingRounds + 1;
+    if (differingRounds == DIFFERING_ROUNDS) {
+      refuse(own, different);
+    } else if (!different.isEmpty()) {
+      loop.schedule(PAUSE_NANOS, this::round);
+    } else if (voters(membersWith(Result.SAME, comparison, answers)) + 1 > voters(state.membership().members()) / 2) {
+      pass();
+    } else {
+      retry("no answer from " + ids(membersWith(Result.UNKNOWN, comparison, answers)));
+    }
+  }
+
+  private void pass() {
+    if (restored) {
+      restored = false;
+      mark(marker::markChecked);
+      LOG.info("the restored keys are the same as the cluster's");
+      waiting.run();
+    }
+  }
+
+  private void retry(EtcdException why) {
+    retry(why.text());
+  }
+
+  private void retry(String reason) {
+    if (restored) {
+      LOG.atWarn().addKeyValue("reason", reason).log("waiting to compare the restored keys with a quorum");
+    }
+    loop.schedule(PAUSE_NANOS * rounds, this::round);
+  }
+
+  private void refuse(KeyHash own, List<ClusterMember> different) {
+    mark(marker::markRefused);
+    String finding =
+        "this member has other keys than %s at its revision %d, because they have not started from the same data. "
+            .formatted(ids(different), own.hashRevision());
+    halt.because("the comparison with the other members", new StartupException(finding + RestoreMarker.REMEDY));
+  }
+
+  @FunctionalInterface
+  private interface Marking {
+    void run() throws IOException;
+  }
+
+  private static void mark(Marking marking) {
+    try {
+      marking.run();
+    } catch (IOException e) {
+      throw new DiskFailure("record the result of the restore check", e);
+    }
+  }
+
+  private static List<ClusterMember> membersWith(Result result, RestoreComparison comparison, List<PeerHash> answers) {
+    return answers.stream().filter(answer -> comparison.with(answer) == result).map(PeerHash::member).toList();
+  }
+
+  private static long voters(List<ClusterMember> members) {
+    return members.stream().filter(member -> !member.isLearner()).count();
+  }
+
+  private static String ids(List<ClusterMember> members) {
+    return members.stream().map(member -> MemberIds.toHex(member.id())).sorted().collect(Collectors.joining(", "));
+  }
+}
