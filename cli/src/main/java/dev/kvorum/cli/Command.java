@@ -34,6 +34,15 @@ public record Command(
     public Group(String title, Command... commands) {
       this(title, List.of(commands));
     }
+
+    /// Commands that only their full names call. Help and completion do not list them.
+    public static Group hidden(Command... commands) {
+      return new Group("", commands);
+    }
+
+    boolean isHidden() {
+      return title.isEmpty();
+    }
   }
 
   /// A command that does something.
@@ -66,15 +75,26 @@ public record Command(
     return new Command(name, synopsis, summary, details, flags, groups, words, List.of(allowed));
   }
 
+  /// Makes an unknown word after this parent an error. By default it prints the help and ends with 0, as cobra does.
+  public Command refusingUnknownCommands() {
+    return taking(0);
+  }
+
+  boolean refusesUnknownCommands() {
+    return isParent() && arity == 0;
+  }
+
   boolean isParent() {
     return !groups.isEmpty();
   }
 
-  /// Of all groups, in their order.
+  /// Of all groups that are not hidden, in their order.
   List<Command> commands() {
     List<Command> all = new ArrayList<>();
     for (Group group : groups) {
-      all.addAll(group.commands());
+      if (!group.isHidden()) {
+        all.addAll(group.commands());
+      }
     }
     return all;
   }
@@ -88,7 +108,7 @@ public record Command(
         if (command.name.equals(word)) {
           return command;
         }
-        if (command.name.startsWith(word)) {
+        if (command.name.startsWith(word) && !group.isHidden()) {
           byPrefix = command;
           matches++;
         }

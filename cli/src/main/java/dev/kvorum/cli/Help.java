@@ -36,8 +36,10 @@ final class Help {
     }
     text.append('\n');
     for (Command.Group group : command.groups()) {
-      text.append('\n').append(group.title()).append('\n');
-      commands(text, group.commands());
+      if (!group.isHidden()) {
+        text.append('\n').append(group.title()).append('\n');
+        commands(text, group.commands());
+      }
     }
     if (command != tool || !hasOptions(tool)) {
       List<Flag> own = new ArrayList<>(command == tool ? List.of() : command.flags());

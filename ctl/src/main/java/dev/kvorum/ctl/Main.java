@@ -61,6 +61,7 @@ public final class Main {
       case "member list" -> MemberCommands.list(call);
       case "move-leader" -> MoveLeaderCommand.run(call);
       case "snapshot save" -> SnapshotSaveCommand.run(call);
+      case "snapshot status" -> SnapshotStatusCommand.run(call);
       case "elect" -> ElectCommand.run(call);
       case "lock" -> LockCommand.run(call);
       case "auth enable" -> AuthCommands.enable(call);

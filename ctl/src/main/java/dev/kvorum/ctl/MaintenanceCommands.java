@@ -2,6 +2,7 @@ package dev.kvorum.ctl;
 
 import dev.kvorum.cli.Command;
 import dev.kvorum.cli.Flag;
+import java.util.List;
 
 /// How the commands are called that look after a cluster's members.
 final class MaintenanceCommands {
@@ -41,16 +42,27 @@ final class MaintenanceCommands {
             .withFlags(CLUSTER),
         member(),
         new Command("move-leader", "<transferee-member-id>", "Has the leader hand over to another member"),
-        Command.parent(
+        snapshot());
+  }
+
+  private static Command snapshot() {
+    Command save =
+        new Command("save", "<filename>", "Saves a member's database to a file")
+            .withDetails(
+                """
+                Saves a member's database to a file, from which `etcdutl snapshot restore` makes a new cluster. \
+                The file appears under its name once it is whole.
+
+                  etcdctl --endpoints=10.0.0.1:2379 snapshot save backup.db""");
+    Command status = new Command("status", "<filename>", "Verifies the checksum of a snapshot").taking(1);
+    return Command.tool(
             "snapshot",
             "Saves a copy of a member's database",
-            new Command("save", "<filename>", "Saves a member's database to a file")
-                .withDetails(
-                    """
-                    Saves a member's database to a file, from which `etcdutl snapshot restore` makes a new cluster. \
-                    The file appears under its name once it is whole.
-
-                      etcdctl --endpoints=10.0.0.1:2379 snapshot save backup.db""")));
+            List.of(),
+            new Command.Group("Available Commands:", save),
+            Command.Group.hidden(status))
+        .withDetails("Saves a copy of a member's database. Use `etcdutl snapshot` to inspect or restore the copy.")
+        .refusingUnknownCommands();
   }
 
   private static Command member() {

@@ -39,12 +39,22 @@ final class SnapshotChecksum {
     last = Arrays.copyOfRange(both, surplus, both.length);
   }
 
+  /// Whether a snapshot of `size` bytes ends with a checksum.
+  static boolean isPresent(long size) {
+    return size % SECTOR_BYTES == BYTES;
+  }
+
+  /// Call it once, after the last [#add].
+  boolean matches() {
+    return Arrays.equals(digest.digest(), last);
+  }
+
   /// @param size of all that was added
   void require(long size) throws ToolException {
-    if (size % SECTOR_BYTES != BYTES) {
+    if (!isPresent(size)) {
       throw new ToolException(ExitStatus.INTERRUPTED, "sha256 checksum not found [bytes: " + size + "]");
     }
-    if (!Arrays.equals(digest.digest(), last)) {
+    if (!matches()) {
       throw new ToolException(ExitStatus.INTERRUPTED, "the snapshot was damaged on its way: its sha256 is another");
     }
   }

@@ -102,6 +102,7 @@ class BootstrapTest {
       putUntilTheLogBeginsAtASnapshot(member);
     }
     Files.write(config().dbFile(), old);
+    assertRefused("failed to find database snapshot file (snap: snapshot file doesn't exist)");
     assertRefused("does not match with snapshot");
     assertThat(Files.readAllBytes(config().dbFile())).isEqualTo(old);
   }

@@ -91,7 +91,8 @@ final class Commands {
               Program.HELP,
               MIGRATE,
               RECOVER,
-              Command.parent("snapshot", "Looks at saved databases, and restores them", RESTORE, STATUS),
+              Command.parent("snapshot", "Looks at saved databases, and restores them", RESTORE, STATUS)
+                  .refusingUnknownCommands(),
               new Command("version", "", "Tells the version")));
 
   private Commands() {}

@@ -335,12 +335,11 @@ public record Bootstrap(
     if (disk.exists(snapStore.databaseFile(snapshotIndex))) {
       return;
     }
-    if (applied == 0) {
-      throw new StartupException("failed to find database snapshot file (snap: snapshot file doesn't exist)");
-    }
     throw new StartupException(
-        "database file (%s index %d) does not match with snapshot (index %d)"
-            .formatted(config.dbFile(), applied, snapshotIndex));
+        "failed to recover v3 backend from snapshot: "
+            + "failed to find database snapshot file (snap: snapshot file doesn't exist): "
+            + "database file (%s index %d) does not match with snapshot (index %d)"
+                .formatted(config.dbFile(), applied, snapshotIndex));
   }
 
   private static RaftConfig raftConfig(World world, MemberConfig config, long self, MemoryLog log) {
