@@ -18,6 +18,8 @@ public enum Failpoint {
   RAFT_DROP_HEARTBEAT("raftDropHeartbeat"),
   WAL_BEFORE_SYNC("walBeforeSync"),
   WAL_AFTER_SYNC("walAfterSync"),
+  SNAP_DB_RENAME_BEFORE_DIR_SYNC("snapDBRenameBeforeDirSync"),
+  SNAP_DB_DIR_SYNC_ERROR("snapDBDirSyncError"),
 
   // Committing to the backend.
   BEFORE_COMMIT("beforeCommit"),

@@ -1,5 +1,7 @@
 package dev.kvorum.member;
 
+import dev.kvorum.env.Failpoint;
+import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.World;
 import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.apply.AppliedState;
@@ -50,6 +52,7 @@ public final class Member {
   private final Replica replica;
   private final Admission admission;
   private final Witness witness;
+  private final Failpoints failpoints;
   private final KvService kv;
   private final LeaseService leases;
   private final MaintenanceService maintenance;
@@ -64,6 +67,7 @@ public final class Member {
     this.config = config;
     this.memory = around.memory();
     this.witness = around.witness();
+    this.failpoints = world.failpoints();
     Replica own = new Replica(around, config, boot);
     this.replica = own;
     AppliedState state = own.state;
@@ -201,6 +205,7 @@ public final class Member {
   }
 
   public boolean isLearner() {
+    failpoints.reach(Failpoint.AFTER_IS_MEMBER_EXIST); // etcd reaches it in this check of every request
     return replica.state.isLearner();
   }
 

@@ -17,6 +17,7 @@ import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.Disk;
+import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.RealDisk;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.World;
@@ -65,6 +66,12 @@ final class LiveMember implements AutoCloseable {
     MemberConfig config = config(directory);
     World real = RealWorld.create(2);
     World world = new World(clock, real.disk(), real.loops(), real.random());
+    return start(config, world, new MemoryBudget(MEMORY_BYTES), PeerLinks.toNobody(), FirstStart.founding(config));
+  }
+
+  static LiveMember start(MemberConfig config, Failpoints failpoints) throws Exception {
+    World real = RealWorld.create(2);
+    World world = new World(real.clock(), real.disk(), real.loops(), real.random(), failpoints);
     return start(config, world, new MemoryBudget(MEMORY_BYTES), PeerLinks.toNobody(), FirstStart.founding(config));
   }
 

@@ -7,6 +7,8 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
+import dev.kvorum.env.Failpoint;
+import dev.kvorum.env.Failpoints;
 import dev.kvorum.raft.Snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,11 +41,17 @@ public final class SnapStore {
 
   private final Disk disk;
   private final Path directory;
+  private final Failpoints failpoints;
   private final AtomicLong receipts = new AtomicLong();
 
   /// @param directory a member's `snap`; must exist
   public SnapStore(Disk disk, Path directory) {
+    this(disk, directory, Failpoints.NONE);
+  }
+
+  public SnapStore(Disk disk, Path directory, Failpoints failpoints) {
     this.disk = disk;
+    this.failpoints = failpoints;
     this.directory = directory;
   }
 
@@ -199,13 +207,14 @@ public final class SnapStore {
       Path target = databaseFile(index);
       file.sync();
       if (disk.exists(target)) {
-        close();
-        disk.syncDirectory(directory); // whoever put it there may have been killed before this
-        return target;
+        close(); // the directory is still synced: whoever put the file there may have been killed before that
+      } else {
+        open = false;
+        file.close();
+        disk.rename(file.path(), target);
       }
-      open = false;
-      file.close();
-      disk.rename(file.path(), target);
+      failpoints.reachDisk(Failpoint.SNAP_DB_RENAME_BEFORE_DIR_SYNC);
+      failpoints.reachDisk(Failpoint.SNAP_DB_DIR_SYNC_ERROR);
       disk.syncDirectory(directory);
       return target;
     }

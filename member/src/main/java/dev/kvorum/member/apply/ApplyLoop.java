@@ -280,10 +280,10 @@ public final class ApplyLoop {
     Invariant.check(entry.index() == index + 1, () -> "entry " + entry.index() + " follows " + index);
     switch (entry.type()) {
       case NORMAL -> {
+        failpoints.reach(Failpoint.BEFORE_APPLY_ONE_ENTRY_NORMAL);
         if (entry.data().isEmpty()) {
           machine.applier().applyEmpty(entry.index(), entry.term());
         } else {
-          failpoints.reach(Failpoint.BEFORE_APPLY_ONE_ENTRY_NORMAL);
           applyRequest(entry);
         }
       }

@@ -66,7 +66,7 @@ public record Bootstrap(
     boolean hasLog = Wal.exists(disk, config.walDir());
     Origin origin = hasLog ? null : firstStart.origin(); // who finds no way in has written nothing
     disk.createDirectories(config.snapDir());
-    SnapStore snapStore = new SnapStore(disk, config.snapDir());
+    SnapStore snapStore = new SnapStore(disk, config.snapDir(), world.failpoints());
     snapStore.removeTemporaries();
     boolean isPlaceholder = !disk.exists(config.dbFile());
     if (!hasLog) {

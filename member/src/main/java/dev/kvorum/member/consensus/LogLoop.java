@@ -166,6 +166,7 @@ public final class LogLoop {
           }
           markedIndex = snapshot.index();
           try {
+            world.failpoints().reachDisk(Failpoint.RAFT_BEFORE_WAL_SAVE_SNAPSHOT);
             timed(() -> wal.saveSnapshot(snapshot));
             wal.releaseTo(snapshot.index());
             snapStore.releaseDatabasesBefore(snapshot.index());

@@ -5,7 +5,6 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Failpoint;
-import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.Invariant;
 import dev.kvorum.env.Loop;
 import dev.kvorum.env.World;
@@ -277,6 +276,10 @@ public final class RaftLoop implements ApplyLoop.Source {
     if (!started) {
       return;
     }
+    boolean isStreamed = !(message instanceof Message.InstallSnapshot);
+    if (isStreamed && world.failpoints().reach(Failpoint.RAFT_DROP_HEARTBEAT) != null) {
+      return; // despite its name, etcd's failpoint drops every message that a stream brings
+    }
     if (message instanceof Message.Propose) {
       loop.offer(() -> node.step(message));
     } else if (received.incrementAndGet() <= RECEIVED_MAX) {
@@ -422,11 +425,10 @@ public final class RaftLoop implements ApplyLoop.Source {
     if (resigning && (message instanceof Message.Heartbeat || message instanceof Message.Append)) {
       return; // whoever hears a leader elects no other
     }
-    Failpoints failpoints = world.failpoints();
-    failpoints.reach(node.isLeader() ? Failpoint.RAFT_BEFORE_LEADER_SEND : Failpoint.RAFT_BEFORE_FOLLOWER_SEND);
-    if (!(message instanceof Message.Heartbeat && failpoints.reach(Failpoint.RAFT_DROP_HEARTBEAT) != null)) {
-      links.send(message);
+    if (!node.isLeader()) {
+      world.failpoints().reach(Failpoint.RAFT_BEFORE_FOLLOWER_SEND);
     }
+    links.send(message);
     if (message instanceof Message.Heartbeat) {
       heartbeats.sent(message.to());
     }
@@ -484,6 +486,9 @@ public final class RaftLoop implements ApplyLoop.Source {
     }
     readIndex.begin();
     while (node.hasReady()) {
+      if (node.isLeader()) {
+        world.failpoints().reach(Failpoint.RAFT_BEFORE_LEADER_SEND); // also without peers
+      }
       handle(node.ready());
       world.failpoints().reach(Failpoint.RAFT_BEFORE_ADVANCE);
     }

@@ -202,6 +202,7 @@ public final class LeaseKeeper {
   }
 
   private void renewNow(long id, Reply<Long> ttlSeconds) {
+    world.failpoints().reach(Failpoint.BEFORE_CHECKPOINT_IN_LEASE_RENEW);
     switch (expiry.renew(id, now())) {
       case Renewal.Renewed renewed -> {
         meters.leaseRenewed();
@@ -220,7 +221,6 @@ public final class LeaseKeeper {
 
   /// A renewed lease has its full time again; the checkpoint that says otherwise must go first.
   private void clearCheckpoint(long id, Reply<Long> ttlSeconds) {
-    world.failpoints().reach(Failpoint.BEFORE_CHECKPOINT_IN_LEASE_RENEW);
     proposals.propose(
         Login.MEMBER,
         new Request.LeaseCheckpoint(List.of(new Request.LeaseCheckpoint.Remaining(id, 0))),

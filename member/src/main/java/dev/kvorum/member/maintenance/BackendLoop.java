@@ -29,10 +29,6 @@ public final class BackendLoop {
   /// While writes come, a copying step rests for as long as it worked: half a processor and half the disk are theirs.
   private static final long DEFRAGMENT_YIELDS_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /// Revisions looked at for each one of `--compaction-batch-limit`: etcd holds its readers and writers up for a batch,
-  /// ours holds up nobody.
-  private static final int COMPACTION_ROWS_PER_BATCH_ROW = 10;
-
   private static final long COMPACTION_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final World world;
@@ -116,8 +112,7 @@ public final class BackendLoop {
           if (stopped || owner != backend) {
             return;
           }
-          int rows = COMPACTION_ROWS_PER_BATCH_ROW * config.compaction().batchRevisions();
-          BackendCommit commit = compaction.backendStep(rows);
+          BackendCommit commit = compaction.backendStep(config.compaction().batchRevisions());
           if (commit == null) {
             loop.schedule(COMPACTION_RETRY_NANOS, () -> compact(owner, compaction, stepped));
           } else {

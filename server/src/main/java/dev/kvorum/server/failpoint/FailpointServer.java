@@ -90,7 +90,7 @@ public final class FailpointServer implements Failpoints {
     }
     switch (terms.next(RandomGenerator.getDefault())) {
       case Terms.Action.Nothing _ -> {}
-      case Terms.Action.Panic _ -> panic.run();
+      case Terms.Action.Panic _ -> panicAfterAnswer();
       case Terms.Action.Sleep sleep -> rest(sleep.nanos());
       case Terms.Action.Print _ -> print.accept(point.etcdName());
       case Terms.Action.Fail fail -> {
@@ -98,6 +98,11 @@ public final class FailpointServer implements Failpoints {
       }
     }
     return null;
+  }
+
+  /// A harness must get the answer to the `PUT` that planted the panic. [#put] holds the monitor until then.
+  private synchronized void panicAfterAnswer() {
+    panic.run();
   }
 
   private static void rest(long nanos) {
@@ -163,8 +168,10 @@ public final class FailpointServer implements Failpoints {
   private void put(HttpExchange exchange, Failpoint point) throws IOException {
     String text = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
     try {
-      planted.put(point, Terms.parse(text));
-      answer(exchange, NO_CONTENT, "");
+      synchronized (this) {
+        planted.put(point, Terms.parse(text));
+        answer(exchange, NO_CONTENT, "");
+      }
     } catch (IllegalArgumentException e) {
       answer(exchange, BAD_REQUEST, e.getMessage() + "\n");
     }

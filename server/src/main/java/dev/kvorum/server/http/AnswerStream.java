@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes the answer to one request, as long as somebody reads it.
 final class AnswerStream implements HttpStream {
-  /// Pieces are written in parts of this size: each that leaves shows that the client reads.
-  private static final int PART_BYTES = 64 * 1024;
-
   private final Channel channel;
   private final Patience stall;
   private final WhenWhole whenWhole;
@@ -121,10 +118,9 @@ final class AnswerStream implements HttpStream {
       piece.release();
       return;
     }
-    while (piece.readableBytes() > PART_BYTES) {
-      watch(channel.write(new DefaultHttpContent(piece.readRetainedSlice(PART_BYTES))));
-    }
-    if (piece.isReadable()) {
+    if (piece.readableBytes() > LargePiece.PART_BYTES) {
+      LargePiece.write(channel, piece, headers.containsKey("Transfer-Encoding"), this::watch);
+    } else if (piece.isReadable()) {
       watch(channel.write(new DefaultHttpContent(piece)));
     } else {
       piece.release();

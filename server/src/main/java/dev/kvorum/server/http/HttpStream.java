@@ -4,6 +4,8 @@ import io.netty.buffer.ByteBuf;
 
 /// An answer under way. On the connection's loop. Once the client has gone, nothing here does anything.
 public interface HttpStream {
+  /// A piece is one chunk in HTTP/1.1, and one frame in a WebSocket.
+  ///
   /// @param piece released by this
   void write(ByteBuf piece);
 

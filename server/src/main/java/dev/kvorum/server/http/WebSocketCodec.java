@@ -40,6 +40,11 @@ final class WebSocketCodec extends ChannelDuplexHandler {
 
   private static final String BEARER = "Bearer";
 
+  private static final int FIN = 0x80;
+  private static final int OPCODE_CONTINUATION = 0;
+  private static final int OPCODE_TEXT = 1;
+  private static final int LENGTH_64_BITS = 127;
+
   /// Whether a message has begun that is not whole yet.
   private boolean inMessage;
 
@@ -109,10 +114,26 @@ final class WebSocketCodec extends ChannelDuplexHandler {
   }
 
   private WebSocketFrame frame(ByteBuf part) {
-    boolean whole = part.getByte(part.writerIndex() - 1) == '\n';
-    ByteBuf text = whole ? part.writerIndex(part.writerIndex() - 1) : part;
     boolean goesOn = inMessage;
-    inMessage = !whole;
-    return goesOn ? new ContinuationWebSocketFrame(whole, 0, text) : new TextWebSocketFrame(whole, 0, text);
+    boolean whole = endsMessage(part);
+    return goesOn ? new ContinuationWebSocketFrame(whole, 0, part) : new TextWebSocketFrame(whole, 0, part);
+  }
+
+  /// The header of a frame whose payload the caller writes (RFC 6455 §5.2).
+  ///
+  /// @param payload more than 64 KiB, so that its length needs the 64-bit form; loses its final newline
+  ByteBuf frameHeader(ByteBuf payload) {
+    int opcode = inMessage ? OPCODE_CONTINUATION : OPCODE_TEXT;
+    int fin = endsMessage(payload) ? FIN : 0;
+    return Unpooled.buffer().writeByte(fin | opcode).writeByte(LENGTH_64_BITS).writeLong(payload.readableBytes());
+  }
+
+  /// Whether `part` ends with a newline, which this removes.
+  private boolean endsMessage(ByteBuf part) {
+    inMessage = part.getByte(part.writerIndex() - 1) != '\n';
+    if (!inMessage) {
+      part.writerIndex(part.writerIndex() - 1);
+    }
+    return !inMessage;
   }
 }

@@ -6,8 +6,9 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -18,17 +19,24 @@ import java.util.function.Consumer;
 record AdvertisedAddress(Consumer<Consumer<List<Member>>> proxies) implements ServerCallHandler<byte[], byte[]> {
   static final String METHOD = "etcdserverpb.Cluster/MemberList";
 
+  private static final String DEFAULT_NAME = "localhost";
+
   /// This proxy as a client is told of it.
   ///
   /// @param url by which clients reach it
   static Member self(String url) {
-    String name;
+    return Member.newBuilder().setName(hostName()).addClientURLs(url).build();
+  }
+
+  /// Never empty: clients take a member without a name for unstarted, and do not use its address. The JDK's
+  /// `getLocalHost` is no use here, because it fails for a name that does not resolve.
+  private static String hostName() {
     try {
-      name = InetAddress.getLocalHost().getHostName();
-    } catch (UnknownHostException nameless) {
-      name = "";
+      String name = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+      return name.isEmpty() ? DEFAULT_NAME : name;
+    } catch (IOException e) {
+      return DEFAULT_NAME;
     }
-    return Member.newBuilder().setName(name).addClientURLs(url).build();
   }
 
   @Override

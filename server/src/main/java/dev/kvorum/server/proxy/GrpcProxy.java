@@ -128,7 +128,9 @@ public final class GrpcProxy {
     for (int i = clients.size(); i < listeners.size(); i++) {
       listeners.get(i).serve(tls.http(config.listeners().metrics()), pages::addTo);
     }
-    LOG.atInfo().addKeyValue("address", clients.getFirst().address()).log("started gRPC proxy");
+    String address = clients.getFirst().address();
+    LOG.atInfo().addKeyValue("address", address).log("listening for gRPC proxy client requests");
+    LOG.atInfo().addKeyValue("address", address).log("started gRPC proxy");
   }
 
   /// Gives the addresses back and ends all connections.

@@ -38,12 +38,14 @@ final class Members {
   Members(List<String> endpoints, ProxyConfig config, EventLoops loops) throws IOException {
     this.config = config;
     this.loops = loops;
-    use(endpoints);
+    use(endpoints, "set etcd endpoints");
     syncLater();
   }
 
   /// Calls that are under way go on where they are.
-  private synchronized void use(List<String> wanted) throws IOException {
+  ///
+  /// @param message logged when the endpoints have changed
+  private synchronized void use(List<String> wanted, String message) throws IOException {
     if (wanted.isEmpty()) {
       throw new IOException("no endpoints");
     }
@@ -59,6 +61,7 @@ final class Members {
       unused = ways;
       ways = List.copyOf(opened);
       endpoints = wanted;
+      LOG.atInfo().addKeyValue("endpoints", wanted).log(message);
       loops.execute(() -> opened.forEach(way -> way.observe(() -> waiting.forEach(this::lead))));
     } finally {
       unused.forEach(way -> way.channel().shutdown());
@@ -79,7 +82,8 @@ final class Members {
                 MemberListResponse.parseFrom(answer).getMembersList().stream()
                     .filter(member -> !member.getIsLearner())
                     .flatMap(member -> member.getClientURLsList().stream())
-                    .toList());
+                    .toList(),
+                "set etcd endpoints by autoSync");
     ask(
         AdvertisedAddress.METHOD,
         question,

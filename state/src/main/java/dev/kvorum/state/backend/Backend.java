@@ -313,19 +313,21 @@ public final class Backend implements AutoCloseable {
     }
     try (WriteTx tx = bolt.bolt().beginWrite()) {
       failpoints.reachDisk(Failpoint.COMPACT_AFTER_ACQUIRED_BATCH_TX_LOCK);
-      sweep.step(tx, keep, scanMax);
-      reachBoth(sweep, Failpoint.COMPACT_BEFORE_COMMIT_BATCH, Failpoint.COMPACT_BEFORE_SET_FINISHED);
-      tx.commit();
-      reachBoth(sweep, Failpoint.COMPACT_AFTER_COMMIT_BATCH, Failpoint.COMPACT_AFTER_SET_FINISHED);
+      if (sweep.step(tx, keep, scanMax)) {
+        commitBetween(tx, Failpoint.COMPACT_BEFORE_COMMIT_BATCH, Failpoint.COMPACT_AFTER_COMMIT_BATCH);
+      } else if (sweep.isFinished()) {
+        commitBetween(tx, Failpoint.COMPACT_BEFORE_SET_FINISHED, Failpoint.COMPACT_AFTER_SET_FINISHED);
+      } else {
+        tx.commit();
+      }
     }
     return commitOf(null);
   }
 
-  private void reachBoth(RevisionSweep sweep, Failpoint each, Failpoint last) throws IOException {
-    failpoints.reachDisk(each);
-    if (sweep.isFinished()) {
-      failpoints.reachDisk(last);
-    }
+  private void commitBetween(WriteTx tx, Failpoint before, Failpoint after) throws IOException {
+    failpoints.reachDisk(before);
+    tx.commit();
+    failpoints.reachDisk(after);
   }
 
   Failpoints failpoints() {

@@ -26,7 +26,8 @@ public final class RevisionSweep {
     this.hasher = new RevisionHasher(previousRev, rev);
   }
 
-  void step(WriteTx tx, KeepCheck keep, int scanMax) throws CorruptionException {
+  /// @return whether the step examined a full batch of `scanMax` revisions
+  boolean step(WriteTx tx, KeepCheck keep, int scanMax) throws CorruptionException {
     Bucket keys = BatchWriter.bucket(tx, BucketName.KEY);
     keys.fillPercent(BatchWriter.ASCENDING_FILL);
     Cursor cursor = keys.cursor();
@@ -52,6 +53,7 @@ public final class RevisionSweep {
     if (scanned < scanMax && deleted == deletedBefore) {
       finish(tx);
     }
+    return scanned == scanMax;
   }
 
   private int readKey(Cursor cursor, WriteTx tx) throws CorruptionException {
