@@ -63,7 +63,7 @@ record SnapshotFile(Path path, boolean isTrusted) {
     }
   }
 
-  /// Refuses a saved snapshot that has lost its checksum, or a part of it. A member's own database never has a checksum.
+  /// Refuses a saved snapshot that has lost its checksum, or a part of it. A member's own database has no checksum.
   /// That database passes under its own name. A copy under another name passes with a warning.
   ///
   /// @param tx reads this file

@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One dash or two mean the same. A value follows `=` or is the next word; a flag of type bool takes one only behind
 /// `=`. A flag may repeat, the last wins. The first word that is no flag, or `--`, ends the flags.
-///
-/// etcd reads the flags of its gateway and its proxy with cobra. There, a repeated list flag extends the list.
 final class CommandLine {
   /// What reading came to.
   sealed interface Result {}
@@ -68,10 +66,7 @@ final class CommandLine {
   }
 
   private static @Nullable Bad set(Flag flag, @Nullable String value, ConfigValues into) {
-    Given before = into.given(flag.name());
-    boolean appends = into.table() != FlagTable.SERVER && flag.type() == FlagType.LIST;
-    String earlier = appends && before != null && !before.text().isEmpty() ? before.text() + "," : "";
-    Given said = new Given(Source.FLAG, 0, value == null ? "true" : earlier + value);
+    Given said = new Given(Source.FLAG, 0, value == null ? "true" : value);
     try {
       into.set(flag, said);
       return null;

@@ -14,9 +14,9 @@ import java.util.function.Function;
 
 /// Writes a large piece of an answer in several parts, but as one HTTP chunk or one WebSocket frame.
 ///
-/// Some clients parse each chunk as one message. The parts are needed too: each completed write shows that a slow client
-/// is still reading. Netty's encoders make one chunk or frame of each write, so this class writes the framing itself and
-/// bypasses them.
+/// Some clients parse each chunk as one message. The parts are needed too: each completed write shows that a slow
+/// client is still reading. Netty's encoders make one chunk or frame of each write, so this class bypasses them and
+/// writes the framing itself.
 final class LargePiece {
   /// The size of a part. A piece up to this size needs no splitting.
   static final int PART_BYTES = 64 * 1024;

@@ -16,7 +16,6 @@ class ServiceCommandTest {
   @CsvSource({
     "gateway --endpoints=a:1 start, gateway start --endpoints=a:1",
     "gateway --endpoints a:1 start --retry-delay 5s, gateway start --endpoints=a:1 --retry-delay=5s",
-    "gateway --endpoints=a:1 start --endpoints=b:2, 'gateway start --endpoints=a:1,b:2'",
     "gateway --insecure-discovery start, gateway start --insecure-discovery",
     "grpc-proxy --namespace start --debug=true start, grpc-proxy start --namespace=start --debug"
   })

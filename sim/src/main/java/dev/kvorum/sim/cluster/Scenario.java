@@ -70,7 +70,7 @@ public record Scenario(
               1 << random.nextInt(5),
               1 << random.nextInt(10),
               1 << random.nextInt(6),
-              1 << random.nextInt(8),
+              10 << random.nextInt(8),
               random.nextInt(6));
       return new Sizes(
           random.nextBoolean() ? limits : RaftConfig.Limits.ETCD,
