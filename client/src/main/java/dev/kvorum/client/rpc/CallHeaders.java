@@ -1,6 +1,9 @@
 package dev.kvorum.client.rpc;
 
+import dev.kvorum.api.GrpcCode;
 import java.io.ByteArrayOutputStream;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// What a call says before its messages: gRPC's headers and etcd's.
@@ -12,27 +15,55 @@ final class CallHeaders {
   private static final long[] UNIT_NANOS = {1, 1_000, 1_000_000, 1_000_000_000, 60_000_000_000L, 3_600_000_000_000L};
   private static final long TIMEOUT_MAX = 99_999_999;
 
+  /// What each header counts beside its name and value (RFC 9113 §6.5.2).
+  private static final int HEADER_OVERHEAD_BYTES = 32;
+
   private CallHeaders() {}
 
-  static byte[] of(Exchange exchange, Endpoint endpoint, boolean encrypted) {
-    ByteArrayOutputStream block = new ByteArrayOutputStream(256);
-    HeaderBlock.write(block, ":method", "POST");
-    HeaderBlock.write(block, ":scheme", encrypted ? "https" : "http");
-    HeaderBlock.write(block, ":path", "/" + exchange.method);
-    HeaderBlock.write(block, ":authority", endpoint.authority());
-    HeaderBlock.write(block, "content-type", "application/grpc");
-    HeaderBlock.write(block, "user-agent", "kvorum");
-    HeaderBlock.write(block, "te", "trailers");
+  /// @param token empty for none
+  /// @param bytesMax the server's SETTINGS_MAX_HEADER_LIST_SIZE
+  /// @throws CallException if the headers are malformed or too large. A server could end the whole connection for that.
+  static byte[] of(Exchange exchange, String token, Endpoint endpoint, boolean encrypted, long bytesMax)
+      throws CallException {
+    Map<String, String> headers = new LinkedHashMap<>();
+    headers.put(":method", "POST");
+    headers.put(":scheme", encrypted ? "https" : "http");
+    headers.put(":path", "/" + exchange.method);
+    headers.put(":authority", endpoint.authority());
+    headers.put("content-type", "application/grpc");
+    headers.put("user-agent", "kvorum");
+    headers.put("te", "trailers");
     @Nullable Long nanos = exchange.nanosLeft();
     if (nanos != null) {
-      HeaderBlock.write(block, "grpc-timeout", timeout(nanos));
+      headers.put("grpc-timeout", timeout(nanos));
     }
-    HeaderBlock.write(block, "client-api-version", API_VERSION);
-    if (!exchange.token().isEmpty()) {
-      HeaderBlock.write(block, "token", exchange.token());
+    headers.put("client-api-version", API_VERSION);
+    if (!token.isEmpty()) {
+      headers.put("token", token);
     }
-    exchange.options.metadata().forEach((name, value) -> HeaderBlock.write(block, name, value));
+    headers.putAll(exchange.options.metadata());
+
+    ByteArrayOutputStream block = new ByteArrayOutputStream(256);
+    long bytes = 0;
+    for (Map.Entry<String, String> header : headers.entrySet()) {
+      requirePrintable(header.getKey(), header.getValue());
+      bytes += header.getKey().length() + header.getValue().length() + HEADER_OVERHEAD_BYTES;
+      HeaderBlock.write(block, header.getKey(), header.getValue());
+    }
+    if (bytes > bytesMax) {
+      String text = "header list size to send violates the maximum size (" + bytesMax + " bytes) set by server";
+      throw new CallException(GrpcCode.INTERNAL, text, false);
+    }
     return block.toByteArray();
+  }
+
+  private static void requirePrintable(String name, String value) throws CallException {
+    for (int i = 0; i < value.length(); i++) {
+      if (value.charAt(i) < ' ' || value.charAt(i) > '~') {
+        String text = "header key \"" + name + "\" contains value with non-printable ASCII characters";
+        throw new CallException(GrpcCode.INTERNAL, text, false);
+      }
+    }
   }
 
   /// In the finest unit that leaves eight digits, rounded up.

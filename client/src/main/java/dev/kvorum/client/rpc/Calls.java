@@ -1,6 +1,7 @@
 package dev.kvorum.client.rpc;
 
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// Where calls go: one server, or the members of a cluster in turn.
 public interface Calls extends AutoCloseable {
@@ -19,6 +20,11 @@ public interface Calls extends AutoCloseable {
   /// @return false when no token is to blame for `refusal`, or no other is to be had
   default boolean renewToken(String refusal) {
     return false;
+  }
+
+  /// Says why there is no connection to any endpoint. Returns null if there is a connection.
+  default @Nullable String connectionFailure() {
+    return null;
   }
 
   /// Ends what is under way, each with CANCELED.

@@ -2,19 +2,23 @@ package dev.kvorum.client.rpc;
 
 import dev.kvorum.api.GrpcCode;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -22,28 +26,26 @@ import org.jspecify.annotations.Nullable;
 /// Calls to the members of a cluster in turn, each over a connection of its own that is made in the background.
 ///
 /// A call waits until some member can take it, for as long as its patience lasts. Which ones are made again when they
-/// fail is up to [RetryRules].
+/// fail is up to [RetryRules]. Calls avoid a member that does not answer ([KeepAlive]).
 ///
 /// One lock guards all state, from here down to the streams of each connection. It is held for moments, never while a
 /// socket or a caller's code is waited for.
 public final class Cluster implements Calls {
-  /// Threads that run callers' code. One that waits there for another answer gets company, without which that would
-  /// never be told.
-  private static final int TELLERS = 2;
-  private static final int TELLERS_MAX = 1_000;
-  private static final long IDLE_SECONDS = 10;
-
   final ReentrantLock lock = new ReentrantLock();
 
   private final ClusterSettings settings;
   private final ScheduledThreadPoolExecutor timer;
-  private final Executor tellers;
+  private final Executor callbacks = new CallbackPool(task -> thread("callbacks", task));
+  private final Executor urgentCallbacks = new CallbackPool(task -> thread("renewal callbacks", task));
+  private final AtomicLong sequence = new AtomicLong();
+  private final CountDownLatch firstConnection = new CountDownLatch(1);
   private final Login login;
 
   private List<Route> routes = List.of();
   private int turn;
-  /// Calls that no member can take yet, the oldest first.
-  private final Set<Exchange> waiting = new LinkedHashSet<>();
+  private long keepAliveNanos;
+  /// Calls that no member can take yet.
+  private final TreeSet<Exchange> waiting = new TreeSet<>();
   /// Those that rest between two attempts.
   private final Set<Question> resting = new LinkedHashSet<>();
   private final Set<Connection> connections = new LinkedHashSet<>();
@@ -57,10 +59,7 @@ public final class Cluster implements Calls {
     this.timer =
         new ScheduledThreadPoolExecutor(1, task -> thread("timer", task), new ThreadPoolExecutor.DiscardPolicy());
     timer.setRemoveOnCancelPolicy(true);
-    this.tellers =
-        new ForkJoinPool(
-            TELLERS, ForkJoinPool.defaultForkJoinWorkerThreadFactory, null, true, 0, TELLERS_MAX, 1, pool -> true,
-            IDLE_SECONDS, TimeUnit.SECONDS);
+    this.keepAliveNanos = settings.keepAliveTime().toNanos();
     this.login = new Login(this, settings.credentials());
     turnTo(settings.endpoints());
   }
@@ -83,6 +82,21 @@ public final class Cluster implements Calls {
     } finally {
       lock.unlock();
     }
+  }
+
+  @Override
+  public @Nullable String connectionFailure() {
+    lock.lock();
+    try {
+      return isConnected() ? null : whyNoMemberIsUsable().getMessage();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Waits until the client has had its first connection to any member. Returns false after the timeout.
+  public boolean awaitFirstConnection(Duration timeout) throws InterruptedException {
+    return firstConnection.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /// Where calls go from now on. Those under way are not disturbed, nor are connections that stay useful.
@@ -127,7 +141,7 @@ public final class Cluster implements Calls {
     lock.lock();
     try {
       closed = true;
-      refuseWaiting(exchange -> true, closing());
+      refuseWaiting(exchange -> true, closing(false));
       List.copyOf(resting).forEach(Question::attempt); // the timer will not wake them any more
       routes.forEach(Route::close);
       for (Connection connection : List.copyOf(connections)) {
@@ -137,13 +151,13 @@ public final class Cluster implements Calls {
     } finally {
       lock.unlock();
     }
-    timer.shutdownNow();
+    timer.shutdown(); // the timer still closes sockets whose last frames cannot be written
   }
 
   /// Sends a call on its way, now or when a member can take it.
   void begin(Exchange exchange) {
     if (closed) {
-      exchange.end(closing(), false);
+      exchange.end(closing(false), false);
     } else {
       waiting.add(exchange);
       dispatch();
@@ -158,35 +172,46 @@ public final class Cluster implements Calls {
 
   /// Hands waiting calls to members that can take them.
   void dispatch() {
-    boolean needsToken = false;
-    for (Exchange exchange : List.copyOf(waiting)) {
+    while (!waiting.isEmpty()) {
+      Exchange exchange = waiting.first();
       if (login.isAwaitedBy(exchange)) {
-        needsToken = true;
-        continue;
+        login.begin();
+        return;
       }
       Connection connection = next();
       if (connection == null) {
-        break;
+        return;
       }
       waiting.remove(exchange);
       connection.take(exchange);
     }
-    if (needsToken) {
-      login.begin();
-    }
   }
 
   /// The next member in turn that can take a call.
+  ///
+  /// No call is sent while a ping is unanswered: a write that is lost with the connection cannot be repeated.
   private @Nullable Connection next() {
+    long now = System.nanoTime();
+    Connection slow = null;
     for (int i = 0; i < routes.size(); i++) {
       int at = (turn + i) % routes.size();
       Connection connection = routes.get(at).connection();
-      if (connection != null) {
-        turn = at + 1;
-        return connection;
+      if (connection == null || !connection.hasRoom()) {
+        continue;
+      }
+      KeepAlive keepAlive = connection.keepAlive();
+      if (keepAlive.needsPingBeforeCall(now)) {
+        connection.ping(now);
+      }
+      if (!keepAlive.isOverdue(now)) {
+        turn = keepAlive.isPingPending() ? at : at + 1;
+        return keepAlive.isPingPending() ? null : connection;
+      }
+      if (slow == null && !keepAlive.isPingPending()) {
+        slow = connection;
       }
     }
-    return null;
+    return slow;
   }
 
   /// Ends those waiting calls that `which` holds for.
@@ -222,19 +247,54 @@ public final class Cluster implements Calls {
     connections.remove(connection);
   }
 
-  /// What keeps calls waiting, as far as it is known.
-  @Nullable IOException whyNobodyIsReady() {
-    for (Route route : routes) {
-      IOException failure = route.failure();
-      if (failure != null) {
-        return new IOException(FailureText.connectionError(failure), failure);
-      }
-    }
-    return null;
+  /// A member has a new connection.
+  void connected() {
+    firstConnection.countDown();
+    dispatch();
   }
 
-  static CallException closing() {
-    return new CallException(GrpcCode.CANCELED, "grpc: the client connection is closing", true);
+  private boolean isConnected() {
+    for (Route route : routes) {
+      if (route.connection() != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  boolean hasSeveralEndpoints() {
+    return routes.size() > 1;
+  }
+
+  KeepAlive newKeepAlive() {
+    return new KeepAlive(keepAliveNanos, settings.keepAliveTimeout().toNanos(), System.nanoTime());
+  }
+
+  /// A server has refused pings at this interval. New connections to all members use twice the interval (gRFC A8).
+  void pingLessOftenThan(long refusedNanos) {
+    keepAliveNanos = Math.max(keepAliveNanos, Math.min(2 * refusedNanos, ClusterSettings.KEEP_ALIVE_MAX.toNanos()));
+  }
+
+  /// Why a call has no stream yet.
+  IOException whyWaiting(Exchange exchange) {
+    return isConnected() && login.isAwaitedBy(exchange) ? new IOException(login.whyWaiting()) : whyNoMemberIsUsable();
+  }
+
+  /// The result has a cause if a connection has failed.
+  private IOException whyNoMemberIsUsable() {
+    StringJoiner reasons = new StringJoiner("; ");
+    IOException first = null;
+    for (Route route : routes) {
+      boolean needsName = route.failure() != null && hasSeveralEndpoints();
+      reasons.add((needsName ? route.endpoint() + ": " : "") + route.whyUnusable());
+      first = first == null ? route.failure() : first;
+    }
+    return new IOException(reasons.toString(), first);
+  }
+
+  /// @param reached whether a server may have processed the call
+  static CallException closing(boolean reached) {
+    return new CallException(GrpcCode.CANCELED, "grpc: the client connection is closing", reached);
   }
 
   static CallException tooLarge(int bytes, int bytesMax) {
@@ -254,15 +314,20 @@ public final class Cluster implements Calls {
     return timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
   }
 
-  /// Runs a caller's code.
-  void tell(Runnable task) {
-    tellers.execute(task);
+  long nextSequence() {
+    return sequence.incrementAndGet();
   }
 
-  /// None of ours keeps a program from ending.
+  /// Runs a caller's code. The results of urgent calls have threads of their own.
+  void tell(boolean isUrgent, Runnable task) {
+    (isUrgent ? urgentCallbacks : callbacks).execute(task);
+  }
+
+  /// A daemon thread. It inherits neither the priority nor the thread-local values of an application's thread.
   Thread thread(String does, Runnable task) {
-    Thread thread = new Thread(task, "kvorum " + does);
+    Thread thread = new Thread(null, task, "kvorum " + does, 0, false);
     thread.setDaemon(true);
+    thread.setPriority(Thread.NORM_PRIORITY);
     return thread;
   }
 }

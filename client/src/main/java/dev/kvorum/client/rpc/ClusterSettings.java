@@ -24,6 +24,10 @@ public record ClusterSettings(
     int receiveBytesMax) {
   private static final Duration KEEP_ALIVE_TIME_MIN = Duration.ofSeconds(10);
 
+  private static final Duration KEEP_ALIVE_TIMEOUT_DEFAULT = Duration.ofSeconds(20);
+  /// Practically never. Sums of such durations fit into nanoseconds.
+  static final Duration KEEP_ALIVE_MAX = Duration.ofDays(3_650);
+
   public ClusterSettings {
     endpoints = List.copyOf(endpoints);
   }
@@ -48,10 +52,19 @@ public record ClusterSettings(
     return new ClusterSettings(endpoints, tls, shown, keepAliveTime, keepAliveTimeout, sendBytesMax, receiveBytesMax);
   }
 
-  /// @param time raised to ten seconds, as gRPC for Go does
+  /// @param time raised to ten seconds, as gRPC for Go does; zero turns the regular pings off
+  /// @param timeout zero for gRPC's default of 20 seconds
   public ClusterSettings withKeepAlive(Duration time, Duration timeout) {
-    Duration raised = time.compareTo(KEEP_ALIVE_TIME_MIN) < 0 ? KEEP_ALIVE_TIME_MIN : time;
-    return new ClusterSettings(endpoints, tls, credentials, raised, timeout, sendBytesMax, receiveBytesMax);
+    Duration usedTime = clamp(time, KEEP_ALIVE_TIME_MIN, KEEP_ALIVE_MAX);
+    Duration usedTimeout = clamp(timeout, Duration.ZERO, KEEP_ALIVE_TIMEOUT_DEFAULT);
+    return new ClusterSettings(endpoints, tls, credentials, usedTime, usedTimeout, sendBytesMax, receiveBytesMax);
+  }
+
+  private static Duration clamp(Duration given, Duration min, Duration ifUnset) {
+    if (given.isZero() || given.isNegative()) {
+      return ifUnset;
+    }
+    return given.compareTo(min) < 0 ? min : given.compareTo(KEEP_ALIVE_MAX) > 0 ? KEEP_ALIVE_MAX : given;
   }
 
   public ClusterSettings withMessageLimits(int sendBytes, int receiveBytes) {

@@ -7,7 +7,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
 
-/// A call with any number of messages each way. It is made once: what was said cannot be taken back.
+/// A call with any number of messages each way. It starts again only if the server has not processed it.
 final class Conversation extends Exchange implements CallStream {
   private final Condition sent;
   private final Condition received;
@@ -54,15 +54,16 @@ final class Conversation extends Exchange implements CallStream {
     if (message.length > bytesMax) {
       throw Cluster.tooLarge(message.length, bytesMax);
     }
+    byte[] framed = Outgoing.framed(message);
     cluster.lock.lock();
     try {
       requireOpen();
-      outgoing.add(message);
+      outgoing.add(framed);
       flush();
-      while (!isOver() && !outgoing.isEmpty()) {
+      while (!hasBegun() || outgoing.isBacklogged()) {
+        requireOpen();
         sent.await();
       }
-      requireOpen();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       CallException why = canceled();
@@ -79,8 +80,8 @@ final class Conversation extends Exchange implements CallStream {
     }
   }
 
-  private static CallException canceled() {
-    return new CallException(GrpcCode.CANCELED, "context canceled", true);
+  private CallException canceled() {
+    return new CallException(GrpcCode.CANCELED, "context canceled", mayBeProcessed());
   }
 
   @Override
@@ -110,13 +111,13 @@ final class Conversation extends Exchange implements CallStream {
       long left = patienceNanos;
       while (unread.isEmpty() && !isOver()) {
         if (left <= 0) {
-          throw new CallException(GrpcCode.DEADLINE_EXCEEDED, "context deadline exceeded", true);
+          throw deadlineExceeded(true); // the call goes on, so it may still be processed
         }
         left = received.awaitNanos(left);
       }
       byte[] message = unread.poll();
       if (message != null) {
-        unreadBytes -= message.length;
+        unreadBytes -= Outgoing.PREFIX_BYTES + message.length;
         widen();
       } else if (failure != null) {
         throw failure;
@@ -140,7 +141,7 @@ final class Conversation extends Exchange implements CallStream {
   @Override
   void received(byte[] message) {
     unread.add(message);
-    unreadBytes += message.length;
+    unreadBytes += Outgoing.PREFIX_BYTES + message.length;
     received.signal();
   }
 

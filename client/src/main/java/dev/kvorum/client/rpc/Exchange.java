@@ -1,15 +1,18 @@
 package dev.kvorum.client.rpc;
 
 import dev.kvorum.api.GrpcCode;
+import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// One attempt at a call, from the moment it waits for a server to its end. Guarded by the cluster's lock.
-abstract class Exchange {
+abstract class Exchange implements Comparable<Exchange> {
   /// What a server may send on a stream before we have read it.
   static final int WINDOW_BYTES = 4 << 20;
+
+  private static final String RENEWAL = "etcdserverpb.Lease/LeaseKeepAlive";
 
   final Cluster cluster;
   final String method;
@@ -17,6 +20,9 @@ abstract class Exchange {
   final Outgoing outgoing = new Outgoing();
   private final Incoming incoming;
   private final long deadlineNanos;
+  /// The lowest goes first. A renewal may need the token of a login.
+  private final int priority;
+  private final long sequence;
 
   private @Nullable Connection connection;
   private int stream;
@@ -25,6 +31,8 @@ abstract class Exchange {
   private int window = WINDOW_BYTES;
   private int read;
   private boolean answering;
+  private String httpStatus = "200";
+  private boolean restarted;
   private boolean over;
 
   /// @param method its path, such as `etcdserverpb.KV/Range`
@@ -34,13 +42,15 @@ abstract class Exchange {
     this.method = method;
     this.options = options;
     this.deadlineNanos = deadlineNanos;
+    this.priority = method.equals(Login.METHOD) ? 0 : method.equals(RENEWAL) ? 1 : 2;
+    this.sequence = cluster.nextSequence();
     this.incoming = new Incoming(cluster.settings().receiveBytesMax());
   }
 
   /// A message has come.
   abstract void received(byte[] message);
 
-  /// All that was to be sent so far has been written.
+  /// A frame has been written, or the window has changed.
   abstract void sent();
 
   /// It has ended. @param why null for OK
@@ -49,15 +59,78 @@ abstract class Exchange {
   /// Whether messages lie here that nobody has read, so that the server had better wait.
   abstract boolean isFull();
 
-  /// Ends it because its caller has no more patience.
+  /// Whether a lease depends on the call, so that it goes before the application's other calls.
+  final boolean isUrgent() {
+    return priority < 2;
+  }
+
+  /// The order in which waiting calls get a stream.
+  @Override
+  public final int compareTo(Exchange other) {
+    return priority == other.priority ? Long.compare(sequence, other.sequence) : priority - other.priority;
+  }
+
+  /// Ends the call because its deadline has passed.
   final void expire() {
-    end(
-        new CallException(
-            GrpcCode.DEADLINE_EXCEEDED,
-            "context deadline exceeded",
-            hasBegun(),
-            hasBegun() ? null : cluster.whyNobodyIsReady()),
-        true);
+    end(deadlineExceeded(mayBeProcessed()), true);
+  }
+
+  /// The cause of the result says what the call is waiting for.
+  final CallException deadlineExceeded(boolean reached) {
+    IOException cause;
+    if (connection == null) {
+      cause = cluster.whyWaiting(this);
+    } else if (answering) {
+      cause = new IOException("no further response from " + connection.endpoint());
+    } else if (outgoing.isBacklogged()) {
+      cause = new IOException(connection.endpoint() + " has not read the whole request");
+    } else {
+      cause = new IOException("no response from " + connection.endpoint());
+    }
+    return new CallException(GrpcCode.DEADLINE_EXCEEDED, "context deadline exceeded", reached, cause);
+  }
+
+  final boolean mayBeProcessed() {
+    return answering || outgoing.hasSentMessage();
+  }
+
+  /// The server has sent RST_STREAM.
+  final void reset(int errorCode) {
+    CallException why = Status.ofReset(errorCode);
+    if (errorCode == Frame.REFUSED_STREAM) {
+      refused(why.text(), false);
+    } else if (errorCode == Frame.CANCEL && options.patience() != null && System.nanoTime() - deadlineNanos >= 0) {
+      end(deadlineExceeded(true), false); // the server has noticed the deadline before the client's timer
+    } else {
+      end(why, false);
+    }
+  }
+
+  final void connectionLost(String text) {
+    if (mayBeProcessed()) {
+      end(new CallException(GrpcCode.UNAVAILABLE, text, true), false);
+    } else {
+      refused(text, false);
+    }
+  }
+
+  /// The server has not processed the call. The call starts again on another stream (gRFC A6, transparent retry).
+  ///
+  /// @param isRenewal whether the server has processed other calls and only asks for a new connection. For any other
+  ///     reason, a call starts again only once.
+  final void refused(String text, boolean isRenewal) {
+    Connection refusing = connection;
+    if (over || refusing == null) {
+      return;
+    }
+    if (answering || restarted && !isRenewal || !outgoing.rewind()) {
+      end(new CallException(GrpcCode.UNAVAILABLE, text, answering), false);
+      return;
+    }
+    restarted |= !isRenewal;
+    connection = null;
+    refusing.release(this, false);
+    cluster.begin(this);
   }
 
   /// Sets out on a connection that has taken it in. @param carried the token that the server will see, if any
@@ -69,6 +142,10 @@ abstract class Exchange {
 
   final boolean hasBegun() {
     return connection != null;
+  }
+
+  final int stream() {
+    return stream;
   }
 
   final boolean isOver() {
@@ -86,13 +163,19 @@ abstract class Exchange {
   }
 
   final void flush() {
-    if (connection != null) {
-      connection.flush(this, stream);
+    if (connection != null && !over) {
+      connection.flush(this);
     }
   }
 
-  /// Takes what a DATA frame brought. @param length of it, with its padding
-  final void data(ByteBuffer data, int length) throws CallException {
+  /// Takes what a DATA frame brought.
+  ///
+  /// @param length of the frame, with its padding
+  /// @param last whether nothing follows
+  final void data(ByteBuffer data, int length, boolean last) throws CallException {
+    if (!answering) {
+      throw new CallException(GrpcCode.INTERNAL, "the server sent data before its headers", true);
+    }
     window -= length;
     read += length;
     if (window < 0) {
@@ -100,6 +183,9 @@ abstract class Exchange {
     }
     for (byte[] message = incoming.next(data); message != null; message = incoming.next(data)) {
       received(message);
+    }
+    if (last) {
+      throw new CallException(GrpcCode.INTERNAL, "server closed the stream without sending trailers", true);
     }
     widen();
   }
@@ -119,15 +205,21 @@ abstract class Exchange {
     payload.get(block);
     Map<String, String> headers = HeaderBlock.read(block);
     if (!answering) {
-      if (!last && Status.isInterim(headers)) {
+      if (Status.isInterim(headers)) {
+        if (last) {
+          throw new CallException(GrpcCode.INTERNAL, "protocol error: an informational header ends the stream", true);
+        }
         return;
       }
       Status.requireGrpc(headers);
       answering = true;
+      httpStatus = headers.getOrDefault(":status", httpStatus);
+      outgoing.commit();
     } else if (!last) {
       throw new CallException(GrpcCode.INTERNAL, "a HEADERS frame cannot appear in the middle of a stream", true);
     }
     if (last) {
+      headers.put(":status", httpStatus);
       CallException status = Status.of(headers);
       boolean cut = status == null && incoming.isCutShort();
       end(cut ? new CallException(GrpcCode.INTERNAL, "unexpected EOF", true) : status, !outgoing.hasEnded());
@@ -145,7 +237,7 @@ abstract class Exchange {
     over = true;
     cluster.forget(this);
     if (connection != null) {
-      connection.release(stream, resets);
+      connection.release(this, resets);
     }
     ended(why);
   }

@@ -23,9 +23,23 @@ final class Frame {
 
   static final int NO_ERROR = 0;
   static final int PROTOCOL_ERROR = 1;
+  static final int INTERNAL_ERROR = 2;
   static final int FLOW_CONTROL_ERROR = 3;
+  static final int FRAME_SIZE_ERROR = 6;
   static final int REFUSED_STREAM = 7;
   static final int CANCEL = 8;
+  static final int COMPRESSION_ERROR = 9;
+  static final int ENHANCE_YOUR_CALM = 11;
+
+  static final int HEADER_TABLE_SIZE = 1;
+  static final int ENABLE_PUSH = 2;
+  static final int MAX_CONCURRENT_STREAMS = 3;
+  static final int INITIAL_WINDOW_SIZE = 4;
+  static final int MAX_FRAME_SIZE = 5;
+  static final int MAX_HEADER_LIST_SIZE = 6;
+  static final int SETTING_BYTES = 6;
+
+  static final int INITIAL_WINDOW_BYTES = 65_535;
 
   /// What a frame may carry unless its receiver has said otherwise; we never do.
   static final int PAYLOAD_BYTES_MAX = 16_384;

@@ -5,7 +5,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 
 /// Reads the frames of a server one by one. Header blocks come whole, in however many frames they were sent.
@@ -30,6 +29,7 @@ final class FrameReader {
   /// Waits for a frame.
   void next() throws IOException {
     read();
+    validate();
     if (type == Frame.DATA || type == Frame.HEADERS) {
       trim();
     }
@@ -68,7 +68,8 @@ final class FrameReader {
     stream = in.readInt() & Integer.MAX_VALUE;
     if (length > buffer.length) {
       // four letters of "HTTP/1.1 400 …", from whoever speaks nothing newer
-      throw new ProtocolException(
+      throw new ConnectionError(
+          Frame.FRAME_SIZE_ERROR,
           lengthAndType == 0x48545450
               ? "http2: frame too large, note that the frame header looked like an HTTP/1.1 header"
               : "http2: frame too large");
@@ -77,12 +78,31 @@ final class FrameReader {
     payload = ByteBuffer.wrap(buffer, 0, length);
   }
 
+  /// Checks the length and the stream that the type requires (RFC 9113 §6).
+  private void validate() throws ConnectionError {
+    boolean hasValidLength =
+        switch (type) {
+          case Frame.DATA, Frame.HEADERS -> length > 0 || !has(Frame.PADDED);
+          case Frame.RST_STREAM, Frame.WINDOW_UPDATE -> length == Integer.BYTES;
+          case Frame.SETTINGS -> has(Frame.ACK) ? length == 0 : length % Frame.SETTING_BYTES == 0;
+          case Frame.PING -> length == Long.BYTES;
+          case Frame.GOAWAY -> length >= 2 * Integer.BYTES;
+          default -> true;
+        };
+    if (!hasValidLength) {
+      throw new ConnectionError(Frame.FRAME_SIZE_ERROR, "a frame of type " + type + " has " + length + " bytes");
+    }
+    if (stream != 0 && (type == Frame.SETTINGS || type == Frame.PING || type == Frame.GOAWAY)) {
+      throw new ConnectionError(Frame.PROTOCOL_ERROR, "a frame of type " + type + " on stream " + stream);
+    }
+  }
+
   /// Takes off padding and priority.
-  private void trim() throws ProtocolException {
-    int padding = has(Frame.PADDED) && length > 0 ? payload.get() & 0xff : 0;
+  private void trim() throws ConnectionError {
+    int padding = has(Frame.PADDED) ? payload.get() & 0xff : 0;
     int priority = type == Frame.HEADERS && has(Frame.PRIORITY) ? 5 : 0;
     if (padding + priority > payload.remaining()) {
-      throw new ProtocolException("a frame holds nothing but padding, and less of it than it says");
+      throw new ConnectionError(Frame.PROTOCOL_ERROR, "the padding of a frame is longer than the frame");
     }
     payload.position(payload.position() + priority).limit(payload.limit() - padding);
   }
@@ -95,7 +115,7 @@ final class FrameReader {
     do {
       read();
       if (type != Frame.CONTINUATION || stream != of || block.size() + length > HEADER_BYTES_MAX) {
-        throw new ProtocolException("a header block does not end");
+        throw new ConnectionError(Frame.PROTOCOL_ERROR, "a header block does not end");
       }
       block.write(buffer, 0, length);
     } while (!has(Frame.END_HEADERS));

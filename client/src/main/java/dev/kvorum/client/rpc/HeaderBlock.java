@@ -22,6 +22,11 @@ final class HeaderBlock {
               + "|strict-transport-security|transfer-encoding|user-agent|vary|via|www-authenticate")
           .split("\\|");
 
+  private static final int NOT_INDEXED = 0x00;
+  /// Keeps a secret out of the tables of proxies, too (§7.1.3).
+  private static final int NEVER_INDEXED = 0x10;
+  private static final byte TABLE_SIZE_ZERO = 0x20;
+
   private final byte[] block;
   private int at;
 
@@ -31,7 +36,7 @@ final class HeaderBlock {
 
   /// Appends a header to a block that is being written.
   static void write(ByteArrayOutputStream out, String name, String value) {
-    out.write(0); // a literal that nobody need remember
+    out.write(name.equals("token") ? NEVER_INDEXED : NOT_INDEXED);
     write(out, name);
     write(out, value);
   }
@@ -49,6 +54,14 @@ final class HeaderBlock {
       out.write(rest);
     }
     out.writeBytes(bytes);
+  }
+
+  /// Puts a dynamic table size update to 0 before the headers of a block (§6.3).
+  static byte[] withEmptyTable(byte[] block) {
+    byte[] longer = new byte[1 + block.length];
+    longer[0] = TABLE_SIZE_ZERO;
+    System.arraycopy(block, 0, longer, 1, block.length);
+    return longer;
   }
 
   /// What a block says; of headers with one name the first.
@@ -73,7 +86,9 @@ final class HeaderBlock {
       } else if (first >= 0x40) {
         literal(headers, number(6)); // to be remembered, had the table any room
       } else if (first >= 0x20) {
-        number(5); // the size of the table
+        if (number(5) > 0 || !headers.isEmpty()) {
+          throw new ProtocolException("an invalid dynamic table size update");
+        }
       } else {
         literal(headers, number(4));
       }

@@ -5,11 +5,16 @@ import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// The token that calls carry, and how it is got. Guarded by the cluster's lock.
 final class Login {
-  private static final String METHOD = "etcdserverpb.Auth/Authenticate";
+  static final String METHOD = "etcdserverpb.Auth/Authenticate";
+
+  /// All calls wait for a login, so a member that does not answer must not keep it. The limit doubles after a timeout.
+  private static final long TIMEOUT_SECONDS_MIN = 3;
+  private static final long TIMEOUT_SECONDS_MAX = 48;
 
   private static final int REQUEST_NAME = 1;
   private static final int REQUEST_PASSWORD = 2;
@@ -21,6 +26,8 @@ final class Login {
   /// Null while there is to be one; empty when none is needed.
   private @Nullable String token;
   private boolean asking;
+  private String lastFailure = "";
+  private long timeoutSeconds = TIMEOUT_SECONDS_MIN;
 
   Login(Cluster cluster, @Nullable Credentials credentials) {
     this.cluster = cluster;
@@ -36,6 +43,10 @@ final class Login {
   /// Whether a call has to wait until there is a token.
   boolean isAwaitedBy(Exchange exchange) {
     return password != null && token == null && !exchange.method.equals(METHOD);
+  }
+
+  String whyWaiting() {
+    return "the login has not finished" + (lastFailure.isEmpty() ? "" : ": " + lastFailure);
   }
 
   /// A server has refused `refused`. @return whether it makes sense to try again
@@ -55,7 +66,8 @@ final class Login {
     ProtoWriter request = new ProtoWriter(64);
     request.text(REQUEST_NAME, password.user());
     request.text(REQUEST_PASSWORD, password.password());
-    cluster.ask(METHOD, request.toByteArray(), CallOptions.NONE).whenComplete(this::end);
+    CallOptions options = CallOptions.within(Duration.ofSeconds(timeoutSeconds));
+    cluster.ask(METHOD, request.toByteArray(), options).whenComplete(this::end);
   }
 
   private void end(byte @Nullable [] response, @Nullable Throwable failure) {
@@ -64,9 +76,15 @@ final class Login {
       asking = false;
       if (response != null) {
         token = tokenIn(response);
+        lastFailure = "";
       } else if (failure instanceof CallException refusal) {
         if (refusal.text().equals(EtcdError.AUTH_NOT_ENABLED.message())) {
           token = "";
+        } else if (refusal.code() == GrpcCode.DEADLINE_EXCEEDED) {
+          if (refusal.reached()) {
+            timeoutSeconds = Math.min(TIMEOUT_SECONDS_MAX, 2 * timeoutSeconds);
+            lastFailure = String.valueOf(refusal.getCause() == null ? refusal.text() : refusal.getCause().getMessage());
+          }
         } else {
           cluster.refuseWaiting(
               this::isAwaitedBy, new CallException(refusal.code(), refusal.text(), false, refusal));

@@ -1,6 +1,7 @@
 package dev.kvorum.client.rpc;
 
 import dev.kvorum.api.GrpcCode;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class Question {
   private final Cluster cluster;
   private final String method;
+  /// With its prefix.
   private final byte[] request;
   private final CallOptions options;
   private final long deadlineNanos;
@@ -19,20 +21,23 @@ final class Question {
   /// Whether an attempt that has failed may have been acted on.
   private boolean reached;
   private @Nullable Attempt current;
+  private @Nullable CallException lastFailure;
+  private boolean urgent;
   private boolean settled;
 
   Question(Cluster cluster, String method, byte[] request, CallOptions options) {
     this.cluster = cluster;
     this.method = method;
-    this.request = request;
+    this.request = Outgoing.framed(request);
     this.options = options;
     this.deadlineNanos = System.nanoTime() + (options.patience() == null ? 0 : options.patience().toNanos());
   }
 
   CompletableFuture<byte[]> ask() {
     int bytesMax = cluster.settings().sendBytesMax();
-    if (request.length > bytesMax) {
-      answer.completeExceptionally(Cluster.tooLarge(request.length, bytesMax));
+    int bytes = request.length - Outgoing.PREFIX_BYTES;
+    if (bytes > bytesMax) {
+      answer.completeExceptionally(Cluster.tooLarge(bytes, bytesMax));
       return answer;
     }
     cluster.lock.lock();
@@ -54,6 +59,7 @@ final class Question {
       cluster.wake(this);
       if (!settled) {
         current = new Attempt();
+        urgent = current.isUrgent();
         cluster.begin(current);
       }
     } finally {
@@ -68,7 +74,7 @@ final class Question {
         current.expire();
       }
       // between two attempts
-      settle(null, new CallException(GrpcCode.DEADLINE_EXCEEDED, "context deadline exceeded", reached));
+      giveUp(new CallException(GrpcCode.DEADLINE_EXCEEDED, "context deadline exceeded", reached));
     } finally {
       cluster.lock.unlock();
     }
@@ -99,10 +105,27 @@ final class Question {
             ? cluster.login().renew(attempt.token())
             : RetryRules.allow(method, options.isOnce(), why, endpoints);
     if (again && ++attempts < RetryRules.ATTEMPTS_MAX) {
+      lastFailure = why;
       cluster.rest(this, RetryRules.waitNanos(attempts, endpoints));
     } else {
-      settle(null, why.reached() == reached ? why : new CallException(why.code(), why.text(), reached, why.getCause()));
+      giveUp(why);
     }
+  }
+
+  /// A timeout also names the failure of the attempt before.
+  private void giveUp(CallException why) {
+    if (settled) {
+      return;
+    }
+    Throwable cause = why.getCause();
+    if (why.code() == GrpcCode.DEADLINE_EXCEEDED && lastFailure != null) {
+      String present = cause == null ? "" : cause.getMessage() + "; ";
+      cause = new IOException(present + "the last attempt failed: " + lastFailure.text(), cause);
+    } else if (why.reached() == reached) {
+      settle(null, why);
+      return;
+    }
+    settle(null, new CallException(why.code(), why.text(), reached, cause));
   }
 
   /// Tells the caller, whose code must not keep the reader of a connection: so from another thread.
@@ -115,6 +138,7 @@ final class Question {
       limit.cancel(false);
     }
     cluster.tell(
+        urgent,
         () -> {
           if (failure != null) {
             answer.completeExceptionally(failure);

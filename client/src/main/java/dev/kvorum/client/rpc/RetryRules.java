@@ -5,7 +5,7 @@ import dev.kvorum.api.GrpcCode;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Which failed calls are made again: those that etcd's own client repeats, and whatever surely reached nobody.
+/// Which failed calls are made again: calls that no server has processed, and calls whose repetition changes nothing.
 final class RetryRules {
   /// How often a call is made at most.
   static final int ATTEMPTS_MAX = 100;
@@ -18,8 +18,6 @@ final class RetryRules {
           "etcdserverpb.KV/Range",
           "etcdserverpb.Lease/LeaseTimeToLive",
           "etcdserverpb.Lease/LeaseLeases",
-          "etcdserverpb.Lease/LeaseGrant",
-          "etcdserverpb.Lease/LeaseRevoke",
           "etcdserverpb.Cluster/MemberList",
           "etcdserverpb.Maintenance/Alarm",
           "etcdserverpb.Maintenance/Status",

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class Route {
   private static final long WAIT_NANOS = 50_000_000;
   private static final long WAIT_NANOS_MAX = 3_000_000_000L;
-  /// A connection that lasted this long was a good one.
+  /// A connection was a good one if it served a call or lasted this long.
   private static final long GOOD_NANOS = 1_000_000_000;
 
   private final Cluster cluster;
@@ -20,6 +20,8 @@ final class Route {
   private int attempt;
   private int failures;
   private long readyNanos;
+  /// Whether the present attempt has a socket.
+  private boolean dialled;
   private boolean closed;
 
   Route(Cluster cluster, Endpoint endpoint) {
@@ -31,14 +33,27 @@ final class Route {
     return endpoint;
   }
 
-  /// Where a call may go now, or null.
+  /// The connection for new calls, or null.
   @Nullable Connection connection() {
-    return connection != null && connection.hasRoom() ? connection : null;
+    return connection;
   }
 
   /// Why there is no connection; null while the first is being made, and when there is one.
   @Nullable IOException failure() {
     return failure;
+  }
+
+  /// Why no call can go to this member at present.
+  String whyUnusable() {
+    if (connection != null) {
+      return connection.whyUnusable();
+    }
+    if (failure != null) {
+      return FailureText.connectionError(failure);
+    }
+    return dialled
+        ? endpoint + " has accepted the connection, but has not sent its HTTP/2 preface"
+        : "still connecting to " + endpoint + ": the name lookup, TCP or TLS has not finished";
   }
 
   void connect() {
@@ -47,15 +62,20 @@ final class Route {
   }
 
   private void serve(int current) {
-    Connection made = null;
     try (Line line = Dialler.dial(endpoint, cluster.settings().tls())) {
-      made = new Connection(cluster, this, line);
-      cluster.opened(made);
-      made.run();
+      Connection made;
+      cluster.lock.lock();
+      try {
+        dialled = true;
+        made = new Connection(cluster, this, line);
+      } finally {
+        cluster.lock.unlock();
+      }
+      lost(current, made.run());
     } catch (IOException e) {
-      lost(current, made, e);
-    } catch (RuntimeException | Error e) { // no memory for an answer, say; else its callers would wait for ever
-      lost(current, made, new IOException("transport: " + e, e));
+      lost(current, e);
+    } catch (RuntimeException | Error e) {
+      lost(current, new IOException("transport: " + e, e));
     }
   }
 
@@ -67,23 +87,20 @@ final class Route {
     connection = made;
     failure = null;
     readyNanos = System.nanoTime();
-    cluster.dispatch();
+    cluster.connected();
   }
 
   /// A connection takes no more calls.
-  void leaves(Connection leaving) {
+  void leaves(Connection leaving, IOException why) {
     if (connection == leaving) {
+      failure = why;
       again();
     }
   }
 
-  private void lost(int current, @Nullable Connection made, IOException why) {
+  private void lost(int current, IOException why) {
     cluster.lock.lock();
     try {
-      if (made != null) {
-        cluster.ended(made);
-        made.abandon(why);
-      }
       if (current == attempt) {
         failure = why;
         again();
@@ -95,7 +112,7 @@ final class Route {
 
   /// Connects again: at once after a good connection, else the later the more often it has failed.
   private void again() {
-    boolean wasGood = connection != null && System.nanoTime() - readyNanos > GOOD_NANOS;
+    boolean wasGood = connection != null && (connection.hasServed() || System.nanoTime() - readyNanos > GOOD_NANOS);
     connection = null;
     if (closed) {
       return;

@@ -24,6 +24,10 @@ final class Status {
     if (type.equals(GRPC) || type.startsWith(GRPC + "+") || type.startsWith(GRPC + ";")) {
       return;
     }
+    CallException given = headers.containsKey("grpc-status") ? of(headers) : null;
+    if (given != null) {
+      throw given; // a proxy's own gRPC status has priority over its HTTP status
+    }
     String status = headers.get(":status");
     String typeText =
         type.isEmpty()
@@ -31,8 +35,26 @@ final class Status {
             : "transport: received unexpected content-type \"" + type + "\"";
     throw status == null
         ? new CallException(GrpcCode.INTERNAL, "malformed header: missing HTTP status; " + typeText, true)
-        : new CallException(
-            codeOf(status), "unexpected HTTP status code received from server: " + status + "; " + typeText, true);
+        : new CallException(codeOf(status), unexpected(status) + "; " + typeText, true);
+  }
+
+  private static String unexpected(String httpStatus) {
+    String reason =
+        switch (httpStatus) {
+          case "200" -> " (OK)";
+          case "400" -> " (Bad Request)";
+          case "401" -> " (Unauthorized)";
+          case "403" -> " (Forbidden)";
+          case "404" -> " (Not Found)";
+          case "413" -> " (Request Entity Too Large)";
+          case "429" -> " (Too Many Requests)";
+          case "500" -> " (Internal Server Error)";
+          case "502" -> " (Bad Gateway)";
+          case "503" -> " (Service Unavailable)";
+          case "504" -> " (Gateway Timeout)";
+          default -> "";
+        };
+    return "unexpected HTTP status code received from server: " + httpStatus + reason;
   }
 
   /// gRPC's table for answers that come from something else on the way.
@@ -47,14 +69,26 @@ final class Status {
     };
   }
 
-  /// @param trailers the last headers of an answer
+  /// @param trailers the last headers of an answer, with the `:status` of the first
   /// @return null for OK
   static @Nullable CallException of(Map<String, String> trailers) {
-    String status = trailers.getOrDefault("grpc-status", "2");
-    if (status.equals("0")) {
+    String status = trailers.get("grpc-status");
+    if (status == null) {
+      String httpStatus = trailers.getOrDefault(":status", "200");
+      return httpStatus.equals("200")
+          ? new CallException(GrpcCode.UNKNOWN, "the response has no grpc-status", true)
+          : new CallException(codeOf(httpStatus), unexpected(httpStatus), true);
+    }
+    int number;
+    try {
+      number = Integer.parseInt(status);
+    } catch (NumberFormatException e) {
+      return new CallException(GrpcCode.UNKNOWN, "transport: malformed grpc-status: \"" + status + '"', true);
+    }
+    if (number == 0) {
       return null;
     }
-    GrpcCode code = status.matches("[0-9]{1,2}") ? GrpcCode.ofNumber(Integer.parseInt(status)) : null;
+    GrpcCode code = number < 0 ? null : GrpcCode.ofNumber(number);
     return new CallException(
         code == null ? GrpcCode.UNKNOWN : code, unescape(trailers.getOrDefault("grpc-message", "")), true);
   }
@@ -67,7 +101,8 @@ final class Status {
           case Frame.REFUSED_STREAM -> GrpcCode.UNAVAILABLE;
           case Frame.CANCEL -> GrpcCode.CANCELED;
           case 12 -> GrpcCode.PERMISSION_DENIED;
-          default -> GrpcCode.INTERNAL;
+          case 0, 1, 2, 4, 5, 6, 9, 10, 13 -> GrpcCode.INTERNAL;
+          default -> GrpcCode.UNKNOWN;
         };
     return new CallException(
         code, "stream terminated by RST_STREAM with error code: " + nameOf(error), error != Frame.REFUSED_STREAM);

@@ -24,7 +24,11 @@ final class ScriptedServer implements AutoCloseable {
   }
 
   ClusterSettings settings() {
-    return ClusterSettings.of(List.of("127.0.0.1:" + entrance.getLocalPort()));
+    return ClusterSettings.of(List.of(endpoint()));
+  }
+
+  String endpoint() {
+    return "127.0.0.1:" + entrance.getLocalPort();
   }
 
   /// The next client, who is to be told everything.
@@ -100,6 +104,14 @@ final class ScriptedServer implements AutoCloseable {
       return frames.stream();
     }
 
+    /// Returns when the client has handled all frames that were sent before. Skips the client's other frames.
+    void sync() throws IOException {
+      send(Frame.PING, 0, 0, new byte[8]);
+      do {
+        await(Frame.PING);
+      } while (!frames.has(Frame.ACK));
+    }
+
     /// Waits until the client has gone.
     void awaitEnd() throws IOException {
       socket.getInputStream().readAllBytes();
@@ -125,8 +137,12 @@ final class ScriptedServer implements AutoCloseable {
     }
 
     void goAway(int lastStream, String why) throws IOException {
+      goAway(lastStream, Frame.NO_ERROR, why);
+    }
+
+    void goAway(int lastStream, int errorCode, String why) throws IOException {
       byte[] text = why.getBytes(StandardCharsets.UTF_8);
-      byte[] payload = ByteBuffer.allocate(8 + text.length).putInt(lastStream).putInt(Frame.NO_ERROR).put(text).array();
+      byte[] payload = ByteBuffer.allocate(8 + text.length).putInt(lastStream).putInt(errorCode).put(text).array();
       send(Frame.GOAWAY, 0, 0, payload);
     }
 

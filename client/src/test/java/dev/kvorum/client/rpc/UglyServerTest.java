@@ -324,7 +324,7 @@ class UglyServerTest {
       assertThat(failure.code()).isEqualTo(GrpcCode.UNIMPLEMENTED);
       assertThat(failure.text())
           .isEqualTo(
-              "unexpected HTTP status code received from server: 404;"
+              "unexpected HTTP status code received from server: 404 (Not Found);"
                   + " transport: received unexpected content-type \"text/html\"");
     }
   }
@@ -372,7 +372,9 @@ class UglyServerTest {
   void whoRestsBetweenTwoAttemptsHearsThatTheClientIsClosed() throws Exception {
     CompletableFuture<byte[]> refused = cluster.ask(WRITE, REQUEST, CallOptions.NONE);
     try (Talk talk = server.greet()) {
-      talk.send(Frame.RST_STREAM, 0, talk.awaitCall(), new byte[] {0, 0, 0, Frame.REFUSED_STREAM});
+      for (int i = 0; i < 2; i++) { // there is no pause after the first refusal
+        talk.send(Frame.RST_STREAM, 0, talk.awaitCall(), new byte[] {0, 0, 0, Frame.REFUSED_STREAM});
+      }
       talk.send(Frame.PING, 0, 0, new byte[8]);
       talk.await(Frame.PING);
       cluster.close();

@@ -23,7 +23,8 @@ final class Unreachable {
       ExecutionException end =
           catchThrowableOfType(ExecutionException.class, () -> call.get(PATIENCE_SECONDS, TimeUnit.SECONDS));
       CallException failure = (CallException) Objects.requireNonNull(end.getCause());
-      if (failure.getCause() != null || failure.reached() || System.nanoTime() - deadlineNanos > 0) {
+      boolean hasFailed = failure.getCause() != null && failure.getCause().getCause() != null;
+      if (hasFailed || failure.reached() || System.nanoTime() - deadlineNanos > 0) {
         return failure;
       }
     }
