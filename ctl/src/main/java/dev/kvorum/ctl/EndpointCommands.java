@@ -109,6 +109,7 @@ final class EndpointCommands {
         alarms.append(AlarmCommands.name(alarm.number(2))).append(' ');
       }
     } catch (ToolException e) {
+      member.log(e.text());
       return "Unable to fetch the alarm list";
     }
     return alarms.isEmpty() ? "" : "Active Alarm(s): " + alarms;

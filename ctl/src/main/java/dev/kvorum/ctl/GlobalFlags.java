@@ -1,14 +1,10 @@
 package dev.kvorum.ctl;
 
-import dev.kvorum.api.GoJson;
 import dev.kvorum.cli.BadValueException;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.Flag;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.ToolException;
-import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,8 +26,8 @@ final class GlobalFlags {
             .withLetter('w')
             .offering("fields", "json", "protobuf", "simple", "table"),
         Flag.truth("hex", "show keys and values, and ids, in hexadecimal"),
-        Flag.duration("dial-timeout", "2s", "how long to log in, and to reach a member for it"),
-        Flag.duration("command-timeout", "5s", "how long a short command may take"),
+        Flag.duration("dial-timeout", "2s", "how long a command without a time limit waits for a member, at least"),
+        Flag.duration("command-timeout", "5s", "how long a short command may take, and any command may wait for a member"),
         Flag.duration("keepalive-time", "2s", "silence after which a member is asked for a sign of life"),
         Flag.duration("keepalive-timeout", "6s", "how long to wait for that sign"),
         Flag.number("max-request-bytes", 0, "the longest request to send (0 stands for 2 MiB)"),
@@ -87,12 +83,7 @@ final class GlobalFlags {
     return PREFIX + flag.name().replace('-', '_').toUpperCase(Locale.ROOT);
   }
 
-  /// A line as etcd's own tool logs: programs that read stderr skip these.
   private static void log(Invocation call, String level, String message, String variable) {
-    StringBuilder line = new StringBuilder("{\"level\":\"").append(level).append("\",\"ts\":\"");
-    line.append(OffsetDateTime.ofInstant(Instant.now(), ZoneOffset.UTC)).append("\",\"msg\":");
-    GoJson.quote(message, line);
-    GoJson.quote(variable, line.append(",\"environment-variable\":"));
-    call.err().line(line.append('}').toString());
+    LogLines.write(call.err(), level, message, "environment-variable", variable);
   }
 }

@@ -157,7 +157,7 @@ final class LeaseCommands {
     }
   }
 
-  /// These questions wait as long as it takes, and fail with a status of their own.
+  /// These questions have no time limit, and fail with a status of their own.
   private static Message askPatiently(Session session, String method, ProtoWriter request)
       throws ToolException, InterruptedException {
     try {

@@ -31,8 +31,19 @@ public final class Main {
     return new Program(tool, Main::run);
   }
 
-  /// Only the class of the command that is wanted is loaded.
   private static void run(Invocation call) throws ToolException, IOException, InterruptedException {
+    try {
+      dispatch(call);
+    } catch (ToolException e) {
+      if (e instanceof TimeoutFailure timeout) {
+        TimeoutFailure.log(call.err(), timeout.reason());
+      }
+      throw e;
+    }
+  }
+
+  /// Only the class of the command that is wanted is loaded.
+  private static void dispatch(Invocation call) throws ToolException, IOException, InterruptedException {
     switch (call.path()) {
       case "get" -> GetCommand.run(call);
       case "put" -> PutCommand.run(call);

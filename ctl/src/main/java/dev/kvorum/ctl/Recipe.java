@@ -27,6 +27,7 @@ interface Recipe {
   /// Runs it over the session's connections, and says failures as other commands do.
   static void perform(Session session, Recipe recipe) throws ToolException, IOException {
     try (Etcd etcd = Etcd.over(session.calls(), PATIENCE)) {
+      session.awaitFirstConnection(ExitStatus.ERROR);
       recipe.run(etcd);
     } catch (RequestException e) {
       throw failure(e);

@@ -5,6 +5,7 @@ import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.Invocation;
+import dev.kvorum.cli.Output;
 import dev.kvorum.cli.ToolException;
 import dev.kvorum.client.rpc.CallException;
 import dev.kvorum.client.rpc.CallOptions;
@@ -16,23 +17,35 @@ import dev.kvorum.client.rpc.Credentials;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /// The cluster that a command speaks to, as the global flags have it, and the way in which its answers are shown.
 final class Session implements AutoCloseable {
   /// For streams that make sense only with a member that knows a leader.
   static final CallOptions WITH_LEADER = new CallOptions(null, Map.of("hasleader", "true"));
 
-  private final ClusterSettings settings;
-  private final Calls calls;
-  private final CallOptions patience;
-  private final Display display;
+  private static final long CONNECT_NANOS_MIN = 100_000_000;
 
-  private Session(ClusterSettings settings, CallOptions patience, Display display) {
+  private final ClusterSettings settings;
+  private final Cluster calls;
+  private final Shared shared;
+
+  /// What the sessions of one command have in common.
+  ///
+  /// @param connectTimeout how long a call without a time limit waits for a connection
+  /// @param logged the causes that are on stderr already
+  private record Shared(
+      CallOptions patience, Duration connectTimeout, Display display, Output err, Set<String> logged) {}
+
+  private Session(ClusterSettings settings, Shared shared) {
     this.settings = settings;
     this.calls = new Cluster(settings);
-    this.patience = patience;
-    this.display = display;
+    this.shared = shared;
   }
 
   /// Begins to connect.
@@ -41,22 +54,27 @@ final class Session implements AutoCloseable {
   static Session open(Invocation call) throws ToolException {
     GlobalFlags.readVariables(call);
     ClusterSettings settings = ConnectionFlags.settings(call);
-    return new Session(settings, CallOptions.within(call.flags().duration("command-timeout")), Display.of(call));
+    Duration timeout = call.flags().duration("command-timeout");
+    long connectNanos = Math.max(timeout.toNanos(), call.flags().duration("dial-timeout").toNanos());
+    Duration connectTimeout = Duration.ofNanos(Math.max(CONNECT_NANOS_MIN, connectNanos));
+    Set<String> logged = ConcurrentHashMap.newKeySet();
+    return new Session(
+        settings, new Shared(CallOptions.within(timeout), connectTimeout, Display.of(call), call.err(), logged));
   }
 
   /// To one member of the same cluster alone.
   Session to(String endpoint) {
-    return new Session(settings.withEndpoints(List.of(endpoint)), patience, display);
+    return new Session(settings.withEndpoints(List.of(endpoint)), shared);
   }
 
   /// To the same members, over connections of its own.
   Session another() {
-    return new Session(settings, patience, display);
+    return new Session(settings, shared);
   }
 
   /// To where `make-mirror` copies.
   Session toDestination(Invocation call) throws ToolException {
-    return new Session(ConnectionFlags.destination(call, settings), patience, display);
+    return new Session(ConnectionFlags.destination(call, settings), shared);
   }
 
   /// For what stands on the Java client.
@@ -70,11 +88,11 @@ final class Session implements AutoCloseable {
 
   /// As long as `--command-timeout` allows.
   CallOptions patience() {
-    return patience;
+    return shared.patience();
   }
 
   Display display() {
-    return display;
+    return shared.display();
   }
 
   /// Asks one question, for as long as `--command-timeout` allows.
@@ -82,10 +100,10 @@ final class Session implements AutoCloseable {
   /// @param method such as `KV/Put`
   /// @throws ToolException with status 1 and what etcd's users know as the reason
   Message ask(String method, ProtoWriter request) throws ToolException, InterruptedException {
-    return ask(method, request, patience);
+    return ask(method, request, patience());
   }
 
-  /// The same, for as long as it takes.
+  /// The same without a time limit, for as long as there is a connection.
   Message askPatiently(String method, ProtoWriter request) throws ToolException, InterruptedException {
     return ask(method, request, CallOptions.NONE);
   }
@@ -97,13 +115,49 @@ final class Session implements AutoCloseable {
   private Message ask(String method, ProtoWriter request, CallOptions options)
       throws ToolException, InterruptedException {
     try {
-      return new Message(calls.ask("etcdserverpb." + method, request.toByteArray(), options).get());
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof CallException refusal) {
-        ToolException why = refused(refusal);
-        throw neverLoggedIn(refusal) ? new ToolException(ExitStatus.BAD_CONNECTION, why.text()) : why;
+      return new Message(await(calls.ask("etcdserverpb." + method, request.toByteArray(), options), options));
+    } catch (CallException e) {
+      ToolException why = refused(e);
+      throw logged(why, neverLoggedIn(e) ? ExitStatus.BAD_CONNECTION : why.status());
+    }
+  }
+
+  /// Gives up early if the call may take longer than the connect timeout, and no member is connected.
+  private byte[] await(CompletableFuture<byte[]> response, CallOptions options)
+      throws CallException, InterruptedException {
+    Duration limit = shared.connectTimeout();
+    boolean isShort = options.patience() != null && options.patience().compareTo(limit) <= 0;
+    while (true) {
+      try {
+        return isShort ? response.get() : response.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+      } catch (TimeoutException e) {
+        String reason = calls.connectionFailure();
+        if (reason != null && response.cancel(false)) {
+          throw new CallException(GrpcCode.DEADLINE_EXCEEDED, reason, false);
+        }
+      } catch (ExecutionException e) {
+        if (e.getCause() instanceof CallException refusal) {
+          throw refusal;
+        }
+        throw new IllegalStateException(e.getCause());
       }
-      throw new IllegalStateException(e.getCause());
+    }
+  }
+
+  /// Logs the cause of a timeout now, for commands that go on or that report the failure in other words.
+  ///
+  /// @return the failure with `status`
+  ToolException logged(ToolException failure, int status) {
+    if (failure instanceof TimeoutFailure timeout) {
+      log(timeout.reason());
+    }
+    return new ToolException(status, failure.text());
+  }
+
+  /// Writes the cause of a failure to stderr, once for each command.
+  void log(String reason) {
+    if (shared.logged().add(reason)) {
+      TimeoutFailure.log(shared.err(), reason);
     }
   }
 
@@ -114,14 +168,34 @@ final class Session implements AutoCloseable {
         && !failure.reached();
   }
 
+  /// Waits for the first connection, for commands that would otherwise wait without a time limit. If the cluster has
+  /// been lost since, this only logs the cause.
+  ///
+  /// @throws ToolException with `status` if there is no first connection in time
+  void awaitFirstConnection(int status) throws ToolException, InterruptedException {
+    boolean hasConnected = calls.awaitFirstConnection(shared.connectTimeout());
+    String reason = calls.connectionFailure();
+    if (reason != null) {
+      log(reason);
+      if (!hasConnected) {
+        throw new ToolException(status, TimeoutFailure.TEXT);
+      }
+    }
+  }
+
   /// Opens a stream; what it throws, [#refused] puts in words.
-  CallStream stream(String method, CallOptions options) {
+  ///
+  /// @throws ToolException with status 2 if there is no first connection in time
+  CallStream stream(String method, CallOptions options) throws ToolException, InterruptedException {
+    awaitFirstConnection(ExitStatus.BAD_CONNECTION);
     return calls.open("etcdserverpb." + method, options);
   }
 
   /// A stream with one question, and all the answers to it.
+  ///
+  /// @param options must have a time limit
   CallStream stream(String method, ProtoWriter request, CallOptions options) throws ToolException {
-    CallStream stream = stream(method, options);
+    CallStream stream = calls.open("etcdserverpb." + method, options);
     try {
       stream.send(request.toByteArray());
     } catch (CallException e) {
@@ -133,7 +207,14 @@ final class Session implements AutoCloseable {
 
   /// What etcd's own client says for the same failure. Who is not let in at all ends with another status.
   static ToolException refused(CallException failure) {
-    return new ToolException(isAtLogin(failure) ? ExitStatus.BAD_CONNECTION : ExitStatus.ERROR, textOf(failure));
+    int status = isAtLogin(failure) ? ExitStatus.BAD_CONNECTION : ExitStatus.ERROR;
+    if (failure.code() != GrpcCode.DEADLINE_EXCEEDED) {
+      return new ToolException(status, textOf(failure));
+    }
+    if (failure.getCause() != null) {
+      return new TimeoutFailure(status, String.valueOf(failure.getCause().getMessage()));
+    }
+    return new TimeoutFailure(status, (failure.reached() ? "the server has answered: " : "") + failure.text());
   }
 
   /// Whether the cluster has refused the log-in, not what was asked.
@@ -150,9 +231,6 @@ final class Session implements AutoCloseable {
   }
 
   private static String textOf(CallException failure) {
-    if (failure.code() == GrpcCode.DEADLINE_EXCEEDED) {
-      return "context deadline exceeded";
-    }
     return EtcdError.typedByMessage(failure.text()) != null
         ? failure.text()
         : "rpc error: code = " + failure.code().label() + " desc = " + failure.text();

@@ -105,7 +105,7 @@ final class SnapshotSaveCommand {
     AtomicLong left = new AtomicLong();
     String version = "";
     SnapshotChecksum checksum = new SnapshotChecksum();
-    try (CallStream stream = member.stream("Maintenance/Snapshot", patience);
+    try (CallStream stream = open(member, patience);
         Progress _ =
             Progress.show(
                 call.terminal(),
@@ -128,16 +128,24 @@ final class SnapshotSaveCommand {
       to.sync();
       return version;
     } catch (CallException e) {
-      throw failed((size == 0 ? "" : "could not write snapshot: ") + textOf(e));
+      throw failed((size == 0 ? "" : "could not write snapshot: ") + textOf(member, e));
     } catch (IOException e) {
       throw failed("could not write snapshot: " + FailureReason.of(e));
     }
   }
 
+  private static CallStream open(Session member, CallOptions patience) throws ToolException, InterruptedException {
+    try {
+      return member.stream("Maintenance/Snapshot", patience);
+    } catch (ToolException e) {
+      throw failed(e.text());
+    }
+  }
+
   /// Of a stream Go's client tells the bare status.
-  private static String textOf(CallException failure) {
+  private static String textOf(Session member, CallException failure) {
     return Session.isAtLogin(failure) || failure.code() == GrpcCode.DEADLINE_EXCEEDED
-        ? Session.refused(failure).text()
+        ? member.logged(Session.refused(failure), ExitStatus.INTERRUPTED).text()
         : "rpc error: code = " + failure.code().label() + " desc = " + failure.text();
   }
 }

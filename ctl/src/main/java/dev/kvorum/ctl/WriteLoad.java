@@ -96,7 +96,7 @@ final class WriteLoad {
     return true;
   }
 
-  /// @return false when interrupted
+  /// @return false when interrupted or after a timeout: without a server, each further write would wait as long
   private boolean write(Session connection) {
     byte[] key = new byte[prefix.length + keyBytes];
     System.arraycopy(prefix, 0, key, 0, prefix.length);
@@ -118,6 +118,7 @@ final class WriteLoad {
       synchronized (this) {
         failures.merge(e.text(), 1, Integer::sum);
       }
+      return !e.text().equals(TimeoutFailure.TEXT);
     } catch (InterruptedException e) {
       return false;
     }

@@ -82,7 +82,9 @@ class ClusterCommandsTest {
     assertThat(status.status()).isEqualTo(ExitStatus.ERROR);
     assertThat(status.out()).startsWith(tool.endpoint() + ", ").hasLineCount(1);
     assertThat(status.err())
-        .isEqualTo("Failed to get the status of endpoint " + absent + " (context deadline exceeded)\n");
+        .hasLineCount(2)
+        .startsWith("{\"level\":\"warn\"")
+        .endsWith("\nFailed to get the status of endpoint " + absent + " (context deadline exceeded)\n");
   }
 
   @Test
