@@ -26,8 +26,8 @@ final class GlobalFlags {
             .withLetter('w')
             .offering("fields", "json", "protobuf", "simple", "table"),
         Flag.truth("hex", "show keys and values, and ids, in hexadecimal"),
-        Flag.duration("dial-timeout", "2s", "how long a command without a time limit waits for a member, at least"),
-        Flag.duration("command-timeout", "5s", "how long a short command may take, and any command may wait for a member"),
+        Flag.duration("dial-timeout", "2s", "how long to wait for a member, unless --command-timeout is longer"),
+        Flag.duration("command-timeout", "5s", "how long a short command may take"),
         Flag.duration("keepalive-time", "2s", "silence after which a member is asked for a sign of life"),
         Flag.duration("keepalive-timeout", "6s", "how long to wait for that sign"),
         Flag.number("max-request-bytes", 0, "the longest request to send (0 stands for 2 MiB)"),
