@@ -1,5 +1,6 @@
 package dev.kvorum.client;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /// Does one thing or another, as a whole and at one revision, by what holds at that moment.
@@ -26,12 +27,20 @@ public record Txn(List<Condition> conditions, List<Operation<?>> success, List<O
     return when().then(operations);
   }
 
+  /// Adds operations for the case that all conditions hold, after those of earlier calls.
   public Txn then(Operation<?>... operations) {
-    return new Txn(conditions, List.of(operations), failure);
+    return new Txn(conditions, concat(success, operations), failure);
   }
 
+  /// Adds operations for the case that a condition does not hold, after those of earlier calls.
   public Txn otherwise(Operation<?>... operations) {
-    return new Txn(conditions, success, List.of(operations));
+    return new Txn(conditions, success, concat(failure, operations));
+  }
+
+  private static List<Operation<?>> concat(List<Operation<?>> earlier, Operation<?>[] later) {
+    List<Operation<?>> all = new ArrayList<>(earlier);
+    all.addAll(List.of(later));
+    return all;
   }
 
   /// Whether it changes nothing, whichever way it goes.
