@@ -4,14 +4,18 @@ import dev.kvorum.api.EtcdError;
 
 /// A watch cannot go on: the history it had still to tell has been compacted. Its user has missed changes, reads the
 /// keys anew and watches from there.
-public final class CompactedException extends NotDoneException {
+public sealed class CompactedException extends NotDoneException permits RestoredException {
   private static final long serialVersionUID = 1L;
 
   private final long wantedRevision;
   private final long compactRevision;
 
   CompactedException(long wantedRevision, long compactRevision) {
-    super(EtcdError.COMPACTED.code(), EtcdError.COMPACTED.message());
+    this(EtcdError.COMPACTED.message(), wantedRevision, compactRevision);
+  }
+
+  CompactedException(String text, long wantedRevision, long compactRevision) {
+    super(EtcdError.COMPACTED.code(), text);
     this.wantedRevision = wantedRevision;
     this.compactRevision = compactRevision;
   }
@@ -21,7 +25,7 @@ public final class CompactedException extends NotDoneException {
     return wantedRevision;
   }
 
-  /// The oldest that can still be watched from.
+  /// The oldest that can still be watched from; 0 in a [RestoredException].
   public long compactRevision() {
     return compactRevision;
   }

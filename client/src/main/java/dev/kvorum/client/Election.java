@@ -1,6 +1,5 @@
 package dev.kvorum.client;
 
-import dev.kvorum.client.Get.Order;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -21,7 +20,8 @@ public final class Election {
   /// Waits until this candidate leads.
   ///
   /// @param value what observers are told, such as an address
-  /// @throws LeaseLostException when the lease ends before
+  /// @throws LeaseLostException when the lease ends before, or the candidate's key is deleted
+  /// @throws ForeignKeyException when an ordinary key under the election's prefix blocks the election
   public Leadership campaign(Lease lease, String value) throws InterruptedException {
     Place place = null;
     while (place == null) {
@@ -36,11 +36,16 @@ public final class Election {
   }
 
   GetResult look() {
-    return keys.run(Get.prefix(name + "/").orderedBy(Order.CREATE_REVISION).limit(1));
+    return keys.run(new LockQueue(name).first());
   }
 
   /// Follows who leads from now on.
   public Leaders observe() {
-    return new Leaders(this, watches.open(WatchRequest.prefix(name + "/"), keys.patience()));
+    return new Leaders(this, watches.open(WatchRequest.of(new LockQueue(name).range()), keys.patience()));
+  }
+
+  /// Watches the candidates without waiting for a server.
+  Watch watchFrom(long revision) {
+    return watches.start(WatchRequest.of(new LockQueue(name).range()).fromRevision(revision), () -> {});
   }
 }

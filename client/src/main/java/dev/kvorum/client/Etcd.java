@@ -21,7 +21,7 @@ public final class Etcd implements AutoCloseable {
 
   private Etcd(Requests requests) {
     this.requests = requests;
-    this.watches = new Watches(requests.calls());
+    this.watches = new Watches(requests);
   }
 
   /// @param endpoints of one member or several: `host:port`, or URLs
@@ -70,9 +70,11 @@ public final class Etcd implements AutoCloseable {
 
   /// Waits until the lock is held.
   ///
-  /// @param lease with which it is lost; it can hold each lock once
-  /// @throws LeaseLostException when the lease ends before
-  /// @throws RequestException when the cluster does not answer in time
+  /// @param name the lock owns all keys that begin with the name and a slash, so store no data there
+  /// @param lease with which it is lost; it can hold each lock once. While it is in doubt, the wait goes on.
+  /// @throws ForeignKeyException when an ordinary key under the lock's prefix blocks the lock
+  /// @throws LeaseLostException when the lease ends before, or the waiter's key is deleted
+  /// @throws RequestException when the cluster does not answer in time at the start; a waiter outlasts an outage
   public Lock lock(String name, Lease lease) throws InterruptedException {
     Optional<Lock> lock = Optional.empty();
     while (lock.isEmpty()) {

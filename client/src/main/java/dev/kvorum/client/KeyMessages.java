@@ -190,7 +190,7 @@ final class KeyMessages {
   }
 
   /// The revision in the `ResponseHeader` just met.
-  static long revision(ProtoReader in, long otherwise) throws WireFormatException {
+  private static long revision(ProtoReader in, long otherwise) throws WireFormatException {
     int outer = in.enter();
     long revision = 0;
     for (int field = in.next(); field != 0; field = in.next()) {

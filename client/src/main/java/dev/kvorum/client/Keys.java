@@ -71,10 +71,15 @@ public final class Keys {
     return requests.await(request(operation));
   }
 
-  /// Does what is asked. The answer fails with a [RequestException], as [#run] does; what hangs on it runs on the
-  /// common pool.
+  /// Does what is asked. The answer fails with a [RequestException], as [#run] does; its callbacks run on a
+  /// small pool of the client, which does no other work.
   public <R extends Result> CompletableFuture<R> submit(Operation<R> operation) {
-    return requests.ask(request(operation)).whenCompleteAsync((answer, failure) -> {});
+    return ask(operation).whenCompleteAsync((answer, failure) -> {}, Threads.RESULTS);
+  }
+
+  /// Like [#submit], for callbacks of the client itself, which must not block.
+  <R extends Result> CompletableFuture<R> ask(Operation<R> operation) {
+    return requests.ask(request(operation));
   }
 
   /// Forgets all revisions before this one: what was deleted or written over by then.

@@ -3,10 +3,11 @@ package dev.kvorum.client;
 import org.jspecify.annotations.Nullable;
 
 /// The leaders of an [Election], one after the other, and what each proclaims. Who asks seldom hears of the present
-/// one, not of all who led meanwhile.
+/// one, not of all who led meanwhile. Neither a compaction nor a restore ends the observation.
 public final class Leaders implements AutoCloseable {
   private final Election election;
-  private final Watch changes;
+  private volatile Watch changes;
+  private volatile boolean isClosed;
   private @Nullable KeyValue told;
 
   Leaders(Election election, Watch changes) {
@@ -17,20 +18,42 @@ public final class Leaders implements AutoCloseable {
   /// Waits until somebody leads, or proclaims, who was not told before.
   public KeyValue next() throws InterruptedException {
     while (true) {
-      GetResult now = election.look();
+      GetResult now = look();
       if (now.first().isPresent() && !now.first().get().equals(told)) {
         told = now.first().get();
         return told;
       }
-      long revision = now.revision();
-      while (revision <= now.revision()) {
-        revision = changes.next().revision();
+      awaitChangeAfter(now.revision());
+    }
+  }
+
+  private GetResult look() throws InterruptedException {
+    try {
+      return election.look();
+    } catch (RequestException e) {
+      Requests.throwIfInterrupted(e);
+      throw e;
+    }
+  }
+
+  private void awaitChangeAfter(long revision) throws InterruptedException {
+    try {
+      long changed = 0;
+      while (changed <= revision) {
+        changed = changes.next().revision();
+      }
+    } catch (CompactedException e) {
+      // Only the present leader matters. The caller reads it after this, so no change is missed.
+      changes = election.watchFrom(look().revision() + 1);
+      if (isClosed) {
+        changes.close();
       }
     }
   }
 
   @Override
   public void close() {
+    isClosed = true;
     changes.close();
   }
 }

@@ -2,7 +2,7 @@ package dev.kvorum.client;
 
 import java.util.concurrent.CompletableFuture;
 
-/// The lead, won in an [Election] and held as long as its lease is.
+/// The lead, won in an [Election] and lost in the same ways as a [Lock].
 public final class Leadership implements AutoCloseable {
   private final Place place;
 
@@ -10,24 +10,24 @@ public final class Leadership implements AutoCloseable {
     this.place = place;
   }
 
-  /// Whether nobody else can lead. Once false it stays so: close it, and campaign again.
+  /// Whether this candidate leads, as far as the client can know. Once false it stays so: close it, and campaign again.
   public boolean isHeld() {
-    return place.isSure();
+    return place.isHeld();
   }
 
-  /// Done as soon as [#isHeld] is false, which comes before anybody else can lead.
+  /// Done when [#isHeld] becomes false, also by [#close]. [Lock#lost] describes when and on which thread.
   public CompletableFuture<Void> lost() {
-    return place.doubt();
+    return place.lost();
   }
 
   /// Tells all who observe the election something else.
   ///
-  /// @throws LeaseLostException when another leads by now, or nobody
+  /// @throws LeaseLostException when the lead is lost
   public void proclaim(String value) {
-    place.write(Bytes.of(value));
+    place.proclaim(Bytes.of(value));
   }
 
-  /// For a [Txn] that only the leader may do.
+  /// For a [Txn] that only the leader may do. A condition that is obtained after the loss never holds.
   public Condition isMine() {
     return place.isMine();
   }
@@ -41,11 +41,11 @@ public final class Leadership implements AutoCloseable {
     return place.key();
   }
 
-  /// Resigns: the next candidate leads.
+  /// Resigns: the next candidate leads. An interrupt that is pending does not prevent that, and stays pending.
   ///
   /// @throws RequestException when the cluster does not answer: the lead is free once the lease has ended
   @Override
   public void close() {
-    place.leave();
+    place.close();
   }
 }

@@ -6,10 +6,10 @@ import dev.kvorum.api.WireFormatException;
 import dev.kvorum.client.rpc.CallException;
 import dev.kvorum.client.rpc.CallOptions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -24,19 +24,24 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Time is counted from before each question, so that doubt comes here before the cluster can end the lease. A machine
 /// that was suspended learns of it with the first answer.
+///
+/// Renewals and listeners run on the client's own threads. A busy common pool or a listener that blocks delays neither.
 public final class Lease implements AutoCloseable {
   /// How sure it is that the lease still stands.
   public enum Hold {
     /// It does.
     SURE,
-    /// It could not be renewed for its whole time to live: it may have ended, and what hung on it may be somebody
-    /// else's by now.
+    /// It could not be renewed for nearly its whole time to live. It may have ended, and its locks may have other
+    /// holders by now.
     DOUBTFUL,
     /// It has ended, here by [#close] or there.
     LOST
   }
 
-  private static final long TRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
+  /// Doubt begins one part in this many of the TTL early, for a late timer and for clocks that run at different rates.
+  private static final int MARGIN_DIVISOR = 50;
+  /// etcd's `grpc-proxy` sends renewals to the cluster only every 500 ms.
+  private static final long TRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(750);
   private static final long TRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
   private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
@@ -44,17 +49,16 @@ public final class Lease implements AutoCloseable {
   private final Requests requests;
   private final long id;
 
-  // all that follows is guarded by this
+  /// Guards all that follows. It is not `this`, because the application can synchronize on a lease.
+  private final Object lock = new Object();
 
   private final Map<String, Place> places = new HashMap<>();
-  private final List<Consumer<Hold>> listeners = new ArrayList<>();
+  /// Run under the lock at each change of `told`. They do not block.
+  private final Set<Runnable> observers = new LinkedHashSet<>();
   private long ttlNanos;
   private long renewedNanos;
   private Hold told = Hold.SURE;
-  /// Completed once that is no more so; a new one whenever it is so again.
-  private CompletableFuture<Void> doubt = new CompletableFuture<>();
-  /// Behind which the next news is told: in order, and on no thread that has other work.
-  private CompletableFuture<Void> telling = CompletableFuture.completedFuture(null);
+  private long releasedRevision;
 
   /// @param renewedNanos when it was asked for, or renewed last
   Lease(Requests requests, long id, long ttlNanos, long renewedNanos) {
@@ -69,23 +73,65 @@ public final class Lease implements AutoCloseable {
     return id;
   }
 
-  public synchronized Duration ttl() {
-    return Duration.ofNanos(ttlNanos);
+  public Duration ttl() {
+    synchronized (lock) {
+      return Duration.ofNanos(ttlNanos);
+    }
   }
 
   /// As it is at this moment, by the clock; [#onChange] may say so a moment later.
-  public synchronized Hold hold() {
-    return told == Hold.SURE && requests.timer().nanos() - renewedNanos >= ttlNanos ? Hold.DOUBTFUL : told;
+  public Hold hold() {
+    synchronized (lock) {
+      if (sureNanos() <= 0) {
+        become(Hold.DOUBTFUL);
+      }
+      return told;
+    }
+  }
+
+  /// The time until doubt begins.
+  private long sureNanos() {
+    return ttlNanos - ttlNanos / MARGIN_DIVISOR - (requests.timer().nanos() - renewedNanos);
   }
 
   /// Tells `listener` how sure the lease is: now, and whenever that changes. From [Hold#LOST] it does not come back.
-  public synchronized void onChange(Consumer<Hold> listener) {
-    listeners.add(listener);
-    tell(listener, told);
+  /// The calls of one listener are made in order, and do not wait for other listeners.
+  public void onChange(Consumer<Hold> listener) {
+    Runnable observer =
+        new Runnable() {
+          private CompletableFuture<Void> calls = CompletableFuture.completedFuture(null);
+
+          @Override
+          public void run() {
+            Hold news = told;
+            calls = calls.thenRunAsync(() -> listener.accept(news), Threads::run).exceptionally(Lease::report);
+          }
+        };
+    synchronized (lock) {
+      hold();
+      observers.add(observer);
+      observer.run();
+    }
   }
 
-  private void tell(Consumer<Hold> listener, Hold news) {
-    telling = telling.thenRunAsync(() -> listener.accept(news)).exceptionally(Lease::report);
+  /// Runs `observer` at each later change. It must not block.
+  void observe(Runnable observer) {
+    synchronized (lock) {
+      observers.add(observer);
+    }
+  }
+
+  /// Like [#observe], if the lease is [Hold#SURE]. @return whether it is
+  boolean observeIfSure(Runnable observer) {
+    synchronized (lock) {
+      return hold() == Hold.SURE && observers.add(observer);
+    }
+  }
+
+  void stopObserving(Runnable observer) {
+    synchronized (lock) {
+      observers.remove(observer);
+    }
   }
 
   /// What a listener throws is shown as any thread's would be, and the next one is told all the same.
@@ -98,19 +144,23 @@ public final class Lease implements AutoCloseable {
   /// Takes `place` in a queue, of which a lease can have but one.
   ///
   /// @return the one before, if it was to be left and maybe is not yet
-  synchronized @Nullable Place enter(String queue, Place place) {
-    Place before = places.get(queue);
-    if (before != null && !before.isLeft()) {
-      throw new IllegalStateException("this lease has its place in the queue of " + queue + " already");
+  @Nullable Place enter(String queue, Place place) {
+    synchronized (lock) {
+      Place before = places.get(queue);
+      if (before != null && !before.isLeft()) {
+        throw new IllegalStateException("this lease has its place in the queue of " + queue + " already");
+      }
+      places.put(queue, place);
+      return before;
     }
-    places.put(queue, place);
-    return before;
   }
 
   /// What is to be left of a queue: `place`, if the lease has none there; null while it wants the one it has.
-  synchronized @Nullable Place placeToLeave(String queue, Place place) {
-    Place known = places.putIfAbsent(queue, place);
-    return known == null ? place : known.isLeft() ? known : null;
+  @Nullable Place placeToLeave(String queue, Place place) {
+    synchronized (lock) {
+      Place known = places.putIfAbsent(queue, place);
+      return known == null ? place : known.isLeft() ? known : null;
+    }
   }
 
   /// Does something after a while, if the lease still stands then.
@@ -126,23 +176,29 @@ public final class Lease implements AutoCloseable {
             });
   }
 
-  synchronized void leave(String queue, Place place) {
-    places.remove(queue, place);
+  void leave(String queue, Place place) {
+    synchronized (lock) {
+      places.remove(queue, place);
+      releasedRevision = Math.max(releasedRevision, place.revision());
+    }
   }
 
-  /// Done from the first doubt that comes after now.
-  synchronized CompletableFuture<Void> doubt() {
-    return doubt;
+  /// The highest create revision of the places that this lease has left.
+  long releasedRevision() {
+    synchronized (lock) {
+      return releasedRevision;
+    }
   }
 
   /// Revokes it, which deletes what hangs on it. If the cluster cannot be reached, that happens by itself when its time
-  /// is over.
+  /// is over. An interrupt that is pending does not prevent the revocation, and stays pending.
   @Override
   public void close() {
     if (abandon()) {
       Duration ttl = ttl();
+      Leases leases = new Leases(ttl.compareTo(requests.patience()) < 0 ? requests.within(ttl) : requests);
       try {
-        new Leases(ttl.compareTo(requests.patience()) < 0 ? requests.within(ttl) : requests).revoke(id);
+        Requests.despitePendingInterrupt(() -> leases.revoke(id));
       } catch (RequestException e) {
         // it ends by itself
       }
@@ -155,16 +211,11 @@ public final class Lease implements AutoCloseable {
   }
 
   /// Sets out to renew the lease in time, and to doubt it if that comes to nothing.
-  private synchronized void plan() {
-    long renewed = renewedNanos;
-    long sinceNanos = requests.timer().nanos() - renewed;
-    requests.timer().after(Math.max(0, ttlNanos / 3 - sinceNanos), this::renew);
-    requests.timer().after(Math.max(0, ttlNanos - sinceNanos), () -> doubt(renewed));
-  }
-
-  private synchronized void doubt(long renewed) {
-    if (renewedNanos == renewed && told == Hold.SURE) {
-      become(Hold.DOUBTFUL);
+  private void plan() {
+    synchronized (lock) {
+      long sinceNanos = requests.timer().nanos() - renewedNanos;
+      requests.timer().after(Math.max(0, ttlNanos / 3 - sinceNanos), this::renew);
+      requests.timer().after(Math.max(0, sureNanos()), this::hold);
     }
   }
 
@@ -174,17 +225,16 @@ public final class Lease implements AutoCloseable {
     }
     long askedNanos = requests.timer().nanos();
     long tryNanos;
-    synchronized (this) {
+    synchronized (lock) {
       if (told == Hold.LOST) {
         return;
       }
       tryNanos = Math.min(TRY_NANOS_MAX, Math.max(TRY_NANOS_MIN, ttlNanos / 4));
     }
-    // A stream for one question is, on the wire, a call. A member without a leader refuses it at once.
+    // A member without a leader refuses the renewal at once.
     CallOptions options = new CallOptions(Duration.ofNanos(tryNanos), Map.of("hasleader", "true"));
     requests
-        .calls()
-        .ask("etcdserverpb.Lease/LeaseKeepAlive", Leases.idAlone(id), options)
+        .send(KeepAlive.METHOD, Leases.idAlone(id), options)
         .whenComplete((answer, failure) -> hear(askedNanos, answer, failure));
   }
 
@@ -200,13 +250,16 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  private synchronized void renewed(long askedNanos, long nextTtlNanos) {
-    ttlNanos = nextTtlNanos;
-    renewedNanos = askedNanos;
-    if (requests.timer().nanos() - askedNanos < ttlNanos) {
-      become(Hold.SURE);
+  private void renewed(long askedNanos, long nextTtlNanos) {
+    synchronized (lock) {
+      hold(); // a doubt counts even if its timer is late
+      ttlNanos = nextTtlNanos;
+      renewedNanos = askedNanos;
+      if (sureNanos() > 0) {
+        become(Hold.SURE);
+      }
+      plan();
     }
-    plan();
   }
 
   /// @return -1 if the answer cannot be read
@@ -224,17 +277,14 @@ public final class Lease implements AutoCloseable {
   }
 
   /// @return whether that is news
-  private synchronized boolean become(Hold next) {
-    if (told == next || told == Hold.LOST) {
-      return false;
+  private boolean become(Hold next) {
+    synchronized (lock) {
+      if (told == next || told == Hold.LOST) {
+        return false;
+      }
+      told = next;
+      observers.forEach(Runnable::run);
+      return true;
     }
-    told = next;
-    if (next == Hold.SURE) {
-      doubt = new CompletableFuture<>();
-    } else {
-      doubt.completeAsync(() -> null);
-    }
-    listeners.forEach(listener -> tell(listener, next));
-    return true;
   }
 }

@@ -2,11 +2,12 @@ package dev.kvorum.client;
 
 import java.util.concurrent.CompletableFuture;
 
-/// A lock that is held, as long as its lease is: see [Etcd#lock].
+/// A lock that is held: see [Etcd#lock]. It is lost when its lease is in doubt or ends, when its key is deleted, and
+/// when the cluster is restored to a state in which the key is not the first of the queue.
 ///
-/// No lock over a network keeps a holder from working on who was stopped for longer than his lease lives. What must
-/// never be done by two belongs in a transaction with the condition [#isMine], or carries [#revision] to where it is
-/// done: later holders have higher ones.
+/// No lock over a network can stop a holder that was paused, or that has not heard of its loss yet. Put each write that
+/// only the holder may do in a transaction with the condition [#isMine]. For other systems, pass [#revision] as a
+/// fencing token: later holders have higher ones. Across a restore, that is true only with `--bump-revision`.
 public final class Lock implements AutoCloseable {
   private final Place place;
 
@@ -14,17 +15,23 @@ public final class Lock implements AutoCloseable {
     this.place = place;
   }
 
-  /// Whether nobody else can have it. Once false it stays so: close it, and lock again.
+  /// Whether the lock is held, as far as this client can know. Once false it stays so: close it, and lock again.
   public boolean isHeld() {
-    return place.isSure();
+    return place.isHeld();
   }
 
-  /// Done as soon as its lease is in doubt, which comes before anybody else can get the lock.
+  /// Done when [#isHeld] becomes false, also by [#close].
+  ///
+  /// If the lease cannot be renewed, this is before the cluster can give the lock to another client. A deleted key, a
+  /// revoked lease or a restore frees the lock at once, so the report follows: normally within one round trip. If the
+  /// client's watch is silent, a read finds the loss. That read is made every third of the TTL, and at least every 5 s.
+  ///
+  /// Each call returns a new future. Its callbacks run on a thread of their own, and may block.
   public CompletableFuture<Void> lost() {
-    return place.doubt();
+    return place.lost();
   }
 
-  /// For a [Txn] that only the holder may do.
+  /// For a [Txn] that only the holder may do. A condition that is obtained after the loss never holds.
   public Condition isMine() {
     return place.isMine();
   }
@@ -38,11 +45,11 @@ public final class Lock implements AutoCloseable {
     return place.key();
   }
 
-  /// Gives it to the next.
+  /// Releases the lock. An interrupt that is pending does not prevent the release, and stays pending.
   ///
   /// @throws RequestException when the cluster does not answer: the client tries on for as long as the lease lives
   @Override
   public void close() {
-    place.leave();
+    place.close();
   }
 }

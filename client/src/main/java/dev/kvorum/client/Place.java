@@ -2,16 +2,12 @@ package dev.kvorum.client;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.GrpcCode;
-import dev.kvorum.client.Get.Order;
-import dev.kvorum.client.Get.Window;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A place in the queue for what only one may have at a time: a lock, or the lead. The queue is made of keys below its
-/// name, one for each lease, and who has the oldest has his turn. The keys are those of etcd's Go package
-/// `concurrency`, so that its users and ours exclude each other.
+/// The key of one lease in a [LockQueue], from its creation to its deletion.
 ///
 /// Whether a question without an answer was done is settled by the key itself: it is written only where there is none,
 /// and changed or deleted only as the one that it was.
@@ -20,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// been left. Its key would be nobody's, and block the queue for as long as the lease lives. So whoever has lost the
 /// answer to such a question looks for that key after he has left, again and again, but ever more seldom.
 final class Place {
-  /// How long a loss of the lease may go unnoticed by one who waits, and so believes nothing.
-  private static final Duration GLANCE = Duration.ofSeconds(1);
+  private static final Duration RELEASE_RETRY = Duration.ofSeconds(1);
   private static final Duration FIRST_LOOK_BACK = Duration.ofSeconds(10);
 
   private final Keys keys;
@@ -31,7 +26,8 @@ final class Place {
   private final Bytes key;
   /// At which the key came to be; 0 while that is not known.
   private volatile long revision;
-  private volatile CompletableFuture<Void> doubt;
+  /// Null until the place is the first of its queue.
+  private volatile @Nullable Ownership ownership;
   private volatile boolean isLeft;
   private volatile boolean isLeaving;
   /// At which this place was last seen to write its value.
@@ -44,43 +40,53 @@ final class Place {
     this.watches = watches;
     this.lease = lease;
     this.name = name;
-    this.key = Bytes.of(name + "/" + Long.toHexString(lease.id()));
-    this.doubt = lease.doubt();
+    this.key = new LockQueue(name).keyOf(lease.id());
   }
 
   /// Joins the queue and waits until all who came before are gone.
   ///
   /// @return null when that was not within `patience`; then, as after any failure, the place is given up
   /// @throws LeaseLostException when the lease has ended
+  /// @throws ForeignKeyException when a key that is no entry of the queue blocks it
   /// @throws IllegalStateException when the lease has a place in this queue already
   static @Nullable Place await(
       Keys keys, Watches watches, Lease lease, String name, Bytes value, Duration patience)
       throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
     Place place = new Place(keys, watches, lease, name);
     Place before = lease.enter(name, place);
-    boolean isMine = false;
     try {
       if (before != null) {
-        before.leave();
+        before.release();
       }
       place.join(value);
-      isMine = place.awaitTurn(patience);
-      return isMine ? place : null;
+      LockQueue queue = new LockQueue(name);
+      place.ownership = new QueueWait(place.keys, watches, lease, queue, place.revision, patience).await();
+      return place.ownership == null ? null : place;
+    } catch (RequestException e) {
+      Requests.throwIfInterrupted(e);
+      throw e;
     } finally {
-      if (!isMine) {
+      if (place.ownership == null) {
         place.isLeft = true;
-        CompletableFuture.runAsync(place::leave);
+        Threads.run(place::releaseInBackground);
       }
     }
   }
 
   private void join(Bytes value) {
+    Put put = new Put(key, value, lease.id(), false);
+    Txn join = Txn.when(Condition.absent(key)).then(put).otherwise(Get.of(KeyRange.of(key)));
     try {
-      TxnResult joined =
-          ask(
-              Txn.when(Condition.absent(key))
-                  .then(new Put(key, value, lease.id(), false))
-                  .otherwise(Get.of(KeyRange.of(key))));
+      TxnResult joined = ask(join);
+      long foundRevision = joined.succeeded() ? 0 : joined.got(0).first().orElseThrow().createRevision();
+      if (foundRevision != 0 && foundRevision <= lease.releasedRevision()) {
+        // A restore may have brought back a key that was released. Taking that key would pass the present holder.
+        keys.run(Txn.when(Condition.createdAt(key, foundRevision)).then(Delete.of(KeyRange.of(key))));
+        joined = ask(join);
+      }
       if (joined.succeeded()) {
         revision = joined.revision();
         writtenRevision = revision;
@@ -93,8 +99,11 @@ final class Place {
       if (!found.value().equals(value)) {
         write(value);
       }
-    } catch (NotDoneException e) {
-      throw e.error() == EtcdError.LEASE_NOT_FOUND ? new LeaseLostException(lease.id()) : e;
+    } catch (RequestException e) {
+      if (e.error() != EtcdError.LEASE_NOT_FOUND) {
+        throw e;
+      }
+      throw new LeaseLostException(lease.id());
     }
   }
 
@@ -102,72 +111,32 @@ final class Place {
     try {
       return keys.onlyOnce().within(keys.patience().dividedBy(4)).run(join);
     } catch (RequestException e) {
-      mayReappear = e instanceof UnknownOutcomeException;
+      mayReappear = true; // by this attempt or by one of the next
       return keys.run(join);
     }
   }
 
-  private boolean awaitTurn(Duration patience) throws InterruptedException {
-    long deadlineNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(patience);
-    while (true) {
-      doubt = lease.doubt(); // from before the question: a later doubt is about this turn
-      TxnResult view =
-          keys.run(
-              Txn.of(
-                  Get.prefix(name + "/")
-                      .within(new Window(0, 0, 0, revision - 1))
-                      .orderedBy(Order.CREATE_REVISION)
-                      .descending()
-                      .limit(1),
-                  Get.of(KeyRange.of(key))));
-      if (view.got(1).first().map(KeyValue::createRevision).orElse(0L) != revision) {
-        throw new LeaseLostException(lease.id());
-      }
-      if (view.got(0).keyValues().isEmpty()) {
-        return true;
-      }
-      Bytes before = view.got(0).keyValues().get(0).key();
-      if (!awaitEnd(before, view.revision() + 1, deadlineNanos)) {
-        return false;
-      }
+  /// Writes another value as the holder.
+  ///
+  /// @throws LeaseLostException when the place is lost
+  void proclaim(Bytes value) {
+    if (!isHeld()) {
+      throw new LeaseLostException(lease.id());
     }
-  }
-
-  /// Waits until the key is deleted. Only the one before: else all would ask at once when the first one leaves.
-  private boolean awaitEnd(Bytes before, long fromRevision, long deadlineNanos) throws InterruptedException {
-    if (deadlineNanos - System.nanoTime() <= 0) {
-      return false;
-    }
-    WatchRequest end = WatchRequest.of(KeyRange.of(before)).onlyDeletes().fromRevision(fromRevision);
-    try (Watch watch = watches.open(end, keys.patience())) {
-      while (true) {
-        long leftNanos = deadlineNanos - System.nanoTime();
-        if (leftNanos <= 0) {
-          return false;
-        }
-        if (watch.next(Duration.ofNanos(Math.min(leftNanos, GLANCE.toNanos()))) != null) {
-          return true;
-        }
-        if (lease.hold() == Lease.Hold.LOST) {
-          throw new LeaseLostException(lease.id());
-        }
-      }
-    } catch (CompactedException e) {
-      return true; // it may be gone since: the next look at the queue says so
-    }
+    write(value);
   }
 
   /// Writes another value, over the one before and no later one.
   ///
   /// @throws LeaseLostException when the place is lost
-  synchronized void write(Bytes value) {
+  private synchronized void write(Bytes value) {
     boolean isWritten = false;
     while (!isWritten) {
       Condition isLast =
           new Condition(KeyRange.of(key), Condition.Subject.MOD_REVISION, Condition.Relation.EQUAL, writtenRevision);
       TxnResult answer =
           keys.run(
-              Txn.when(isMine(), isLast)
+              Txn.when(keyExists(), isLast)
                   .then(new Put(key, value, lease.id(), false))
                   .otherwise(Get.of(KeyRange.of(key))));
       if (answer.succeeded()) {
@@ -185,10 +154,29 @@ final class Place {
     }
   }
 
+  /// Reports the loss to the holder, and then leaves the queue.
+  ///
+  /// @throws RequestException as [#release]
+  void close() {
+    Requests.despitePendingInterrupt(
+        () -> {
+          ownership().end();
+          release();
+        });
+  }
+
+  private void releaseInBackground() {
+    try {
+      release();
+    } catch (RequestException e) {
+      // release() has scheduled the next attempt
+    }
+  }
+
   /// Leaves the queue, unless that is done.
   ///
   /// @throws RequestException when the cluster does not answer; it is tried again for as long as the lease lives
-  synchronized void leave() {
+  private synchronized void release() {
     isLeft = true;
     if (isGone) {
       return;
@@ -198,7 +186,7 @@ final class Place {
       delete();
     } catch (RequestException e) {
       if (e.code() != GrpcCode.PERMISSION_DENIED) {
-        lease.later(GLANCE, this::sweep);
+        lease.later(RELEASE_RETRY, this::sweep);
       }
       throw e;
     } finally {
@@ -216,7 +204,7 @@ final class Place {
       revision = keys.run(Get.of(KeyRange.of(key))).first().map(KeyValue::createRevision).orElse(0L);
     }
     if (revision != 0) {
-      keys.run(Txn.when(isMine()).then(Delete.of(KeyRange.of(key))));
+      keys.run(Txn.when(keyExists()).then(Delete.of(KeyRange.of(key))));
     }
   }
 
@@ -232,11 +220,7 @@ final class Place {
     nobodys.isLeft = true;
     Place left = lease.placeToLeave(name, nobodys);
     if (left != null && !left.isLeaving) {
-      try {
-        left.leave();
-      } catch (RequestException e) {
-        // next time
-      }
+      left.releaseInBackground();
     }
   }
 
@@ -244,9 +228,14 @@ final class Place {
     return isLeft;
   }
 
-  /// Holds as long as the place does.
-  Condition isMine() {
+  private Condition keyExists() {
     return Condition.createdAt(key, revision);
+  }
+
+  /// Holds as long as the key exists. After a loss, the key may remain or return, so the condition is then one that no
+  /// key meets.
+  Condition isMine() {
+    return isHeld() ? keyExists() : Condition.createdAt(key, -1);
   }
 
   Bytes key() {
@@ -257,11 +246,15 @@ final class Place {
     return revision;
   }
 
-  boolean isSure() {
-    return !isLeft && !doubt.isDone() && lease.hold() == Lease.Hold.SURE;
+  boolean isHeld() {
+    return ownership().isHeld();
   }
 
-  CompletableFuture<Void> doubt() {
-    return doubt.copy();
+  CompletableFuture<Void> lost() {
+    return ownership().lost();
+  }
+
+  private Ownership ownership() {
+    return Objects.requireNonNull(ownership);
   }
 }

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// @param isClosed once the client is, for whatever goes on by itself
 record Requests(
     Calls calls, Timer timer, Duration patience, boolean repeatsWrites, AtomicBoolean isClosed) {
+  static final String CLOSED = "the client is closed";
+
   private static final long TRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
   private static final int TRIES = 4;
 
@@ -53,6 +55,9 @@ record Requests(
   ///
   /// @throws RequestException when there is none
   <R> R await(Request<R> request) {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new NotDoneException(GrpcCode.CANCELED, "interrupted before the request was sent");
+    }
     CompletableFuture<R> answer = ask(request);
     try {
       return answer.get();
@@ -65,6 +70,38 @@ record Requests(
       throw request.effect() == Request.Effect.READ ? new NotDoneException(GrpcCode.CANCELED, message, e)
           : new UnknownOutcomeException(GrpcCode.CANCELED, message, e);
     }
+  }
+
+  /// For methods that declare [InterruptedException]: reports a request that an interrupt has ended in that way.
+  static void throwIfInterrupted(RequestException failure) throws InterruptedException {
+    if (Thread.interrupted()) {
+      InterruptedException interrupted = new InterruptedException();
+      interrupted.initCause(failure);
+      throw interrupted;
+    }
+  }
+
+  /// Runs a release even if the thread's interrupt status is set, as it is in the cleanup after an interrupt. The
+  /// status is kept. A new interrupt ends the wait for the release.
+  static void despitePendingInterrupt(Runnable release) {
+    boolean wasInterrupted = Thread.interrupted();
+    try {
+      release.run();
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /// Sends one attempt.
+  CompletableFuture<byte[]> send(String method, byte[] message, CallOptions options) {
+    if (isClosed.get()) {
+      return CompletableFuture.failedFuture(new CallException(GrpcCode.CANCELED, CLOSED, false));
+    }
+    return method.equals(KeepAlive.METHOD)
+        ? KeepAlive.ask(calls, timer, message, options)
+        : calls.ask(method, message, options);
   }
 
   /// The same failure with the trace of whoever waited.
@@ -99,8 +136,7 @@ record Requests(
       long tryNanos = request.effect() == Request.Effect.ONCE ? leftNanos
           : Math.min(leftNanos, Math.max(TRY_NANOS_MIN, patience.toNanos() / TRIES));
       tries++;
-      calls
-          .ask(request.method(), request.message(), CallOptions.within(Duration.ofNanos(tryNanos)).once())
+      send(request.method(), request.message(), CallOptions.within(Duration.ofNanos(tryNanos)).once())
           .whenComplete(this::heard);
     }
 

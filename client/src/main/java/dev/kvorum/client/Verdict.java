@@ -42,12 +42,18 @@ enum Verdict {
     if (error != null && DEFINITE.contains(error) || isTooLarge(failure, requestBytes)) {
       return REFUSED;
     }
-    return switch (failure.code()) {
+    return switch (code(failure)) {
       case INVALID_ARGUMENT, NOT_FOUND, ALREADY_EXISTS, PERMISSION_DENIED, FAILED_PRECONDITION, OUT_OF_RANGE,
           UNIMPLEMENTED, UNAUTHENTICATED -> REFUSED;
       case UNAVAILABLE, DEADLINE_EXCEEDED -> LOST;
       default -> BROKEN;
     };
+  }
+
+  /// etcd's `grpc-proxy` passes on the text of an error, but with the code `UNKNOWN`.
+  private static GrpcCode code(CallException failure) {
+    EtcdError error = failure.code() == GrpcCode.UNKNOWN ? EtcdError.typedByMessage(failure.text()) : null;
+    return error == null ? failure.code() : error.code();
   }
 
   /// The server would not read the request. The same text about another size speaks of an answer that this client would
@@ -70,8 +76,8 @@ enum Verdict {
     String text =
         cause == null || cause instanceof CallException ? failure.text() : failure.text() + ": " + cause.getMessage();
     return isRead || !mayBeDone
-        ? new NotDoneException(failure.code(), text, failure)
-        : new UnknownOutcomeException(failure.code(), text, failure);
+        ? new NotDoneException(code(failure), text, failure)
+        : new UnknownOutcomeException(code(failure), text, failure);
   }
 
   @Nullable

@@ -5,8 +5,8 @@ import dev.kvorum.api.GrpcCode;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
@@ -24,31 +24,32 @@ public final class Watch implements AutoCloseable {
 
   private final Watches watches;
   private final WatchRequest request;
+  private final Runnable listener;
 
   // all that follows is guarded by the lock of `watches`
 
   private final Condition changed;
-  private final Queue<Changes> waiting = new ArrayDeque<>();
+  private final Deque<Changes> waiting = new ArrayDeque<>();
   private long waitingBytes;
-  private @Nullable RequestException end;
-  private long id;
+  private volatile @Nullable RequestException end;
   private boolean isStanding;
   private boolean isBehind;
-  /// The first revision that is still to be told; 0 while that depends on when the server hears of the watch.
-  private long nextRevision;
-  /// What has come of `nextRevision` or a later one, while more of it may follow.
+  private final WatchPosition position;
+  /// The events of a revision of which more may follow.
   private final List<Event> begun = new ArrayList<>();
 
-  Watch(Watches watches, WatchRequest request) {
+  Watch(Watches watches, WatchRequest request, Runnable listener) {
     this.watches = watches;
     this.request = request;
-    this.changed = watches.condition();
-    this.nextRevision = request.revision();
+    this.listener = listener;
+    this.changed = watches.lock().newCondition();
+    this.position = new WatchPosition(request.revision());
   }
 
   /// Waits for the next revision that changed what is watched.
   ///
   /// @throws CompactedException when changes were missed, since the history was compacted
+  /// @throws RestoredException when the cluster no longer has the history that was reported
   /// @throws RequestException when the watch has ended otherwise
   public Changes next() throws InterruptedException {
     Changes next = null;
@@ -112,8 +113,23 @@ public final class Watch implements AutoCloseable {
     return request;
   }
 
-  long nextRevision() {
-    return nextRevision;
+  WatchPosition position() {
+    return position;
+  }
+
+  /// Whether [#next] has something to return. For any thread.
+  boolean hasChanges() {
+    watches.lock().lock();
+    try {
+      return !waiting.isEmpty();
+    } finally {
+      watches.lock().unlock();
+    }
+  }
+
+  /// For any thread.
+  boolean hasEnded() {
+    return end != null;
   }
 
   boolean isBehind() {
@@ -124,41 +140,50 @@ public final class Watch implements AutoCloseable {
     return isStanding;
   }
 
-  /// What its present registration is called; 0 before the first.
-  long id() {
-    return id;
-  }
-
-  /// Drops what was cut off in the middle: it comes again, whole.
-  void registerAs(long next) {
-    id = next;
+  /// Begins a new registration, and drops an incomplete revision, which comes again. @return the start revision
+  long resume() {
     begun.clear();
-  }
-
-  /// A server has taken it on, at that revision of its store.
-  void stand(long revision) {
-    if (nextRevision == 0) {
-      nextRevision = revision + 1;
-    }
-    isStanding = true;
-    changed.signalAll();
+    return position.resume();
   }
 
   void end(RequestException reason) {
     if (end == null) {
       end = reason;
-      changed.signalAll();
+      signal();
     }
   }
 
-  /// Takes what a server says. When too much waits, the rest is left out, and [#isBehind].
-  void tell(WatchAnswer answer) {
+  /// Takes a confirmation, events or progress. When too much waits, the rest is left out, and [#isBehind].
+  ///
+  /// @throws RestoredException if the answer contradicts what was reported
+  void receive(WatchAnswer answer) {
+    if (answer.isCreated()) {
+      confirm(answer.revision());
+    } else if (!answer.isProgress()) {
+      receiveEvents(answer);
+    } else if (begun.isEmpty() && position.progress(answer.revision()) && request.tellsProgress()) {
+      if (!waiting.isEmpty() && waiting.getLast().events().isEmpty()) {
+        waiting.removeLast(); // unread progress must not pile up
+      }
+      hand(new Changes(answer.revision(), List.of()));
+    }
+  }
+
+  private void confirm(long revision) {
+    position.created(revision);
+    if (isStanding) {
+      listener.run();
+    }
+    isStanding = true;
+    changed.signalAll();
+  }
+
+  private void receiveEvents(WatchAnswer answer) {
     for (Event event : answer.events()) {
-      long revision = event.keyValue().modRevision();
-      if (revision < nextRevision) {
+      if (!position.isNew(event)) {
         continue;
       }
-      if (!begun.isEmpty() && begun.get(0).keyValue().modRevision() != revision) {
+      if (!begun.isEmpty() && begun.get(0).keyValue().modRevision() != event.keyValue().modRevision()) {
         hand();
       }
       if (isBehind) {
@@ -168,18 +193,13 @@ public final class Watch implements AutoCloseable {
     }
     if (!answer.isFragment() && !begun.isEmpty()) {
       hand();
-    } else if (answer.events().isEmpty() && answer.revision() >= nextRevision) {
-      nextRevision = answer.revision() + 1;
-      if (request.tellsProgress()) {
-        hand(new Changes(answer.revision(), List.of()));
-      }
     }
   }
 
   private void hand() {
     Changes whole = new Changes(begun.get(0).keyValue().modRevision(), begun);
+    position.reported(begun.get(begun.size() - 1));
     begun.clear();
-    nextRevision = whole.revision() + 1;
     hand(whole);
   }
 
@@ -187,6 +207,11 @@ public final class Watch implements AutoCloseable {
     waiting.add(changes);
     waitingBytes += changes.sizeBytes();
     isBehind = waitingBytes > WAITING_BYTES_MAX;
+    signal();
+  }
+
+  private void signal() {
     changed.signalAll();
+    listener.run();
   }
 }

@@ -8,14 +8,28 @@ import java.util.List;
 
 /// One `WatchResponse`, and the questions it answers.
 ///
+/// @param clusterId 0 if the header has none
 /// @param revision of the store when it was sent
 /// @param compactRevision what can still be watched from, when that is why it was cancelled; else 0
 /// @param isFragment whether the next one belongs to it
 record WatchAnswer(
-    long revision, long id, boolean isCreated, boolean isCanceled, long compactRevision, String cancelReason,
-    boolean isFragment, List<Event> events) {
+    long clusterId, long revision, long id, boolean isCreated, boolean isCanceled, long compactRevision,
+    String cancelReason, boolean isFragment, List<Event> events) {
+  private static final long ALL_WATCHES = -1;
+
+  /// Whether it only says that all events up to its revision were sent.
+  boolean isProgress() {
+    return events.isEmpty() && !isCreated && !isCanceled && compactRevision == 0;
+  }
+
+  /// Whether it is the progress of all watches of the stream.
+  boolean isStreamProgress() {
+    return id == ALL_WATCHES && isProgress();
+  }
+
   static WatchAnswer decode(byte[] message) throws WireFormatException {
     ProtoReader in = new ProtoReader(message);
+    long clusterId = 0;
     long revision = 0;
     long id = 0;
     boolean isCreated = false;
@@ -26,7 +40,17 @@ record WatchAnswer(
     List<Event> events = new ArrayList<>();
     for (int field = in.next(); field != 0; field = in.next()) {
       switch (field) {
-        case 1 -> revision = KeyMessages.revision(in, 0);
+        case 1 -> {
+          int outer = in.enter();
+          for (int part = in.next(); part != 0; part = in.next()) {
+            switch (part) {
+              case 1 -> clusterId = in.number();
+              case 3 -> revision = in.number();
+              default -> in.skip();
+            }
+          }
+          in.leave(outer);
+        }
         case 2 -> id = in.number();
         case 3 -> isCreated = in.flag();
         case 4 -> isCanceled = in.flag();
@@ -41,7 +65,8 @@ record WatchAnswer(
         default -> in.skip();
       }
     }
-    return new WatchAnswer(revision, id, isCreated, isCanceled, compactRevision, cancelReason, isFragment, events);
+    return new WatchAnswer(
+        clusterId, revision, id, isCreated, isCanceled, compactRevision, cancelReason, isFragment, events);
   }
 
   private static Event event(ProtoReader in) throws WireFormatException {
@@ -62,8 +87,8 @@ record WatchAnswer(
     return new Event(kind, keyValue, previous);
   }
 
-  /// Asks for a watch by an id of our own. It always wants to hear of progress: who is told nothing for long would else
-  /// find its place compacted when it comes back.
+  /// Asks for a watch. The server may give it another ID. Periodic progress notifications are always wanted, because
+  /// etcd's `grpc-proxy` reports progress in no other way.
   static byte[] create(long id, WatchRequest request, long fromRevision) {
     ProtoWriter out = new ProtoWriter(128);
     int open = out.open(1);
@@ -81,6 +106,12 @@ record WatchAnswer(
     out.number(7, id);
     out.flag(8, true);
     out.close(open);
+    return out.toByteArray();
+  }
+
+  static byte[] progressRequest() {
+    ProtoWriter out = new ProtoWriter(8);
+    out.close(out.open(3));
     return out.toByteArray();
   }
 

@@ -2,82 +2,80 @@ package dev.kvorum.client;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.WatchCancelReason;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.client.rpc.CallException;
 import dev.kvorum.client.rpc.CallOptions;
 import dev.kvorum.client.rpc.CallStream;
 import dev.kvorum.client.rpc.Calls;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// All watches of a client, on one stream. When it breaks, the next one is opened, maybe to another member, and each
-/// watch is registered there from the first revision that it has not told.
+/// All watches of a client, on one [WatchStream]. When the stream breaks, the next one is opened, maybe to another
+/// member, and each watch resumes there from its [WatchPosition].
 ///
-/// One thread reads the stream and never waits for anybody's user; another writes to it, so that a server which takes
-/// no more until it is read cannot hold up the reader. A registration has an id of its own: what still comes for an
-/// earlier one is nobody's.
+/// One thread reads the stream. It never waits for the application.
 final class Watches implements AutoCloseable {
   private static final String METHOD = "etcdserverpb.Watch/Watch";
   /// A member without a leader ends the stream: its watchers would hear nothing, and not know.
   private static final CallOptions OPTIONS = new CallOptions(null, Map.of("hasleader", "true"));
-  private static final long IDLE_SECONDS = 10;
 
   private final Calls calls;
   private final ReentrantLock lock = new ReentrantLock();
-  private final ThreadPoolExecutor writer;
 
   // all that follows is guarded by the lock
 
+  private final WatchMonitor monitor;
   private final Condition wanted = lock.newCondition();
   private final Set<Watch> open = new LinkedHashSet<>();
-  private final Map<Long, Watch> registered = new HashMap<>();
-  /// Registrations are answered in order, and a refusal does not say whose it is.
-  private final Deque<Long> unanswered = new ArrayDeque<>();
-  private @Nullable CallStream stream;
+  private @Nullable WatchStream stream;
   private @Nullable Thread reader;
-  private long lastId;
-  private boolean isClosed;
+  private volatile boolean isClosed;
 
-  Watches(Calls calls) {
-    this.calls = calls;
-    this.writer =
-        new ThreadPoolExecutor(
-            1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
-            task -> daemon("etcd-watch-writer", task));
-    writer.allowCoreThreadTimeOut(true);
-  }
-
-  private static Thread daemon(String name, Runnable task) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
+  Watches(Requests requests) {
+    this.calls = requests.calls();
+    this.monitor = new WatchMonitor(this, requests);
   }
 
   ReentrantLock lock() {
     return lock;
   }
 
-  Condition condition() {
-    return lock.newCondition();
+  void locked(Runnable task) {
+    lock.lock();
+    try {
+      task.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  Set<Watch> all() {
+    return open;
+  }
+
+  /// Null between two streams.
+  @Nullable WatchStream stream() {
+    return stream;
+  }
+
+  boolean isClosed() {
+    return isClosed;
   }
 
   /// @return a watch that a server has taken on
   /// @throws RequestException when none has within `patience`
   Watch open(WatchRequest request, Duration patience) {
-    Watch watch = new Watch(this, request);
-    begin(watch);
+    if (isClosed) {
+      throw new IllegalStateException(Requests.CLOSED);
+    }
+    Watch watch = start(request, () -> {});
     boolean isStanding = false;
     try {
       watch.awaitStanding(patience);
@@ -93,61 +91,44 @@ final class Watches implements AutoCloseable {
     }
   }
 
-  private void begin(Watch watch) {
-    lock.lock();
-    try {
-      if (isClosed) {
-        throw new IllegalStateException("the client is closed");
-      }
-      open.add(watch);
-      if (reader == null) {
-        reader = daemon("etcd-watches", this::read);
-        reader.start();
-      }
-      register(watch);
-      wanted.signal();
-    } finally {
-      lock.unlock();
-    }
+  /// Begins a watch without waiting for a server.
+  ///
+  /// @param listener runs when the watch has changes, has resumed or has ended; it must not block
+  Watch start(WatchRequest request, Runnable listener) {
+    Watch watch = new Watch(this, request, listener);
+    locked(() -> add(watch));
+    return watch;
   }
 
-  /// Asks the server for all from the watch's next revision on, if there is a stream; else that is done once there is.
-  void register(Watch watch) {
-    if (stream == null || watch.isBehind() || !open.contains(watch)) {
+  private void add(Watch watch) {
+    if (isClosed) {
+      watch.end(new NotDoneException(GrpcCode.CANCELED, Requests.CLOSED));
       return;
     }
-    watch.registerAs(++lastId);
-    registered.put(lastId, watch);
-    unanswered.add(lastId);
-    write(stream, WatchAnswer.create(lastId, watch.request(), watch.nextRevision()));
+    open.add(watch);
+    if (reader == null) {
+      reader = Threads.daemon("etcd-watches", this::read);
+      reader.start();
+    }
+    register(watch);
+    monitor.start();
+    wanted.signal();
+  }
+
+  /// Creates the watch on the server. Without a stream, that is done when the next stream begins.
+  void register(Watch watch) {
+    if (stream != null && !watch.isBehind() && open.contains(watch)) {
+      stream.add(watch);
+    }
   }
 
   /// Ends a watch for good.
   void forget(Watch watch, RequestException reason) {
-    lock.lock();
-    try {
-      watch.end(reason);
-      if (open.remove(watch)) {
-        unregister(watch);
-      }
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private void unregister(Watch watch) {
-    if (registered.remove(watch.id()) != null && stream != null) {
-      write(stream, WatchAnswer.cancel(watch.id()));
-    }
-  }
-
-  private void write(CallStream to, byte[] message) {
-    writer.execute(
+    locked(
         () -> {
-          try {
-            to.send(message);
-          } catch (CallException e) {
-            // the reader hears it, too, and opens the next
+          watch.end(reason);
+          if (open.remove(watch) && stream != null) {
+            stream.remove(watch);
           }
         });
   }
@@ -157,18 +138,18 @@ final class Watches implements AutoCloseable {
     int failures = 0;
     while (awaitWork(failures)) {
       long begunNanos = System.nanoTime();
-      try (CallStream next = calls.open(METHOD, OPTIONS)) {
-        begin(next);
-        for (byte[] message = next.next(); message != null; message = next.next()) {
-          hear(WatchAnswer.decode(message));
+      try (CallStream call = calls.open(METHOD, OPTIONS)) {
+        locked(() -> begin(new WatchStream(call)));
+        for (byte[] message = call.next(); message != null; message = call.next()) {
+          WatchAnswer answer = WatchAnswer.decode(message);
+          locked(() -> dispatch(answer));
         }
       } catch (CallException e) {
         refuse(e);
       } catch (WireFormatException e) {
         refuse(Verdict.unreadable(e));
       } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        close();
+        // only close() ends this thread; the watches resume on the next stream
       } catch (RuntimeException e) {
         forgetAll(new NotDoneException(GrpcCode.INTERNAL, "watching has failed: " + e, e));
       }
@@ -181,80 +162,82 @@ final class Watches implements AutoCloseable {
     lock.lock();
     try {
       stream = null;
-      registered.clear();
-      unanswered.clear();
-      if (failures > 0 && !isClosed) {
-        long pauseNanos = Backoff.nanos(failures);
-        while (pauseNanos > 0 && !isClosed) {
-          pauseNanos = wanted.awaitNanos(pauseNanos);
-        }
+      long pauseNanos = failures > 0 ? Backoff.nanos(failures) : 0;
+      while (pauseNanos > 0 && !isClosed) {
+        pauseNanos = wanted.awaitNanos(pauseNanos);
       }
       while (open.isEmpty() && !isClosed) {
         wanted.await();
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
+      // only close() ends this thread
     } finally {
       lock.unlock();
     }
     return !isClosed;
   }
 
-  private void begin(CallStream next) {
-    lock.lock();
-    try {
-      stream = next;
-      open.forEach(this::register);
-      if (isClosed) {
-        next.close();
-      }
-    } finally {
-      lock.unlock();
+  private void begin(WatchStream next) {
+    stream = next;
+    open.forEach(this::register);
+    if (isClosed) {
+      reconnect();
     }
   }
 
-  private void hear(WatchAnswer answer) {
-    lock.lock();
+  private void dispatch(WatchAnswer answer) {
+    WatchStream current = stream;
+    if (current == null) {
+      return;
+    }
+    if (!answer.isCreated()) {
+      current.receivers(answer).forEach(watch -> deliver(current, watch, answer));
+      return;
+    }
+    Watch watch = current.created(answer);
+    if (watch != null) {
+      deliver(current, watch, answer);
+    }
+  }
+
+  private void deliver(WatchStream current, Watch watch, WatchAnswer answer) {
     try {
-      long id = answer.isCreated() && !unanswered.isEmpty() ? unanswered.remove() : answer.id();
-      Watch watch = registered.get(id);
-      if (watch == null) {
-        return;
-      }
-      if (answer.isCanceled()) {
-        registered.remove(id);
-        hearEnd(watch, answer);
-      } else if (answer.isCreated()) {
-        watch.stand(answer.revision());
+      watch.position().requireCluster(answer.clusterId());
+      if (answer.compactRevision() > 0) {
+        watch.position().compacted(answer.compactRevision());
+        current.remove(watch);
+        register(watch);
+      } else if (answer.isCanceled()) {
+        canceled(watch, answer);
       } else {
-        watch.tell(answer);
+        watch.receive(answer);
+        monitor.received(watch, answer);
         if (watch.isBehind()) {
-          unregister(watch);
+          current.remove(watch);
         }
       }
-    } finally {
-      lock.unlock();
+    } catch (CompactedException e) {
+      forget(watch, e);
     }
   }
 
   /// The server has ended a watch that its user has not.
-  private void hearEnd(Watch watch, WatchAnswer answer) {
+  private void canceled(Watch watch, WatchAnswer answer) {
     String reason = answer.cancelReason();
-    if (answer.compactRevision() > 0) {
-      forget(watch, new CompactedException(watch.nextRevision(), answer.compactRevision()));
+    if (reason.isEmpty() && answer.isCreated()) {
+      forget(watch, refusal(WatchCancelReason.EMPTY_RANGE.text())); // etcd's grpc-proxy does not give this reason
     } else if (reason.isEmpty() || calls.renewToken(reason)) {
-      restart();
+      reconnect();
     } else {
       forget(watch, refusal(reason));
     }
   }
 
-  /// What is left to read on the old stream is nobody's: else each refusal there would cost a log-in.
-  private void restart() {
-    registered.clear();
+  /// Ends the stream. Its unread answers are ignored: otherwise each refusal among them would cost a login.
+  void reconnect() {
     if (stream != null) {
       stream.close();
+      stream = null;
     }
   }
 
@@ -265,44 +248,39 @@ final class Watches implements AutoCloseable {
     return new NotDoneException(error == null ? GrpcCode.UNKNOWN : error.code(), text);
   }
 
-  /// A stream has ended. Whoever is not told anything yet may hear of any refusal; a watch that stood ends only if etcd
-  /// itself has refused it, not something between.
+  /// A stream has ended. Any refusal ends a watch that no server has confirmed yet. A confirmed watch ends only if etcd
+  /// itself has refused it, not a proxy, and if another member or a new token cannot help.
   private void refuse(CallException failure) {
     if (Verdict.of(failure, 0) != Verdict.REFUSED) {
       return;
     }
-    boolean isEtcds = EtcdError.typedByMessage(failure.text()) != null;
-    lock.lock();
-    try {
-      for (Watch watch : List.copyOf(open)) {
-        if (isEtcds || !watch.isStanding()) {
-          forget(watch, new NotDoneException(failure.code(), failure.text(), failure));
-        }
-      }
-    } finally {
-      lock.unlock();
+    EtcdError error = EtcdError.typedByMessage(failure.text());
+    boolean isFinal = error != null && error != EtcdError.NOT_SUPPORTED_FOR_LEARNER;
+    if (calls.renewToken(failure.text())) {
+      return;
     }
+    locked(
+        () -> {
+          for (Watch watch : List.copyOf(open)) {
+            if (isFinal || !watch.isStanding()) {
+              forget(watch, new NotDoneException(failure.code(), failure.text(), failure));
+            }
+          }
+        });
   }
 
   @Override
   public void close() {
-    lock.lock();
-    try {
-      isClosed = true;
-      restart();
-      forgetAll(new NotDoneException(GrpcCode.CANCELED, "the client is closed"));
-      wanted.signalAll();
-    } finally {
-      lock.unlock();
-    }
+    locked(
+        () -> {
+          isClosed = true;
+          reconnect();
+          forgetAll(new NotDoneException(GrpcCode.CANCELED, Requests.CLOSED));
+          wanted.signalAll();
+        });
   }
 
   private void forgetAll(RequestException reason) {
-    lock.lock();
-    try {
-      List.copyOf(open).forEach(watch -> forget(watch, reason));
-    } finally {
-      lock.unlock();
-    }
+    locked(() -> List.copyOf(open).forEach(watch -> forget(watch, reason)));
   }
 }

@@ -25,7 +25,7 @@
 ///   // a key that goes when this process does, and a lock that nobody holds for longer
 ///   try (Lease lease = etcd.leases().keep(Duration.ofSeconds(10))) {
 ///     keys.run(Put.of("workers/7", "here").lease(lease));
-///     try (Lock lock = etcd.lock("reports", lease)) {
+///     try (Lock lock = etcd.lock("locks/reports", lease)) { // the lock owns all keys under locks/reports/
 ///       lock.lost().thenRun(this::stopWriting);
 ///       keys.run(Txn.when(lock.isMine()).then(Put.of("reports/today", "done")));
 ///     }
@@ -35,6 +35,10 @@
 ///
 /// Calls wait for their answer and can be interrupted; they suit virtual threads where there are some.
 /// [Keys#submit] gives a future instead.
+///
+/// The client renews leases and reports lost locks on its own threads, never on the common pool. [Lock] describes what
+/// a lock guarantees. A [Watch] that cannot report every change ends with a [CompactedException] or a
+/// [RestoredException].
 ///
 /// What became of a request is one of three: it was **done**, and there is a result; it was **not done**
 /// ([NotDoneException]); or nobody can say ([UnknownOutcomeException]), which only a write can end with.

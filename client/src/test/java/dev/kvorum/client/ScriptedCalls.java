@@ -71,9 +71,7 @@ final class ScriptedCalls implements Calls {
 
   @Override
   public CompletableFuture<byte[]> ask(String method, byte[] request, CallOptions options) {
-    asked.add(method.substring(method.indexOf('/') + 1));
-    isLastUsed = script.size() == 1;
-    Ending next = isLastUsed ? script.element() : script.remove();
+    Ending next = nextEnding(method);
     try {
       return CompletableFuture.completedFuture(next.end());
     } catch (CallException e) {
@@ -81,9 +79,19 @@ final class ScriptedCalls implements Calls {
     }
   }
 
+  private Ending nextEnding(String method) {
+    asked.add(method.substring(method.indexOf('/') + 1));
+    isLastUsed = script.size() == 1;
+    return isLastUsed ? script.element() : script.remove();
+  }
+
   @Override
   public CallStream open(String method, CallOptions options) {
     ScriptedStream stream = new ScriptedStream();
+    if (method.equals(KeepAlive.METHOD)) {
+      stream.answerOnce(nextEnding(method));
+      return stream;
+    }
     streams.add(stream);
     return stream;
   }

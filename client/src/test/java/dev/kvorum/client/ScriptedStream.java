@@ -11,12 +11,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/// A watch stream whose server is the test.
+/// A stream whose server is the test.
 final class ScriptedStream implements CallStream {
   private static final int PATIENCE_SECONDS = 20;
 
   private final BlockingQueue<byte[]> sent = new LinkedBlockingQueue<>();
   private final BlockingQueue<ScriptedCalls.Ending> coming = new LinkedBlockingQueue<>();
+  private volatile boolean isFinished;
 
   /// What a client asks of it: to watch from a revision on, or to stop.
   record Question(boolean isCreation, long id, long fromRevision) {
@@ -100,6 +101,18 @@ final class ScriptedStream implements CallStream {
     out.close(event);
   }
 
+  /// Gives one response and ends. Like etcd's `grpc-proxy`, it drops the response if the client half-closes first.
+  void answerOnce(ScriptedCalls.Ending response) {
+    coming.add(() -> isFinished ? ScriptedCalls.failure(ScriptedCalls.LOST).end() : response.end());
+    breakOff();
+  }
+
+  void expectProgressRequest() throws InterruptedException, WireFormatException {
+    if (new ProtoReader(within("the client asks for progress", sent)).next() != 3) {
+      throw new AssertionError("no progress request");
+    }
+  }
+
   void breakOff() {
     coming.add(ScriptedCalls.failure(ScriptedCalls.LOST));
   }
@@ -110,7 +123,9 @@ final class ScriptedStream implements CallStream {
   }
 
   @Override
-  public void finish() {}
+  public void finish() {
+    isFinished = true;
+  }
 
   @Override
   public byte[] next() throws CallException, InterruptedException {

@@ -18,7 +18,7 @@ class WatchTest {
   private static final Duration LONG = Duration.ofSeconds(20);
 
   private final ScriptedCalls calls = new ScriptedCalls();
-  private final Watches watches = new Watches(calls);
+  private final Watches watches = new Watches(new Requests(calls, new ManualTimer(), LONG));
 
   @AfterEach
   void close() {
@@ -46,7 +46,8 @@ class WatchTest {
       stream.breakOff();
       stream = calls.nextStream();
       question = stream.create(30);
-      assertThat(question.fromRevision()).isEqualTo(revision + 1);
+      assertThat(question.fromRevision()).isEqualTo(revision);
+      stream.tell(question.id(), false, revision, "a" + revision); // is compared, and not reported again
     }
   }
 
@@ -84,7 +85,10 @@ class WatchTest {
     long id = stream.create(10).id();
     stream.answer(id, 500, out -> {});
     stream.breakOff();
-    assertThat(calls.nextStream().create(600).fromRevision()).isEqualTo(501);
+    stream = calls.nextStream();
+    stream.answer(stream.create(600).id(), 600, out -> out.number(5, 501));
+    assertThat(stream.question().isCreation()).isFalse();
+    assertThat(stream.create(600).fromRevision()).isEqualTo(501);
     assertThat(opening.join().next(Duration.ZERO)).isNull();
   }
 
@@ -133,7 +137,10 @@ class WatchTest {
     }
     ScriptedStream.Question again = stream.create(100);
     assertThat(told).containsExactly(1L, 2L, 3L, 4L);
-    assertThat(again.fromRevision()).isEqualTo(5);
+    stream.answer(again.id(), 100, out -> ScriptedStream.writePut(out, 4, "a", value));
+    stream.answer(again.id(), 100, out -> ScriptedStream.writePut(out, 5, "a", value));
+    assertThat(again.fromRevision()).isEqualTo(4);
+    assertThat(slowWatch.next().revision()).isEqualTo(5);
   }
 
   @Test

@@ -1,0 +1,172 @@
+package dev.kvorum.client;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/// Whether the first key of a queue is still the holder's. Once lost, ownership does not return.
+///
+/// Three sources report a loss:
+///
+/// - The lease, when it is in doubt or has ended.
+/// - A watch on the key, when the key is deleted.
+/// - A linearizable read of the first key, periodically and whenever the watch resumes or ends. A restore removes the
+///   key, or brings back an older key, without any event. A watch on a frozen member is silent, too.
+final class Ownership {
+  private static final long CHECK_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+  private static final long SPIN_NANOS = 100_000;
+
+  private final Keys keys;
+  private final Watches watches;
+  private final Lease lease;
+  private final LockQueue queue;
+  private final Bytes key;
+  private final long createRevision;
+  private final Runnable leaseObserver = this::lose;
+
+  // all that follows is guarded by this, which is never held while the lease or the watches are called
+
+  private final List<CompletableFuture<Void>> futures = new ArrayList<>();
+  private @Nullable Watch watch;
+  private volatile boolean isLost;
+
+  Ownership(Keys keys, Watches watches, Lease lease, LockQueue queue, long createRevision) {
+    this.keys = keys;
+    this.watches = watches;
+    this.lease = lease;
+    this.queue = queue;
+    this.key = queue.keyOf(lease.id());
+    this.createRevision = createRevision;
+  }
+
+  /// @param revision at which the key was the first of its queue
+  /// @return false if the lease is not [Lease.Hold#SURE]
+  boolean begin(long revision) {
+    if (!lease.observeIfSure(leaseObserver)) {
+      return false;
+    }
+    watchFrom(revision + 1);
+    scheduleCheck();
+    return true;
+  }
+
+  private void watchFrom(long revision) {
+    WatchRequest deletion = WatchRequest.of(KeyRange.of(key)).onlyDeletes().fromRevision(revision);
+    Watch started = watches.start(deletion, () -> Threads.run(this::watchChanged));
+    synchronized (this) {
+      watch = started;
+    }
+    if (isLost) {
+      started.close();
+    } else if (started.hasChanges() || watches.isClosed()) {
+      lose(); // the listener may have run before the field was set
+    }
+  }
+
+  private synchronized @Nullable Watch watch() {
+    return watch;
+  }
+
+  private void watchChanged() {
+    Watch current = watch();
+    if (isLost || current == null) {
+      return;
+    }
+    if (current.hasChanges() || watches.isClosed()) {
+      lose();
+    } else {
+      check();
+    }
+  }
+
+  private void scheduleCheck() {
+    lease.later(
+        Duration.ofNanos(Math.min(CHECK_NANOS_MAX, lease.ttl().toNanos() / 3)),
+        () -> {
+          if (!isLost) {
+            check().whenComplete(this::checked);
+          }
+        });
+  }
+
+  /// @param first null if the read has failed
+  private void checked(@Nullable GetResult first, @Nullable Throwable failure) {
+    Watch current = watch();
+    if (first != null && !isLost && current != null && current.hasEnded() && !current.hasChanges()) {
+      watchFrom(first.revision() + 1);
+    }
+    scheduleCheck();
+  }
+
+  private CompletableFuture<GetResult> check() {
+    return keys.ask(queue.first().only(Get.Detail.KEYS))
+        .thenApply(
+            result -> {
+              if (result.first().filter(this::isOwnKey).isEmpty()) {
+                lose();
+                // If a restore has brought back an older key, the own key is still there, and conditions on it hold.
+                keys.ask(Txn.when(Condition.createdAt(key, createRevision)).then(Delete.of(KeyRange.of(key))));
+              }
+              return result;
+            });
+  }
+
+  private boolean isOwnKey(KeyValue found) {
+    return found.key().equals(key) && found.createRevision() == createRevision;
+  }
+
+  boolean isHeld() {
+    return lease.hold() == Lease.Hold.SURE && !isLost;
+  }
+
+  /// A new future for each caller. Each future is completed on a thread of its own, so a callback that blocks delays no
+  /// other future.
+  CompletableFuture<Void> lost() {
+    boolean isHeld = isHeld();
+    CompletableFuture<Void> future = Threads.future();
+    synchronized (this) {
+      if (isHeld && !isLost) {
+        futures.add(future);
+        return future;
+      }
+    }
+    future.complete(null);
+    return future;
+  }
+
+  /// Does not block, and runs no code of the application.
+  private synchronized void lose() {
+    if (isLost) {
+      return;
+    }
+    isLost = true;
+    futures.forEach(future -> Threads.run(() -> future.complete(null)));
+    Threads.run(this::stopObserving);
+  }
+
+  private void stopObserving() {
+    lease.stopObserving(leaseObserver);
+    Watch current = watch();
+    if (current != null) {
+      current.close();
+    }
+  }
+
+  /// Gives ownership up. When this returns, all futures of [#lost] are done; their callbacks may still run.
+  void end() {
+    lose();
+    List<CompletableFuture<Void>> completing;
+    synchronized (this) {
+      completing = List.copyOf(futures);
+    }
+    for (CompletableFuture<Void> future : completing) {
+      while (!future.isDone()) { // join() could run the future's callbacks on this thread
+        LockSupport.parkNanos(SPIN_NANOS);
+      }
+    }
+  }
+}

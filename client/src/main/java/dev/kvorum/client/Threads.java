@@ -1,0 +1,73 @@
+package dev.kvorum.client;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/// The threads of all clients in this JVM. The common pool is never used, because the application can keep it busy.
+/// All threads are daemons that end when they are idle, so nothing has to be shut down.
+final class Threads {
+  private static final long IDLE_SECONDS = 10;
+
+  /// Has no queue and no limit: a task that blocks never delays another task.
+  private static final Executor TASKS =
+      new ThreadPoolExecutor(
+          0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(),
+          task -> daemon("etcd-client-task", task));
+
+  /// Only passes tasks to [#TASKS].
+  private static final ScheduledThreadPoolExecutor TIMER = timer();
+
+  /// Completes the futures of [Keys#submit]. These can be very many, so the pool has a limit. No renewal and no loss of
+  /// a lock depends on it.
+  static final Executor RESULTS =
+      new ForkJoinPool(
+          Math.max(2, Runtime.getRuntime().availableProcessors()), ForkJoinPool.defaultForkJoinWorkerThreadFactory,
+          null, true);
+
+  private Threads() {}
+
+  private static ScheduledThreadPoolExecutor timer() {
+    ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, task -> daemon("etcd-client-timer", task));
+    timer.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+    timer.allowCoreThreadTimeOut(true);
+    return timer;
+  }
+
+  /// A thread that takes neither thread locals nor a priority from the application's thread that creates it.
+  static Thread daemon(String name, Runnable task) {
+    Thread thread = new Thread(null, task, name, 0, false);
+    thread.setDaemon(true);
+    thread.setPriority(Thread.NORM_PRIORITY);
+    return thread;
+  }
+
+  /// Starts `task` now. The task may block.
+  static void run(Runnable task) {
+    TASKS.execute(task);
+  }
+
+  /// Starts `task` after a delay. The task may block.
+  static void runAfter(long delayNanos, Runnable task) {
+    TIMER.schedule(() -> run(task), delayNanos, TimeUnit.NANOSECONDS);
+  }
+
+  /// A future whose asynchronous stages use [#run] by default, instead of the common pool.
+  static <T> CompletableFuture<T> future() {
+    return new CompletableFuture<>() {
+      @Override
+      public Executor defaultExecutor() {
+        return TASKS;
+      }
+
+      @Override
+      public <U> CompletableFuture<U> newIncompleteFuture() {
+        return future();
+      }
+    };
+  }
+}

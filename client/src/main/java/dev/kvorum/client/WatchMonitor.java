@@ -1,0 +1,113 @@
+package dev.kvorum.client;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The periodic work for a client's watches. Guarded by the lock of [Watches].
+///
+/// - It requests progress, so that a watch without events survives a compaction when it has to reconnect.
+/// - It leaves a member that does not answer the creation of a watch.
+/// - It detects that the cluster's revision has gone back. Only a linearizable read shows that, because a member can
+///   lag. Behind etcd's `grpc-proxy`, a restore does not even break the stream.
+final class WatchMonitor {
+  private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final int REVISION_CHECK_TICKS = 3;
+  private static final int CREATION_TICKS_MIN = 3;
+  private static final int CREATION_TICKS_MAX = 60;
+
+  private final Watches watches;
+  private final Requests requests;
+  private boolean isScheduled;
+  private boolean isChecking;
+  private int silentTicks;
+  private int ticksWithoutProgress;
+  /// Doubles after each timeout, because on a slow link the answer can be behind large events.
+  private int creationTicks = CREATION_TICKS_MIN;
+
+  WatchMonitor(Watches watches, Requests requests) {
+    this.watches = watches;
+    this.requests = requests;
+  }
+
+  /// Ticks until no watch is open.
+  void start() {
+    if (!isScheduled) {
+      isScheduled = true;
+      requests.timer().after(TICK_NANOS, () -> watches.locked(this::tick));
+    }
+  }
+
+  private void tick() {
+    isScheduled = false;
+    if (watches.all().isEmpty()) {
+      return;
+    }
+    start();
+    WatchStream stream = watches.stream();
+    if (stream == null) {
+      return;
+    }
+    stream.requestProgress();
+    if (++ticksWithoutProgress >= REVISION_CHECK_TICKS) {
+      checkRevision();
+    }
+    if (!stream.isCreating()) {
+      silentTicks = 0;
+      creationTicks = CREATION_TICKS_MIN;
+    } else if (++silentTicks > creationTicks) {
+      silentTicks = 0;
+      creationTicks = Math.min(CREATION_TICKS_MAX, 2 * creationTicks);
+      watches.reconnect();
+    }
+  }
+
+  /// Notes an answer that `watch` has processed.
+  void received(Watch watch, WatchAnswer answer) {
+    silentTicks = 0;
+    if (answer.events().isEmpty() && answer.revision() < watch.position().seenRevision()) {
+      checkRevision();
+    } else if (answer.isProgress()) {
+      ticksWithoutProgress = 0;
+    }
+  }
+
+  private void checkRevision() {
+    if (isChecking) {
+      return;
+    }
+    Map<Watch, Long> seen = new HashMap<>();
+    watches.all().forEach(watch -> seen.put(watch, watch.position().seenRevision()));
+    List<Watch> standing = watches.all().stream().filter(Watch::isStanding).toList();
+    if (standing.isEmpty()) {
+      return;
+    }
+    isChecking = true;
+    ticksWithoutProgress = 0;
+    // the user may read a key that the user may watch
+    Bytes key = standing.get(standing.size() - 1).request().range().key();
+    new Keys(requests)
+        .ask(Get.of(KeyRange.of(key.isEmpty() ? KeyRange.all().key() : key)).only(Get.Detail.COUNT))
+        .whenComplete((result, failure) -> watches.locked(() -> compare(seen, result)));
+  }
+
+  /// @param seen the revisions that the watches had seen before the read was sent
+  /// @param result null if the read has failed
+  private void compare(Map<Watch, Long> seen, @Nullable GetResult result) {
+    isChecking = false;
+    if (result == null) {
+      return;
+    }
+    seen.forEach(
+        (watch, revision) -> {
+          if (result.revision() < revision) {
+            String evidence = "its revision went back from " + revision + " to " + result.revision();
+            watches.forget(watch, watch.position().restored(evidence));
+          } else {
+            watch.position().reached(result.revision());
+          }
+        });
+  }
+}
