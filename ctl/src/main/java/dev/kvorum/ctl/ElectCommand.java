@@ -70,8 +70,10 @@ final class ElectCommand {
         KeyValue leader = leaders.next();
         ProtoWriter request = new ProtoWriter(64);
         request.bytes(1, leader.key().toByteArray());
-        request.number(4, leader.modRevision());
-        Message answer = session.ask("KV/Range", request);
+        Message answer = session.ask("KV/Range", request); // not at the key's revision, which may be compacted
+        if (answer.message(2).number(3) != leader.modRevision()) {
+          continue; // the key has changed since, and the observer reports that next
+        }
         ProtoWriter shown = new ProtoWriter(128); // there is no count of leaders
         shown.splice(1, answer.message(1).content());
         shown.splice(2, answer.message(2).content());

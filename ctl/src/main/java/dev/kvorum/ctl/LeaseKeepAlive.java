@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.Invocation;
@@ -8,11 +9,14 @@ import dev.kvorum.client.rpc.CallException;
 import dev.kvorum.client.rpc.CallOptions;
 import dev.kvorum.client.rpc.CallStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// `lease keep-alive`: renews a lease each third of its time, through failures of members, until it is gone.
 final class LeaseKeepAlive {
   private static final long AGAIN_MILLIS = 500;
+  private static final long ATTEMPT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
   /// How long a lease is taken to live while no member has said it.
   private static final long FIRST_SECONDS = 5;
 
@@ -46,7 +50,7 @@ final class LeaseKeepAlive {
 
   private void renewOnce() throws ToolException, WireFormatException, InterruptedException {
     try (CallStream stream = session.stream("Lease/LeaseKeepAlive", CallOptions.NONE)) {
-      if (!renew(stream)) {
+      if (!renew(stream, null)) {
         throw new ToolException(ExitStatus.BAD_CONNECTION, "etcdserver: requested lease not found");
       }
     } catch (CallException e) {
@@ -57,7 +61,7 @@ final class LeaseKeepAlive {
   private void renewUntilGone() throws ToolException, WireFormatException, InterruptedException {
     while (System.nanoTime() - deadlineNanos < 0) {
       try (CallStream stream = session.stream("Lease/LeaseKeepAlive", CallOptions.NONE)) {
-        while (renew(stream)) {
+        while (renew(stream, attemptTimeout())) {
           TimeUnit.NANOSECONDS.sleep((deadlineNanos - System.nanoTime()) / 3);
         }
         return;
@@ -70,12 +74,21 @@ final class LeaseKeepAlive {
     }
   }
 
+  /// Half of the lease's remaining time, so that a frozen member leaves time to try another.
+  private Duration attemptTimeout() {
+    return Duration.ofNanos(Math.max(ATTEMPT_NANOS_MIN, (deadlineNanos - System.nanoTime()) / 2));
+  }
+
+  /// @param timeout for the response; null for none
   /// @return false when the lease is gone
-  private boolean renew(CallStream stream)
+  private boolean renew(CallStream stream, @Nullable Duration timeout)
       throws CallException, ToolException, WireFormatException, InterruptedException {
     stream.send(LeaseCommands.request(id).toByteArray());
-    byte[] next = stream.next();
-    Message answer = next == null ? Message.EMPTY : new Message(next);
+    byte[] next = timeout == null ? stream.next() : stream.next(timeout);
+    if (next == null) {
+      throw new CallException(GrpcCode.UNAVAILABLE, "the server ended the stream without a response", true);
+    }
+    Message answer = new Message(next);
     long seconds = answer.number(3);
     if (seconds <= 0) {
       return false;

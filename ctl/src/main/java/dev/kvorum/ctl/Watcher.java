@@ -16,12 +16,16 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One watch: shows what comes, and goes on at the next revision when the member it speaks to fails.
+/// One watch: shows what comes, and goes on at the next revision when its member fails or has no leader.
 final class Watcher {
   private static final long AGAIN_MILLIS = 100;
+  /// With several endpoints, the watch ends if members have answered only `no leader` for this long.
+  private static final long NO_LEADER_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
+  private static final long WATCH_ID = 1;
 
   /// Fields of a `WatchResponse`.
   private static final int HEADER = 1;
+  private static final int ID = 2;
   private static final int CREATED = 3;
   private static final int CANCELED = 4;
   private static final int COMPACT_REVISION = 5;
@@ -33,7 +37,10 @@ final class Watcher {
   private final KeyRange range;
   private final List<String> child;
   private long nextRevision;
-  private volatile @Nullable CallStream stream;
+  private final RestoreCheck restoreCheck;
+  private final ProgressRequests progress = new ProgressRequests();
+  /// Null while the watch's member has a leader.
+  private @Nullable Long noLeaderSinceNanos;
 
   /// @param options has the flags of `watch`
   /// @param child a command to run for each event; empty for none
@@ -43,14 +50,21 @@ final class Watcher {
     this.range = range;
     this.child = child;
     this.nextRevision = options.number("rev");
+    this.restoreCheck = new RestoreCheck(session, range);
   }
 
   /// Returns when a server has ended the watch.
   void run() throws ToolException, IOException, InterruptedException {
+    try (progress) {
+      watchUntilCanceled();
+    }
+  }
+
+  private void watchUntilCanceled() throws ToolException, IOException, InterruptedException {
     while (true) {
       try (CallStream opened = session.stream("Watch/Watch", Session.WITH_LEADER)) {
         opened.send(creation());
-        stream = opened;
+        progress.sendOn(opened);
         for (byte[] next = opened.next(); next != null; next = opened.next()) {
           Message response = new Message(next);
           if (response.truth(CANCELED) && session.calls().renewToken(response.text(CANCEL_REASON))) {
@@ -64,13 +78,20 @@ final class Watcher {
         if (Session.isAtLogin(e)) {
           throw Session.refused(e);
         }
-        if (Session.isFinal(e) || e.text().equals(EtcdError.NO_LEADER.message())) {
+        if (Session.isFinal(e) || e.text().equals(EtcdError.NO_LEADER.message()) && !triesAnotherMember()) {
           canceled(Session.refused(e).text(), null);
           return;
         }
       }
       TimeUnit.MILLISECONDS.sleep(AGAIN_MILLIS);
     }
+  }
+
+  private boolean triesAnotherMember() {
+    long nowNanos = System.nanoTime();
+    long sinceNanos = noLeaderSinceNanos == null ? nowNanos : noLeaderSinceNanos;
+    noLeaderSinceNanos = sinceNanos;
+    return session.endpoints().size() > 1 && nowNanos - sinceNanos < NO_LEADER_NANOS_MAX;
   }
 
   private byte[] creation() {
@@ -81,22 +102,14 @@ final class Watcher {
     request.number(3, nextRevision);
     request.flag(4, options.truth("progress-notify"));
     request.flag(6, options.truth("prev-kv"));
+    request.number(7, WATCH_ID);
     request.close(create);
     return request.toByteArray();
   }
 
   /// Has the server say up to which revision this watch has been told everything.
   void askForProgress() {
-    CallStream current = stream;
-    if (current != null) {
-      ProtoWriter request = new ProtoWriter(8);
-      request.close(request.open(3));
-      try {
-        current.send(request.toByteArray());
-      } catch (CallException lost) {
-        // the watch begins anew, and whoever still wants to know asks again
-      }
-    }
+    progress.requestForUser();
   }
 
   /// @return false when nothing more comes
@@ -110,11 +123,15 @@ final class Watcher {
       return false;
     }
     if (response.truth(CREATED)) {
-      nextRevision = nextRevision == 0 ? revision + 1 : nextRevision;
-      return true;
+      return created(response);
     }
     List<Message> events = response.messages(EVENTS);
-    nextRevision = events.isEmpty() ? revision + 1 : events.getLast().message(2).number(3) + 1;
+    long reached = events.isEmpty() ? revision : events.getLast().message(2).number(3);
+    nextRevision = Math.max(nextRevision, reached + 1);
+    restoreCheck.reached(reached);
+    if (events.isEmpty() && !progress.takeUserRequest() && !options.truth("progress-notify")) {
+      return true;
+    }
     Output out = session.display().out();
     synchronized (out) {
       if (events.isEmpty()) {
@@ -128,6 +145,24 @@ final class Watcher {
         runChild(revision, event);
       }
     }
+    return true;
+  }
+
+  /// @return false when the watch cannot continue in this cluster
+  private boolean created(Message response) throws ToolException, IOException, InterruptedException {
+    Message header = response.message(HEADER);
+    if (restoreCheck.isRestored(header)) {
+      canceled("the cluster was restored from a backup or replaced", null);
+      return false;
+    }
+    if (nextRevision == 0) {
+      nextRevision = header.number(3) + 1;
+      restoreCheck.reached(header.number(3));
+    }
+    noLeaderSinceNanos = null;
+    // With --progress-notify the server reports progress by itself. etcd's grpc-proxy, which assigns its own watch
+    // IDs, only logs an error for a progress request.
+    progress.requestPeriodically(!options.truth("progress-notify") && response.number(ID) == WATCH_ID);
     return true;
   }
 
