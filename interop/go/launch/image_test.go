@@ -2,6 +2,7 @@ package launch
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -69,6 +70,19 @@ func TestTheImageRunsThePodOfKubeadm(t *testing.T) {
 	bundle := unpackImage(t, image)
 	t.Run("as the image's user", func(t *testing.T) { mustServeIn(t, kubeadmPod(t, 0), bundle) })
 	t.Run("as nobody", func(t *testing.T) { mustServeIn(t, kubeadmPod(t, nobody), bundle) })
+	for volume, member := range map[string]string{"/var/lib/etcd": "default.etcd/member", "/default.etcd": "member"} {
+		t.Run("without --data-dir, the data is on a volume at "+volume, func(t *testing.T) {
+			data := t.TempDir()
+			must(t, os.Chown(data, nobody, nobody))
+			c := pod{[]string{"etcd"}, nobody, map[string]string{volume: data}, 512 << 20}.run(t, bundle)
+			c.awaitProbe(t, "http://127.0.0.1:2379/readyz")
+			_, err := os.Stat(filepath.Join(data, member, "wal"))
+			must(t, err)
+			if path := c.exec(t, "etcdctl", "lock", "job", "--", "sh", "-c", "echo $PATH $LC_ALL"); path != "/usr/local/bin:/bin\n" {
+				t.Errorf("the environment of a command under a lock has %q", path)
+			}
+		})
+	}
 }
 
 func mustServeIn(t *testing.T, p pod, bundle string) {

@@ -27,7 +27,7 @@ func script(t *testing.T, server *harness.Member, tool func(string) string, text
 	return harness.Run(patience, "", []string{
 		"DIR=" + t.TempDir(), "CTL=" + tool("etcdctl"), "UTL=" + tool("etcdutl"),
 		"ETCDCTL_ENDPOINTS=" + server.Endpoint(), "ETCDCTL_DIAL_TIMEOUT=30s", "ETCDCTL_COMMAND_TIMEOUT=30s",
-	}, "bash", "-c", prelude+text)
+	}, "env", "--default-signal", "bash", "-c", prelude+text)
 }
 
 func TestTheToolsBehaveAsNativePrograms(t *testing.T) {
@@ -46,11 +46,11 @@ func TestTheToolsBehaveAsNativePrograms(t *testing.T) {
 "$CTL" lock removed ls ../new`,
 			"member\nrefused\nmember\n"},
 		{"closed streams",
-			`"$CTL" put closed v <&- >&- 2>&-; echo $?; "$CTL" put closed <&- 2>/dev/null; "$CTL" get closed --print-value-only | head -c 9`,
-			"0\nv\n"},
-		{"a full stderr",
-			`"$CTL" snapshot save db 2>/dev/full >/dev/null; echo $?; ls`,
-			"0\ndb\n"},
+			`"$CTL" lock closed -- sh -c 'readlink /proc/$PPID/fd/[012] >streams' <&- >&- 2>&-; echo $?; cat streams`,
+			"0\n/dev/null\n/dev/null\n/dev/null\n"},
+		{"a full stderr does not change the exit status",
+			`"$CTL" get 2>/dev/full; echo $?`,
+			"128\n"},
 		{"a command gets the caller's descriptors and no others",
 			`exec 9< <(echo nine) 8</dev/null; ls /proc/self/fd >direct; "$CTL" lock fds ls /proc/self/fd >locked; diff direct locked
 "$CTL" lock fds -- sh -c 'cat <&9; cat "$0"' <(echo pipe)`,
