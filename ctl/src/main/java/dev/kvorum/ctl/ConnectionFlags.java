@@ -1,6 +1,7 @@
 package dev.kvorum.ctl;
 
 import dev.kvorum.api.net.NameCache;
+import dev.kvorum.api.tls.CertificateParser;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.ToolException;
@@ -55,11 +56,12 @@ final class ConnectionFlags {
     Path key = file(call, prefix + "key");
     Path authorities = file(call, prefix + "cacert");
     boolean isWanted = !verifies || !call.truth(prefix + "insecure-transport");
-    if (isWanted || certificate != null || key != null || authorities != null) {
-      return checked(new Tls(authorities, certificate, key, verifies));
-    }
     // commands such as `endpoint health` dial each endpoint alone, and must use TLS for the `b` of `https://a,b` too
-    return Endpoints.requireTls(endpoints) ? Tls.USUAL : null;
+    if (!isWanted && certificate == null && key == null && authorities == null && !Endpoints.requireTls(endpoints)) {
+      return null;
+    }
+    CertificateParser.install();
+    return checked(new Tls(authorities, certificate, key, verifies));
   }
 
   /// Whether an endpoint has a letter after its scheme. The JVM's cache settings cost a tool some milliseconds.

@@ -3,12 +3,7 @@ package dev.kvorum.env;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Hashtable;
 import java.util.List;
-import javax.naming.Context;
-import javax.naming.NamingException;
-import javax.naming.directory.Attribute;
-import javax.naming.directory.InitialDirContext;
 
 /// Where the DNS says that a service is (RFC 2782).
 public final class SrvRecords {
@@ -17,40 +12,44 @@ public final class SrvRecords {
 
   private SrvRecords() {}
 
-  /// Asks for `_service._tcp.domain`.
+  /// Asks for `_service._tcp.domain`, also below the search domains of `resolv.conf`.
   ///
   /// @param server whom to ask, as `dns://host:port`, or [#SYSTEM]
   /// @return each record as `host:port`, by priority and then by name; empty when there is none
   /// @throws IOException when nobody answers, or the name does not exist
   public static List<String> find(String server, String service, String domain) throws IOException {
-    Hashtable<String, String> settings = new Hashtable<>(); // as JNDI wants it
-    settings.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
-    settings.put(Context.PROVIDER_URL, server);
-    String name = "_" + service + "._tcp." + domain;
-    try {
-      InitialDirContext dns = new InitialDirContext(settings);
+    return find(server, "_" + service + "._tcp." + domain, SearchDomains.ofSystem());
+  }
+
+  /// The first name with records counts. If there is none, the failure of the name as given is reported.
+  static List<String> find(String server, String name, SearchDomains search) throws IOException {
+    IOException failure = null;
+    for (String candidate : search.candidates(name)) {
       try {
-        Attribute records = dns.getAttributes(name, new String[] {"SRV"}).get("SRV");
-        return records == null ? List.of() : places(records);
-      } finally {
-        dns.close();
+        List<String> records = DnsQuery.records(server, candidate, "SRV");
+        if (!records.isEmpty()) {
+          return places(records);
+        }
+      } catch (IOException e) {
+        failure = candidate.equals(SearchDomains.withoutDot(name)) ? e : failure;
       }
-    } catch (NamingException e) {
-      throw new IOException("lookup " + name + ": " + e.getMessage(), e);
     }
+    if (failure != null) {
+      throw failure;
+    }
+    return List.of();
   }
 
   /// A record is `priority weight port target.`
-  private static List<String> places(Attribute records) throws NamingException {
+  private static List<String> places(List<String> records) {
     List<String[]> fields = new ArrayList<>();
-    for (int i = 0; i < records.size(); i++) {
-      fields.add(records.get(i).toString().split(" "));
+    for (String record : records) {
+      fields.add(record.split(" "));
     }
     fields.sort(Comparator.<String[]>comparingInt(record -> Integer.parseInt(record[0])).thenComparing(r -> r[3]));
     List<String> places = new ArrayList<>();
     for (String[] record : fields) {
-      String host = record[3].endsWith(".") ? record[3].substring(0, record[3].length() - 1) : record[3];
-      places.add(host + ":" + record[2]);
+      places.add(SearchDomains.withoutDot(record[3]) + ":" + record[2]);
     }
     return places;
   }

@@ -14,6 +14,7 @@ import dev.kvorum.server.config.ValueException;
 import dev.kvorum.server.log.LogMarkers;
 import dev.kvorum.server.log.Logs;
 import dev.kvorum.server.metrics.Descriptors;
+import dev.kvorum.server.tls.ProcessTls;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -55,6 +56,7 @@ public final class Main {
   /// Everything but the end of the process.
   static Ending run(List<String> words) {
     NameCache.forgetSoon();
+    ProcessTls.configure();
     String program = System.getProperty(PROGRAM_PROPERTY, "etcd");
     return switch (Arguments.read(program, words, NativeText.variables(), DefaultHost::ofDefaultRoute)) {
       case StartRequest.Help() -> new Ending(help());

@@ -1,107 +1,126 @@
 package dev.kvorum.api.tls;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
+import java.nio.ByteBuffer;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.stream.Stream;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Who may vouch for others: the certificates of a CA file, or those that the machine trusts.
+/// The trusted root certificates: those of a CA file, or those of the machine. Any thread.
 public final class Authorities {
-  /// Where Linux distributions keep what their machines trust, as Go looks for it.
-  private static final List<String> SYSTEM_FILES =
-      List.of(
-          "/etc/ssl/certs/ca-certificates.crt",
-          "/etc/pki/tls/certs/ca-bundle.crt",
-          "/etc/ssl/ca-bundle.pem",
-          "/etc/pki/tls/cacert.pem",
-          "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
-          "/etc/ssl/cert.pem");
+  private static final String FAILED = "tls: failed to verify certificate: ";
 
   private static @Nullable Authorities system;
 
-  private final List<X509Certificate> trusted;
+  /// Certificates in DER. A machine has over a hundred, and a handshake parses only those that it needs.
+  private final Map<ByteBuffer, Set<ByteBuffer>> bySubject = new HashMap<>();
 
-  private Authorities(List<X509Certificate> trusted) {
-    this.trusted = trusted;
-  }
+  private final List<X509Certificate> advertised;
 
-  private static Authorities ofTheJdk() throws IOException {
-    try {
-      TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-      factory.init((KeyStore) null);
-      return new Authorities(List.of(((X509TrustManager) factory.getTrustManagers()[0]).getAcceptedIssuers()));
-    } catch (GeneralSecurityException e) {
-      throw new IOException("x509: " + e.getMessage(), e);
+  private Authorities(List<byte[]> roots, List<X509Certificate> advertised) {
+    this.advertised = advertised;
+    for (byte[] root : roots) {
+      try {
+        List<Der> fields = CertificateFields.signedFields(root);
+        ByteBuffer subject = ByteBuffer.wrap(fields.get(CertificateFields.issuerIndex(fields) + 2).encoded());
+        bySubject.computeIfAbsent(subject, none -> new LinkedHashSet<>()).add(ByteBuffer.wrap(root));
+      } catch (IOException malformed) {
+        continue; // as in Go, one bad certificate does not disable the machine's trust store
+      }
     }
   }
 
   /// @param file in PEM; anything but certificates is passed over
   /// @throws IOException when there are none: nobody could be let in
   public static Authorities of(byte[] file) throws IOException {
-    List<X509Certificate> certificates = Pem.certificates(Pem.blocksOf(file));
-    if (certificates.isEmpty()) {
+    List<Pem> blocks = Pem.blocksOf(file).stream().filter(block -> block.label().equals(Pem.CERTIFICATE)).toList();
+    if (blocks.isEmpty()) {
       throw new IOException("x509: there is no certificate of an authority");
     }
-    return new Authorities(certificates);
+    return new Authorities(blocks.stream().map(Pem::content).toList(), Pem.certificates(blocks));
   }
 
   /// Those that programs on this machine trust when nothing else is said. Read once.
   public static synchronized Authorities ofSystem() throws IOException {
     Authorities known = system;
     if (known == null) {
-      String named = System.getenv("SSL_CERT_FILE");
-      Stream<String> files = named == null ? SYSTEM_FILES.stream() : Stream.of(named);
-      Optional<Path> file = files.map(Path::of).filter(Files::isReadable).findFirst();
-      known = file.isEmpty() ? ofTheJdk() : of(Files.readAllBytes(file.get()));
+      known = ofSystem(System.getenv());
       system = known;
     }
     return known;
   }
 
-  /// Those that a client may choose its certificate by.
+  /// Reads the machine's trust store now.
+  ///
+  /// @param variables the environment, in which `SSL_CERT_FILE` and `SSL_CERT_DIR` count
+  public static Authorities ofSystem(Map<String, String> variables) throws IOException {
+    return new Authorities(SystemRoots.read(variables), List.of());
+  }
+
+  /// Those that a client may choose its certificate by. As in Go, a server does not list the machine's roots.
   public X509Certificate[] certificates() {
-    return trusted.toArray(X509Certificate[]::new);
+    return advertised.toArray(X509Certificate[]::new);
   }
 
   /// @throws CertificateException in Go's words when nobody vouches for it, now and for a client
   public void checkClient(List<X509Certificate> chain) throws CertificateException {
-    check(chain, TrustPath.CLIENT);
+    check(chain, ChainSearch.CLIENT);
   }
 
   /// @param host that was dialled
   /// @throws CertificateException in Go's words when nobody vouches for it, now and as a server, or for another host
   public void checkServer(List<X509Certificate> chain, @Nullable String host) throws CertificateException {
-    check(chain, TrustPath.SERVER);
+    check(chain, ChainSearch.SERVER);
+    String name = host == null ? "" : host;
+    SubjectNames names = SubjectNames.of(chain.get(0));
+    if (names.isEmpty() && !SubjectNames.isAddress(name) && name.equals(SubjectNames.commonName(chain.get(0)))) {
+      throw new CertificateException(FAILED + "x509: certificate relies on legacy Common Name field, use SANs instead");
+    }
     try {
-      SubjectNames.of(chain.get(0)).check(String.valueOf(host));
+      names.check(name);
     } catch (CertificateException e) {
-      throw new CertificateException("tls: failed to verify certificate: " + e.getMessage(), e);
+      throw new CertificateException(FAILED + e.getMessage(), e);
     }
   }
 
-  /// One way that holds is enough: an authority may have been renewed, with the old certificate still in the file.
-  private void check(List<X509Certificate> chain, String usage) throws CertificateException {
-    String why = "certificate signed by unknown authority";
-    for (X509Certificate authority : trusted) {
-      TrustPath path = TrustPath.find(chain, authority);
-      if (path != null) {
-        why = path.objection(usage);
-        if (why == null) {
-          return;
-        }
+  private void check(List<X509Certificate> shown, ByteBuffer usage) throws CertificateException {
+    String objection;
+    try {
+      List<ChainLink> links = new ArrayList<>();
+      for (X509Certificate certificate : shown) {
+        links.add(ChainLink.of(certificate));
+      }
+      Instant now = Instant.now();
+      ChainLink leaf = links.remove(0);
+      objection = leaf.objection(now);
+      if (objection == null) {
+        objection = new ChainSearch(this, links, usage, now).objection(leaf);
+      }
+    } catch (IOException e) {
+      throw new CertificateException("tls: failed to parse certificate: x509: " + e.getMessage(), e);
+    }
+    if (objection != null) {
+      throw new CertificateException(FAILED + "x509: " + objection);
+    }
+  }
+
+  /// The roots with exactly this encoded subject, without those that Go would not parse.
+  List<ChainLink> named(ByteBuffer subject) {
+    List<ChainLink> roots = new ArrayList<>();
+    for (ByteBuffer root : bySubject.getOrDefault(subject, Set.of())) {
+      try {
+        roots.add(ChainLink.of(CertificateParser.parse(root.array())));
+      } catch (IOException | CertificateException malformed) {
+        continue;
       }
     }
-    why = chain.stream().map(TrustPath::untimely).filter(Objects::nonNull).findFirst().orElse(why);
-    throw new CertificateException("tls: failed to verify certificate: x509: " + why);
+    return roots;
   }
 }

@@ -91,6 +91,25 @@ public record Der(int tag, byte[] content) {
     return split(content);
   }
 
+  /// One of [#parts].
+  ///
+  /// @throws IOException if there are too few
+  public Der part(int index) throws IOException {
+    List<Der> parts = parts();
+    if (index >= parts.size()) {
+      throw new IOException("malformed DER");
+    }
+    return parts.get(index);
+  }
+
+  /// The content as a signed integer.
+  public BigInteger number() throws IOException {
+    if (content.length == 0) {
+      throw new IOException("malformed DER");
+    }
+    return new BigInteger(content);
+  }
+
   private static List<Der> split(byte[] bytes) throws IOException {
     List<Der> values = new ArrayList<>();
     int at = 0;

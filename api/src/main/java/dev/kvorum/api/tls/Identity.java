@@ -49,7 +49,9 @@ public record Identity(List<X509Certificate> chain, PrivateKey key) {
     Der point = secret.getAlgorithm().equals("EC") ? pointIn(secret) : null;
     if (point != null) {
       List<Der> parts = Der.parse(open.getEncoded()).parts();
-      return Arrays.equals(Der.parse(point.content()).content(), parts.get(parts.size() - 1).content());
+      if (Arrays.equals(Der.parse(point.content()).content(), parts.get(parts.size() - 1).content())) {
+        return true; // otherwise the key's point may be the same in compressed form
+      }
     }
     return verifies(open, secret);
   }

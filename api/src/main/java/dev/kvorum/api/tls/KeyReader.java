@@ -55,10 +55,11 @@ public final class KeyReader {
     }
     try {
       Der key = Der.parse(block.content());
+      // as in Go, the label does not count: the field after the version tells PKCS#1, SEC1 and PKCS#8 apart
       Der wrapped =
-          switch (block.label()) {
-            case "RSA PRIVATE KEY" -> wrap(Der.of(Der.SEQUENCE, RSA, new Der(Der.NULL, new byte[0])), key);
-            case "EC PRIVATE KEY" -> wrapCurveKey(key);
+          switch (key.part(1).tag()) {
+            case Der.INTEGER -> wrap(Der.of(Der.SEQUENCE, RSA, new Der(Der.NULL, new byte[0])), key);
+            case Der.OCTET_STRING -> wrapCurveKey(key);
             default -> key;
           };
       return keyOf(wrapped);

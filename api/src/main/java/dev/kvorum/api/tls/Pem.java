@@ -1,10 +1,8 @@
 package dev.kvorum.api.tls;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -25,6 +23,15 @@ public record Pem(String label, boolean encrypted, byte[] content) {
   ///
   /// @throws IOException when one is damaged, or has no end: a file that is being written
   public static List<Pem> blocksOf(byte[] file) throws IOException {
+    return blocksOf(file, false);
+  }
+
+  /// The blocks of a file that are not damaged.
+  static List<Pem> intactBlocksOf(byte[] file) throws IOException {
+    return blocksOf(file, true);
+  }
+
+  private static List<Pem> blocksOf(byte[] file, boolean skipsDamage) throws IOException {
     String text = new String(file, StandardCharsets.ISO_8859_1);
     if (text.startsWith(BYTE_ORDER_MARK)) {
       text = text.substring(BYTE_ORDER_MARK.length());
@@ -34,7 +41,13 @@ public record Pem(String label, boolean encrypted, byte[] content) {
     while (lines.hasNext()) {
       String line = lines.next();
       if (line.startsWith(BEGIN) && line.endsWith(DASHES) && line.length() > BEGIN.length() + DASHES.length()) {
-        blocks.add(block(line.substring(BEGIN.length(), line.length() - DASHES.length()), lines));
+        try {
+          blocks.add(block(line.substring(BEGIN.length(), line.length() - DASHES.length()), lines));
+        } catch (IOException e) {
+          if (!skipsDamage) {
+            throw e;
+          }
+        }
       }
     }
     return blocks;
@@ -84,8 +97,7 @@ public record Pem(String label, boolean encrypted, byte[] content) {
 
   private X509Certificate certificate() throws IOException {
     try {
-      return (X509Certificate)
-          CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(content));
+      return CertificateParser.parse(content);
     } catch (CertificateException e) {
       throw new IOException("x509: malformed certificate", e);
     }

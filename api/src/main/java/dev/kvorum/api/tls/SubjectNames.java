@@ -1,17 +1,14 @@
 package dev.kvorum.api.tls;
 
+import dev.kvorum.api.net.Addresses;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -20,25 +17,22 @@ import org.jspecify.annotations.Nullable;
 /// @param addresses as the JDK writes them
 /// @param hosts may begin with `*.`
 public record SubjectNames(List<String> addresses, List<String> hosts) {
-  private static final int HOST = 2;
-  private static final int ADDRESS = 7;
-  private static final Pattern ADDRESS_4 = Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}");
+  private static final Pattern LABEL = Pattern.compile("[a-z0-9_][a-z0-9_-]*");
   private static final byte[] COMMON_NAME = Der.oid("2.5.4.3").content();
 
   public static SubjectNames of(X509Certificate certificate) {
     List<String> addresses = new ArrayList<>();
     List<String> hosts = new ArrayList<>();
     try {
-      Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-      for (List<?> name : names == null ? List.<List<?>>of() : names) {
-        switch ((int) name.get(0)) {
-          case HOST -> hosts.add((String) name.get(1));
-          case ADDRESS -> addresses.add((String) name.get(1));
+      for (Der name : CertificateFields.of(certificate).entries(CertificateFields.ALTERNATIVE_NAMES)) {
+        switch (name.tag()) {
+          case CertificateFields.DNS -> hosts.add(new String(name.content(), StandardCharsets.US_ASCII));
+          case CertificateFields.IP -> addresses.add(InetAddress.getByAddress(name.content()).getHostAddress());
           default -> {} // mail addresses and the like
         }
       }
-    } catch (CertificateParsingException e) {
-      return new SubjectNames(List.of(), List.of()); // speaks for nobody
+    } catch (IOException e) {
+      return new SubjectNames(List.of(), List.of()); // verification refuses such a certificate
     }
     return new SubjectNames(List.copyOf(addresses), List.copyOf(hosts));
   }
@@ -96,35 +90,38 @@ public record SubjectNames(List<String> addresses, List<String> hosts) {
 
   /// Whether `host` needs no looking up.
   public static boolean isAddress(String host) {
-    return host.indexOf(':') >= 0 || ADDRESS_4.matcher(host).matches();
+    return Addresses.parse(host) != null;
   }
 
   private static boolean isSame(String name, String address) {
-    try {
-      return InetAddress.getByName(name).equals(InetAddress.getByName(address));
-    } catch (UnknownHostException e) {
-      return false;
-    }
+    InetAddress named = Addresses.parse(name);
+    return named != null && named.equals(Addresses.parse(address));
   }
 
-  /// A star stands for one whole label, the first.
+  /// A star stands for one whole label, the first. The host may end with a dot. Names that are not valid host names
+  /// match only if they are equal.
   private static boolean matches(String name, String host) {
-    String[] pattern = labels(name);
-    String[] labels = labels(host);
-    if (pattern.length != labels.length) {
-      return false;
+    String pattern = lowerCase(name);
+    String wanted = lowerCase(host);
+    String relative = wanted.endsWith(".") ? wanted.substring(0, wanted.length() - 1) : wanted;
+    boolean wildcard = pattern.startsWith("*.");
+    if (!isHostName(relative) || !isHostName(wildcard ? pattern.substring(2) : pattern)) {
+      return !relative.isEmpty() && pattern.equals(wanted);
     }
-    for (int i = 0; i < labels.length; i++) {
-      boolean any = i == 0 && pattern[0].equals("*") && labels.length > 1;
-      if (labels[i].isEmpty() || !any && !pattern[i].equals(labels[i])) {
-        return false;
-      }
-    }
-    return true;
+    int dot = relative.indexOf('.');
+    return wildcard ? dot >= 0 && relative.substring(dot).equals(pattern.substring(1)) : relative.equals(pattern);
   }
 
-  private static String[] labels(String host) {
-    String name = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
-    return name.toLowerCase(Locale.ROOT).split("\\.", -1);
+  private static boolean isHostName(String name) {
+    return Arrays.stream(name.split("\\.", -1)).allMatch(label -> LABEL.matcher(label).matches());
+  }
+
+  /// Only ASCII letters: Unicode maps some other letters to ASCII.
+  private static String lowerCase(String name) {
+    char[] letters = name.toCharArray();
+    for (int i = 0; i < letters.length; i++) {
+      letters[i] = letters[i] < 0x80 ? Character.toLowerCase(letters[i]) : letters[i];
+    }
+    return new String(letters);
   }
 }

@@ -1,6 +1,7 @@
 package dev.kvorum.client.rpc;
 
 import dev.kvorum.api.net.Addresses;
+import dev.kvorum.api.net.ConnectRace;
 import dev.kvorum.api.net.HttpProxy;
 import dev.kvorum.api.net.NameCache;
 import java.io.EOFException;

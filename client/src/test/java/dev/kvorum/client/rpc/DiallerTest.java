@@ -3,6 +3,7 @@ package dev.kvorum.client.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kvorum.api.net.ConnectRace;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

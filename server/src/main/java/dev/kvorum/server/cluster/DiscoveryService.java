@@ -14,6 +14,8 @@ import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.KeyValue;
 import dev.kvorum.env.GoDuration;
 import dev.kvorum.server.config.ServerConfig.Discovery;
+import dev.kvorum.server.net.GrpcTarget;
+import dev.kvorum.server.proxy.Endpoint;
 import dev.kvorum.server.tls.DiscoveryTls;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
@@ -32,7 +34,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +53,7 @@ final class DiscoveryService implements AutoCloseable {
   private final List<ManagedChannel> channels;
   private int failures;
 
-  /// @throws IOException when the files for TLS to it cannot be used
+  /// @throws IOException when the files for TLS to it cannot be used, or an endpoint has no port
   DiscoveryService(Discovery settings) throws IOException {
     this.settings = settings;
     String registry = "/_etcd/registry/" + settings.token();
@@ -60,13 +61,14 @@ final class DiscoveryService implements AutoCloseable {
     this.membersPrefix = registry + "/members";
     this.channels = new ArrayList<>();
     for (String endpoint : settings.endpoints()) {
-      channels.add(channelTo(endpoint, DiscoveryTls.to(endpoint, settings)));
+      channels.add(channelTo(endpoint));
     }
   }
 
-  /// @param tls null for plain HTTP/2
-  private ManagedChannel channelTo(String endpoint, @Nullable SslContext tls) {
-    NettyChannelBuilder channel = NettyChannelBuilder.forTarget(endpoint.replaceFirst("^https?://", ""));
+  private ManagedChannel channelTo(String endpoint) throws IOException {
+    Endpoint place = Endpoint.parse(endpoint.replaceFirst("(?i)^https?://([^/]*).*", "$1"));
+    SslContext tls = DiscoveryTls.to(endpoint, place.host(), settings);
+    NettyChannelBuilder channel = GrpcTarget.of(place.host(), place.port()).channelBuilder();
     return (tls == null ? channel.usePlaintext() : channel.sslContext(tls))
         .withOption(
             ChannelOption.CONNECT_TIMEOUT_MILLIS,

@@ -5,9 +5,9 @@ import dev.kvorum.server.net.Entrance;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.net.HostNames;
 import dev.kvorum.server.net.Listener;
+import dev.kvorum.server.net.TcpDial;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
@@ -129,28 +129,28 @@ public final class TcpGateway {
       dial(client, order);
       return;
     }
-    InetAddress address = ((InetAddress[]) found.getNow())[0];
-    ChannelFuture dialled =
+    Bootstrap bootstrap =
         new Bootstrap()
             .group(client.eventLoop())
             .channel(NioSocketChannel.class)
             .option(ChannelOption.AUTO_READ, false)
             .option(ChannelOption.SO_KEEPALIVE, true)
-            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, DIAL_MILLIS)
-            .handler(new Ending())
-            .connect(new InetSocketAddress(address, next.port()));
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, DIAL_MILLIS);
+    List<InetSocketAddress> addresses = TcpDial.order((InetAddress[]) found.getNow(), next.port());
+    Future<Channel> dialled =
+        TcpDial.connect(client.eventLoop(), addresses, address -> bootstrap.handler(new Ending()).connect(address));
     dialled.addListener(
         done -> {
           if (!done.isSuccess()) {
             failed(next, done.cause());
             dial(client, order);
-          } else if (isHere((InetSocketAddress) dialled.channel().remoteAddress())) { // as the name leads by now
-            Connections.cut(dialled.channel());
+          } else if (isHere((InetSocketAddress) dialled.getNow().remoteAddress())) { // as the name leads by now
+            Connections.cut(dialled.getNow());
             failed(next, new IOException("it leads back here"));
             dial(client, order);
           } else {
             reached(next);
-            Relay.join(client, dialled.channel());
+            Relay.join(client, dialled.getNow());
           }
         });
   }

@@ -4,6 +4,7 @@ import dev.kvorum.api.tls.SubjectNames;
 import dev.kvorum.server.config.ProxyConfig;
 import dev.kvorum.server.config.ServerConfig.Discovery;
 import dev.kvorum.server.net.EventLoops;
+import dev.kvorum.server.net.GrpcTarget;
 import dev.kvorum.server.tls.DiscoveryTls;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
@@ -44,7 +45,7 @@ record Way(@Nullable Endpoint place, @Nullable SslContext tls, ManagedChannel ch
       builder.keepAliveWithoutCalls(config.traffic().pingsIdle());
       builder.keepAliveTimeout(settings.keepaliveTimeoutNanos(), TimeUnit.NANOSECONDS);
     }
-    SslContext tls = DiscoveryTls.to(endpoint.replaceFirst("^unixs:", "https:"), settings);
+    SslContext tls = DiscoveryTls.to(endpoint, place == null ? "localhost" : place.host(), settings);
     ManagedChannel channel = tls == null ? builder.usePlaintext().build() : builder.sslContext(tls).build();
     channel.getState(true);
     return new Way(place, tls, channel);
@@ -71,7 +72,7 @@ record Way(@Nullable Endpoint place, @Nullable SslContext tls, ManagedChannel ch
   }
 
   private static NettyChannelBuilder toPort(Endpoint place) {
-    return NettyChannelBuilder.forAddress(place.host(), place.port()).channelType(NioSocketChannel.class);
+    return GrpcTarget.of(place.host(), place.port()).channelBuilder().channelType(NioSocketChannel.class);
   }
 
   private static NettyChannelBuilder toFile(String name) {

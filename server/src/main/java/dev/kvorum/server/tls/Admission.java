@@ -47,6 +47,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
   private final List<Object> kept = new ArrayList<>();
   private @Nullable SslHandler handshake;
   private Runnable closed = () -> {};
+  private String serverName = "";
   private boolean begun;
   private boolean over;
 
@@ -73,6 +74,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
     if (!begun && message instanceof ByteBuf bytes && bytes.isReadable()) {
       begun = true;
       if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE_RECORD) {
+        serverName = ClientHello.serverName(bytes);
         connection.config().setAutoRead(false);
         Executor thread = entrance.handshakes().next();
         thread.execute(() -> prepare(thread));
@@ -201,7 +203,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
   private void refuse(Throwable why) {
     if (!over) {
       finish();
-      entrance.refused(connection, handshake, why);
+      entrance.refused(connection, serverName, why);
       connection.eventLoop().execute(connection::close); // once the client has been told
     }
   }

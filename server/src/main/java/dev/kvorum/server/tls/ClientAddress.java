@@ -1,11 +1,17 @@
 package dev.kvorum.server.tls;
 
+import dev.kvorum.api.net.Addresses;
+import dev.kvorum.api.net.HostsFile;
+import dev.kvorum.api.net.NameCache;
 import dev.kvorum.api.tls.SubjectNames;
+import dev.kvorum.env.PtrRecords;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +37,7 @@ record ClientAddress(SubjectNames names, String address) {
     Thread.ofPlatform()
         .daemon()
         .name("lookup-" + address)
-        .start(() -> answer.accept(isHostAtAddress() || isAddressOfHost() ? null : refusal()));
+        .start(() -> answer.accept(isAtAddress() ? null : refusal()));
   }
 
   private CertificateException refusal() {
@@ -46,13 +52,32 @@ record ClientAddress(SubjectNames names, String address) {
     return new CertificateException("tls: \"" + address + "\" does not match any of DNSNames " + hosts);
   }
 
-  private boolean isHostAtAddress() {
+  /// The hosts file comes first, as it needs no name server. As in Go, any name of the address counts.
+  private boolean isAtAddress() {
+    InetAddress from = Objects.requireNonNull(Addresses.parse(address));
+    List<String> listed = HostsFile.ofSystem().namesOf(from);
+    return coversAny(listed)
+        || isAddressOfHost(from)
+        || listed.isEmpty() && coversAny(pointersOf(from))
+        || coversAny(canonicalNameOf(from));
+  }
+
+  private boolean coversAny(List<String> hosts) {
+    return hosts.stream().anyMatch(host -> names.hosts().stream().anyMatch(name -> isNameOf(name, host)));
+  }
+
+  private static List<String> pointersOf(InetAddress address) {
     try {
-      String host = InetAddress.getByName(address).getCanonicalHostName();
-      return !host.equals(address) && names.hosts().stream().anyMatch(name -> isNameOf(name, host));
-    } catch (UnknownHostException e) {
-      return false;
+      return PtrRecords.find(address.getAddress());
+    } catch (IOException e) {
+      return List.of();
     }
+  }
+
+  /// The C library may have other sources than the hosts file and the DNS.
+  private static List<String> canonicalNameOf(InetAddress address) {
+    String name = address.getCanonicalHostName();
+    return name.equals(address.getHostAddress()) ? List.of() : List.of(name);
   }
 
   /// Here a star stands for any number of labels.
@@ -60,16 +85,16 @@ record ClientAddress(SubjectNames names, String address) {
     return name.startsWith("*.") ? host.endsWith(name.substring(1)) : host.equals(name);
   }
 
-  private boolean isAddressOfHost() {
+  private boolean isAddressOfHost(InetAddress from) {
     return names.hosts().stream()
-        .filter(name -> !name.startsWith("*."))
+        .filter(name -> !name.isEmpty() && !name.startsWith("*."))
         .flatMap(name -> addressesOf(name).stream())
-        .anyMatch(found -> found.getHostAddress().equals(address));
+        .anyMatch(from::equals);
   }
 
   private static List<InetAddress> addressesOf(String name) {
     try {
-      return Arrays.asList(InetAddress.getAllByName(name));
+      return Arrays.asList(NameCache.addressesOf(name));
     } catch (UnknownHostException e) {
       return List.of();
     }

@@ -2,6 +2,7 @@ package dev.kvorum.server.tls;
 
 import dev.kvorum.api.tls.Authorities;
 import dev.kvorum.api.tls.Identity;
+import dev.kvorum.api.tls.ServerName;
 import dev.kvorum.api.tls.ShownIdentity;
 import dev.kvorum.api.tls.Verifier;
 import io.netty.channel.Channel;
@@ -16,6 +17,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /// TLS on connections that we dial: what we show, and whom we believe. Any thread.
@@ -67,7 +69,15 @@ public final class ClientTls {
 
   private SslHandler handler(Channel connection, String host, Executor thread) throws IOException {
     String name = serverName.isEmpty() ? host : serverName;
-    return current().newHandler(connection.alloc(), name, -1, thread);
+    return naming(name, current().newHandler(connection.alloc(), name, -1, thread));
+  }
+
+  /// Makes `tls` send the server name that Go would send.
+  static SslHandler naming(String host, SslHandler tls) {
+    SSLParameters parameters = tls.engine().getSSLParameters();
+    parameters.setServerNames(ServerName.of(host));
+    tls.engine().setSSLParameters(parameters);
+    return tls;
   }
 
   private static void shake(Channel connection, SslHandler tls, Promise<Channel> secured) {
@@ -99,6 +109,7 @@ public final class ClientTls {
 
   /// @param trusted null when anybody is believed: nobody vouches for certificates that members make themselves
   private SslContext make(@Nullable Identity shown, @Nullable Authorities trusted) throws IOException {
+    ProcessTls.beforeHandshakes();
     Verifier.Rule rule = trusted == null ? (chain, host) -> {} : (chain, host) -> check(chain, host, trusted);
     SslContextBuilder context =
         protocols.applyTo(SslContextBuilder.forClient())

@@ -20,9 +20,10 @@ public final class DiscoveryTls {
 
   /// @param endpoint with or without a scheme; without one, the other flags tell whether TLS is spoken. As in
   ///     etcd's client, every endpoint uses TLS if the first one in `settings` does
+  /// @param host that the certificate must name. grpc-java cannot tell it, since it does not split `my_host:2379`
   /// @return null for plain HTTP/2
   /// @throws IOException when a file cannot be used, and says which
-  public static @Nullable SslContext to(String endpoint, Discovery settings) throws IOException {
+  public static @Nullable SslContext to(String endpoint, String host, Discovery settings) throws IOException {
     boolean given = !settings.certFile().isEmpty() || !settings.keyFile().isEmpty();
     boolean wanted =
         given || !settings.caFile().isEmpty() || !settings.insecureTransport() || settings.insecureSkipTlsVerify();
@@ -30,11 +31,12 @@ public final class DiscoveryTls {
     if (!required && (hasScheme(endpoint, "http:") || !wanted)) {
       return null;
     }
+    ProcessTls.beforeHandshakes();
     SslContextBuilder context = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
     if (given) {
       context.keyManager(new ShownIdentity(shown(settings)));
     }
-    return context.trustManager(new Verifier(rule(settings))).build();
+    return context.trustManager(new Verifier(rule(host, settings))).build();
   }
 
   private static boolean isTls(String endpoint) {
@@ -51,12 +53,12 @@ public final class DiscoveryTls {
     return TlsFiles.read(files).shown().get();
   }
 
-  private static Verifier.Rule rule(Discovery settings) throws IOException {
+  private static Verifier.Rule rule(String host, Discovery settings) throws IOException {
     if (settings.insecureSkipTlsVerify()) {
-      return (chain, host) -> {};
+      return (_, _) -> {};
     }
     Authorities trusted =
         settings.caFile().isEmpty() ? Authorities.ofSystem() : TlsFiles.authorities(settings.caFile()).get();
-    return trusted::checkServer;
+    return (chain, _) -> trusted.checkServer(chain, host);
   }
 }

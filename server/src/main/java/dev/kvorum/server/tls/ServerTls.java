@@ -49,6 +49,7 @@ final class ServerTls {
 
   private SslContext make(Identity shown, @Nullable Authorities trusted, @Nullable RevokedSerials revoked)
       throws IOException {
+    ProcessTls.beforeHandshakes();
     SslContextBuilder context =
         protocols.applyTo(SslContextBuilder.forServer(new ShownIdentity(shown))).applicationProtocolConfig(alpn());
     if (trusted != null) {

@@ -10,13 +10,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
-import java.util.List;
 import java.util.concurrent.Executor;
-import javax.net.ssl.ExtendedSSLSession;
-import javax.net.ssl.SNIHostName;
-import javax.net.ssl.SNIServerName;
-import javax.net.ssl.SSLSession;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -61,11 +55,11 @@ final class TlsEntrance implements Entrance {
   }
 
   /// Says who was not let in, and why.
-  void refused(Channel connection, @Nullable SslHandler handshake, Throwable why) {
+  void refused(Channel connection, String serverName, Throwable why) {
     LoggingEventBuilder line =
         LOG.atLevel(TlsFailure.isEnd(why) ? Level.DEBUG : Level.WARN)
             .addKeyValue("remote-addr", textOf(connection.remoteAddress()))
-            .addKeyValue("server-name", handshake == null ? "" : serverName(handshake));
+            .addKeyValue("server-name", serverName);
     X509Certificate shown = TlsFailure.refused(why);
     if (shown != null) {
       SubjectNames names = SubjectNames.of(shown);
@@ -80,18 +74,5 @@ final class TlsEntrance implements Entrance {
 
   private static String textOf(SocketAddress address) {
     return address instanceof InetSocketAddress known ? NetUtil.toSocketAddressString(known) : String.valueOf(address);
-  }
-
-  /// What the client said whom it wants to reach.
-  private static String serverName(SslHandler handshake) {
-    SSLSession underWay = handshake.engine().getHandshakeSession();
-    SSLSession session = underWay == null ? handshake.engine().getSession() : underWay;
-    if (session instanceof ExtendedSSLSession extended) {
-      List<SNIServerName> names = extended.getRequestedServerNames();
-      if (!names.isEmpty() && names.getFirst() instanceof SNIHostName host) {
-        return host.getAsciiName();
-      }
-    }
-    return "";
   }
 }

@@ -1,6 +1,5 @@
-package dev.kvorum.client.rpc;
+package dev.kvorum.api.net;
 
-import dev.kvorum.api.net.Addresses;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
@@ -17,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The next attempt begins when an attempt has failed, or after [Addresses#FALLBACK_DELAY_MILLIS]. Earlier attempts
 /// continue beside it, each on its own thread.
-final class ConnectRace {
+public final class ConnectRace {
   private ConnectRace() {}
 
   /// Connects a socket. It ends within its own timeout, and when the socket is closed.
-  interface Attempt {
+  public interface Attempt {
     void connect(Socket socket, InetAddress address) throws IOException;
   }
 
@@ -29,7 +28,7 @@ final class ConnectRace {
   private record Outcome(int index, @Nullable IOException failure) {}
 
   /// @throws IOException the failure of the first address, if all have failed
-  static Socket run(List<InetAddress> addresses, Attempt attempt) throws IOException {
+  public static Socket run(List<InetAddress> addresses, Attempt attempt) throws IOException {
     BlockingQueue<Outcome> outcomes = new LinkedBlockingQueue<>();
     List<Socket> sockets = new ArrayList<>();
     IOException failure = new IOException("no address");
@@ -42,7 +41,7 @@ final class ConnectRace {
           InetAddress address = addresses.get(index);
           sockets.add(socket);
           Thread thread = new Thread(() -> outcomes.add(new Outcome(index, failureOf(attempt, socket, address))));
-          thread.setName("etcd client dials " + address.getHostAddress());
+          thread.setName("dial-" + address.getHostAddress());
           thread.setDaemon(true);
           thread.start();
         }

@@ -1,0 +1,25 @@
+package dev.kvorum.server.tls;
+
+import dev.kvorum.api.tls.CertificateParser;
+
+/// The process-wide settings with which the JDK's TLS accepts what Go's accepts. A server that is embedded in another
+/// application does not apply them.
+public final class ProcessTls {
+  private static volatile boolean ownsProcess;
+
+  private ProcessTls() {}
+
+  /// Call it before the first use of TLS. It loads no class of the JDK's TLS.
+  public static void configure() {
+    // The JDK ends a handshake whose server name has an underscore. A port has one certificate, and needs no name.
+    System.setProperty("jdk.tls.server.disableExtensions", "server_name");
+    ownsProcess = true;
+  }
+
+  /// Applies the settings that would slow the start of a server without TLS.
+  static void beforeHandshakes() {
+    if (ownsProcess) {
+      CertificateParser.install();
+    }
+  }
+}
