@@ -43,7 +43,7 @@ public final class TcpDial {
   /// Call it on `loop`.
   ///
   /// @param addresses at least one
-  /// @param attempt connects a new channel of `loop` within a timeout, as [Bootstrap#connect] does
+  /// @param attempt connects a new channel of `loop` within a timeout, as Netty's `Bootstrap` does
   /// @return fails with the failure of the first address, if all have failed
   public static Future<Channel> connect(
       EventLoop loop, List<? extends SocketAddress> addresses, Function<SocketAddress, ChannelFuture> attempt) {
