@@ -75,8 +75,8 @@ final class Cluster implements AutoCloseable {
   /// @param prepare what is to be done for each before it is started
   void found(List<Program> programs, Consumer<Node> prepare) {
     programs.forEach(program -> nodes.add(next(program)));
+    nodes.forEach(prepare);
     for (Node node : nodes) {
-      prepare.accept(node);
       configure(node, "new");
       node.start();
     }

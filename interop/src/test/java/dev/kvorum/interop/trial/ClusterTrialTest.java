@@ -62,6 +62,12 @@ class ClusterTrialTest {
     passes(Kind.EXCHANGES, 3, Tier.count(2, Kind.EXCHANGES.times), "etcd");
   }
 
+  @CiTier
+  @SeededTest
+  void membersComeBackFromCrashesBehindSilentRelays() {
+    passes(Kind.CRASHES, 3, Tier.count(2, Kind.CRASHES.times), "etcd");
+  }
+
   /// Its leases of 4 s expire on a machine that is too slow to renew them.
   @LongTier
   @SeededTest

@@ -33,6 +33,7 @@ final class Node implements AutoCloseable {
   private final ManagedChannel channel;
   private Program program;
   private List<String> flags = List.of();
+  private @Nullable Relay relay;
   private volatile @Nullable Process process;
   private volatile boolean paused;
   private volatile long id;
@@ -65,8 +66,19 @@ final class Node implements AutoCloseable {
     return "http://" + host.address() + ":" + clientPort;
   }
 
+  /// Where the other members reach it.
   String peerUrl() {
-    return "http://" + host.address() + ":" + peerPort;
+    return relay == null ? listenPeerUrl() : "https://" + host.address() + ":" + relay.port();
+  }
+
+  private String listenPeerUrl() {
+    return (relay == null ? "http://" : "https://") + host.address() + ":" + peerPort;
+  }
+
+  /// Before its first start: the other members reach it through a relay, and over TLS. The relay is closed with it.
+  Relay putBehindRelay() {
+    relay = new Relay(peerPort);
+    return relay;
   }
 
   Host host() {
@@ -106,7 +118,7 @@ final class Node implements AutoCloseable {
             "--data-dir=" + data(),
             "--listen-client-urls=" + clientUrl(),
             "--advertise-client-urls=" + clientUrl(),
-            "--listen-peer-urls=" + peerUrl(),
+            "--listen-peer-urls=" + listenPeerUrl(),
             "--initial-advertise-peer-urls=" + peerUrl()));
     commandLine.addAll(flags);
     try {
@@ -253,6 +265,9 @@ final class Node implements AutoCloseable {
   public void close() {
     kill();
     channel.shutdownNow();
+    if (relay != null) {
+      relay.close();
+    }
   }
 
   @Override

@@ -29,6 +29,7 @@ record Options(
   /// The trials there are.
   enum Kind {
     KILLS(new Kills(), 3, 100, "the leader is killed under load"),
+    CRASHES(new Crashes(), 3, 300, "members crash behind relays that stay silent, and are started again at once"),
     STALLS(new Stalls(), 3, 3, "all members stand still for longer than leases live"),
     GROWTH(new Growth(), 5, 1, "members are added, removed, replaced and promoted"),
     EXCHANGES(new Walk(Walk.Way.EXCHANGE), 3, 6, "members of etcd and ours take turns on their directories"),

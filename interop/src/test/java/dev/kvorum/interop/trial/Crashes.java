@@ -1,0 +1,160 @@
+package dev.kvorum.interop.trial;
+
+import dev.kvorum.api.etcdserverpb.CompactionRequest;
+import dev.kvorum.api.etcdserverpb.KVGrpc;
+import dev.kvorum.api.etcdserverpb.StatusResponse;
+import dev.kvorum.sim.Finding;
+import dev.kvorum.testing.Ports;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/// Followers and leaders crash in turn and are started again at once, behind [Relay]s that hide the crash. Each time
+/// the member must become ready, catch up, and hold the same keys as the others.
+///
+/// A leader keeps its log for 30 s after it has sent a database. The member that crashes is therefore always the last
+/// round's leader, so that the next leader has to send a database again.
+final class Crashes implements Trial {
+  private static final List<String> FLAGS =
+      List.of("--peer-auto-tls", "--snapshot-count=100", "--snapshot-catchup-entries=100");
+
+  /// More than the leader's log holds with these flags.
+  private static final int REVISIONS_BEYOND_LOG = 250;
+
+  /// Compactions keep the database small, so that late rounds take as long as early ones.
+  private static final int ROUNDS_PER_COMPACTION = 5;
+
+  private static final int ROUNDS_PER_PROGRESS_LINE = 25;
+
+  @Override
+  public String run(Stage stage) {
+    if (stage.members() < 3) {
+      throw new IllegalArgumentException("this trial takes at least three members");
+    }
+    List<Integer> failpointPorts = Stream.generate(Ports::reserve).limit(stage.members()).toList();
+    Map<Node, Relay> relays = new HashMap<>();
+    try (Cluster cluster = new Cluster(stage.directory(), FLAGS, number -> host(failpointPorts.get(number)))) {
+      cluster.found(
+          Collections.nCopies(stage.members(), stage.program()), node -> relays.put(node, node.putBehindRelay()));
+      try (SteadyWriter writer = new SteadyWriter(cluster.leader())) {
+        return new Rounds(cluster, writer, relays, failpointPorts, stage.random()).run(stage.times());
+      }
+    }
+  }
+
+  /// The loopback address, with failpoints.
+  private static Host host(int failpointPort) {
+    String options = System.getenv().getOrDefault("KVORUM_JAVA_OPTS", "") + " -Dkvorum.failpoints=true";
+    String address = Host.LOOPBACK.address();
+    return new Host(
+        address, List.of("env", "GOFAIL_HTTP=" + address + ":" + failpointPort, "KVORUM_JAVA_OPTS=" + options));
+  }
+
+  /// @param failpointPorts in the order of the cluster's nodes
+  private record Rounds(
+      Cluster cluster,
+      SteadyWriter writer,
+      Map<Node, Relay> relays,
+      List<Integer> failpointPorts,
+      SplittableRandom random) {
+
+    String run(int times) {
+      List<Long> returnNanos = new ArrayList<>();
+      for (int round = 1; round <= times; round++) {
+        try {
+          returnNanos.add(play(round));
+        } catch (Finding.Found e) {
+          throw new Finding.Found(e.finding().judge(), "round " + round + ": " + e.finding().message());
+        }
+        if (round % ROUNDS_PER_PROGRESS_LINE == 0) {
+          System.out.printf("%d rounds; back after %s%n", round, Outages.of(returnNanos));
+        }
+      }
+      long databases = cluster.nodes().stream().mapToLong(node -> node.logged("\"applied snapshot\"")).sum();
+      if (databases == 0) {
+        throw new Finding.Found("needs a database", "no member was sent a database");
+      }
+      return "%d crashes, %d databases installed; back after %s; members equal at revision %,d"
+          .formatted(times, databases, Outages.of(returnNanos), writer.revision());
+    }
+
+    /// @return the time from the restart until the member has caught up, in nanoseconds
+    private long play(int round) {
+      Node victim = cluster.leader();
+      List<Node> others = cluster.nodes().stream().filter(node -> node != victim).toList();
+      Node survivor = others.get(random.nextInt(others.size()));
+      writer.writeThrough(survivor);
+      if (round % 2 == 1) {
+        cluster.lead(survivor);
+      }
+      writer.awaitRevisions(1 + random.nextInt(25));
+      crash(victim);
+      if (round == 1) {
+        writer.awaitRevisions(REVISIONS_BEYOND_LOG); // one round needs a database however fast a member starts
+      }
+      long startNanos = System.nanoTime();
+      victim.start();
+      victim.awaitReady();
+      writer.awaitRevisions(1);
+      long revision = writer.revision();
+      for (Node node : cluster.nodes()) {
+        Patience.until(node + " reaches revision " + revision, Patience.LONG, () -> hasReached(node, revision));
+      }
+      long tookNanos = System.nanoTime() - startNanos;
+      cluster.hashes(revision);
+      if (round % ROUNDS_PER_COMPACTION == 0) {
+        compact(survivor, revision);
+      }
+      return tookNanos;
+    }
+
+    private void crash(Node node) {
+      int port = failpointPorts.get(cluster.nodes().indexOf(node));
+      String request = "PUT /beforeCommit HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\n\r\npanic";
+      try (Socket failpoints = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        Objects.requireNonNull(relays.get(node))
+            .hide(
+                () -> {
+                  send(failpoints, request);
+                  Patience.until(node + " ends at the failpoint", Patience.LONG, node::hasEnded);
+                });
+      } catch (IOException e) {
+        throw new Finding.Found("runs", node + " has no failpoints: " + e + "\n" + node.logTail());
+      }
+    }
+
+    private static void send(Socket socket, String text) {
+      try {
+        socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    private static boolean hasReached(Node node, long revision) {
+      StatusResponse status = node.status();
+      return status != null && status.getHeader().getRevision() >= revision;
+    }
+
+    private static void compact(Node node, long revision) {
+      CompactionRequest request = CompactionRequest.newBuilder().setRevision(revision).build();
+      try {
+        var _ = KVGrpc.newBlockingStub(node.channel()).withDeadlineAfter(10, TimeUnit.SECONDS).compact(request);
+      } catch (StatusRuntimeException _) {
+        // the next compaction covers these revisions
+      }
+    }
+  }
+}
