@@ -90,14 +90,17 @@ public final class SnapshotJob {
   }
 
   /// @param bytes of the entries that the turn applied
-  void turnEnded(long index, long bytes) {
+  /// @return whether a snapshot was begun
+  boolean turnEnded(long index, long bytes) {
     replayedBytes += bytes;
     boolean isDue =
         index - lastIndex > options.snapshotEntries()
             || replayedBytes > Math.min(REPLAYED_BYTES_MAX, memory.partBytes() / 4);
-    if ((forced || isDue) && phase == Phase.IDLE) {
+    boolean begins = (forced || isDue) && phase == Phase.IDLE;
+    if (begins) {
       take(index);
     }
+    return begins;
   }
 
   /// Takes one at `index`, the last applied: first bolt holds it, then the `.snap` file, then the WAL says so and lets

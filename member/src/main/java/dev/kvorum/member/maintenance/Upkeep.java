@@ -92,7 +92,8 @@ public final class Upkeep {
     this.logRoom =
         new LogRoom(
             config.log().catchupEntries(),
-            config.batches().prunedEntries(),
+            // etcd prunes with each snapshot, and does not skip one because the one before is still being saved
+            Math.min(config.batches().prunedEntries() - 1, config.log().snapshotEntries()) + 1,
             () -> Math.min(LOG_BYTES_MAX, budget.partBytes() / 4),
             snapshotIndex);
   }
@@ -128,9 +129,9 @@ public final class Upkeep {
   public void turnEnded(long index, long bytes) {
     commits.turnEnded();
     memory.look();
-    snapshots.turnEnded(index, bytes);
+    boolean snapshotBegun = snapshots.turnEnded(index, bytes);
     logRoom.applied(index, bytes);
-    if (logRoom.isDue(index)) {
+    if (snapshotBegun || logRoom.isDue(index)) {
       pruneLog(index);
     }
   }

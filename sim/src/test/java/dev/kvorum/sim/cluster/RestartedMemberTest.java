@@ -1,0 +1,72 @@
+package dev.kvorum.sim.cluster;
+
+import static dev.kvorum.sim.cluster.Stage.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.env.Bytes;
+import dev.kvorum.state.Request;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// A follower is killed, misses writes, and starts again, with `--snapshot-count=10 --snapshot-catchup-entries=10`.
+class RestartedMemberTest {
+  private final Stage stage = new Stage(1, Scenarios.quiet(3, false, 10, 10));
+  private final Cluster cluster = stage.cluster;
+  private final List<Node> installedDatabase = new ArrayList<>();
+  private Node leader;
+  private Node follower;
+
+  @BeforeEach
+  void start() {
+    cluster.heal(List.of());
+    cluster.startAll();
+    assertThat(stage.within(30 * SECOND, () -> cluster.nodes().stream().allMatch(Node::isReady))).isTrue();
+    leader = cluster.nodes().stream().filter(Stage::leads).findFirst().orElseThrow();
+    follower = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+    cluster.onCatchingUp(installedDatabase::add);
+  }
+
+  private void missWrites(int count) {
+    follower.kill();
+    for (int i = 0; i < count; i++) {
+      stage.ask(leader, Request.Put.of(Bytes.utf8("k"), Bytes.utf8("v" + i)));
+    }
+  }
+
+  @Test
+  void aMemberThatMissedThirtyWritesIsSentADatabase() {
+    missWrites(30);
+
+    follower.start();
+
+    assertThat(stage.within(20 * SECOND, follower::isReady)).isTrue();
+    assertThat(installedDatabase).containsExactly(follower);
+  }
+
+  @Test
+  void aDatabaseThatVanishesWithoutAReportIsSentAgain() {
+    missWrites(120);
+    cluster.network().silenceNextDatabase(follower.id());
+
+    follower.start();
+
+    assertThat(stage.within(25 * SECOND, follower::isReady)).isFalse();
+    assertThat(stage.within(15 * SECOND, follower::isReady)).isTrue();
+  }
+
+  /// The member never applies the entry with its attributes, because the database already covers that entry.
+  @Test
+  void aMemberIsReadyAtOnceWhenTheDatabaseCoversItsPublication() {
+    missWrites(120);
+
+    follower.start();
+    // its proposal leaves at once, and its rejection of the leader's entries only after the log loop's turn
+    Objects.requireNonNull(follower.host()).starve("log", SECOND);
+
+    assertThat(stage.within(3 * SECOND, follower::isReady)).isTrue();
+    assertThat(installedDatabase).containsExactly(follower);
+  }
+}
