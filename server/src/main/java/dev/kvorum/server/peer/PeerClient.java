@@ -24,6 +24,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -52,6 +53,10 @@ public final class PeerClient implements AutoCloseable {
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(4_500);
 
   private static final long NEVER_NANOS = TimeUnit.DAYS.toNanos(1);
+
+  /// As etcd. A shorter deadline for silence applies to the handshake, too.
+  private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private static final int IDLE_MAX = 64;
   private static final int HEAD_BYTES_MAX = 64 << 10;
 
@@ -75,7 +80,12 @@ public final class PeerClient implements AutoCloseable {
   /// @param dialNanos until a connection stands, names looked up
   /// @param writeNanos without taking anything of the request
   /// @param readNanos without saying anything, once the request is whole
-  public record Deadlines(long dialNanos, long writeNanos, long readNanos) {}
+  public record Deadlines(long dialNanos, long writeNanos, long readNanos) {
+    /// For a caller that ends the call itself when the call takes too long.
+    static Deadlines ofDial(long dialNanos) {
+      return new Deadlines(dialNanos, NEVER_NANOS, NEVER_NANOS);
+    }
+  }
 
   /// For members that are reached over plain HTTP.
   public PeerClient(EventLoop loop) {
@@ -95,8 +105,7 @@ public final class PeerClient implements AutoCloseable {
   /// Asks, and gathers the answer, whatever its status. It fails with an [IOException] when no whole answer has come
   /// after `timeoutNanos`, and when it is longer than `answerBytesMax`. Cancelling it ends the call.
   public CompletableFuture<PeerAnswer> ask(PeerRequest request, long timeoutNanos, int answerBytesMax) {
-    CompletableFuture<PeerAnswer> answer =
-        ask(request, new Deadlines(timeoutNanos, NEVER_NANOS, NEVER_NANOS), answerBytesMax);
+    CompletableFuture<PeerAnswer> answer = ask(request, Deadlines.ofDial(timeoutNanos), answerBytesMax);
     if (!answer.isDone()) {
       Runnable late = () -> answer.completeExceptionally(new IOException("no answer in time from " + request.member()));
       Future<?> timeout = loop.schedule(late, timeoutNanos, TimeUnit.NANOSECONDS);
@@ -212,7 +221,8 @@ public final class PeerClient implements AutoCloseable {
       } else if (member.isSecure() && dialling.tls() == null) {
         fail(new IOException("no TLS is set up to reach " + member));
       } else {
-        PeerConnection kept = takeIdle(member);
+        // behind a relay, an idle connection may lead to a process that has ended, and an upload is slow to notice
+        PeerConnection kept = request.body() == null ? null : takeIdle(member);
         if (kept != null) {
           send(kept);
         } else {
@@ -279,20 +289,34 @@ public final class PeerClient implements AutoCloseable {
           });
     }
 
-    private void secure(Channel connection) {
+    private void secure(Channel channel) {
+      PeerConnection connected = channel.pipeline().get(PeerConnection.class);
       ClientTls tls = dialling.tls();
-      if (tls == null || !request.member().isSecure()) {
-        send(connection.pipeline().get(PeerConnection.class));
+      if (over || tls == null || !request.member().isSecure()) {
+        send(connected);
         return;
       }
-      stopDialDeadline(); // handshakes have their own
-      tls.secure(connection, request.member().host())
+      connection = connected;
+      stopDialDeadline();
+      long handshakeNanos = Math.min(HANDSHAKE_NANOS, deadlines.readNanos());
+      Runnable late = () -> fail(new IOException("net/http: TLS handshake timeout"));
+      dialDeadline = loop.schedule(late, handshakeNanos, TimeUnit.NANOSECONDS);
+      // A handshake that has not begun does not notice the end. One that has begun reports first, and knows the cause.
+      Runnable lost = () -> fail(TlsFailure.of(new ClosedChannelException()));
+      channel
+          .closeFuture()
+          .addListener(
+              gone -> {
+                if (!over) {
+                  loop.execute(lost);
+                }
+              });
+      tls.secure(channel, request.member().host())
           .addListener(
               shaken -> {
                 if (shaken.isSuccess()) {
-                  send(connection.pipeline().get(PeerConnection.class));
+                  send(connected);
                 } else {
-                  connection.close();
                   fail(TlsFailure.of(shaken.cause()));
                 }
               });
@@ -321,14 +345,17 @@ public final class PeerClient implements AutoCloseable {
 
     private void fail(IOException why) {
       if (!over) {
-        dialled();
+        cancel();
         reader.broken(why);
       }
     }
 
     void cancel() {
+      boolean wasDialling = !over;
       dialled();
-      if (connection != null) {
+      if (connection != null && wasDialling) {
+        connection.close();
+      } else if (connection != null) {
         connection.abandon(reader);
       }
     }
