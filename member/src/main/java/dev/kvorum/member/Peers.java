@@ -93,8 +93,7 @@ final class Peers implements PeerService {
 
   @Override
   public void snapshotSent(long id, boolean success) {
-    replica.raftLoop.snapshotSent(id, success);
-    replica.snapshotSending.ended(success);
+    replica.snapshotSending.ended(id, success, () -> replica.raftLoop.snapshotSent(id, success));
   }
 
   // ---- Questions ----

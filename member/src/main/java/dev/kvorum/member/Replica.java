@@ -11,6 +11,7 @@ import dev.kvorum.member.auth.AuthLog;
 import dev.kvorum.member.bootstrap.Bootstrap;
 import dev.kvorum.member.call.Headers;
 import dev.kvorum.member.cluster.MembershipLog;
+import dev.kvorum.member.cluster.Readiness;
 import dev.kvorum.member.cluster.Roster;
 import dev.kvorum.member.cluster.Versions;
 import dev.kvorum.member.config.MemberConfig;
@@ -140,10 +141,13 @@ final class Replica {
         new RestoreCheck(
             world, config, applyLoop.loop(), memberId, boot.founds(), state, raftLoop.readIndex(), keyHasher, links,
             this::halt);
+    Readiness readiness =
+        new Readiness(
+            world.failpoints(), config, applyLoop, proposals, raftLoop::status, membershipLog,
+            restoreCheck::begin, () -> restoreCheck.beforeServing(this::becomeReady));
     this.versions =
         new Versions(
-            world.failpoints(), config, applyLoop, machine, proposals, links, upkeep.snapshots(), upkeep.commits(),
-            memberId, membershipLog, restoreCheck::begin, () -> restoreCheck.beforeServing(this::becomeReady));
+            config, applyLoop, machine, proposals, links, upkeep.snapshots(), upkeep.commits(), memberId, readiness);
     this.corruption =
         new CorruptionChecks(
             new ClusterHashes(

@@ -7,6 +7,7 @@ import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.peer.PeerService;
+import dev.kvorum.member.peer.SnapshotTransfer;
 import dev.kvorum.raft.EntrySize;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.backend.BackendSnapshot;
@@ -96,8 +97,9 @@ final class LiveLinks {
     }
 
     @Override
-    public void sendSnapshot(Message.InstallSnapshot message, BackendSnapshot database) {
+    public SnapshotTransfer sendSnapshot(Message.InstallSnapshot message, BackendSnapshot database) {
       Thread.ofVirtual().start(() -> transfer(message, database));
+      return SnapshotTransfer.NONE;
     }
 
     private void transfer(Message.InstallSnapshot message, BackendSnapshot database) {

@@ -236,6 +236,11 @@ public final class Simulation {
       waitFor("members come and go", PROGRESS_NANOS, () -> reconfiguring.rests() && allAreUp());
     }
     List<Node> core = scenario.reconfigures() ? votersOf(cluster.members()) : healed;
+    long committed = memory.newestRevision();
+    waitFor(
+        "members are ready and have caught up",
+        PROGRESS_NANOS,
+        () -> staying(core).stream().allMatch(node -> isBack(node, committed)));
     for (Node node : staying(core)) {
       Request.Put put = Request.Put.of(Bytes.utf8("k00"), Bytes.utf8("examined by " + node.name()));
       if (!isAnswered(put, node)) {
@@ -375,6 +380,11 @@ public final class Simulation {
     } else {
       cluster.found("progress", what + ": " + state());
     }
+  }
+
+  private static boolean isBack(Node node, long revision) {
+    Member member = node.member();
+    return member != null && node.isReady() && member.currentRevision() >= revision;
   }
 
   private static boolean isAt(Node node, long revision) {

@@ -32,12 +32,12 @@ public record MembershipLog(long clusterId, long memberId) {
         .log("starting etcd server");
   }
 
-  void published(MemberConfig config) {
+  /// Adds the fields of etcd's lines about publishing this member.
+  LoggingEventBuilder publication(LoggingEventBuilder line, MemberConfig config) {
     String urls = String.join(" ", config.advertised().client());
-    line()
+    return identify(line)
         .addKeyValue("local-member-attributes", "{Name:" + config.name() + " ClientURLs:[" + urls + "]}")
-        .addKeyValue("publish-timeout", Duration.ofNanos(config.requestTimeoutNanos()))
-        .log("published local member to cluster through raft");
+        .addKeyValue("publish-timeout", Duration.ofNanos(config.requestTimeoutNanos()));
   }
 
   /// @param before the change: nothing else knows where a removed member was
@@ -82,8 +82,11 @@ public record MembershipLog(long clusterId, long memberId) {
   }
 
   private LoggingEventBuilder line() {
-    return LOG.atInfo()
-        .addKeyValue("cluster-id", MemberIds.toHex(clusterId))
+    return identify(LOG.atInfo());
+  }
+
+  private LoggingEventBuilder identify(LoggingEventBuilder line) {
+    return line.addKeyValue("cluster-id", MemberIds.toHex(clusterId))
         .addKeyValue("local-member-id", MemberIds.toHex(memberId));
   }
 }

@@ -1,8 +1,6 @@
 package dev.kvorum.member.cluster;
 
 import dev.kvorum.api.EtcdException;
-import dev.kvorum.env.Failpoint;
-import dev.kvorum.env.Failpoints;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Login;
@@ -33,15 +31,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes this member known to the cluster, and keeps the cluster's version and the file's schema in step. Owned by the
-/// apply loop.
+/// Keeps the cluster's version and the file's schema in step, and tells [Readiness] of both. Owned by the apply loop.
 public final class Versions {
   private static final Logger LOG = LoggerFactory.getLogger(Versions.class);
   private static final long MONITOR_NANOS = TimeUnit.SECONDS.toNanos(4);
   private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(2);
-  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private final Failpoints failpoints;
   private final MemberConfig config;
   private final ApplyLoop applyLoop;
   private final StateMachine machine;
@@ -50,23 +45,16 @@ public final class Versions {
   private final SnapshotJob snapshots;
   private final BackendCommits commits;
   private final long memberId;
-  private final MembershipLog log;
-  private final Runnable published;
-  private final Runnable ready;
+  private final Readiness readiness;
   /// What reading the log takes, by the entry that takes it.
   private final TreeMap<Long, Version> logNeeds = new TreeMap<>();
-  private boolean isPublished;
-  private boolean isReady;
   private boolean leads;
   private boolean proposing;
   private String storageTrouble = "";
   private String clusterTrouble = "";
   private volatile @Nullable Version storage;
 
-  /// @param published runs once, on the apply loop, when the member has applied the publication of its name and URLs
-  /// @param ready runs once, on the apply loop, when the cluster knows this member's name and URLs, and its own version
   public Versions(
-      Failpoints failpoints,
       MemberConfig config,
       ApplyLoop applyLoop,
       StateMachine machine,
@@ -75,10 +63,7 @@ public final class Versions {
       SnapshotJob snapshots,
       BackendCommits commits,
       long memberId,
-      MembershipLog log,
-      Runnable published,
-      Runnable ready) {
-    this.failpoints = failpoints;
+      Readiness readiness) {
     this.config = config;
     this.applyLoop = applyLoop;
     this.machine = machine;
@@ -87,9 +72,7 @@ public final class Versions {
     this.snapshots = snapshots;
     this.commits = commits;
     this.memberId = memberId;
-    this.log = log;
-    this.published = published;
-    this.ready = ready;
+    this.readiness = readiness;
     this.storage = machine.schema().recorded();
   }
 
@@ -98,7 +81,7 @@ public final class Versions {
         .loop()
         .execute(
             () -> {
-              publish();
+              readiness.publish();
               monitor();
             });
   }
@@ -106,20 +89,6 @@ public final class Versions {
   /// The schema version the file records; null before it does. Any thread.
   public @Nullable Version storage() {
     return storage;
-  }
-
-  private void publish() {
-    failpoints.reach(Failpoint.BEFORE_PUBLISHING);
-    proposals.propose(
-        Login.MEMBER,
-        new Request.MemberAttributesSet(memberId, config.name(), config.advertised().client()),
-        outcome -> {
-          log.published(config);
-          isPublished = true;
-          published.run();
-          tellReady();
-        },
-        why -> applyLoop.loop().schedule(RETRY_NANOS, this::publish));
   }
 
   private void monitor() {
@@ -139,23 +108,15 @@ public final class Versions {
     proposeClusterVersion();
   }
 
-  /// A member serves once the cluster knows it and has a version to speak.
-  private void tellReady() {
-    if (isPublished && !isReady && machine.membership().clusterVersion() != null) {
-      isReady = true;
-      ready.run();
-    }
-  }
-
   /// A snapshot from the leader brought another file.
   public void replaced() {
     storage = machine.schema().recorded();
-    tellReady();
+    readiness.replaced();
     migrate();
   }
 
   public void handle(Effect.ClusterVersionChanged change) {
-    tellReady();
+    readiness.check();
     LOG.atInfo().addKeyValue("cluster-version", minor(change.view())).log("cluster version is updated");
     migrate();
   }

@@ -95,7 +95,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   /// Sends the state as it is by then to a member that needs more than the log still has.
   @FunctionalInterface
   public interface SnapshotSender {
-    /// @param failed runs, on any loop, when there is nothing to be sent
+    /// @param failed runs, on any loop, when there is nothing to be sent, or the transfer has stayed silent
     void send(Message.InstallSnapshot message, Runnable failed);
   }
 

@@ -6,12 +6,15 @@ import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.Memberships;
 import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.peer.SnapshotTransfer;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.Snapshot;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.state.membership.MembershipView;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +27,6 @@ import org.slf4j.LoggerFactory;
 /// receiver would need the next one at once.
 public final class SnapshotSending implements RaftLoop.SnapshotSender {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSending.class);
-  private static final int UNDERWAY_MAX = 16;
 
   /// What a receiver has to take the snapshot in and ask for what follows.
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -35,7 +37,8 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
   private final BackendLoop backendLoop;
   private final BackendCommits commits;
   private final PeerLinks links;
-  private int underway;
+  /// By receiver. Raft waits for one snapshot per member, so a new request replaces the one before.
+  private final Map<Long, OutgoingSnapshot> underway = new TreeMap<>();
   private long graceEndsNanos;
 
   public SnapshotSending(
@@ -59,11 +62,11 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
   public void send(Message.InstallSnapshot asked, Runnable failed) {
     applyLoop.whenSettled(
         (index, term) -> {
-          if (underway >= UNDERWAY_MAX || index < asked.snapshot().index()) {
+          if (index < asked.snapshot().index()) {
             failed.run();
             return;
           }
-          underway++;
+          OutgoingSnapshot outgoing = track(asked.to(), failed);
           MembershipView members = machine.membership().view();
           // after a restart the state is ahead of the index until the log is replayed. Its own index is what the snapshot
           // must say: who starts from it would find a database ahead of its log. And to wait for the replay may be to wait
@@ -75,39 +78,64 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
                   : snapshot(members, index, term);
           commits.commit();
           var message = new Message.InstallSnapshot(asked.to(), asked.from(), asked.term(), snapshot);
-          backendLoop.openSnapshot(database -> handOver(message, database));
+          backendLoop.openSnapshot(database -> handOver(message, database, outgoing));
         });
   }
 
-  private void handOver(Message.InstallSnapshot message, BackendSnapshot database) {
+  private OutgoingSnapshot track(long receiver, Runnable failed) {
+    end(receiver);
+    Runnable onSilence =
+        () -> {
+          end(receiver);
+          failed.run();
+        };
+    OutgoingSnapshot outgoing = new OutgoingSnapshot(applyLoop.loop(), links, receiver, onSilence);
+    underway.put(receiver, outgoing);
+    return outgoing;
+  }
+
+  private void end(long receiver) {
+    OutgoingSnapshot outgoing = underway.remove(receiver);
+    if (outgoing != null) {
+      outgoing.end();
+    }
+  }
+
+  /// On the backend loop.
+  private void handOver(Message.InstallSnapshot message, BackendSnapshot database, OutgoingSnapshot outgoing) {
+    long sizeBytes = database.sizeBytes();
     LOG.atInfo()
         .addKeyValue("from", MemberIds.toHex(message.from()))
         .addKeyValue("to", MemberIds.toHex(message.to()))
-        .addKeyValue("bytes", database.sizeBytes())
-        .addKeyValue("size", ByteSize.text(database.sizeBytes()))
+        .addKeyValue("bytes", sizeBytes)
+        .addKeyValue("size", ByteSize.text(sizeBytes))
         .log("sending merged snapshot");
-    links.sendSnapshot(message, database);
+    SnapshotTransfer transfer = links.sendSnapshot(message, database);
+    applyLoop.loop().execute(() -> outgoing.begun(transfer, sizeBytes));
   }
 
   private static Snapshot snapshot(MembershipView members, long index, long term) {
     return new Snapshot(Memberships.v2Document(members, index), Memberships.confState(members), index, term);
   }
 
-  /// One has arrived, or failed. Any thread.
-  public void ended(boolean success) {
+  /// The snapshot for `receiver` has arrived, or failed. Any thread.
+  ///
+  /// @param tellRaft runs once the snapshot is no longer tracked, so that Raft never waits for an untracked snapshot
+  public void ended(long receiver, boolean success, Runnable tellRaft) {
     applyLoop
         .loop()
         .execute(
             () -> {
-              underway--;
+              end(receiver);
               if (success) {
                 graceEndsNanos = world.clock().nanos() + GRACE_NANOS;
               }
+              tellRaft.run();
             });
   }
 
   /// Whether the log, about to be pruned, must keep what it has. On the apply loop.
   public boolean holdsLog() {
-    return underway > 0 || graceEndsNanos - world.clock().nanos() > 0;
+    return !underway.isEmpty() || graceEndsNanos - world.clock().nanos() > 0;
   }
 }

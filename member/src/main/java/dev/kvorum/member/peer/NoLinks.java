@@ -33,12 +33,13 @@ final class NoLinks implements PeerLinks {
   }
 
   @Override
-  public void sendSnapshot(Message.InstallSnapshot message, BackendSnapshot database) {
+  public SnapshotTransfer sendSnapshot(Message.InstallSnapshot message, BackendSnapshot database) {
     try (database) {
       local().snapshotSent(message.to(), false);
     } catch (IOException e) {
       throw new UncheckedIOException("a file that was only read", e);
     }
+    return SnapshotTransfer.NONE;
   }
 
   @Override

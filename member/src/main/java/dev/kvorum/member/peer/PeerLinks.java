@@ -32,8 +32,8 @@ public interface PeerLinks {
   void send(Message message);
 
   /// Sends a snapshot with the whole database, and closes `database`. How it went is told to
-  /// [PeerService#snapshotSent].
-  void sendSnapshot(Message.InstallSnapshot message, BackendSnapshot database);
+  /// [PeerService#snapshotSent]. A transfer into a silent connection may never be reported: the caller cancels it.
+  SnapshotTransfer sendSnapshot(Message.InstallSnapshot message, BackendSnapshot database);
 
   /// Since when, on the member's clock, `member` has been within reach without a break, or [#INACTIVE].
   long activeSinceNanos(long member);

@@ -8,6 +8,7 @@ import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.peer.PeerService;
+import dev.kvorum.member.peer.SnapshotTransfer;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.state.membership.ClusterMember;
@@ -49,7 +50,9 @@ class StrictReconfigTest {
     public void send(Message message) {}
 
     @Override
-    public void sendSnapshot(Message.InstallSnapshot message, BackendSnapshot database) {}
+    public SnapshotTransfer sendSnapshot(Message.InstallSnapshot message, BackendSnapshot database) {
+      return SnapshotTransfer.NONE;
+    }
 
     @Override
     public long activeSinceNanos(long member) {

@@ -188,6 +188,8 @@ final class DatabaseFile {
       work.run();
     } catch (IOException e) {
       failure = e;
+    } catch (RuntimeException e) {
+      failure = new IOException(e.toString(), e); // etcd would wait for an answer without a deadline
     }
     IOException why = failure;
     try {

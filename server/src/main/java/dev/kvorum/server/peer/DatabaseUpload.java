@@ -2,12 +2,14 @@ package dev.kvorum.server.peer;
 
 import dev.kvorum.env.ByteSize;
 import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.member.peer.SnapshotTransfer;
 import dev.kvorum.raft.Message;
 import dev.kvorum.server.http.HttpStream;
 import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.state.membership.MemberIds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -15,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,8 +26,8 @@ import org.slf4j.spi.LoggingEventBuilder;
 /// A snapshot on its way to another member: its message, and the whole database behind it.
 ///
 /// Owned by the client's loop. The file is read elsewhere, piece by piece, and each only once the connection has taken
-/// the one before.
-final class DatabaseUpload {
+/// the one before. Once the connection stands, the only deadline is the member's, which watches [#sentBytes].
+final class DatabaseUpload implements SnapshotTransfer {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseUpload.class);
 
   /// Each passes through three threads, which takes longer than to read it on a busy machine.
@@ -32,11 +35,8 @@ final class DatabaseUpload {
 
   private static final int ANSWER_BYTES_MAX = 64 << 10;
 
-  /// For the other side to take anything: the disk that it goes to may stand still for longer than links do.
-  private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-  /// For the other side to sync what it has received.
-  private static final long ANSWER_NANOS = TimeUnit.MINUTES.toNanos(5);
+  /// A piece is written in parts of this size, so that a slow link shows progress often.
+  private static final int PART_BYTES = 64 << 10;
 
   /// It is called slow after this, or after what it would take at [#FAIR_BYTES_A_SECOND] if that is longer. As etcd.
   private static final long SLOW_SECONDS_MIN = 30;
@@ -50,9 +50,13 @@ final class DatabaseUpload {
   private final PeerClient client;
   private final String remote;
   private final long sizeBytes;
+  private final AtomicLong sentBytes = new AtomicLong();
   private final long begunNanos = System.nanoTime();
   private CompletableFuture<ByteBuf> reading = CompletableFuture.completedFuture(null);
   private Future<?> warnings = CompletableFuture.completedFuture(null);
+  private final CompletableFuture<Void> canceled = new CompletableFuture<>();
+  /// What the connection has not taken yet of the piece that was read last.
+  private ByteBuf unsent = Unpooled.EMPTY_BUFFER;
   private boolean over;
 
   /// @param database closed by this
@@ -79,11 +83,29 @@ final class DatabaseUpload {
     local.metrics().snapshotSendsInflight.labels(remote).increment();
     PeerRequest request =
         PeerRequest.upload(urls.pick(), "/raft/snapshot", "application/octet-stream").with(local.introduction());
-    PeerClient.Deadlines deadlines =
-        new PeerClient.Deadlines(local.settings().dialNanos(), STALL_NANOS, ANSWER_NANOS);
-    client
-        .ask(request, deadlines, ANSWER_BYTES_MAX, this::send)
-        .whenComplete((answer, failure) -> end(request, answer, failure));
+    PeerClient.Deadlines deadlines = PeerClient.Deadlines.ofDial(local.settings().dialNanos());
+    CompletableFuture<PeerAnswer> answer = client.ask(request, deadlines, ANSWER_BYTES_MAX, this::send);
+    answer.whenComplete((whole, failure) -> onLoop(() -> end(request, whole, failure)));
+    canceled.thenRun(() -> onLoop(() -> answer.completeExceptionally(new IOException("the transfer was canceled"))));
+  }
+
+  /// Once the loop has ended, nothing else uses this upload, and the database must still be closed.
+  private void onLoop(Runnable task) {
+    try {
+      client.loop().execute(task);
+    } catch (RejectedExecutionException stopped) {
+      task.run();
+    }
+  }
+
+  @Override
+  public long sentBytes() {
+    return sentBytes.get();
+  }
+
+  @Override
+  public void cancel() {
+    canceled.complete(null);
   }
 
   private void warnSlow() {
@@ -115,15 +137,35 @@ final class DatabaseUpload {
           if (failure != null) {
             describe(LOG.atWarn()).addKeyValue("error", failure.getMessage()).log("failed to read database snapshot");
             body.cut();
-          } else if (piece.isReadable()) {
-            body.write(piece);
-            body.whenWritable(() -> sendNext(body));
+          } else if (piece.isReadable() && !over) {
+            unsent = piece;
+            sendParts(body);
           } else {
             piece.release();
             body.end();
           }
         },
         client.loop());
+  }
+
+  private void sendParts(HttpStream body) {
+    while (unsent.isReadable() && body.isWritable()) {
+      int length = Math.min(PART_BYTES, unsent.readableBytes());
+      body.write(unsent.readRetainedSlice(length));
+      body.flush();
+      sentBytes.addAndGet(length);
+    }
+    if (unsent.isReadable()) {
+      body.whenWritable(() -> sendParts(body));
+    } else {
+      releaseUnsent();
+      body.whenWritable(() -> sendNext(body));
+    }
+  }
+
+  private void releaseUnsent() {
+    unsent.release();
+    unsent = Unpooled.EMPTY_BUFFER;
   }
 
   /// On a worker. @return empty at the end of the file
@@ -140,6 +182,7 @@ final class DatabaseUpload {
 
   private void end(PeerRequest request, @Nullable PeerAnswer answer, @Nullable Throwable failure) {
     over = true;
+    releaseUnsent();
     warnings.cancel(false);
     reading.whenComplete((piece, broken) -> close());
     EtcdMetrics metrics = local.metrics();
@@ -150,7 +193,7 @@ final class DatabaseUpload {
       metrics.snapshotsSent.labels(remote).increment();
       metrics.snapshotSendDuration.labels(remote).observeNanos(System.nanoTime() - begunNanos);
       describe(LOG.atInfo()).log("sent database snapshot");
-      local.snapshotSent(message.to(), true);
+      report(true);
       return;
     }
     Throwable why = answer != null ? PostOutcome.failure(answer, request) : failure;
@@ -162,9 +205,15 @@ final class DatabaseUpload {
     metrics.peerSentFailures.labels(remote).increment();
     metrics.snapshotSendFailures.labels(remote).increment();
     local.unreachable(message.to());
-    local.snapshotSent(message.to(), false);
+    report(false);
     if (answer != null && PostOutcome.of(answer) == PostOutcome.REMOVED) {
       local.removed();
+    }
+  }
+
+  private void report(boolean success) {
+    if (!canceled.isDone()) {
+      local.snapshotSent(message.to(), success);
     }
   }
 

@@ -9,6 +9,7 @@ import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.peer.PeerService;
+import dev.kvorum.member.peer.SnapshotTransfer;
 import dev.kvorum.raft.Message;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.http.HttpAnswer;
@@ -211,17 +212,21 @@ public final class HttpLinks implements PeerLinks {
   }
 
   @Override
-  public void sendSnapshot(Message.InstallSnapshot message, BackendSnapshot database) {
+  public SnapshotTransfer sendSnapshot(Message.InstallSnapshot message, BackendSnapshot database) {
     PeerLink link = links.get(message.to());
     if (link != null) {
-      link.sendSnapshot(message, database);
-      return;
+      return link.sendSnapshot(message, database);
     }
+    LOG.atWarn()
+        .addKeyValue("remote-peer-id", MemberIds.toHex(message.to()))
+        .addKeyValue("error", "no usable peer URL is known")
+        .log("failed to send database snapshot");
     try (database) {
       local().snapshotSent(message.to(), false);
     } catch (IOException e) {
       LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to close a database that nobody is sent");
     }
+    return SnapshotTransfer.NONE;
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.kvorum.api.GrpcCode;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.metrics.Counter;
 import dev.kvorum.member.peer.PeerQuestion;
+import dev.kvorum.member.peer.SnapshotTransfer;
 import dev.kvorum.raft.Message;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.http.HttpStream;
@@ -171,8 +172,10 @@ final class PeerLink {
 
   // ---- Databases and questions
 
-  void sendSnapshot(Message.InstallSnapshot message, BackendSnapshot database) {
-    new DatabaseUpload(local, message, database, urls, status, client).begin();
+  SnapshotTransfer sendSnapshot(Message.InstallSnapshot message, BackendSnapshot database) {
+    DatabaseUpload upload = new DatabaseUpload(local, message, database, urls, status, client);
+    upload.begin();
+    return upload;
   }
 
   <A> void ask(PeerQuestion<A> question, long timeoutNanos, Reply<A> reply) {

@@ -8,6 +8,7 @@ import dev.kvorum.env.RealWorld;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.peer.SnapshotTransfer;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.Snapshot;
@@ -27,6 +28,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,9 +77,9 @@ class DatabaseUploadTest {
     state.close();
   }
 
-  private void sendDatabase() {
+  private SnapshotTransfer sendDatabase() {
     Snapshot snapshot = new Snapshot(Bytes.EMPTY, ConfState.of(List.of(SELF, PEER), List.of()), 1, 1);
-    links.sendSnapshot(new Message.InstallSnapshot(PEER, SELF, 1, snapshot), state.backend().openSnapshot());
+    return links.sendSnapshot(new Message.InstallSnapshot(PEER, SELF, 1, snapshot), state.backend().openSnapshot());
   }
 
   private static void readBody(HttpExchange exchange, Runnable then) {
@@ -114,5 +116,25 @@ class DatabaseUploadTest {
     sendDatabase();
 
     assertThat(member.snapshotsSent.poll(DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
+  }
+
+  @Test
+  void aCanceledTransferClosesItsDatabaseAndIsNotReported() throws Exception {
+    CountDownLatch received = new CountDownLatch(1);
+    other.serve(
+        exchange -> {
+          if (!exchange.query().isGet()) {
+            readBody(exchange, received::countDown);
+          }
+        });
+    int readsBefore = state.backend().openReads();
+    SnapshotTransfer transfer = sendDatabase();
+    assertThat(received.await(DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
+    assertThat(transfer.sentBytes()).isPositive();
+
+    transfer.cancel();
+
+    TestServer.await("the database is closed", () -> state.backend().openReads() == readsBefore);
+    assertThat(member.snapshotsSent).isEmpty();
   }
 }

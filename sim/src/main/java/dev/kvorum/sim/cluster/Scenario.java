@@ -93,6 +93,7 @@ public record Scenario(
   /// @param leaseCheckpoint whether leaders tell the others how much time leases have left
   /// @param longLeases a story of many minutes with leases of more than the five that are between two checkpoints
   /// @param hearsLate whether members hear everything late, and after a pause all at once
+  /// @param silentCrashes whether members crash while the connections to them stay open and silent
   public record Extras(
       boolean backsUp,
       boolean movesLeader,
@@ -105,7 +106,8 @@ public record Scenario(
       boolean strikes,
       boolean leaseCheckpoint,
       boolean longLeases,
-      boolean hearsLate) {
+      boolean hearsLate,
+      boolean silentCrashes) {
     public static final long QUOTA_NONE = 2L << 30;
 
     public boolean hasQuota() {
@@ -133,7 +135,8 @@ public record Scenario(
           strikes,
           longLeases || random.nextInt(4) == 0,
           longLeases,
-          members > 2 && random.nextInt(3) == 0);
+          members > 2 && random.nextInt(3) == 0,
+          members > 1 && random.nextInt(leavesBehind ? 3 : 6) == 0 && !longLeases);
     }
   }
 

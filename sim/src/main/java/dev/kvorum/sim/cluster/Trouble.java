@@ -51,6 +51,9 @@ public final class Trouble {
       if (cluster.scenario().extras().hearsLate()) {
         hearLate();
       }
+      if (cluster.scenario().extras().silentCrashes()) {
+        keepCrashingSilently();
+      }
     }
   }
 
@@ -188,6 +191,33 @@ public final class Trouble {
       comeBack(node);
     }
     keepLeavingBehind();
+  }
+
+  /// One member after another crashes behind a relay that keeps its connections open. A member that is being sent a
+  /// database may be among them.
+  private void keepCrashingSilently() {
+    scheduler.after(
+        500_000_000L + random.nextLong(5_000_000_000L),
+        () -> {
+          if (!cluster.isHealing()) {
+            crashSilently(anyMember());
+            keepCrashingSilently();
+          }
+        });
+  }
+
+  private void crashSilently(Node node) {
+    if (cluster.damage().concerns(node)) {
+      return;
+    }
+    happened++;
+    cluster.network().silence(node.id());
+    if (random.nextInt(3) == 0) {
+      cluster.network().silenceNextDatabase(node.id());
+    }
+    node.kill();
+    comeBack(node);
+    scheduler.after(100_000_000L << random.nextInt(7), () -> cluster.network().rejoin(node.id()));
   }
 
   private Node anyMember() {

@@ -7,6 +7,7 @@ import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.peer.PeerService;
+import dev.kvorum.member.peer.SnapshotTransfer;
 import dev.kvorum.raft.Message;
 import dev.kvorum.sim.world.Scheduler;
 import dev.kvorum.sim.world.SimClock;
@@ -79,6 +80,10 @@ public final class SimLinks implements PeerLinks {
   public void send(Message message) {
     network.sent(message);
     long to = message.to();
+    if (network.isSilent(to)) {
+      trace("sends into a silent connection", message);
+      return;
+    }
     if (network.end(to) == null || network.isCut(self, to)) {
       trace("has nobody to send to", message);
       if (network.random().nextInt(4) == 0) {
@@ -123,7 +128,9 @@ public final class SimLinks implements PeerLinks {
   // ---- Databases
 
   @Override
-  public void sendSnapshot(Message.InstallSnapshot message, BackendSnapshot database) {
+  public SnapshotTransfer sendSnapshot(Message.InstallSnapshot message, BackendSnapshot database) {
+    Transfer transfer = new Transfer(message);
+    pending.add(message);
     scheduler.spawn(
         host,
         host.name() + "/snapshot",
@@ -136,16 +143,41 @@ public final class SimLinks implements PeerLinks {
             }
           } catch (IOException e) {
             trace("cannot read its database", message);
-            ifUp(() -> service().snapshotSent(message.to(), false));
+            sent(message, false);
             return;
           }
           trace("sends its database", message);
-          pending.add(message);
-          scheduler.after(network.delay(), () -> arrive(message, chunks));
+          scheduler.after(network.delay(), () -> arrive(transfer, chunks));
         });
+    return transfer;
   }
 
-  private void arrive(Message.InstallSnapshot message, List<byte[]> chunks) {
+  /// A canceled transfer is not reported, but may still arrive.
+  private final class Transfer implements SnapshotTransfer {
+    private final Message.InstallSnapshot message;
+    private long sentBytes;
+
+    Transfer(Message.InstallSnapshot message) {
+      this.message = message;
+    }
+
+    @Override
+    public long sentBytes() {
+      return sentBytes;
+    }
+
+    @Override
+    public void cancel() {
+      vanish(message);
+    }
+  }
+
+  private void arrive(Transfer transfer, List<byte[]> chunks) {
+    Message.InstallSnapshot message = transfer.message;
+    if (network.swallowsDatabase(message.to())) {
+      vanish(message);
+      return;
+    }
     SimLinks end = network.end(message.to());
     if (end == null || !network.connects(self, message.to())) {
       sent(message, false);
@@ -167,7 +199,7 @@ public final class SimLinks implements PeerLinks {
           if (unheard && !held) {
             scheduler.sleep(network.random().nextLong(UNHEARD_LATE_NANOS));
           }
-          boolean kept = end.receive(message, chunks, breaksAt, () -> isUp() && network.connects(self, end.self));
+          boolean kept = end.receive(transfer, chunks, breaksAt, () -> isUp() && network.connects(self, end.self));
           end.trace(kept ? "has received a database" : "has lost a database on its way", message);
           if (kept && held) {
             end.holdBack(message);
@@ -219,8 +251,8 @@ public final class SimLinks implements PeerLinks {
   }
 
   private boolean receive(
-      Message.InstallSnapshot message, List<byte[]> chunks, int breaksAt, java.util.function.BooleanSupplier connected) {
-    try (SnapStore.Receipt receipt = service().receiveDatabase(message.snapshot().index())) {
+      Transfer transfer, List<byte[]> chunks, int breaksAt, java.util.function.BooleanSupplier connected) {
+    try (SnapStore.Receipt receipt = service().receiveDatabase(transfer.message.snapshot().index())) {
       int number = 0;
       for (byte[] chunk : chunks) {
         scheduler.sleep(network.delay() / 4);
@@ -228,6 +260,7 @@ public final class SimLinks implements PeerLinks {
           return false;
         }
         receipt.write(ByteBuffer.wrap(chunk));
+        transfer.sentBytes += chunk.length;
       }
       if (number >= breaksAt) {
         return false;
@@ -240,7 +273,18 @@ public final class SimLinks implements PeerLinks {
     }
   }
 
+  /// The sender never hears how the transfer ended.
+  private void vanish(Message.InstallSnapshot message) {
+    if (pending.removeIf(one -> one == message)) {
+      trace("hears no more of its database", message);
+    }
+  }
+
   private void sent(Message.InstallSnapshot message, boolean success) {
+    if (network.isSilent(message.to())) {
+      vanish(message);
+      return;
+    }
     scheduler.after(
         network.delay(),
         () -> {
@@ -265,7 +309,7 @@ public final class SimLinks implements PeerLinks {
         scheduler.after(
             clock.simulated(timeoutNanos),
             () -> ifUp(() -> once.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "no answer in time"))));
-    if (network.end(member) == null || network.isCut(self, member)) {
+    if (!network.isSilent(member) && (network.end(member) == null || network.isCut(self, member))) {
       scheduler.after(
           network.delay(),
           () -> ifUp(() -> once.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "out of reach"))));

@@ -20,6 +20,8 @@ public final class SimNetwork {
   private final Map<Long, SimLinks> ends = new TreeMap<>();
   private final TreeSet<Pair> cuts = new TreeSet<>();
   private final Map<Long, Long> slow = new TreeMap<>();
+  private final TreeSet<Long> silent = new TreeSet<>();
+  private final TreeSet<Long> losingNextDatabase = new TreeSet<>();
   private final Map<Pair, Long> lastArrival = new TreeMap<>();
   private final Map<Pair, Long> sinceNanos = new TreeMap<>();
   private Weather weather = Weather.FAIR;
@@ -83,16 +85,40 @@ public final class SimNetwork {
     scheduler.trace().event(scheduler.now(), "network", "slows", member, nanos);
   }
 
+  /// Connections to `member` stay open and silent until it rejoins, as behind a relay. Messages and databases for it
+  /// vanish, and no sender is told of that or of the end of its process.
+  public void silence(long member) {
+    silent.add(member);
+    scheduler.trace().event(scheduler.now(), "network", "silences", member, 0);
+  }
+
+  /// The next database for `member` goes into a connection that is silent for ever, unless the network heals first.
+  public void silenceNextDatabase(long member) {
+    losingNextDatabase.add(member);
+  }
+
+  boolean isSilent(long member) {
+    return silent.contains(member);
+  }
+
+  /// Whether a database that is now sent to `member` vanishes.
+  boolean swallowsDatabase(long member) {
+    return isSilent(member) || losingNextDatabase.remove(member);
+  }
+
   /// Everybody hears `member` again, and in time.
   public void rejoin(long member) {
     cuts.removeIf(pair -> pair.from == member || pair.to == member);
     slow.remove(member);
+    silent.remove(member);
     scheduler.trace().event(scheduler.now(), "network", "has back", member, 0);
   }
 
   public void heal() {
     cuts.clear();
     slow.clear();
+    silent.clear();
+    losingNextDatabase.clear();
     scheduler.trace().event(scheduler.now(), "network", "heals", 0, 0);
   }
 
@@ -125,7 +151,7 @@ public final class SimNetwork {
 
   /// Whether both know each other, live, and nothing is cut between them.
   boolean connects(long a, long b) {
-    return end(a) != null && end(b) != null && !isCut(a, b) && !isCut(b, a);
+    return end(a) != null && end(b) != null && !isCut(a, b) && !isCut(b, a) && !isSilent(a) && !isSilent(b);
   }
 
   /// Since when the two have been in reach, in the world's time, or -1 when they are not.
@@ -140,6 +166,9 @@ public final class SimNetwork {
 
   /// The process of `member` has ended, and its machine goes on: those in reach notice, as the weather has it.
   public void ended(long member) {
+    if (isSilent(member)) {
+      return;
+    }
     for (SimLinks other : List.copyOf(ends.values())) {
       if (random.nextInt(1_000) >= weather.lossPerMille()) {
         scheduler.after(delay(), () -> other.foundEnded(member));
@@ -156,7 +185,7 @@ public final class SimNetwork {
   /// @param mayRepeat false for what no link may deliver twice: a forwarded proposal would be applied twice
   List<Long> arrivals(long from, long to, boolean mayRepeat) {
     List<Long> delays = new ArrayList<>();
-    if (isCut(from, to) || random.nextInt(1_000) < weather.lossPerMille()) {
+    if (isCut(from, to) || isSilent(to) || random.nextInt(1_000) < weather.lossPerMille()) {
       return delays;
     }
     boolean late = random.nextInt(1_000) < weather.reorderPerMille();

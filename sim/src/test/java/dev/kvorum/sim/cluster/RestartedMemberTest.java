@@ -7,7 +7,6 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.state.Request;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -57,16 +56,17 @@ class RestartedMemberTest {
     assertThat(stage.within(15 * SECOND, follower::isReady)).isTrue();
   }
 
-  /// The member never applies the entry with its attributes, because the database already covers that entry.
+  /// A proposal from before the database is lost, as here, or covered by the database. The member applies neither.
   @Test
-  void aMemberIsReadyAtOnceWhenTheDatabaseCoversItsPublication() {
+  void aMemberPublishesItselfAgainAsSoonAsItHasInstalledADatabase() {
     missWrites(120);
-
+    cluster.network().cut(follower.id(), leader.id());
     follower.start();
-    // its proposal leaves at once, and its rejection of the leader's entries only after the log loop's turn
-    Objects.requireNonNull(follower.host()).starve("log", SECOND);
+    stage.pass(SECOND);
 
-    assertThat(stage.within(3 * SECOND, follower::isReady)).isTrue();
+    cluster.network().heal();
+
+    assertThat(stage.within(2 * SECOND, follower::isReady)).isTrue();
     assertThat(installedDatabase).containsExactly(follower);
   }
 }

@@ -13,9 +13,15 @@ final class Scenarios {
   }
 
   static Scenario quiet(int members, boolean leaseCheckpoint) {
+    return quiet(members, leaseCheckpoint, 1_000, 100);
+  }
+
+  static Scenario quiet(int members, boolean leaseCheckpoint, long snapshotCount, long catchupEntries) {
     return new Scenario(
-        members, 0, 0, 0, 0, 3, 10, 0, true, false, false, 1_000, 100, 100_000_000, 1_000, 100, 1_000_000_000, 0,
-        LatentDisk.Speed.QUICK, Weather.FAIR, Scenario.Sizes.DEFAULT,
-        new Scenario.Extras(false, false, Scenario.Extras.QUOTA_NONE, false, false, false, false, true, false, leaseCheckpoint, false, false));
+        members, 0, 0, 0, 0, 3, 10, 0, true, false, false, snapshotCount, catchupEntries, 100_000_000, 1_000, 100,
+        1_000_000_000, 0, LatentDisk.Speed.QUICK, Weather.FAIR, Scenario.Sizes.DEFAULT,
+        new Scenario.Extras(
+            false, false, Scenario.Extras.QUOTA_NONE, false, false, false, false, true, false, leaseCheckpoint, false,
+            false, false));
   }
 }
