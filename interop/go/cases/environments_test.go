@@ -49,14 +49,15 @@ func TestEveryScriptOfNetworksPasses(t *testing.T) {
 func nameOf(script string) string { return strings.TrimSuffix(filepath.Base(script), ".sh") }
 
 // runIsolated gives a script its own network, with only loopback in it, because
-// the scripts use fixed ports.
+// the scripts use fixed ports. As in many containers, the host's name does not
+// resolve there.
 func runIsolated(t *testing.T, environment []string, script string, arguments ...string) {
 	t.Helper()
 	harness.Needs(t, "ip", "unshare")
 	harness.NeedsNamespaces(t)
 	command := []string{
 		"timeout", strconv.Itoa(int(patience.Seconds())), // ends the servers, too
-		"unshare", "--net", "sh", "-c", `ip link set lo up && exec bash "$@"`, "sh", script,
+		"unshare", "--net", "--uts", "sh", "-c", `ip link set lo up && hostname unlisted && exec bash "$@"`, "sh", script,
 	}
 	o := harness.Run(patience+time.Minute, "", environment, append(command, arguments...)...)
 	t.Log(strings.TrimSpace(o.Stdout + o.Stderr))

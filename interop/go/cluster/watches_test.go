@@ -20,7 +20,7 @@ import (
 const watchClients, watchesPerClient = 10, 5
 
 func TestNoWatchEndsOrMissesAnEventWhenLeadersAreKilled(t *testing.T) {
-	kills := harness.Count(t, "KVORUM_KILLS", 2, 100)
+	kills := harness.Count(t, "KVORUM_LEADER_KILLS", 2, 100)
 	members := harness.StartSubjects(t, 3)
 	java := harness.Launch(t, []string{
 		harness.Java(), "-XX:TieredStopAtLevel=1", "-cp", harness.Jar(), "testdata/Watches.java",

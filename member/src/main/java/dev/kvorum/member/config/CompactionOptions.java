@@ -7,8 +7,9 @@ import java.util.concurrent.TimeUnit;
 /// @param batchRevisions looked at in one go, which writes to the db wait for
 /// @param pauseNanos between two
 public record CompactionOptions(AutoCompaction auto, int batchRevisions, long pauseNanos) {
+  /// The batch is ten times etcd's, because it holds up no request here.
   public static final CompactionOptions DEFAULT =
-      new CompactionOptions(new AutoCompaction.Off(), 1_000, TimeUnit.MILLISECONDS.toNanos(10));
+      new CompactionOptions(new AutoCompaction.Off(), 10_000, TimeUnit.MILLISECONDS.toNanos(10));
 
   public CompactionOptions withAuto(AutoCompaction value) {
     return new CompactionOptions(value, batchRevisions, pauseNanos);

@@ -383,7 +383,7 @@ final class FlagTable {
     group("Features");
     add("corrupt-check-time", DURATION, "0s", "Time between comparisons of the members' data, 0 for none.");
     add("compact-hash-check-time", DURATION, "1m0s", "Time between comparisons of the members' compacted data.");
-    add("compaction-batch-limit", INT, "0", "Revisions examined in one step of a compaction.").shown("1000");
+    add("compaction-batch-limit", INT, "0", "Revisions examined in one step of a compaction.").shown("10000");
     add("compaction-sleep-interval", DURATION, "0s", "Pause between steps of a compaction.").shown("10ms");
     add("watch-progress-notify-interval", DURATION, "0s",
             "Time between progress notices on a quiet watch; at least 100ms.")

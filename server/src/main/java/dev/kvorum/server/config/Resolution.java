@@ -251,7 +251,7 @@ final class Resolution {
     return new Compaction(
         byRevision,
         retention(byRevision),
-        orElse("compaction-batch-limit", 1_000),
+        orElse("compaction-batch-limit", 10_000),
         orElse("compaction-sleep-interval", 10_000_000L));
   }
 
