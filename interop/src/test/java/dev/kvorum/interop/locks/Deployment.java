@@ -57,6 +57,9 @@ final class Deployment implements AutoCloseable {
       members.add(new Member("m" + i, "http://127.0.0.1:" + Ports.reserve(), "http://127.0.0.1:" + Ports.reserve()));
     }
     startMembers();
+  }
+
+  void startProxies() throws IOException {
     startProxy(Route.KVORUM_PROXY, Repository.server());
     startProxy(Route.ETCD_PROXY, realPrograms.resolve("etcd"));
     awaitService();
@@ -101,7 +104,7 @@ final class Deployment implements AutoCloseable {
         .start();
   }
 
-  private static ProcessBuilder builder(List<String> words) {
+  static ProcessBuilder builder(List<String> words) {
     ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
     builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD"));
     return builder;
@@ -116,7 +119,7 @@ final class Deployment implements AutoCloseable {
     return output;
   }
 
-  private String[] endpoints(Route route) {
+  String[] endpoints(Route route) {
     return route == Route.DIRECT
         ? members.stream().map(Member::clientUrl).toArray(String[]::new)
         : new String[] {proxyAddresses.get(route)};
@@ -178,6 +181,10 @@ final class Deployment implements AutoCloseable {
       words.addAll(identity(member));
       run(words.toArray(String[]::new));
     }
+    restartMembers();
+  }
+
+  void restartMembers() throws IOException {
     kill(memberProcesses);
     memberProcesses.clear();
     startMembers();

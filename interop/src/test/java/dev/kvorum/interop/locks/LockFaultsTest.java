@@ -97,6 +97,7 @@ class LockFaultsTest {
 
   private void start(Deployment deployment, int members) throws Exception {
     deployment.start(members);
+    deployment.startProxies();
     for (Route route : Route.values()) {
       clients.put(route, deployment.connect(route));
     }

@@ -1,4 +1,4 @@
-/// Locks and elections of Kvorum's Java client against real processes: both servers, both gRPC proxies, and faults.
+/// Locks, elections and watches of Kvorum's Java client and `etcdctl`, against faults of real processes.
 @NullMarked
 package dev.kvorum.interop.locks;
 
