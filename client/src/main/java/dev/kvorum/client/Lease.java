@@ -234,7 +234,7 @@ public final class Lease implements AutoCloseable {
     // A member without a leader refuses the renewal at once.
     CallOptions options = new CallOptions(Duration.ofNanos(tryNanos), Map.of("hasleader", "true"));
     requests
-        .send(KeepAlive.METHOD, Leases.idAlone(id), options)
+        .send(LeaseRenewal.METHOD, Leases.idAlone(id), options)
         .whenComplete((answer, failure) -> hear(askedNanos, answer, failure));
   }
 

@@ -67,7 +67,7 @@ public final class Leases {
         requests.await(
             Request.of(
                 Effect.REPEATABLE,
-                KeepAlive.METHOD,
+                LeaseRenewal.METHOD,
                 idAlone(id),
                 in -> Duration.ofSeconds(Counts.read(in).ttl)));
     if (left.isNegative() || left.isZero()) {

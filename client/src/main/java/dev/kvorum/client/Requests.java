@@ -99,8 +99,8 @@ record Requests(
     if (isClosed.get()) {
       return CompletableFuture.failedFuture(new CallException(GrpcCode.CANCELED, CLOSED, false));
     }
-    return method.equals(KeepAlive.METHOD)
-        ? KeepAlive.ask(calls, timer, message, options)
+    return method.equals(LeaseRenewal.METHOD)
+        ? LeaseRenewal.ask(calls, timer, message, options)
         : calls.ask(method, message, options);
   }
 

@@ -88,7 +88,7 @@ final class ScriptedCalls implements Calls {
   @Override
   public CallStream open(String method, CallOptions options) {
     ScriptedStream stream = new ScriptedStream();
-    if (method.equals(KeepAlive.METHOD)) {
+    if (method.equals(LeaseRenewal.METHOD)) {
       stream.answerOnce(nextEnding(method));
       return stream;
     }

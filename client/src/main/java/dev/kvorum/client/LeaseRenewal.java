@@ -10,11 +10,11 @@ import java.util.concurrent.CompletableFuture;
 
 /// One renewal of a lease, on a stream of its own. The stream stays open until the response has arrived, because etcd's
 /// `grpc-proxy` drops the renewal when the client half-closes the stream.
-final class KeepAlive {
+final class LeaseRenewal {
   static final String METHOD = "etcdserverpb.Lease/LeaseKeepAlive";
   private static final Duration END_TIMEOUT = Duration.ofMillis(100);
 
-  private KeepAlive() {}
+  private LeaseRenewal() {}
 
   /// Like [Calls#ask].
   ///
