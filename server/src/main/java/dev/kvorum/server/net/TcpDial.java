@@ -1,7 +1,6 @@
 package dev.kvorum.server.net;
 
 import dev.kvorum.api.net.Addresses;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;

@@ -1,5 +1,6 @@
 package dev.kvorum.server.peer;
 
+import dev.kvorum.api.net.HttpProxy;
 import dev.kvorum.server.config.GoUrl;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.util.NetUtil;
@@ -8,6 +9,7 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// Why another member could not be reached, in the words operators of etcd search for.
 final class DialFailure {
@@ -32,8 +34,15 @@ final class DialFailure {
         && String.valueOf(failure.getMessage()).endsWith("connection refused");
   }
 
-  static IOException noSuchHost(GoUrl member, Throwable why) {
-    return new IOException("dial tcp: lookup " + member.host() + ": no such host", why);
+  static IOException noSuchHost(String host, Throwable why) {
+    return new IOException("dial tcp: lookup " + host + ": no such host", why);
+  }
+
+  /// Marks a failure on the way to a proxy, which tells nothing about the member and is never [#isRefusal].
+  ///
+  /// @param proxy null if the member was dialled directly
+  static IOException through(@Nullable HttpProxy proxy, IOException failure) {
+    return proxy == null ? failure : new IOException("proxyconnect tcp: " + proxy + ": " + failure.getMessage());
   }
 
   static IOException timeout(GoUrl member) {

@@ -1,5 +1,6 @@
 package dev.kvorum.server.peer;
 
+import dev.kvorum.api.net.HttpProxy;
 import dev.kvorum.api.tls.TlsFailure;
 import dev.kvorum.env.Cancellable;
 import dev.kvorum.server.config.GoPath;
@@ -7,6 +8,8 @@ import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ValueException;
 import dev.kvorum.server.http.HttpStream;
 import dev.kvorum.server.net.HostNames;
+import dev.kvorum.server.net.ProxyRoute;
+import dev.kvorum.server.net.TcpDial;
 import dev.kvorum.server.tls.ClientTls;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -36,7 +39,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Asks other members over HTTP/1.1.
@@ -235,31 +237,37 @@ public final class PeerClient implements AutoCloseable {
 
     private void dial(GoUrl member) {
       if (!member.isUnix()) {
-        names.addressesOf(member.host()).addListener(this::found);
+        dialPort(member);
         return;
       }
       try {
-        connect(List.of(UnixDomainSocketAddress.of(GoPath.of(member.address()))), 0);
+        connect(List.of(UnixDomainSocketAddress.of(GoPath.of(member.address()))), null);
       } catch (ValueException e) {
         fail(new IOException("dial unix: " + e.getMessage(), e));
       }
     }
 
-    private void found(Future<? super InetAddress[]> lookup) {
+    private void dialPort(GoUrl member) {
+      int port = member.port().matches("[0-9]{1,5}") ? Integer.parseInt(member.port()) : -1;
+      HttpProxy proxy = HttpProxy.forHttp(System.getenv(), member.isSecure(), member.host(), port);
+      String host = proxy == null ? member.host() : proxy.host();
+      names.addressesOf(host).addListener(lookup -> found(lookup, host, proxy == null ? port : proxy.port(), proxy));
+    }
+
+    private void found(Future<? super InetAddress[]> lookup, String host, int port, @Nullable HttpProxy proxy) {
       if (!lookup.isSuccess()) {
-        fail(DialFailure.noSuchHost(request.member(), lookup.cause()));
+        fail(DialFailure.through(proxy, DialFailure.noSuchHost(host, lookup.cause())));
         return;
       }
       try {
-        int port = Integer.parseInt(request.member().port());
-        connect(Stream.of((InetAddress[]) lookup.getNow()).map(host -> new InetSocketAddress(host, port)).toList(), 0);
+        connect(TcpDial.order((InetAddress[]) lookup.getNow(), port), proxy);
       } catch (IllegalArgumentException e) {
         fail(new IOException("dial tcp: address " + request.member().port() + ": invalid port", e));
       }
     }
 
-    /// Tries one address after another; none takes the time of those behind it.
-    private void connect(List<? extends SocketAddress> addresses, int at) {
+    /// @param proxy whose addresses these are; null if they are the member's
+    private void connect(List<? extends SocketAddress> addresses, @Nullable HttpProxy proxy) {
       if (over) {
         return;
       }
@@ -267,24 +275,39 @@ public final class PeerClient implements AutoCloseable {
         fail(new IOException(STOPPING));
         return;
       }
-      SocketAddress address = addresses.get(at);
+      TcpDial.connect(loop, addresses, this::attempt)
+          .addListener(
+              done -> {
+                if (!done.isSuccess()) {
+                  fail(DialFailure.through(proxy, DialFailure.of(addresses.getFirst(), done.cause())));
+                } else if (proxy == null) {
+                  secure((Channel) done.getNow());
+                } else {
+                  route((Channel) done.getNow(), proxy);
+                }
+              });
+    }
+
+    private ChannelFuture attempt(SocketAddress address) {
       boolean isPort = address instanceof InetSocketAddress;
-      long shareMillis = TimeUnit.NANOSECONDS.toMillis(deadlines.dialNanos() / addresses.size());
-      ChannelFuture connecting =
-          new Bootstrap()
-              .group(loop)
-              .channel(isPort ? NioSocketChannel.class : NioDomainSocketChannel.class)
-              .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.clamp(shareMillis, 1, Integer.MAX_VALUE))
-              .handler(new Wiring())
-              .connect(address, isPort && dialling.from() != null ? new InetSocketAddress(dialling.from(), 0) : null);
-      connecting.addListener(
+      long millis = TimeUnit.NANOSECONDS.toMillis(deadlines.dialNanos());
+      return new Bootstrap()
+          .group(loop)
+          .channel(isPort ? NioSocketChannel.class : NioDomainSocketChannel.class)
+          .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.clamp(millis, 1, Integer.MAX_VALUE))
+          .handler(new Wiring())
+          .connect(address, isPort && dialling.from() != null ? new InetSocketAddress(dialling.from(), 0) : null);
+    }
+
+    private void route(Channel channel, HttpProxy proxy) {
+      GoUrl member = request.member();
+      Future<Channel> opening = ProxyRoute.open(channel, proxy, member.address(), member.isSecure());
+      opening.addListener(
           done -> {
             if (done.isSuccess()) {
-              secure(connecting.channel());
-            } else if (at + 1 < addresses.size()) {
-              connect(addresses, at + 1);
+              secure(channel);
             } else {
-              fail(DialFailure.of(address, done.cause()));
+              fail(DialFailure.through(proxy, new IOException(done.cause().getMessage(), done.cause())));
             }
           });
     }

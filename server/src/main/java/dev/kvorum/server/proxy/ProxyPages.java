@@ -2,6 +2,9 @@ package dev.kvorum.server.proxy;
 
 import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
+import dev.kvorum.api.net.Addresses;
+import dev.kvorum.api.net.HttpProxy;
+import dev.kvorum.api.net.NameCache;
 import dev.kvorum.member.metrics.MetricsRegistry;
 import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpExchange;
@@ -9,13 +12,19 @@ import dev.kvorum.server.http.HttpHandler;
 import dev.kvorum.server.metrics.MetricsPage;
 import io.grpc.Status;
 import io.netty.handler.ssl.JdkSslContext;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// What a proxy shows to who watches it: whether the cluster answers through it, a member's figures, and its own.
 final class ProxyPages implements HttpHandler {
@@ -54,22 +63,27 @@ final class ProxyPages implements HttpHandler {
 
   /// Answers with the metrics of `member`.
   private void scrape(Way member, HttpExchange exchange) {
-    if (member.place() == null) {
+    Endpoint place = member.place();
+    if (place == null) {
       exchange.answer(HttpAnswer.error(500, "no metrics by a unix socket; the proxy's are at /proxy/metrics"));
       return;
     }
-    String scheme = member.tls() == null ? "http://" : "https://";
-    HttpRequest request = HttpRequest.newBuilder(URI.create(scheme + member.place() + "/metrics")).build();
+    boolean secure = member.tls() != null;
+    HttpProxy proxy = HttpProxy.forHttp(System.getenv(), secure, place.host(), place.port());
     HttpClient.Builder settings = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
     if (member.tls() instanceof JdkSslContext tls) {
       settings.sslContext(tls.context());
+    }
+    if (proxy != null) {
+      settings.proxy(ProxySelector.of(InetSocketAddress.createUnresolved(proxy.host(), proxy.port())));
     }
     if (!scrapes.tryAcquire()) {
       exchange.answer(HttpAnswer.error(503, "too many scrapes at once"));
       return;
     }
     HttpClient client = settings.build();
-    client.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray())
+    CompletableFuture.supplyAsync(() -> request(place, secure, proxy), Thread.ofPlatform().daemon()::start)
+        .thenCompose(request -> client.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray()))
         .thenApply(page -> HttpAnswer.of(page.statusCode(), MetricsPage.CONTENT_TYPE, page.body()))
         .orTimeout(SCRAPE_SECONDS, TimeUnit.SECONDS)
         .exceptionally(_ -> HttpAnswer.error(500, "no metrics from " + member.place()))
@@ -79,6 +93,23 @@ final class ProxyPages implements HttpHandler {
               scrapes.release();
               exchange.answer(answer);
             });
+  }
+
+  /// May block. The JDK's client refuses a name with an underscore or a trailing dot, so it gets the address of such a
+  /// name. The certificate is still checked against the name.
+  private static HttpRequest request(Endpoint place, boolean secure, @Nullable HttpProxy proxy) {
+    String host = place.host();
+    if (host.isEmpty() || host.contains("_") || host.endsWith(".")) {
+      try {
+        host = NameCache.addressesOf(host)[0].getHostAddress();
+      } catch (UnknownHostException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    URI page = URI.create((secure ? "https://" : "http://") + Addresses.join(host, place.port()) + "/metrics");
+    HttpRequest.Builder request = HttpRequest.newBuilder(page);
+    String authorization = proxy == null ? null : proxy.authorization();
+    return (authorization == null ? request : request.header("Proxy-Authorization", authorization)).build();
   }
 
   /// Whoever is not let in hears that from a cluster that works.

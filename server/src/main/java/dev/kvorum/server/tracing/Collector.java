@@ -1,6 +1,7 @@
 package dev.kvorum.server.tracing;
 
 import dev.kvorum.server.net.EventLoops;
+import dev.kvorum.server.net.GrpcTarget;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -10,6 +11,8 @@ import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import java.util.Collection;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,12 +28,19 @@ final class Collector implements SpanExporter {
   @SuppressWarnings("deprecation") // a channel of the exporter's own making would bring threads of its own
   Collector(String address, EventLoops loops) {
     this.channel =
-        NettyChannelBuilder.forTarget(address)
+        channelTo(address)
             .eventLoopGroup(loops)
             .channelType(NioSocketChannel.class)
             .usePlaintext()
             .build();
     this.exporter = OtlpGrpcSpanExporter.builder().setChannel(channel).build();
+  }
+
+  private static NettyChannelBuilder channelTo(String address) {
+    Matcher place = Pattern.compile("([\\w.-]*):([0-9]{1,5})").matcher(address);
+    return place.matches()
+        ? GrpcTarget.of(place.group(1), Integer.parseInt(place.group(2))).channelBuilder()
+        : NettyChannelBuilder.forTarget(address);
   }
 
   @Override
