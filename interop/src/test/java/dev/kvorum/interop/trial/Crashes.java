@@ -54,9 +54,10 @@ final class Crashes implements Trial {
     }
   }
 
-  /// The loopback address, with failpoints.
+  /// The loopback address, with failpoints. A process lives for seconds, so C2 would only take processor time.
   private static Host host(int failpointPort) {
-    String options = System.getenv().getOrDefault("KVORUM_JAVA_OPTS", "") + " -Dkvorum.failpoints=true";
+    String options =
+        "-Dkvorum.failpoints=true -XX:TieredStopAtLevel=1 " + System.getenv().getOrDefault("KVORUM_JAVA_OPTS", "");
     String address = Host.LOOPBACK.address();
     return new Host(
         address, List.of("env", "GOFAIL_HTTP=" + address + ":" + failpointPort, "KVORUM_JAVA_OPTS=" + options));
