@@ -83,7 +83,7 @@ final class DatabaseUpload implements SnapshotTransfer {
     local.metrics().snapshotSendsInflight.labels(remote).increment();
     PeerRequest request =
         PeerRequest.upload(urls.pick(), "/raft/snapshot", "application/octet-stream").with(local.introduction());
-    PeerClient.Deadlines deadlines = PeerClient.Deadlines.ofDial(local.settings().dialNanos());
+    PeerClient.Deadlines deadlines = local.settings().deadlines().untilConnected();
     CompletableFuture<PeerAnswer> answer = client.ask(request, deadlines, ANSWER_BYTES_MAX, this::send);
     answer.whenComplete((whole, failure) -> onLoop(() -> end(request, whole, failure)));
     canceled.thenRun(() -> onLoop(() -> answer.completeExceptionally(new IOException("the transfer was canceled"))));

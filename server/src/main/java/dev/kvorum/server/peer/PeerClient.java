@@ -55,10 +55,7 @@ public final class PeerClient implements AutoCloseable {
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(4_500);
 
   private static final long NEVER_NANOS = TimeUnit.DAYS.toNanos(1);
-
-  /// As etcd. A shorter deadline for silence applies to the handshake, too.
-  private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(10);
-
+  private static final long HANDSHAKE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
   private static final int IDLE_MAX = 64;
   private static final int HEAD_BYTES_MAX = 64 << 10;
 
@@ -80,12 +77,18 @@ public final class PeerClient implements AutoCloseable {
   /// How long another member may take, each time anew.
   ///
   /// @param dialNanos until a connection stands, names looked up
+  /// @param handshakeNanos for the TLS handshake after that; never more than 10 s, as in etcd
   /// @param writeNanos without taking anything of the request
   /// @param readNanos without saying anything, once the request is whole
-  public record Deadlines(long dialNanos, long writeNanos, long readNanos) {
-    /// For a caller that ends the call itself when the call takes too long.
-    static Deadlines ofDial(long dialNanos) {
-      return new Deadlines(dialNanos, NEVER_NANOS, NEVER_NANOS);
+  public record Deadlines(long dialNanos, long handshakeNanos, long writeNanos, long readNanos) {
+    /// The handshake may take as long as an answer may be silent.
+    public Deadlines(long dialNanos, long writeNanos, long readNanos) {
+      this(dialNanos, readNanos, writeNanos, readNanos);
+    }
+
+    /// For a caller that ends the call itself when the request or the answer takes too long.
+    Deadlines untilConnected() {
+      return new Deadlines(dialNanos, handshakeNanos, NEVER_NANOS, NEVER_NANOS);
     }
   }
 
@@ -107,7 +110,8 @@ public final class PeerClient implements AutoCloseable {
   /// Asks, and gathers the answer, whatever its status. It fails with an [IOException] when no whole answer has come
   /// after `timeoutNanos`, and when it is longer than `answerBytesMax`. Cancelling it ends the call.
   public CompletableFuture<PeerAnswer> ask(PeerRequest request, long timeoutNanos, int answerBytesMax) {
-    CompletableFuture<PeerAnswer> answer = ask(request, Deadlines.ofDial(timeoutNanos), answerBytesMax);
+    CompletableFuture<PeerAnswer> answer =
+        ask(request, new Deadlines(timeoutNanos, NEVER_NANOS, NEVER_NANOS), answerBytesMax);
     if (!answer.isDone()) {
       Runnable late = () -> answer.completeExceptionally(new IOException("no answer in time from " + request.member()));
       Future<?> timeout = loop.schedule(late, timeoutNanos, TimeUnit.NANOSECONDS);
@@ -321,7 +325,7 @@ public final class PeerClient implements AutoCloseable {
       }
       connection = connected;
       stopDialDeadline();
-      long handshakeNanos = Math.min(HANDSHAKE_NANOS, deadlines.readNanos());
+      long handshakeNanos = Math.min(HANDSHAKE_NANOS_MAX, deadlines.handshakeNanos());
       Runnable late = () -> fail(new IOException("net/http: TLS handshake timeout"));
       dialDeadline = loop.schedule(late, handshakeNanos, TimeUnit.NANOSECONDS);
       // A handshake that has not begun does not notice the end. One that has begun reports first, and knows the cause.
