@@ -71,7 +71,7 @@ enum Verdict {
   ///
   /// @param isRead whether nothing was to be changed
   static RequestException exception(CallException failure, boolean isRead, boolean mayBeDone) {
-    Throwable cause = failure.reached() ? null : failure.getCause();
+    Throwable cause = failure.reached() && failure.code() != GrpcCode.DEADLINE_EXCEEDED ? null : failure.getCause();
     // a client that reaches nobody runs out of patience, and knows more than that; who is not let in has been told why
     String text =
         cause == null || cause instanceof CallException ? failure.text() : failure.text() + ": " + cause.getMessage();

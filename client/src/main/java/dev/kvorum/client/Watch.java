@@ -95,7 +95,9 @@ public final class Watch implements AutoCloseable {
           throw end;
         }
         if (leftNanos <= 0) {
-          throw new NotDoneException(GrpcCode.DEADLINE_EXCEEDED, EtcdError.CONTEXT_DEADLINE_EXCEEDED.message());
+          String text = EtcdError.CONTEXT_DEADLINE_EXCEEDED.message();
+          String cause = watches.whyUnanswered();
+          throw new NotDoneException(GrpcCode.DEADLINE_EXCEEDED, cause == null ? text : text + ": " + cause);
         }
         leftNanos = changed.awaitNanos(leftNanos);
       }

@@ -37,6 +37,8 @@ final class Watches implements AutoCloseable {
   private @Nullable WatchStream stream;
   private @Nullable Thread reader;
   private volatile boolean isClosed;
+  /// Why the last stream ended; null once a stream has had a response.
+  private volatile @Nullable String streamFailure;
 
   Watches(Requests requests) {
     this.calls = requests.calls();
@@ -133,6 +135,12 @@ final class Watches implements AutoCloseable {
         });
   }
 
+  /// Why no server confirms a watch, or null if that is unknown.
+  @Nullable String whyUnanswered() {
+    String connectionFailure = calls.connectionFailure();
+    return connectionFailure == null ? streamFailure : connectionFailure;
+  }
+
   /// From stream to stream, as long as the client is open.
   private void read() {
     int failures = 0;
@@ -141,10 +149,12 @@ final class Watches implements AutoCloseable {
       try (CallStream call = calls.open(METHOD, OPTIONS)) {
         locked(() -> begin(new WatchStream(call)));
         for (byte[] message = call.next(); message != null; message = call.next()) {
+          streamFailure = null;
           WatchAnswer answer = WatchAnswer.decode(message);
           locked(() -> dispatch(answer));
         }
       } catch (CallException e) {
+        streamFailure = e.text();
         refuse(e);
       } catch (WireFormatException e) {
         refuse(Verdict.unreadable(e));

@@ -109,7 +109,7 @@ final class EndpointCommands {
         alarms.append(AlarmCommands.name(alarm.number(2))).append(' ');
       }
     } catch (ToolException e) {
-      member.log(e.text());
+      member.log(e);
       return "Unable to fetch the alarm list";
     }
     return alarms.isEmpty() ? "" : "Active Alarm(s): " + alarms;

@@ -66,6 +66,7 @@ final class LeaseKeepAlive {
         }
         return;
       } catch (CallException e) {
+        session.log(Session.refused(e));
         if (Session.isFinal(e) && !session.calls().renewToken(e.text())) {
           return;
         }

@@ -20,9 +20,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The cluster that a command speaks to, as the global flags have it, and the way in which its answers are shown.
 final class Session implements AutoCloseable {
@@ -30,10 +32,13 @@ final class Session implements AutoCloseable {
   static final CallOptions WITH_LEADER = new CallOptions(null, Map.of("hasleader", "true"));
 
   private static final long CONNECT_NANOS_MIN = 100_000_000;
+  private static final long MONITOR_SECONDS = 2;
 
   private final ClusterSettings settings;
   private final Cluster calls;
   private final Shared shared;
+  private final AtomicBoolean isMonitored = new AtomicBoolean();
+  private final CountDownLatch closed = new CountDownLatch(1);
 
   /// What the sessions of one command have in common.
   ///
@@ -154,8 +159,13 @@ final class Session implements AutoCloseable {
     return new ToolException(status, failure.text());
   }
 
-  /// Writes the cause of a failure to stderr, once for each command.
-  void log(String reason) {
+  /// Logs a failure that does not end the command with an `Error:` line.
+  void log(ToolException failure) {
+    log(failure instanceof TimeoutFailure timeout ? timeout.reason() : failure.text());
+  }
+
+  /// Writes each cause only once.
+  private void log(String reason) {
     if (shared.logged().add(reason)) {
       TimeoutFailure.log(shared.err(), reason);
     }
@@ -168,19 +178,36 @@ final class Session implements AutoCloseable {
         && !failure.reached();
   }
 
-  /// Waits for the first connection, for commands that would otherwise wait without a time limit. If the cluster has
-  /// been lost since, this only logs the cause.
+  /// Waits for the first connection, for commands that run without a time limit. Such a command outlasts later
+  /// outages, and their causes are logged.
   ///
   /// @throws ToolException with `status` if there is no first connection in time
   void awaitFirstConnection(int status) throws ToolException, InterruptedException {
-    boolean hasConnected = calls.awaitFirstConnection(shared.connectTimeout());
+    if (!calls.awaitFirstConnection(shared.connectTimeout()) && logConnectionFailure()) {
+      throw new ToolException(status, TimeoutFailure.TEXT);
+    }
+    if (!isMonitored.getAndSet(true)) {
+      Thread.ofPlatform().daemon().name("connection monitor").start(this::monitorConnection);
+    }
+  }
+
+  private void monitorConnection() {
+    try {
+      while (!closed.await(MONITOR_SECONDS, TimeUnit.SECONDS)) {
+        logConnectionFailure();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Returns false if there is a connection.
+  private boolean logConnectionFailure() {
     String reason = calls.connectionFailure();
     if (reason != null) {
       log(reason);
-      if (!hasConnected) {
-        throw new ToolException(status, TimeoutFailure.TEXT);
-      }
     }
+    return reason != null;
   }
 
   /// Opens a stream; what it throws, [#refused] puts in words.
@@ -238,6 +265,7 @@ final class Session implements AutoCloseable {
 
   @Override
   public void close() {
+    closed.countDown();
     calls.close();
   }
 }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An open call that takes and gives any number of messages. One thread may send while another reads.
 public interface CallStream extends AutoCloseable {
-  /// Waits while the server takes no more.
+  /// Waits while the server takes no more. Without a connection, up to 64 KiB are queued without waiting.
   ///
   /// @throws CallException if the call has ended
   void send(byte[] message) throws CallException;

@@ -22,7 +22,7 @@ public interface Calls extends AutoCloseable {
     return false;
   }
 
-  /// Says why there is no connection to any endpoint. Returns null if there is a connection.
+  /// Says why there is no connection to any endpoint. Returns null if there is one, and after [#close].
   default @Nullable String connectionFailure() {
     return null;
   }

@@ -88,7 +88,7 @@ public final class Cluster implements Calls {
   public @Nullable String connectionFailure() {
     lock.lock();
     try {
-      return isConnected() ? null : whyNoMemberIsUsable().getMessage();
+      return closed || isConnected() ? null : whyNoMemberIsUsable().getMessage();
     } finally {
       lock.unlock();
     }

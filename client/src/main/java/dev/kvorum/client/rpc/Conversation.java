@@ -60,7 +60,7 @@ final class Conversation extends Exchange implements CallStream {
       requireOpen();
       outgoing.add(framed);
       flush();
-      while (!hasBegun() || outgoing.isBacklogged()) {
+      while (hasBegun() ? outgoing.isBacklogged() : outgoing.exceedsInitialWindow()) {
         requireOpen();
         sent.await();
       }

@@ -45,6 +45,11 @@ final class Outgoing {
     return queuedBytes > Math.max(0, Math.min(window, QUEUED_BYTES_MAX));
   }
 
+  /// The limit for a call that waits for a connection.
+  boolean exceedsInitialWindow() {
+    return queuedBytes > Frame.INITIAL_WINDOW_BYTES;
+  }
+
   /// Whether a whole message may have left the client. A server cannot process a part of a message.
   boolean hasSentMessage() {
     return sentMessage;

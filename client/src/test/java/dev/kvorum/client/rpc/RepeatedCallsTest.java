@@ -33,9 +33,10 @@ class RepeatedCallsTest extends ScriptedTest {
 
   @Test
   void aRejectedStreamSendsItsMessagesOnTheNextConnection() throws Exception {
-    try (CallStream watch = connect().open(WATCH, CallOptions.NONE);
+    CallStream watch = connect().open(WATCH, CallOptions.NONE);
+    watch.send(new byte[] {1}); // does not wait for a connection
+    try (watch;
         Talk first = server.greet()) {
-      watch.send(new byte[] {1});
       watch.send(new byte[] {2});
       first.await(Frame.DATA);
       first.await(Frame.DATA);
