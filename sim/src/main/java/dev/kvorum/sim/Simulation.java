@@ -241,6 +241,7 @@ public final class Simulation {
         "members are ready and have caught up",
         PROGRESS_NANOS,
         () -> staying(core).stream().allMatch(node -> isBack(node, committed)));
+    cluster.network().deliverNextDatabases();
     for (Node node : staying(core)) {
       Request.Put put = Request.Put.of(Bytes.utf8("k00"), Bytes.utf8("examined by " + node.name()));
       if (!isAnswered(put, node)) {

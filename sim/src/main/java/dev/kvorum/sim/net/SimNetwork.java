@@ -92,9 +92,14 @@ public final class SimNetwork {
     scheduler.trace().event(scheduler.now(), "network", "silences", member, 0);
   }
 
-  /// The next database for `member` goes into a connection that is silent for ever, unless the network heals first.
+  /// The next database for `member` goes into a connection that is silent for ever, even if the network has healed.
   public void silenceNextDatabase(long member) {
     losingNextDatabase.add(member);
+  }
+
+  /// Undoes [#silenceNextDatabase] for all members.
+  public void deliverNextDatabases() {
+    losingNextDatabase.clear();
   }
 
   boolean isSilent(long member) {
@@ -118,7 +123,6 @@ public final class SimNetwork {
     cuts.clear();
     slow.clear();
     silent.clear();
-    losingNextDatabase.clear();
     scheduler.trace().event(scheduler.now(), "network", "heals", 0, 0);
   }
 
