@@ -126,7 +126,7 @@ class DiallerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"shop_etcd_1, shop_etcd_1", "db.example.test., db.example.test"})
+  @CsvSource({"etcd, etcd", "db.example.test., db.example.test"})
   void theServerNameIsSentAsGoSendsIt(String host, String sent) throws Exception {
     dialThroughProxy(host + ":2379", new Tls(null, null, null, false));
     try (Socket client = accept()) {

@@ -72,7 +72,7 @@ public final class ClientTls {
     return naming(name, current().newHandler(connection.alloc(), name, -1, thread));
   }
 
-  /// Makes `tls` send the server name that Go would send.
+  /// Makes `tls` send the [ServerName] of `host`.
   static SslHandler naming(String host, SslHandler tls) {
     SSLParameters parameters = tls.engine().getSSLParameters();
     parameters.setServerNames(ServerName.of(host));

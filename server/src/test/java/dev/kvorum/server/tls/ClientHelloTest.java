@@ -2,12 +2,15 @@ package dev.kvorum.server.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.api.tls.ServerName;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.StandardConstants;
 import org.junit.jupiter.api.Test;
 
 class ClientHelloTest {
@@ -16,7 +19,8 @@ class ClientHelloTest {
     SSLEngine client = SSLContext.getDefault().createSSLEngine();
     client.setUseClientMode(true);
     SSLParameters parameters = client.getSSLParameters();
-    parameters.setServerNames(ServerName.of("shop_etcd_1."));
+    byte[] name = "shop_etcd_1".getBytes(StandardCharsets.US_ASCII);
+    parameters.setServerNames(List.of(new SNIServerName(StandardConstants.SNI_HOST_NAME, name) {}));
     client.setSSLParameters(parameters);
     ByteBuffer hello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
     client.wrap(ByteBuffer.allocate(0), hello);
