@@ -40,7 +40,11 @@ public final class Authorities {
   /// @param file in PEM; anything but certificates is passed over
   /// @throws IOException when there are none: nobody could be let in
   public static Authorities of(byte[] file) throws IOException {
-    List<Pem> blocks = Pem.blocksOf(file).stream().filter(block -> block.label().equals(Pem.CERTIFICATE)).toList();
+    List<Pem> blocks =
+        Pem.blocksOf(file).stream()
+            .filter(block -> block.label().endsWith(Pem.CERTIFICATE)) // OpenSSL also writes TRUSTED and X509 before it
+            .map(block -> new Pem(Pem.CERTIFICATE, block.encrypted(), block.content()))
+            .toList();
     if (blocks.isEmpty()) {
       throw new IOException("x509: there is no certificate of an authority");
     }

@@ -121,7 +121,9 @@ final class Dialler {
     try {
       socket.setTcpNoDelay(true);
       socket.setKeepAlive(true);
-      socket.connect(new InetSocketAddress(address, port), PATIENCE_MILLIS);
+      // the JDK would replace 0.0.0.0 with the address of the machine's name, on which the server may not listen
+      InetAddress target = address.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address;
+      socket.connect(new InetSocketAddress(target, port), PATIENCE_MILLIS);
     } catch (IOException | IllegalArgumentException e) {
       socket.close();
       throw new IOException("dial tcp " + Addresses.join(address.getHostAddress(), port) + ": " + FailureText.of(e), e);

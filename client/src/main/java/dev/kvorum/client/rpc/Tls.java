@@ -80,7 +80,8 @@ public record Tls(
     }
     try {
       String peer = host.isEmpty() ? "localhost" : host; // without a name the JDK would look one up
-      SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(plain, peer, plain.getPort(), true);
+      Socket below = new TlsTransport(plain);
+      SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(below, peer, plain.getPort(), true);
       SSLParameters parameters = socket.getSSLParameters();
       parameters.setProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
       parameters.setApplicationProtocols(new String[] {"h2"});

@@ -138,6 +138,15 @@ class DiallerTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"0.0.0.0", "[::]"})
+  void aWildcardAddressMeansLoopback(String host) throws Exception {
+    try (Line line = Dialler.dial(Endpoint.parse(host + ":" + server.getLocalPort()), null, Map.of());
+        Socket client = accept()) {
+      assertThat(client.getLocalAddress()).isEqualTo(LOOPBACK);
+    }
+  }
+
   @Test
   void anEndpointWithoutAHostCannotBeVerified() {
     assertThatThrownBy(() -> Dialler.dial(Endpoint.parse(":" + server.getLocalPort()), Tls.USUAL))

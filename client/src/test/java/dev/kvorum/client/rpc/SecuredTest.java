@@ -91,6 +91,18 @@ class SecuredTest {
     assertThat(whyNot(server.endpoint().replace("https", "http"), null)).startsWith("connection error: desc = \"error");
   }
 
+  /// The server closes the connection while the client still writes its part of the handshake.
+  @Test
+  void theAlertForARefusedCertificateSurvivesFailedWrites() throws Exception {
+    Tls forServersOnly = new Tls(file("ca.pem"), file("server.pem"), file("server-key.pem"), true);
+    try (Line line = Dialler.dial(Endpoint.parse(server.endpoint()), forServersOnly)) {
+      for (int i = 0; i < 64; i++) { // more than the sockets' buffers hold
+        line.out().write(new byte[256 << 10]);
+      }
+      assertThatThrownBy(() -> line.in().read()).hasMessageContaining("Received fatal alert");
+    }
+  }
+
   @Test
   void encryptionIsNotSpokenWithAServerThatDoesNot() throws Exception {
     try (ScriptedServer plain = new ScriptedServer()) {

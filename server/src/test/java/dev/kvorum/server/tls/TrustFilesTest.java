@@ -49,6 +49,15 @@ class TrustFilesTest {
   }
 
   @Test
+  void aCaFileMayHaveTheOtherLabelsOfOpenSsl() throws Exception {
+    String pem = Files.readString(authority.write(directory.resolve("ca")));
+    for (String label : List.of("TRUSTED CERTIFICATE", "X509 CERTIFICATE")) {
+      Path file = Files.writeString(directory.resolve(label), pem.replace(Pem.CERTIFICATE, label));
+      assertThat(Authorities.of(Files.readAllBytes(file)).certificates()).hasSize(1);
+    }
+  }
+
+  @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void aPipeIsReadOnceAndStaysTrusted() throws Exception {
     Path pipe = directory.resolve("pipe");
