@@ -57,11 +57,12 @@ func TestAMemberThatIsRestoredAloneServesNothing(t *testing.T) {
 	real := harness.Reference()
 	members := found(t, real, real, real)
 	restored := members[2]
-	etcdctl(t, members[0], "put", "key", "1")
-	etcdctl(t, members[0], "put", "key", "2")
+	// Applied a second time, this log leaves the keys as they are, but not the revision of the users.
+	etcdctl(t, members[0], "role", "add", "app")
+	etcdctl(t, members[0], "role", "grant-permission", "app", "readwrite", "/app/", "--prefix")
 	file := snapshotOf(t, members[0])
-	mustAgree(t, members)
 	lead(t, members, members[0])
+	etcdctl(t, restored, "get", "key")
 	restored.Terminate(t)
 	restoreOn(t, restored, members, file)
 	restored.Binary = harness.Subject()
@@ -72,6 +73,24 @@ func TestAMemberThatIsRestoredAloneServesNothing(t *testing.T) {
 	mustNeverServe(t, restored, "have not started from the same data")
 	mustNeverServe(t, restored, "an earlier start found")
 	mustAgree(t, members[:2])
+	if !harness.IsLongTier() { // the cluster accepts a new member only after five seconds
+		return
+	}
+
+	// The remedy, by an operator who leaves the directory "member" in place.
+	change(t, members[0], "member", "remove", idOf(t, members[0], restored.Name))
+	change(t, members[0], "member", "add", restored.Name, "--peer-urls="+peerURL(restored))
+	etcdctl(t, members[1], "get", "key") // it knows the new member after this
+	for _, name := range []string{"snap", "wal"} {
+		if err := os.RemoveAll(filepath.Join(restored.Dir, "member", name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	restored.Flags = append(restored.Flags, "--initial-cluster-state=existing")
+	restored.Start(t)
+	restored.Terminate(t)
+	restored.Start(t)
+	mustAgree(t, members)
 }
 
 // preparedThree is three members that know each other and have not started.
@@ -99,14 +118,19 @@ func snapshotWith(t *testing.T, value string) string {
 func TestAMemberThatStartsFromOtherDataThanARestoredClusterStops(t *testing.T) {
 	harness.LongTier(t)
 	right, wrong := snapshotWith(t, "right"), snapshotWith(t, "wrong")
-	for _, kind := range []string{"another snapshot of the same revision", "no snapshot"} {
+	for _, kind := range []string{"another snapshot of the same revision", "no snapshot", "no snapshot, after a start alone"} {
 		t.Run(kind, func(t *testing.T) {
 			members := preparedThree(t, harness.Subject(), harness.Reference(), harness.Subject())
+			if kind == "no snapshot, after a start alone" {
+				members[2].Launch(t)
+				mustLog(t, members[2], "added member")
+				members[2].Terminate(t)
+			}
 			for _, m := range members[:2] {
 				restoreOn(t, m, members, right)
 			}
 			harness.StartAll(t, members[:2]...)
-			if kind == "no snapshot" {
+			if strings.HasPrefix(kind, "no snapshot") {
 				members[2].Launch(t)
 				mustStop(t, members[2], "have not started from the same data")
 			} else {

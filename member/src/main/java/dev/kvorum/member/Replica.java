@@ -287,6 +287,7 @@ final class Replica {
         case Effect.ClusterVersionChanged changed -> {
           membershipLog.versionChanged(state.membership(), changed.view());
           state.publish(changed.view());
+          restoreCheck.clusterVersionSet(changed.view().clusterVersion());
           versions.handle(changed);
           tellClusterVersion();
           if (changed.lowered()) {

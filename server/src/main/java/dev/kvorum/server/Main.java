@@ -132,7 +132,8 @@ public final class Main {
     Descriptors.watch();
     // a member alone in its cluster may wait for ready forever: a signal must reach it then, too
     CompletableFuture<Object> end = CompletableFuture.anyOf(signals.came(), server.whenRemoved());
-    CompletableFuture.anyOf(server.whenReady(), end).join();
+    // a member that halts before it is ready ends the process in die()
+    CompletableFuture.anyOf(server.whenReady().exceptionallyCompose(halted -> new CompletableFuture<>()), end).join();
     if (!end.isDone()) {
       try {
         server.serveClients();

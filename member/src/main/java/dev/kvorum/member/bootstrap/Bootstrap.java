@@ -107,9 +107,10 @@ public record Bootstrap(
     }
   }
 
-  /// Whether this start founds the cluster with an empty store. Call it before the member takes part.
+  /// Whether the member founds its cluster with an empty store, in this start or in one that has not finished. Call it
+  /// before the member takes part.
   public boolean founds() {
-    return fresh && node.lastIndex() > 0;
+    return node.lastIndex() > 0 && machine.membership().clusterVersion() == null;
   }
 
   /// Before the database that a leader sent takes the place of the one in use: whether the log behind it can be read.
@@ -184,6 +185,7 @@ public record Bootstrap(
       throw new StartupException(
           "database file (%s index %d) has no log in %s".formatted(config.dbFile(), applied, config.walDir()));
     }
+    new RestoreMarker(world.disk(), config).clear();
     Wal wal = Wal.create(world.disk(), config.walDir(), identity(origin), config.log().wal());
     return enter(world, config, snapStore, machine, wal, origin);
   }

@@ -10,9 +10,10 @@ import java.nio.file.Path;
 public final class RestoreMarker {
   /// What an operator must do when the members of a cluster have not started from the same data.
   public static final String REMEDY =
-      "A snapshot must be restored on all members, from the same file and with the same revision flags. To repair only"
-          + " this member, remove it with `etcdctl member remove`, add it with `etcdctl member add`, and start it with"
-          + " an empty data directory and --initial-cluster-state=existing";
+      "A snapshot must be restored on all members, from the same file and with the same revision flags. If the other"
+          + " members run and hold the right data, replace this member: `etcdctl member remove`, `etcdctl member add`,"
+          + " and a start with an empty data directory and --initial-cluster-state=existing. Otherwise stop all"
+          + " members, and restore the snapshot on each";
 
   private final Disk disk;
   private final Path directory;
@@ -30,6 +31,13 @@ public final class RestoreMarker {
   void markUnchecked() throws IOException {
     disk.delete(refused); // of an earlier restore into this directory
     create(unchecked);
+  }
+
+  /// For a member that starts without a log: the files are those of data that has been removed.
+  void clear() throws IOException {
+    if (disk.delete(unchecked) | disk.delete(refused)) {
+      disk.syncDirectory(directory);
+    }
   }
 
   void requireNotRefused() throws StartupException {

@@ -98,7 +98,9 @@ public final class ReadIndex {
         new Reader(
             () -> once.accept(healthy), why -> once.accept(() -> refuse.accept(why)), home,
             clock.nanos() + timeoutNanos);
-    raftLoop.loop().schedule(timeoutNanos, () -> reader.refuse(EtcdError.TIMEOUT));
+    Runnable timeOut = () -> reader.refuse(EtcdError.TIMEOUT);
+    raftLoop.loop().schedule(timeoutNanos, timeOut);
+    applyLoop.loop().schedule(timeoutNanos, timeOut); // either loop may be the one that hangs
     gather(reader, true);
   }
 

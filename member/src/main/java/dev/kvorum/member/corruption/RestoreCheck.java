@@ -20,12 +20,14 @@ import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
+import dev.kvorum.state.schema.Version;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,9 +56,11 @@ public final class RestoreCheck {
   private final Halt halt;
   private final RestoreMarker marker;
   private final boolean founding;
+  private final @Nullable Version versionAtStart;
   /// Whether the member was restored and has not passed the check yet.
   private boolean restored;
   private Runnable waiting = () -> {};
+  private boolean isRefused;
   private int rounds;
   private int differingRounds;
 
@@ -77,6 +81,7 @@ public final class RestoreCheck {
     this.timeoutNanos = config.requestTimeoutNanos();
     this.memberId = memberId;
     this.founding = founding;
+    this.versionAtStart = state.clusterVersion();
     this.state = state;
     this.readIndex = readIndex;
     this.hasher = hasher;
@@ -105,6 +110,17 @@ public final class RestoreCheck {
       waiting = serve;
     } else {
       serve.run();
+    }
+  }
+
+  /// The member has applied an entry that sets the cluster version.
+  ///
+  /// A leader proposes only a version that its store does not have. So an entry with the snapshot's own version was
+  /// not written on top of this snapshot. That also shows a log whose second application leaves the keys equal, but
+  /// not the users or the leases.
+  public void clusterVersionSet(@Nullable Version version) {
+    if (restored && version != null && version.equals(versionAtStart)) {
+      refuse("the leader's log is older than this member's snapshot");
     }
   }
 
@@ -160,7 +176,7 @@ public final class RestoreCheck {
     List<ClusterMember> different = membersWith(Result.DIFFERENT, comparison, answers);
     differingRounds = different.isEmpty() ? 0 : differingRounds + 1;
     if (differingRounds == DIFFERING_ROUNDS) {
-      refuse(own, different);
+      refuse("this member, at revision " + own.hashRevision() + ", has other keys than " + ids(different));
     } else if (!different.isEmpty()) {
       loop.schedule(PAUSE_NANOS, this::round);
     } else if (voters(membersWith(Result.SAME, comparison, answers)) + 1 > voters(state.membership().members()) / 2) {
@@ -171,7 +187,7 @@ public final class RestoreCheck {
   }
 
   private void pass() {
-    if (restored) {
+    if (restored && !isRefused) {
       restored = false;
       mark(marker::markChecked);
       LOG.info("the restored keys are the same as the cluster's");
@@ -190,12 +206,11 @@ public final class RestoreCheck {
     loop.schedule(PAUSE_NANOS * rounds, this::round);
   }
 
-  private void refuse(KeyHash own, List<ClusterMember> different) {
+  private void refuse(String finding) {
+    isRefused = true;
     mark(marker::markRefused);
-    String finding =
-        "this member has other keys than %s at its revision %d, because they have not started from the same data. "
-            .formatted(ids(different), own.hashRevision());
-    halt.because("the comparison with the other members", new StartupException(finding + RestoreMarker.REMEDY));
+    String reason = "the members have not started from the same data: " + finding + ". " + RestoreMarker.REMEDY;
+    halt.because("the comparison with the other members", new StartupException(reason));
   }
 
   @FunctionalInterface
