@@ -46,6 +46,6 @@ public final class Election {
 
   /// Watches the candidates without waiting for a server.
   Watch watchFrom(long revision) {
-    return watches.start(WatchRequest.of(new LockQueue(name).range()).fromRevision(revision), () -> {});
+    return watches.start(WatchRequest.of(new LockQueue(name).range()).fromRevision(revision));
   }
 }

@@ -24,7 +24,8 @@ public final class Watch implements AutoCloseable {
 
   private final Watches watches;
   private final WatchRequest request;
-  private final Runnable listener;
+  /// Only the watch of a lock has one.
+  private final @Nullable Runnable listener;
 
   // all that follows is guarded by the lock of `watches`
 
@@ -34,16 +35,20 @@ public final class Watch implements AutoCloseable {
   private volatile @Nullable RequestException end;
   private boolean isStanding;
   private boolean isBehind;
+  private boolean isResuming;
+  private boolean needsVerification;
   private final WatchPosition position;
+  private final WatchHistory history;
   /// The events of a revision of which more may follow.
   private final List<Event> begun = new ArrayList<>();
 
-  Watch(Watches watches, WatchRequest request, Runnable listener) {
+  Watch(Watches watches, Keys keys, WatchRequest request, @Nullable Runnable listener) {
     this.watches = watches;
     this.request = request;
     this.listener = listener;
     this.changed = watches.lock().newCondition();
     this.position = new WatchPosition(request.revision());
+    this.history = new WatchHistory(watches, keys, request, position);
   }
 
   /// Waits for the next revision that changed what is watched.
@@ -119,6 +124,15 @@ public final class Watch implements AutoCloseable {
     return position;
   }
 
+  WatchHistory history() {
+    return history;
+  }
+
+  /// A lock reads its queue whenever its watch resumes, so that watch keeps no history.
+  boolean isForLock() {
+    return listener != null;
+  }
+
   /// Whether [#next] has something to return. For any thread.
   boolean hasChanges() {
     watches.lock().lock();
@@ -142,10 +156,26 @@ public final class Watch implements AutoCloseable {
     return isStanding;
   }
 
-  /// Begins a new registration, and drops an incomplete revision, which comes again. @return the start revision
-  long resume() {
+  /// A new stream has begun, maybe to a restored cluster.
+  void streamChanged() {
+    isResuming = isStanding;
+    needsVerification = !history.expected().isEmpty();
+  }
+
+  boolean needsVerification() {
+    return needsVerification;
+  }
+
+  void verified() {
+    needsVerification = false;
+  }
+
+  /// Begins a new registration, and drops an incomplete revision, which comes again.
+  ///
+  /// @return the start revision, which is not above `revisionMax`
+  long resume(long revisionMax) {
     begun.clear();
-    return position.resume();
+    return position.resume(revisionMax);
   }
 
   void end(RequestException reason) {
@@ -156,14 +186,12 @@ public final class Watch implements AutoCloseable {
   }
 
   /// Takes a confirmation, events or progress. When too much waits, the rest is left out, and [#isBehind].
-  ///
-  /// @throws RestoredException if the answer contradicts what was reported
   void receive(WatchAnswer answer) {
     if (answer.isCreated()) {
       confirm(answer.revision());
     } else if (!answer.isProgress()) {
       receiveEvents(answer);
-    } else if (begun.isEmpty() && position.progress(answer.revision()) && request.tellsProgress()) {
+    } else if (begun.isEmpty() && position.advance(answer.revision()) && request.tellsProgress()) {
       if (!waiting.isEmpty() && waiting.getLast().events().isEmpty()) {
         waiting.removeLast(); // unread progress must not pile up
       }
@@ -173,16 +201,19 @@ public final class Watch implements AutoCloseable {
 
   private void confirm(long revision) {
     position.created(revision);
-    if (isStanding) {
+    if (listener == null) {
+      history.readIfDue();
+    } else if (isResuming) {
       listener.run();
     }
+    isResuming = false;
     isStanding = true;
     changed.signalAll();
   }
 
   private void receiveEvents(WatchAnswer answer) {
     for (Event event : answer.events()) {
-      if (!position.isNew(event)) {
+      if (event.keyValue().modRevision() < position.nextRevision()) {
         continue;
       }
       if (!begun.isEmpty() && begun.get(0).keyValue().modRevision() != event.keyValue().modRevision()) {
@@ -200,7 +231,10 @@ public final class Watch implements AutoCloseable {
 
   private void hand() {
     Changes whole = new Changes(begun.get(0).keyValue().modRevision(), begun);
-    position.reported(begun.get(begun.size() - 1));
+    position.advance(whole.revision());
+    if (!isForLock()) {
+      history.reported(whole);
+    }
     begun.clear();
     hand(whole);
   }
@@ -214,6 +248,8 @@ public final class Watch implements AutoCloseable {
 
   private void signal() {
     changed.signalAll();
-    listener.run();
+    if (listener != null) {
+      listener.run();
+    }
   }
 }

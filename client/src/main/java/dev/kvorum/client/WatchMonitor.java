@@ -9,26 +9,32 @@ import org.jspecify.annotations.Nullable;
 /// The periodic work for a client's watches. Guarded by the lock of [Watches].
 ///
 /// - It requests progress, so that a watch without events survives a compaction when it has to reconnect.
-/// - It leaves a member that does not answer the creation of a watch.
+/// - It leaves a member that does not answer the creation of a watch, or that reports no progress although the cluster
+///   has a newer revision. Behind a proxy that answers pings, nothing else shows that a member is frozen.
 /// - It detects that the cluster's revision has gone back. Only a linearizable read shows that, because a member can
 ///   lag. Behind etcd's `grpc-proxy`, a restore does not even break the stream.
 final class WatchMonitor {
   private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int REVISION_CHECK_TICKS = 3;
-  private static final int CREATION_TICKS_MIN = 3;
-  private static final int CREATION_TICKS_MAX = 60;
+  private static final int SILENT_TICKS_MIN = 3;
+  private static final int SILENT_TICKS_MAX = 300;
 
   private final Watches watches;
+  private final WatchVerifier verifier;
   private final Requests requests;
   private boolean isScheduled;
   private boolean isChecking;
   private int silentTicks;
   private int ticksWithoutProgress;
-  /// Doubles after each timeout, because on a slow link the answer can be behind large events.
-  private int creationTicks = CREATION_TICKS_MIN;
+  /// Doubles after each timeout, because a server can be silent while it reads history for a watch, and because on a
+  /// slow link the answer can be behind large events.
+  private int silentTicksAllowed = SILENT_TICKS_MIN;
+  /// The revision of the last read.
+  private long clusterRevision;
 
-  WatchMonitor(Watches watches, Requests requests) {
+  WatchMonitor(Watches watches, WatchVerifier verifier, Requests requests) {
     this.watches = watches;
+    this.verifier = verifier;
     this.requests = requests;
   }
 
@@ -50,23 +56,32 @@ final class WatchMonitor {
     if (stream == null) {
       return;
     }
+    boolean isOverdue = stream.isCreating() || stream.awaitsProgress() && stream.revision() < clusterRevision;
+    silentTicks = isOverdue ? silentTicks + 1 : 0;
+    if (silentTicks > silentTicksAllowed) {
+      silentTicks = 0;
+      silentTicksAllowed = Math.min(SILENT_TICKS_MAX, 2 * silentTicksAllowed);
+      watches.reconnect();
+      return;
+    }
     stream.requestProgress();
+    verifier.startQueued();
+    for (Watch watch : watches.all()) {
+      if (!watch.isForLock() && !watch.needsVerification()) {
+        watch.history().tick();
+      }
+    }
     if (++ticksWithoutProgress >= REVISION_CHECK_TICKS) {
       checkRevision();
-    }
-    if (!stream.isCreating()) {
-      silentTicks = 0;
-      creationTicks = CREATION_TICKS_MIN;
-    } else if (++silentTicks > creationTicks) {
-      silentTicks = 0;
-      creationTicks = Math.min(CREATION_TICKS_MAX, 2 * creationTicks);
-      watches.reconnect();
     }
   }
 
   /// Notes an answer that `watch` has processed.
-  void received(Watch watch, WatchAnswer answer) {
+  void received(WatchStream stream, Watch watch, WatchAnswer answer) {
     silentTicks = 0;
+    if (answer.isProgress() || !stream.keepsIds()) {
+      silentTicksAllowed = SILENT_TICKS_MIN;
+    }
     if (answer.events().isEmpty() && answer.revision() < watch.position().seenRevision()) {
       checkRevision();
     } else if (answer.isProgress()) {
@@ -100,6 +115,7 @@ final class WatchMonitor {
     if (result == null) {
       return;
     }
+    clusterRevision = result.revision();
     seen.forEach(
         (watch, revision) -> {
           if (result.revision() < revision) {

@@ -1,25 +1,16 @@
 package dev.kvorum.client;
 
-import org.jspecify.annotations.Nullable;
-
-/// How far a watch has come, and whether the cluster still has the history that led there.
-///
-/// A restored cluster can have the same ID, and can have passed the watch's revision before the watch reconnects. So a
-/// watch resumes at its last event and not after it. The server must send that event again, and then nothing before
-/// [#nextRevision].
+/// How far a watch has come, and in which cluster.
 final class WatchPosition {
   private long nextRevision;
-  private long resumeRevision;
+  /// The start revision of the present registration.
+  private long registeredRevision;
   private long seenRevision;
   private long clusterId;
-  /// The event at `resumeRevision`; null if there was none, or if it is compacted.
-  private @Nullable Event lastEvent;
-  private boolean expectsLastEvent;
 
   /// @param startRevision 0 for the revision after the creation of the watch
   WatchPosition(long startRevision) {
     this.nextRevision = startRevision;
-    this.resumeRevision = startRevision;
   }
 
   /// The first revision that is not reported yet; 0 until a watch without a start revision is created.
@@ -32,20 +23,19 @@ final class WatchPosition {
     return seenRevision;
   }
 
-  /// Begins a new registration. @return its start revision
-  long resume() {
-    expectsLastEvent = lastEvent != null;
-    return resumeRevision;
+  /// Begins a new registration. @return its start revision, which is not above `revisionMax`
+  long resume(long revisionMax) {
+    registeredRevision = Math.min(nextRevision, revisionMax);
+    return registeredRevision;
   }
 
   /// @param revision in the header of the server's confirmation
   void created(long revision) {
     if (nextRevision == 0) {
       nextRevision = revision + 1;
-      resumeRevision = nextRevision;
     }
     // etcd's grpc-proxy can put the start revision in the header, even if that revision is in the future
-    if (revision != resumeRevision) {
+    if (revision != registeredRevision) {
       reached(revision);
     }
   }
@@ -65,40 +55,10 @@ final class WatchPosition {
     }
   }
 
-  /// @return false if the event is not to be reported, because the watch is past it
-  /// @throws RestoredException if the event contradicts what was reported
-  boolean isNew(Event event) {
-    long revision = event.keyValue().modRevision();
-    if (revision < resumeRevision) {
-      return false;
-    }
-    if (revision == resumeRevision && lastEvent != null) {
-      expectsLastEvent &= !event.keyValue().equals(lastEvent.keyValue());
-      return false;
-    }
-    requireLastEvent();
-    if (revision < nextRevision) {
-      throw restored("it has a change at revision " + revision + " that it did not have before");
-    }
-    return true;
-  }
-
-  /// All events of a revision were reported, and `last` was the last one.
-  void reported(Event last) {
-    lastEvent = last;
-    resumeRevision = last.keyValue().modRevision();
-    nextRevision = resumeRevision + 1;
-    reached(resumeRevision);
-  }
-
-  /// The server has sent all events up to `revision`.
+  /// All events up to `revision` were reported.
   ///
   /// @return whether the position has moved
-  /// @throws RestoredException if an event that was reported is missing
-  boolean progress(long revision) {
-    if (revision >= resumeRevision) {
-      requireLastEvent();
-    }
+  boolean advance(long revision) {
     if (revision < nextRevision) {
       return false;
     }
@@ -109,18 +69,10 @@ final class WatchPosition {
 
   /// The server has no history before `compactRevision`.
   ///
-  /// @throws CompactedException if the watch needs that history
+  /// @throws CompactedException unless the registration began earlier than the watch needs, and can be repeated
   void compacted(long compactRevision) {
-    if (compactRevision > nextRevision || compactRevision <= resumeRevision) {
+    if (compactRevision > nextRevision || compactRevision <= registeredRevision) {
       throw new CompactedException(nextRevision, compactRevision);
-    }
-    resumeRevision = compactRevision;
-    lastEvent = null;
-  }
-
-  private void requireLastEvent() {
-    if (expectsLastEvent) {
-      throw restored("it no longer has the change at revision " + resumeRevision);
     }
   }
 

@@ -9,6 +9,8 @@ import dev.kvorum.client.rpc.CallOptions;
 import dev.kvorum.client.rpc.CallStream;
 import dev.kvorum.client.rpc.Calls;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +29,12 @@ final class Watches implements AutoCloseable {
   private static final CallOptions OPTIONS = new CallOptions(null, Map.of("hasleader", "true"));
 
   private final Calls calls;
+  private final Keys keys;
   private final ReentrantLock lock = new ReentrantLock();
 
   // all that follows is guarded by the lock
 
+  private final WatchVerifier verifier;
   private final WatchMonitor monitor;
   private final Condition wanted = lock.newCondition();
   private final Set<Watch> open = new LinkedHashSet<>();
@@ -42,7 +46,9 @@ final class Watches implements AutoCloseable {
 
   Watches(Requests requests) {
     this.calls = requests.calls();
-    this.monitor = new WatchMonitor(this, requests);
+    this.keys = new Keys(requests);
+    this.verifier = new WatchVerifier(this, keys);
+    this.monitor = new WatchMonitor(this, verifier, requests);
   }
 
   ReentrantLock lock() {
@@ -77,7 +83,7 @@ final class Watches implements AutoCloseable {
     if (isClosed) {
       throw new IllegalStateException(Requests.CLOSED);
     }
-    Watch watch = start(request, () -> {});
+    Watch watch = start(request);
     boolean isStanding = false;
     try {
       watch.awaitStanding(patience);
@@ -94,10 +100,13 @@ final class Watches implements AutoCloseable {
   }
 
   /// Begins a watch without waiting for a server.
-  ///
-  /// @param listener runs when the watch has changes, has resumed or has ended; it must not block
-  Watch start(WatchRequest request, Runnable listener) {
-    Watch watch = new Watch(this, request, listener);
+  Watch start(WatchRequest request) {
+    return start(request, null);
+  }
+
+  /// @param listener of a lock; runs when the watch has changes, has resumed or has ended; it must not block
+  Watch start(WatchRequest request, @Nullable Runnable listener) {
+    Watch watch = new Watch(this, keys, request, listener);
     locked(() -> add(watch));
     return watch;
   }
@@ -119,7 +128,12 @@ final class Watches implements AutoCloseable {
 
   /// Creates the watch on the server. Without a stream, that is done when the next stream begins.
   void register(Watch watch) {
-    if (stream != null && !watch.isBehind() && open.contains(watch)) {
+    if (stream == null || watch.isBehind() || !open.contains(watch)) {
+      return;
+    }
+    if (watch.needsVerification()) {
+      verifier.add(watch);
+    } else {
       stream.add(watch);
     }
   }
@@ -129,6 +143,7 @@ final class Watches implements AutoCloseable {
     locked(
         () -> {
           watch.end(reason);
+          verifier.remove(watch);
           if (open.remove(watch) && stream != null) {
             stream.remove(watch);
           }
@@ -189,7 +204,10 @@ final class Watches implements AutoCloseable {
 
   private void begin(WatchStream next) {
     stream = next;
-    open.forEach(this::register);
+    List<Watch> resuming = new ArrayList<>(open);
+    resuming.sort(Comparator.comparing(watch -> !watch.isForLock()));
+    resuming.forEach(Watch::streamChanged);
+    resuming.forEach(this::register);
     if (isClosed) {
       reconnect();
     }
@@ -200,13 +218,10 @@ final class Watches implements AutoCloseable {
     if (current == null) {
       return;
     }
-    if (!answer.isCreated()) {
-      current.receivers(answer).forEach(watch -> deliver(current, watch, answer));
-      return;
-    }
-    Watch watch = current.created(answer);
-    if (watch != null) {
-      deliver(current, watch, answer);
+    for (WatchStream.Delivery delivery : current.route(answer)) {
+      if (stream == current) {
+        deliver(current, delivery.watch(), delivery.answer());
+      }
     }
   }
 
@@ -221,7 +236,7 @@ final class Watches implements AutoCloseable {
         canceled(watch, answer);
       } else {
         watch.receive(answer);
-        monitor.received(watch, answer);
+        monitor.received(current, watch, answer);
         if (watch.isBehind()) {
           current.remove(watch);
         }

@@ -37,8 +37,23 @@
 /// [Keys#submit] gives a future instead.
 ///
 /// The client renews leases and reports lost locks on its own threads, never on the common pool. [Lock] describes what
-/// a lock guarantees. A [Watch] that cannot report every change ends with a [CompactedException] or a
-/// [RestoredException].
+/// a lock guarantees. A [Watch] that has missed changes because of a compaction ends with a [CompactedException].
+/// etcd's `grpc-proxy` passes on only the server's periodic progress notifications (every 10 minutes by default).
+/// Behind it, a watch without events can end in that way when it reconnects after a compaction, though it has missed
+/// nothing. That proxy also gives no sign that a watch is on a frozen member.
+///
+/// A watch ends with a [RestoredException] if the cluster has another ID or a lower revision than before. To find a
+/// restored cluster that has already passed its revision, a watch reads its range when it begins, and compares before
+/// it resumes on a new stream. The comparison covers the number of keys, the revisions of the first 256 keys, and the
+/// value of one recently changed key. It cannot find a restore in these cases:
+///
+/// - The range differs only in other ways, or only before the watch's revision.
+/// - The revision is compacted, the user may no longer read the range, or the first read had not succeeded yet.
+/// - The stream stays open during the restore, as it can behind a gRPC proxy.
+/// - The watch has a filter, and the range differs only after its last read. Such a watch reads again after events, at
+///   most every 30 seconds.
+///
+/// So restore with `--bump-revision` and `--mark-compacted`. Then watches end with a [CompactedException].
 ///
 /// What became of a request is one of three: it was **done**, and there is a result; it was **not done**
 /// ([NotDoneException]); or nobody can say ([UnknownOutcomeException]), which only a write can end with.

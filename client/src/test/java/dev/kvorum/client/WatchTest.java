@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class WatchTest {
   private static final Duration LONG = Duration.ofSeconds(20);
 
-  private final ScriptedCalls calls = new ScriptedCalls();
+  private final ScriptedCalls calls = new ScriptedCalls().then(ScriptedCalls.refusal(EtcdError.COMPACTED));
   private final Watches watches = new Watches(new Requests(calls, new ManualTimer(), LONG));
 
   @AfterEach
@@ -46,8 +46,7 @@ class WatchTest {
       stream.breakOff();
       stream = calls.nextStream();
       question = stream.create(30);
-      assertThat(question.fromRevision()).isEqualTo(revision);
-      stream.tell(question.id(), false, revision, "a" + revision); // is compared, and not reported again
+      assertThat(question.fromRevision()).isEqualTo(revision + 1);
     }
   }
 
@@ -86,8 +85,6 @@ class WatchTest {
     stream.answer(id, 500, out -> {});
     stream.breakOff();
     stream = calls.nextStream();
-    stream.answer(stream.create(600).id(), 600, out -> out.number(5, 501));
-    assertThat(stream.question().isCreation()).isFalse();
     assertThat(stream.create(600).fromRevision()).isEqualTo(501);
     assertThat(opening.join().next(Duration.ZERO)).isNull();
   }
@@ -137,9 +134,8 @@ class WatchTest {
     }
     ScriptedStream.Question again = stream.create(100);
     assertThat(told).containsExactly(1L, 2L, 3L, 4L);
-    stream.answer(again.id(), 100, out -> ScriptedStream.writePut(out, 4, "a", value));
     stream.answer(again.id(), 100, out -> ScriptedStream.writePut(out, 5, "a", value));
-    assertThat(again.fromRevision()).isEqualTo(4);
+    assertThat(again.fromRevision()).isEqualTo(5);
     assertThat(slowWatch.next().revision()).isEqualTo(5);
   }
 
@@ -176,7 +172,7 @@ class WatchTest {
         });
     calls.nextStream().create(10);
     assertThat(opening.join().next(Duration.ZERO)).isNull();
-    assertThat(calls.asked()).containsExactly("renewToken");
+    assertThat(calls.asked()).containsExactly("renewToken", "Range");
   }
 
   @Test
