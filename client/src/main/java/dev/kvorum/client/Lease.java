@@ -214,8 +214,8 @@ public final class Lease implements AutoCloseable {
   private void plan() {
     synchronized (lock) {
       long sinceNanos = requests.timer().nanos() - renewedNanos;
-      requests.timer().after(Math.max(0, ttlNanos / 3 - sinceNanos), this::renew);
-      requests.timer().after(Math.max(0, sureNanos()), this::hold);
+      requests.timer().afterNonBlocking(Math.max(0, ttlNanos / 3 - sinceNanos), this::renew);
+      requests.timer().afterNonBlocking(Math.max(0, sureNanos()), this::hold);
     }
   }
 
@@ -233,9 +233,13 @@ public final class Lease implements AutoCloseable {
     }
     // A member without a leader refuses the renewal at once.
     CallOptions options = new CallOptions(Duration.ofNanos(tryNanos), Map.of("hasleader", "true"));
-    requests
-        .send(LeaseRenewal.METHOD, Leases.idAlone(id), options)
-        .whenComplete((answer, failure) -> hear(askedNanos, answer, failure));
+    try {
+      requests
+          .send(Leases.RENEWAL, Leases.idAlone(id), options)
+          .whenComplete((answer, failure) -> hear(askedNanos, answer, failure));
+    } catch (RuntimeException | OutOfMemoryError e) {
+      hear(askedNanos, null, e);
+    }
   }
 
   private void hear(long askedNanos, byte @Nullable [] answer, @Nullable Throwable failure) {
@@ -246,7 +250,7 @@ public final class Lease implements AutoCloseable {
       become(Hold.LOST);
     } else {
       long pauseNanos = Math.min(PAUSE_NANOS_MAX, Math.max(PAUSE_NANOS_MIN, ttl().toNanos() / 40));
-      requests.timer().after(pauseNanos, this::renew);
+      requests.timer().afterNonBlocking(pauseNanos, this::renew);
     }
   }
 

@@ -13,6 +13,8 @@ import java.util.concurrent.ThreadLocalRandom;
 /// Leases: what hangs on one ends with it, when nobody has renewed it for its time to live. [#keep] gives one that is
 /// renewed until it is closed; the others take care of themselves.
 public final class Leases {
+  static final String RENEWAL = "etcdserverpb.Lease/LeaseKeepAlive";
+
   private final Requests requests;
 
   Leases(Requests requests) {
@@ -67,7 +69,7 @@ public final class Leases {
         requests.await(
             Request.of(
                 Effect.REPEATABLE,
-                LeaseRenewal.METHOD,
+                RENEWAL,
                 idAlone(id),
                 in -> Duration.ofSeconds(Counts.read(in).ttl)));
     if (left.isNegative() || left.isZero()) {

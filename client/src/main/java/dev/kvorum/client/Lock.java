@@ -26,7 +26,8 @@ public final class Lock implements AutoCloseable {
   /// revoked lease or a restore frees the lock at once, so the report follows: normally within one round trip. If the
   /// client's watch is silent, a read finds the loss. That read is made every third of the TTL, and at least every 5 s.
   ///
-  /// Each call returns a new future. Its callbacks run on a thread of their own, and may block.
+  /// Each call returns a new future, whose callbacks may block. The lock keeps each future (some 30 bytes), so poll
+  /// [#isHeld] or one future, not this method.
   public CompletableFuture<Void> lost() {
     return place.lost();
   }

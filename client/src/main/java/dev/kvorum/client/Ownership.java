@@ -1,11 +1,8 @@
 package dev.kvorum.client;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Whether the first key of a queue is still the holder's. Once lost, ownership does not return.
@@ -18,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 ///   key, or brings back an older key, without any event. A watch on a frozen member is silent, too.
 final class Ownership {
   private static final long CHECK_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
-  private static final long SPIN_NANOS = 100_000;
 
   private final Keys keys;
   private final Watches watches;
@@ -27,10 +23,10 @@ final class Ownership {
   private final Bytes key;
   private final long createRevision;
   private final Runnable leaseObserver = this::lose;
+  private final LostFutures futures = new LostFutures();
 
   // all that follows is guarded by this, which is never held while the lease or the watches are called
 
-  private final List<CompletableFuture<Void>> futures = new ArrayList<>();
   private @Nullable Watch watch;
   private volatile boolean isLost;
 
@@ -56,7 +52,7 @@ final class Ownership {
 
   private void watchFrom(long revision) {
     WatchRequest deletion = WatchRequest.of(KeyRange.of(key)).onlyDeletes().fromRevision(revision);
-    Watch started = watches.start(deletion, () -> Threads.run(this::watchChanged));
+    Watch started = watches.start(deletion, () -> Threads.runNonBlocking(this::watchChanged));
     synchronized (this) {
       watch = started;
     }
@@ -123,19 +119,11 @@ final class Ownership {
     return lease.hold() == Lease.Hold.SURE && !isLost;
   }
 
-  /// A new future for each caller. Each future is completed on a thread of its own, so a callback that blocks delays no
-  /// other future.
   CompletableFuture<Void> lost() {
-    boolean isHeld = isHeld();
-    CompletableFuture<Void> future = Threads.future();
-    synchronized (this) {
-      if (isHeld && !isLost) {
-        futures.add(future);
-        return future;
-      }
+    if (!isHeld()) {
+      lose(); // waits for a loss that another thread is reporting, so that the new future is done
     }
-    future.complete(null);
-    return future;
+    return futures.add();
   }
 
   /// Does not block, and runs no code of the application.
@@ -144,8 +132,8 @@ final class Ownership {
       return;
     }
     isLost = true;
-    futures.forEach(future -> Threads.run(() -> future.complete(null)));
-    Threads.run(this::stopObserving);
+    futures.completeAll();
+    Threads.runNonBlocking(this::stopObserving);
   }
 
   private void stopObserving() {
@@ -159,14 +147,6 @@ final class Ownership {
   /// Gives ownership up. When this returns, all futures of [#lost] are done; their callbacks may still run.
   void end() {
     lose();
-    List<CompletableFuture<Void>> completing;
-    synchronized (this) {
-      completing = List.copyOf(futures);
-    }
-    for (CompletableFuture<Void> future : completing) {
-      while (!future.isDone()) { // join() could run the future's callbacks on this thread
-        LockSupport.parkNanos(SPIN_NANOS);
-      }
-    }
+    futures.awaitDone();
   }
 }

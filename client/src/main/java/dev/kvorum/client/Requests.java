@@ -99,9 +99,7 @@ record Requests(
     if (isClosed.get()) {
       return CompletableFuture.failedFuture(new CallException(GrpcCode.CANCELED, CLOSED, false));
     }
-    return method.equals(LeaseRenewal.METHOD)
-        ? LeaseRenewal.ask(calls, timer, message, options)
-        : calls.ask(method, message, options);
+    return calls.ask(method, message, options);
   }
 
   /// The same failure with the trace of whoever waited.
@@ -182,7 +180,7 @@ record Requests(
           verdict == Verdict.NOT_NOW || verdict == Verdict.LOST && request.effect() != Request.Effect.ONCE;
       long pauseNanos = Backoff.nanos(tries);
       if (again && timer.nanos() + pauseNanos < deadlineNanos) {
-        timer.after(pauseNanos, this::ask);
+        timer.afterNonBlocking(pauseNanos, this::ask);
       } else {
         answer.completeExceptionally(
             Verdict.exception(failure, request.effect() == Request.Effect.READ, mayBeDone));

@@ -13,6 +13,11 @@ interface Timer {
         public void after(long nanos, Runnable task) {
           Threads.runAfter(nanos, task);
         }
+
+        @Override
+        public void afterNonBlocking(long nanos, Runnable task) {
+          Threads.runNonBlockingAfter(nanos, task);
+        }
       };
 
   /// As [System#nanoTime].
@@ -20,4 +25,9 @@ interface Timer {
 
   /// Runs `task` once that much time has gone by. The task may block.
   void after(long nanos, Runnable task);
+
+  /// Like [#after], for a task that waits neither for a server nor for the application.
+  default void afterNonBlocking(long nanos, Runnable task) {
+    after(nanos, task);
+  }
 }

@@ -8,9 +8,11 @@ import dev.kvorum.client.rpc.ClusterSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -110,7 +112,11 @@ class LockLossTest {
       Lease lease = client.leases().keep(TTL);
       Lock lock = client.lock("doubt", lease);
       CompletableFuture<Void> lost = lock.lost();
-      time.stall(TTL); // the late renewal runs before the late doubt
+      BlockingQueue<Lease.Hold> told = new LinkedBlockingQueue<>();
+      lease.onChange(told::add);
+      time.stall(TTL); // the late renewal is sent before the late doubt
+      assertThat(List.of(told.take(), told.take(), told.take()))
+          .containsExactly(Lease.Hold.SURE, Lease.Hold.DOUBTFUL, Lease.Hold.SURE);
       assertThat(lease.hold()).isEqualTo(Lease.Hold.SURE);
       assertThat(lock.isHeld()).isFalse();
       assertThat(holds(lock.isMine())).isFalse();

@@ -88,10 +88,6 @@ final class ScriptedCalls implements Calls {
   @Override
   public CallStream open(String method, CallOptions options) {
     ScriptedStream stream = new ScriptedStream();
-    if (method.equals(LeaseRenewal.METHOD)) {
-      stream.answerOnce(nextEnding(method));
-      return stream;
-    }
     streams.add(stream);
     return stream;
   }

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Where calls go: one server, or the members of a cluster in turn.
 public interface Calls extends AutoCloseable {
-  /// Asks one question.
+  /// Asks one question. A lease renewal is one, too, although its method is a stream: it is half-closed only after the
+  /// first response, because etcd's `grpc-proxy` drops the renewal otherwise.
   ///
   /// @param method its path, such as `etcdserverpb.KV/Range`
   /// @return the answer, or a [CallException]

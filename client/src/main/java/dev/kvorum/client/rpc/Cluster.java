@@ -13,10 +13,8 @@ import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -31,12 +29,18 @@ import org.jspecify.annotations.Nullable;
 /// One lock guards all state, from here down to the streams of each connection. It is held for moments, never while a
 /// socket or a caller's code is waited for.
 public final class Cluster implements Calls {
+  /// Bounds the threads of an application that blocks in every callback.
+  private static final int CALLBACK_WORKERS_MAX = 1_000;
+  /// The client's own callbacks for logins and renewals do not block.
+  private static final int URGENT_CALLBACK_WORKERS_MAX = 4;
+  private static final long CLOSED_TIMER_IDLE_MILLIS = 100;
+
   final ReentrantLock lock = new ReentrantLock();
 
   private final ClusterSettings settings;
   private final ScheduledThreadPoolExecutor timer;
-  private final Executor callbacks = new CallbackPool(task -> thread("callbacks", task));
-  private final Executor urgentCallbacks = new CallbackPool(task -> thread("renewal callbacks", task));
+  private final CallbackPool callbacks;
+  private final CallbackPool urgentCallbacks;
   private final AtomicLong sequence = new AtomicLong();
   private final CountDownLatch firstConnection = new CountDownLatch(1);
   private final Login login;
@@ -56,9 +60,11 @@ public final class Cluster implements Calls {
   /// @throws IllegalArgumentException when there are no endpoints
   public Cluster(ClusterSettings settings) {
     this.settings = settings;
-    this.timer =
-        new ScheduledThreadPoolExecutor(1, task -> thread("timer", task), new ThreadPoolExecutor.DiscardPolicy());
+    this.timer = new ScheduledThreadPoolExecutor(1, task -> thread("timer", task));
     timer.setRemoveOnCancelPolicy(true);
+    this.callbacks = new CallbackPool(task -> thread("callbacks", task), CALLBACK_WORKERS_MAX, timer);
+    this.urgentCallbacks =
+        new CallbackPool(task -> thread("renewal callbacks", task), URGENT_CALLBACK_WORKERS_MAX, timer);
     this.keepAliveNanos = settings.keepAliveTime().toNanos();
     this.login = new Login(this, settings.credentials());
     turnTo(settings.endpoints());
@@ -142,7 +148,7 @@ public final class Cluster implements Calls {
     try {
       closed = true;
       refuseWaiting(exchange -> true, closing(false));
-      List.copyOf(resting).forEach(Question::attempt); // the timer will not wake them any more
+      List.copyOf(resting).forEach(Question::attempt); // so that they end now
       routes.forEach(Route::close);
       for (Connection connection : List.copyOf(connections)) {
         connection.cancelAll();
@@ -151,7 +157,11 @@ public final class Cluster implements Calls {
     } finally {
       lock.unlock();
     }
-    timer.shutdown(); // the timer still closes sockets whose last frames cannot be written
+    callbacks.endIdleThreads();
+    urgentCallbacks.endIdleThreads();
+    // The timer still closes sockets whose last frames cannot be written, and starts threads for pending callbacks.
+    timer.setKeepAliveTime(CLOSED_TIMER_IDLE_MILLIS, TimeUnit.MILLISECONDS);
+    timer.allowCoreThreadTimeOut(true);
   }
 
   /// Sends a call on its way, now or when a member can take it.

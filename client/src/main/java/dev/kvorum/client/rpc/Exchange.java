@@ -12,7 +12,7 @@ abstract class Exchange implements Comparable<Exchange> {
   /// What a server may send on a stream before we have read it.
   static final int WINDOW_BYTES = 4 << 20;
 
-  private static final String RENEWAL = "etcdserverpb.Lease/LeaseKeepAlive";
+  static final String RENEWAL = "etcdserverpb.Lease/LeaseKeepAlive";
 
   final Cluster cluster;
   final String method;

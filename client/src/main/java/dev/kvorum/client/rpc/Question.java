@@ -7,6 +7,9 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /// A call with one message each way, through all attempts that it takes.
+///
+/// A lease renewal is answered by its first response, and is half-closed only then. The server has until the deadline
+/// to end that stream, because it counts a stream that the client resets as a failed call.
 final class Question {
   private final Cluster cluster;
   private final String method;
@@ -85,15 +88,19 @@ final class Question {
       cluster.lock.lock();
       try {
         settled = true;
-        if (limit != null) {
-          limit.cancel(false);
-        }
+        cancelLimit();
         if (current != null) {
           current.end(new CallException(GrpcCode.CANCELED, "context canceled", true), true);
         }
       } finally {
         cluster.lock.unlock();
       }
+    }
+  }
+
+  private void cancelLimit() {
+    if (limit != null) {
+      limit.cancel(false);
     }
   }
 
@@ -134,8 +141,8 @@ final class Question {
       return;
     }
     settled = true;
-    if (limit != null) {
-      limit.cancel(false);
+    if (current == null) {
+      cancelLimit();
     }
     cluster.tell(
         urgent,
@@ -154,13 +161,20 @@ final class Question {
     Attempt() {
       super(Question.this.cluster, Question.this.method, Question.this.options, Question.this.deadlineNanos);
       outgoing.add(request);
-      outgoing.finish();
+      if (!method.equals(RENEWAL)) {
+        outgoing.finish();
+      }
     }
 
     @Override
     void received(byte[] message) {
       if (response == null) {
         response = message;
+        if (method.equals(RENEWAL)) {
+          settle(message, null);
+          outgoing.finish();
+          flush();
+        }
       } else {
         String text =
             "cardinality violation: expected <EOF> for non server-streaming RPCs, but received another message";
@@ -171,8 +185,12 @@ final class Question {
     @Override
     void ended(@Nullable CallException why) {
       current = null;
-      if (why != null) {
+      if (settled) {
+        cancelLimit();
+      } else if (why != null) {
         failed(this, why);
+      } else if (response == null && method.equals(RENEWAL)) {
+        failed(this, new CallException(GrpcCode.UNAVAILABLE, "the server ended the stream without a response", true));
       } else if (response == null) {
         String text = "cardinality violation: received no response message from non-server-streaming RPC";
         settle(null, new CallException(GrpcCode.INTERNAL, text, true));

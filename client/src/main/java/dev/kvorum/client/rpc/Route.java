@@ -58,7 +58,11 @@ final class Route {
 
   void connect() {
     int current = ++attempt;
-    cluster.thread("reads from " + endpoint, () -> serve(current)).start();
+    try {
+      cluster.thread("reads from " + endpoint, () -> serve(current)).start();
+    } catch (OutOfMemoryError noThread) {
+      lost(current, new IOException("transport: " + noThread, noThread));
+    }
   }
 
   private void serve(int current) {

@@ -94,6 +94,10 @@ final class ScriptedServer implements AutoCloseable {
       return frames.type();
     }
 
+    boolean has(int flag) {
+      return frames.has(flag);
+    }
+
     /// Waits for a call. @return its stream
     int awaitCall() throws IOException {
       await(Frame.HEADERS);
