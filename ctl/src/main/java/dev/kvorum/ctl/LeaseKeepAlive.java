@@ -19,6 +19,8 @@ final class LeaseKeepAlive {
   private static final long ATTEMPT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
   /// How long a lease is taken to live while no member has said it.
   private static final long FIRST_SECONDS = 5;
+  private static final String UNRENEWED =
+      "no server has answered a renewal within the lease's TTL; the lease may still exist, but is no longer renewed";
 
   private final Session session;
   private final long id;
@@ -73,6 +75,8 @@ final class LeaseKeepAlive {
         TimeUnit.MILLISECONDS.sleep(AGAIN_MILLIS);
       }
     }
+    // etcdctl goes on to print "expired or revoked.", although no server has said so
+    session.log(new ToolException(ExitStatus.ERROR, UNRENEWED));
   }
 
   /// Half of the lease's remaining time, so that a frozen member leaves time to try another.
