@@ -75,15 +75,6 @@ public record Command(
     return new Command(name, synopsis, summary, details, flags, groups, words, List.of(allowed));
   }
 
-  /// Makes an unknown word after this parent an error. By default it prints the help and ends with 0, as cobra does.
-  public Command refusingUnknownCommands() {
-    return taking(0);
-  }
-
-  boolean refusesUnknownCommands() {
-    return isParent() && arity == 0;
-  }
-
   boolean isParent() {
     return !groups.isEmpty();
   }

@@ -64,11 +64,6 @@ final class CommandLine {
               + Spelling.commands(rest.get(next), tool),
           "Run '" + tool.name() + " --help' for usage.\n");
     }
-    if (next >= 0 && command.refusesUnknownCommands() && !rest.get(next).equals(Program.HELP.name())) {
-      throw new UsageException(
-          "unknown command " + GoText.quote(rest.get(next)) + " for \"" + tool.name() + " " + path + "\"",
-          Help.of(tool, command, path));
-    }
   }
 
   /// Follows the words to the command they name, and takes these away. @return where the next stands; -1 for nowhere

@@ -61,8 +61,7 @@ final class MaintenanceCommands {
             List.of(),
             new Command.Group("Available Commands:", save),
             Command.Group.hidden(status))
-        .withDetails("Saves a copy of a member's database. Use `etcdutl snapshot` to inspect or restore the copy.")
-        .refusingUnknownCommands();
+        .withDetails("Saves a copy of a member's database. Use `etcdutl snapshot` to inspect or restore the copy.");
   }
 
   private static Command member() {

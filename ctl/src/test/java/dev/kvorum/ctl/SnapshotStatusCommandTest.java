@@ -52,9 +52,9 @@ class SnapshotStatusCommandTest {
   }
 
   @Test
-  void aRestoreThatDoesNothingFailsAndNamesEtcdutl() {
-    assertThat(run("snapshot", "restore", "backup")).isEqualTo(1);
-    assertThat(printed()).startsWith("Error: unknown command \"restore\" for \"etcdctl snapshot\"").contains("etcdutl");
+  void aRestorePrintsTheHelpAsEtcdDoesAndNamesEtcdutl() {
+    assertThat(run("snapshot", "restore", "backup")).isZero();
+    assertThat(printed()).contains("etcdutl snapshot");
   }
 
   @Test

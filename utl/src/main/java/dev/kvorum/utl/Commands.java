@@ -91,8 +91,7 @@ final class Commands {
               Program.HELP,
               MIGRATE,
               RECOVER,
-              Command.parent("snapshot", "Looks at saved databases, and restores them", RESTORE, STATUS)
-                  .refusingUnknownCommands(),
+              Command.parent("snapshot", "Looks at saved databases, and restores them", RESTORE, STATUS),
               new Command("version", "", "Tells the version")));
 
   private Commands() {}
