@@ -11,8 +11,8 @@ import java.nio.file.Files;
 
 /// `snapshot status`: verifies the checksum of a snapshot.
 ///
-/// etcd 3.6 moved this command to `etcdutl`. Since then its `etcdctl` prints the help and ends with 0 for any file.
-/// Older backup jobs still rely on the exit status, so here it depends on the file.
+/// etcd's `etcdctl` lacks this command: it prints the help and exits with 0 for any file. Backup jobs check the exit
+/// status, so here it depends on the file.
 final class SnapshotStatusCommand {
   private static final int CHUNK_BYTES = 1 << 20;
 

@@ -207,7 +207,7 @@ public final class SnapStore {
       Path target = databaseFile(index);
       file.sync();
       if (disk.exists(target)) {
-        close(); // the directory is still synced: whoever put the file there may have been killed before that
+        close(); // the sync below is still needed: an earlier process may have died between its rename and its sync
       } else {
         open = false;
         file.close();
