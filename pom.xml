@@ -27,6 +27,7 @@
     <module>state</module>
     <module>member</module>
     <module>sim</module>
+    <module>node</module>
     <module>server</module>
     <module>client</module>
     <module>cli</module>
@@ -134,6 +135,11 @@
       <dependency>
         <groupId>dev.kvorum</groupId>
         <artifactId>sim</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>node</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

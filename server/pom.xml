@@ -15,7 +15,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.kvorum</groupId>
-      <artifactId>member</artifactId>
+      <artifactId>node</artifactId>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>

@@ -36,7 +36,8 @@ class TidyTest {
           Map.entry("state", Set.of("env", "api", "protos", "bolt")),
           Map.entry("member", Set.of("env", "api", "protos", "raft", "bolt", "wal", "state")),
           Map.entry("sim", Set.of("env", "api", "protos", "raft", "bolt", "wal", "state", "member")),
-          Map.entry("server", Set.of("env", "api", "protos", "raft", "bolt", "wal", "state", "member")),
+          Map.entry("node", Set.of("env", "api", "protos", "raft", "bolt", "wal", "state", "member")),
+          Map.entry("server", Set.of("env", "api", "protos", "raft", "bolt", "wal", "state", "member", "node")),
           Map.entry("client", Set.of("api")),
           Map.entry("ctl", Set.of("env", "cli", "api", "client")),
           Map.entry(

@@ -1,0 +1,58 @@
+package dev.kvorum.node.call;
+
+import dev.kvorum.api.Encoded;
+import dev.kvorum.api.GrpcCode;
+import org.jspecify.annotations.Nullable;
+
+/// One RPC, as a transport offers it to a [CallHandler]. Messages are encoded protobuf, without gRPC's framing.
+///
+/// Only [#loop], [#account] and [#isReady] may be called outside the call's loop. The transport does not call the
+/// [CallListener] from within [CallHandler#start], and never reports `onClosed` from within a method of this interface.
+public interface Call {
+  /// `package.Service/Method`, without a leading slash.
+  String method();
+
+  /// The last value of a request header, or null. `name` is in lower case.
+  @Nullable String metadata(String name);
+
+  /// The client's address in Go's notation (`host:port`), for logs and traces.
+  String remoteAddress();
+
+  /// The common name of the client's verified certificate, or null.
+  @Nullable String certificateName();
+
+  CallLoop loop();
+
+  /// The transport opens the account, charges requests to it while they arrive, and closes it before `onClosed`.
+  CallAccount account();
+
+  /// Lets the transport deliver `count` more requests. Until then, flow control holds the client back.
+  void request(int count);
+
+  /// Tells the client that the call has been accepted. The first message does this implicitly.
+  void sendHeaders();
+
+  void send(Encoded message);
+
+  /// Starts a message of `size` bytes that is too large to buffer. Its content follows through [#sendChunk].
+  void startMessage(int size);
+
+  /// Sends the next part of the started message. A chunk consists of whole top-level fields, unless
+  /// [#acceptsByteChunks] is true.
+  void sendChunk(Encoded chunk);
+
+  /// Whether a message may be cut into chunks at any byte.
+  boolean acceptsByteChunks();
+
+  /// Whether there is room for another message or chunk. If not, [CallListener#onReady] follows when there is.
+  boolean isReady();
+
+  /// Ends the call with a status, after everything that was sent. A started message must be complete.
+  void close(GrpcCode code, String text);
+
+  /// Ends the call in the middle of a message, and discards unsent data. The client sees a failure.
+  void abort(GrpcCode code, String text);
+
+  /// Closes the client's whole connection at once.
+  void closeConnection();
+}

@@ -1,0 +1,110 @@
+package dev.kvorum.node.call;
+
+import dev.kvorum.member.call.MemoryBudget;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// One call's share of the memory budget, from the moment its headers are read until its last byte has left.
+///
+/// A request is charged while it arrives, at three times its size: as it was read, as the log entry that it becomes,
+/// and as the record that waits for the disk. The fixed charge of every call covers a small request.
+///
+/// Only [#charge] and [#chargeAnswer] may be called outside the call's loop.
+public final class CallAccount implements MemoryBudget.Account {
+  /// The fixed charge: stream, headers, a small request and a small response.
+  public static final long CALL_BYTES = 4 * 1024;
+
+  private static final long SMALL_MESSAGE_BYTES = 1024;
+  private static final int REQUEST_COPIES = 3;
+  private static final long CLOSED = -1;
+
+  private final MemoryBudget budget;
+  /// The bytes taken from the budget, or [#CLOSED].
+  private final AtomicLong held = new AtomicLong();
+  private long chargedForRequest;
+  private boolean exhausted;
+  private @Nullable Runnable onExhausted;
+
+  /// @param headerBytes the total length of the names and values of the request headers
+  public CallAccount(MemoryBudget budget, long headerBytes) {
+    this.budget = budget;
+    exhausted = !charge(CALL_BYTES + headerBytes);
+  }
+
+  /// Sets the action for when the budget has no room for a request. It runs at once if there was no room for the call.
+  public void onExhausted(Runnable reject) {
+    onExhausted = reject;
+    if (exhausted) {
+      reject.run();
+    }
+  }
+
+  /// The next request starts to arrive, so the previous one has been handled.
+  public void nextRequest() {
+    if (chargedForRequest > 0) {
+      refund(chargedForRequest);
+      chargedForRequest = 0;
+    }
+  }
+
+  /// The current request has grown to `bytes`, on the wire or decompressed.
+  ///
+  /// @return false if the budget is exhausted; the transport then discards the request
+  public boolean requestGrewTo(long bytes) {
+    long due = REQUEST_COPIES * bytes - chargedForRequest;
+    if (exhausted || bytes <= SMALL_MESSAGE_BYTES || due <= 0) {
+      return !exhausted;
+    }
+    if (charge(due)) {
+      chargedForRequest += due;
+      return true;
+    }
+    exhausted = true;
+    if (onExhausted != null) {
+      onExhausted.run();
+    }
+    return false;
+  }
+
+  @Override
+  public boolean charge(long bytes) {
+    return budget.tryTake(bytes) && keep(bytes);
+  }
+
+  @Override
+  public boolean chargeAnswer(long bytes) {
+    return bytes <= SMALL_MESSAGE_BYTES || budget.tryTakeForAnswer(bytes) && keep(bytes);
+  }
+
+  /// Returns everything to the budget. Later charges fail.
+  public void close() {
+    long all = held.getAndSet(CLOSED);
+    if (all != CLOSED) {
+      budget.give(all);
+    }
+  }
+
+  private boolean keep(long bytes) {
+    if (add(bytes)) {
+      return true;
+    }
+    budget.give(bytes);
+    return false;
+  }
+
+  private void refund(long bytes) {
+    if (add(-bytes)) {
+      budget.give(bytes);
+    }
+  }
+
+  /// @return false if the account is closed
+  private boolean add(long bytes) {
+    for (long now = held.get(); now != CLOSED; now = held.get()) {
+      if (held.compareAndSet(now, now + bytes)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}
