@@ -30,6 +30,7 @@
     <module>node</module>
     <module>server</module>
     <module>client</module>
+    <module>client-tests</module>
     <module>cli</module>
     <module>ctl</module>
     <module>utl</module>

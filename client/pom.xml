@@ -20,12 +20,6 @@
       <artifactId>api</artifactId>
     </dependency>
     <dependency>
-      <!-- whom the tests talk to -->
-      <groupId>dev.kvorum</groupId>
-      <artifactId>server</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>dev.kvorum</groupId>
       <artifactId>testing</artifactId>
     </dependency>

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /// docs/BUGS.md claims only what a test shows, and names tests that exist.
 class LedgerTest {
   private static final Path ROOT = repositoryRoot();
-  private static final Pattern OF_JAVA = Pattern.compile("`([a-z]+)/(\\w+Test)\\.(\\w+)`");
+  private static final Pattern OF_JAVA = Pattern.compile("`([a-z-]+)/(\\w+Test)\\.(\\w+)`");
   private static final Pattern OF_GO = Pattern.compile("`interop/go/(\\w+)\\.(Test\\w+)`");
 
   private static List<String> rows() throws IOException {

@@ -39,6 +39,7 @@ class TidyTest {
           Map.entry("node", Set.of("env", "api", "protos", "raft", "bolt", "wal", "state", "member")),
           Map.entry("server", Set.of("env", "api", "protos", "raft", "bolt", "wal", "state", "member", "node")),
           Map.entry("client", Set.of("api")),
+          Map.entry("client-tests", Set.of()),
           Map.entry("ctl", Set.of("env", "cli", "api", "client")),
           Map.entry(
               "utl",
@@ -55,7 +56,7 @@ class TidyTest {
       Map.of(
           "api", Set.of("protos"),
           "wal", Set.of("protos"),
-          "client", Set.of("server"),
+          "client-tests", Set.of("client", "server"),
           "ctl", Set.of("server"));
 
   /// Modules that reach the world through `env` alone.
@@ -250,7 +251,7 @@ class TidyTest {
       }
     }
     Matcher named =
-        Pattern.compile("`([\\w/]+/\\w+)\\.(\\w+)`").matcher(Files.readString(ROOT.resolve("docs/BUGS.md")));
+        Pattern.compile("`([\\w/-]+/\\w+)\\.(\\w+)`").matcher(Files.readString(ROOT.resolve("docs/BUGS.md")));
     Set<String> missing = new TreeSet<>();
     while (named.find()) {
       if (!code.getOrDefault(named.group(1), "").contains(" " + named.group(2) + "(")) {

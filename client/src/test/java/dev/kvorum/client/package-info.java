@@ -1,4 +1,4 @@
-/// The client against scripted calls, where every mishap can be had at will, and against a server in this process.
+/// The client against scripted calls, where every mishap can be had at will.
 @NullMarked
 package dev.kvorum.client;
 

@@ -1,0 +1,1 @@
+../../../../../../../client/src/test/java/dev/kvorum/client/ScriptedStream.java
