@@ -38,6 +38,8 @@ public final class Cluster implements Calls {
   final ReentrantLock lock = new ReentrantLock();
 
   private final ClusterSettings settings;
+  /// Null unless the client connects [#onDemand].
+  private final @Nullable Duration connectTimeout;
   private final ScheduledThreadPoolExecutor timer;
   private final CallbackPool callbacks;
   private final CallbackPool urgentCallbacks;
@@ -59,7 +61,24 @@ public final class Cluster implements Calls {
   ///
   /// @throws IllegalArgumentException when there are no endpoints
   public Cluster(ClusterSettings settings) {
+    this(settings, null);
+  }
+
+  /// A client of one server, for a caller that has its own rules for retries. The client connects only when a call
+  /// needs a connection. If that attempt fails, the call fails with UNAVAILABLE. [RetryRules#allow] does not apply.
+  ///
+  /// @param connectTimeout for the TCP connection
+  /// @throws IllegalArgumentException unless there is exactly one endpoint
+  public static Cluster onDemand(ClusterSettings settings, Duration connectTimeout) {
+    if (settings.endpoints().size() != 1) {
+      throw new IllegalArgumentException("not one endpoint: " + settings.endpoints());
+    }
+    return new Cluster(settings, connectTimeout);
+  }
+
+  private Cluster(ClusterSettings settings, @Nullable Duration connectTimeout) {
     this.settings = settings;
+    this.connectTimeout = connectTimeout;
     this.timer = new ScheduledThreadPoolExecutor(1, task -> thread("timer", task));
     timer.setRemoveOnCancelPolicy(true);
     this.callbacks = new CallbackPool(task -> thread("callbacks", task), CALLBACK_WORKERS_MAX, timer);
@@ -122,7 +141,9 @@ public final class Cluster implements Calls {
         Route known = before.remove(endpoint);
         if (known == null) {
           known = new Route(this, Endpoint.parse(endpoint, settings.endpoints()));
-          known.connect();
+          if (!isOnDemand()) {
+            known.connect();
+          }
         }
         next.add(known);
       }
@@ -190,6 +211,9 @@ public final class Cluster implements Calls {
       }
       Connection connection = next();
       if (connection == null) {
+        if (isOnDemand()) {
+          routes.get(0).connectIfIdle();
+        }
         return;
       }
       waiting.remove(exchange);
@@ -314,6 +338,16 @@ public final class Cluster implements Calls {
 
   ClusterSettings settings() {
     return settings;
+  }
+
+  boolean isOnDemand() {
+    return connectTimeout != null;
+  }
+
+  int connectMillis() {
+    return connectTimeout == null
+        ? Dialler.PATIENCE_MILLIS
+        : (int) Math.max(1, Math.min(connectTimeout.toMillis(), Integer.MAX_VALUE));
   }
 
   Login login() {

@@ -15,10 +15,10 @@ import java.net.UnknownHostException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Makes connections, directly or through the proxy in `HTTPS_PROXY`. It waits at most [#PATIENCE_MILLIS] for each
-/// address of a host, and as long for a proxy's response.
+/// Makes connections, directly or through the proxy in `HTTPS_PROXY`. By default it waits [#PATIENCE_MILLIS] for
+/// each address of a host, and as long for a proxy's response.
 final class Dialler {
-  private static final int PATIENCE_MILLIS = 10_000;
+  static final int PATIENCE_MILLIS = 10_000;
   private static final String FAILED = "transport: Error while dialing: ";
 
   private Dialler() {}
@@ -31,6 +31,11 @@ final class Dialler {
 
   /// @param variables the environment, which may name a proxy
   static Line dial(Endpoint endpoint, @Nullable Tls tls, Map<String, String> variables) throws IOException {
+    return dial(endpoint, tls, variables, PATIENCE_MILLIS);
+  }
+
+  /// @param millis the time limit of a TCP connection to one address
+  static Line dial(Endpoint endpoint, @Nullable Tls tls, Map<String, String> variables, int millis) throws IOException {
     Tls used =
         switch (endpoint.security()) {
           case NONE -> null;
@@ -39,7 +44,7 @@ final class Dialler {
         };
     Socket socket;
     try {
-      socket = endpoint.path() == null ? connect(endpoint, variables) : connect(endpoint.path());
+      socket = endpoint.path() == null ? connect(endpoint, variables, millis) : connect(endpoint.path());
     } catch (IOException e) {
       throw new IOException(FAILED + e.getMessage(), e.getCause());
     }
@@ -61,7 +66,7 @@ final class Dialler {
     }
   }
 
-  private static Socket connect(Endpoint endpoint, Map<String, String> variables) throws IOException {
+  private static Socket connect(Endpoint endpoint, Map<String, String> variables, int millis) throws IOException {
     String defect = endpoint.defect();
     if (defect != null) {
       throw new IOException("dial tcp: " + defect);
@@ -70,18 +75,18 @@ final class Dialler {
     boolean named = variables.containsKey("HTTPS_PROXY") || variables.containsKey("https_proxy");
     HttpProxy proxy = named ? HttpProxy.forGrpc(variables, endpoint.host(), endpoint.port()) : null;
     if (proxy == null) {
-      return connect(endpoint.host(), endpoint.port());
+      return connect(endpoint.host(), endpoint.port(), millis);
     }
     try {
-      return tunnel(proxy, endpoint.authority());
+      return tunnel(proxy, endpoint.authority(), millis);
     } catch (IOException e) {
       throw new IOException("HTTPS_PROXY " + proxy + ": " + FailureText.of(e), e);
     }
   }
 
-  private static Socket tunnel(HttpProxy proxy, String target) throws IOException {
+  private static Socket tunnel(HttpProxy proxy, String target, int millis) throws IOException {
     byte[] request = proxy.connectRequest(target);
-    Socket socket = connect(proxy.host(), proxy.port());
+    Socket socket = connect(proxy.host(), proxy.port(), millis);
     try {
       socket.setSoTimeout(PATIENCE_MILLIS);
       socket.getOutputStream().write(request);
@@ -102,7 +107,7 @@ final class Dialler {
     }
   }
 
-  private static Socket connect(String host, int port) throws IOException {
+  private static Socket connect(String host, int port, int millis) throws IOException {
     InetAddress[] addresses;
     try {
       addresses = NameCache.addressesOf(host);
@@ -110,20 +115,20 @@ final class Dialler {
       throw new IOException("dial tcp: lookup " + host + ": no such host", e);
     }
     if (addresses.length > 1) {
-      return ConnectRace.run(Addresses.interleave(addresses), (socket, address) -> connect(socket, address, port));
+      return ConnectRace.run(Addresses.interleave(addresses), (socket, to) -> connect(socket, to, port, millis));
     }
     Socket socket = new Socket(Proxy.NO_PROXY); // looking for one costs a start ten milliseconds
-    connect(socket, addresses[0], port);
+    connect(socket, addresses[0], port, millis);
     return socket;
   }
 
-  private static void connect(Socket socket, InetAddress address, int port) throws IOException {
+  private static void connect(Socket socket, InetAddress address, int port, int millis) throws IOException {
     try {
       socket.setTcpNoDelay(true);
       socket.setKeepAlive(true);
       // the JDK would replace 0.0.0.0 with the address of the machine's name, on which the server may not listen
       InetAddress target = address.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address;
-      socket.connect(new InetSocketAddress(target, port), PATIENCE_MILLIS);
+      socket.connect(new InetSocketAddress(target, port), millis);
     } catch (IOException | IllegalArgumentException e) {
       socket.close();
       throw new IOException("dial tcp " + Addresses.join(address.getHostAddress(), port) + ": " + FailureText.of(e), e);

@@ -110,7 +110,7 @@ final class Question {
     boolean again =
         RetryRules.blamesToken(why.text())
             ? cluster.login().renew(attempt.token())
-            : RetryRules.allow(method, options.isOnce(), why, endpoints);
+            : !cluster.isOnDemand() && RetryRules.allow(method, options.isOnce(), why, endpoints);
     if (again && ++attempts < RetryRules.ATTEMPTS_MAX) {
       lastFailure = why;
       cluster.rest(this, RetryRules.waitNanos(attempts, endpoints));

@@ -1,5 +1,6 @@
 package dev.kvorum.client.rpc;
 
+import dev.kvorum.api.GrpcCode;
 import java.io.IOException;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,8 @@ final class Route {
   private long readyNanos;
   /// Whether the present attempt has a socket.
   private boolean dialled;
+  /// Whether there is neither a connection nor an attempt, running or scheduled.
+  private boolean idle = true;
   private boolean closed;
 
   Route(Cluster cluster, Endpoint endpoint) {
@@ -56,7 +59,16 @@ final class Route {
         : "still connecting to " + endpoint + ": the name lookup, TCP or TLS has not finished";
   }
 
+  void connectIfIdle() {
+    if (idle) {
+      failure = null;
+      dialled = false;
+      connect();
+    }
+  }
+
   void connect() {
+    idle = false;
     int current = ++attempt;
     try {
       cluster.thread("reads from " + endpoint, () -> serve(current)).start();
@@ -66,7 +78,7 @@ final class Route {
   }
 
   private void serve(int current) {
-    try (Line line = Dialler.dial(endpoint, cluster.settings().tls())) {
+    try (Line line = Dialler.dial(endpoint, cluster.settings().tls(), System.getenv(), cluster.connectMillis())) {
       Connection made;
       cluster.lock.lock();
       try {
@@ -97,8 +109,7 @@ final class Route {
   /// A connection takes no more calls.
   void leaves(Connection leaving, IOException why) {
     if (connection == leaving) {
-      failure = why;
-      again();
+      again(why);
     }
   }
 
@@ -106,8 +117,7 @@ final class Route {
     cluster.lock.lock();
     try {
       if (current == attempt) {
-        failure = why;
-        again();
+        again(why);
       }
     } finally {
       cluster.lock.unlock();
@@ -115,10 +125,22 @@ final class Route {
   }
 
   /// Connects again: at once after a good connection, else the later the more often it has failed.
-  private void again() {
+  private void again(IOException why) {
+    failure = why;
     boolean wasGood = connection != null && (connection.hasServed() || System.nanoTime() - readyNanos > GOOD_NANOS);
     connection = null;
     if (closed) {
+      return;
+    }
+    if (cluster.isOnDemand()) {
+      attempt++;
+      idle = true;
+      if (wasGood) {
+        cluster.dispatch();
+      } else {
+        String text = FailureText.connectionError(why);
+        cluster.refuseWaiting(exchange -> true, new CallException(GrpcCode.UNAVAILABLE, text, false, why));
+      }
       return;
     }
     failures = wasGood ? 0 : failures + 1;
