@@ -27,8 +27,11 @@
     <module>state</module>
     <module>member</module>
     <module>sim</module>
+    <module>config</module>
     <module>node</module>
     <module>server</module>
+    <module>proxy</module>
+    <module>daemon</module>
     <module>client</module>
     <module>client-tests</module>
     <module>cli</module>
@@ -140,12 +143,27 @@
       </dependency>
       <dependency>
         <groupId>dev.kvorum</groupId>
+        <artifactId>config</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
         <artifactId>node</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.kvorum</groupId>
         <artifactId>server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>proxy</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>daemon</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -15,6 +15,8 @@
   <suppress files="bolt/.*/CorruptionTest[.]java" checks="ArrayTypeStyle"/>
   <suppress files="bolt/.*/CorruptionTest[.]java" checks="LineLength"/>
   <suppress files="bolt/.*/Salvage[.]java" checks="LineLength"/>
+  <suppress files="daemon/.*/OldGeneration[.]java" checks="LineLength"/>
+  <suppress files="daemon/.*/Signals[.]java" checks="LineLength"/>
   <suppress files="env/.*/Loop[.]java" checks="LineLength"/>
   <suppress files="env/.*/Posix[.]java" checks="LineLength"/>
   <suppress files="env/.*/RealDisk[.]java" checks="LineLength"/>
@@ -58,8 +60,6 @@
   <suppress files="server/.*/GrpcFront[.]java" checks="AvoidStarImport"/>
   <suppress files="server/.*/MemoryCeilingTest[.]java" checks="LineLength"/>
   <suppress files="server/.*/MetricsSource[.]java" checks="LineLength"/>
-  <suppress files="server/.*/OldGeneration[.]java" checks="LineLength"/>
-  <suppress files="server/.*/Signals[.]java" checks="LineLength"/>
   <suppress files="sim/.*/Caller[.]java" checks="LineLength"/>
   <suppress files="sim/.*/Cluster[.]java" checks="LineLength"/>
   <suppress files="sim/.*/Coroutine[.]java" checks="LineLength"/>

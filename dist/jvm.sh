@@ -80,7 +80,7 @@ buffers="-Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=8 -Dio.g
 
 # What the start-up cache of the server is tied to: a JVM with others ignores it.
 server_options="$jvm_options -XX:+UseCompactObjectHeaders
-  -Dslf4j.provider=dev.kvorum.server.log.LogProvider -Dslf4j.internal.verbosity=ERROR
+  -Dslf4j.provider=dev.kvorum.daemon.log.LogProvider -Dslf4j.internal.verbosity=ERROR
   -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled $buffers"
 collector=-XX:+UseSerialGC
 

@@ -25,7 +25,7 @@
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>
-      <artifactId>server</artifactId>
+      <artifactId>daemon</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>

@@ -16,6 +16,14 @@
       <artifactId>member</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>at.favre.lib</groupId>
+      <artifactId>bcrypt</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.kvorum</groupId>
       <artifactId>testing</artifactId>
     </dependency>

@@ -10,9 +10,13 @@
   </parent>
   <artifactId>server</artifactId>
   <properties>
-    <exempt>Arguments|MemoryCeilingTest|ServerStreamHandlerTest</exempt>
+    <exempt>MemoryCeilingTest|ServerStreamHandlerTest</exempt>
   </properties>
   <dependencies>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>config</artifactId>
+    </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>
       <artifactId>node</artifactId>
@@ -58,20 +62,8 @@
       <artifactId>error_prone_annotations</artifactId>
     </dependency>
     <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>at.favre.lib</groupId>
-      <artifactId>bcrypt</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.snakeyaml</groupId>
-      <artifactId>snakeyaml-engine</artifactId>
     </dependency>
     <dependency>
       <groupId>io.opentelemetry</groupId>
@@ -90,6 +82,11 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.kvorum</groupId>
       <artifactId>testing</artifactId>
     </dependency>
@@ -98,16 +95,15 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <!-- Signals needs sun.misc.Signal, and no other switch lets javac take it without a warning -->
-          <release combine.self="override"></release>
-          <source>25</source>
-          <target>25</target>
-          <compilerArgs combine.children="append">
-            <arg>-XDignore.symbol.file</arg>
-          </compilerArgs>
-        </configuration>
+        <!-- the tests of proxy start servers with TestServer -->
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -18,7 +18,11 @@
     <dependency>
       <!-- for its rules of founding a cluster, and how it reads names and URLs -->
       <groupId>dev.kvorum</groupId>
-      <artifactId>server</artifactId>
+      <artifactId>config</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>member</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>

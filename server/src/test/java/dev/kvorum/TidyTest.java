@@ -35,16 +35,17 @@ class TidyTest {
           Map.entry("wal", Set.of("env", "api", "raft")),
           Map.entry("state", Set.of("env", "api", "protos", "bolt")),
           Map.entry("member", Set.of("env", "api", "protos", "raft", "bolt", "wal", "state")),
-          Map.entry("sim", Set.of("env", "api", "protos", "raft", "bolt", "wal", "state", "member")),
-          Map.entry("node", Set.of("env", "api", "protos", "raft", "bolt", "wal", "state", "member")),
-          Map.entry("server", Set.of("env", "api", "protos", "raft", "bolt", "wal", "state", "member", "node")),
+          Map.entry("sim", coreAnd()),
+          Map.entry("config", Set.of("env", "api")),
+          Map.entry("node", coreAnd()),
+          Map.entry("server", coreAnd("config", "node")),
+          Map.entry("proxy", coreAnd("config", "node", "server")),
+          Map.entry("daemon", coreAnd("config", "node", "server", "proxy")),
           Map.entry("client", Set.of("api")),
           Map.entry("client-tests", Set.of()),
           Map.entry("ctl", Set.of("env", "cli", "api", "client")),
-          Map.entry(
-              "utl",
-              Set.of("env", "cli", "api", "protos", "raft", "bolt", "wal", "state", "member", "server")),
-          Map.entry("dist", Set.of("ctl", "utl", "server")),
+          Map.entry("utl", coreAnd("cli", "config")),
+          Map.entry("dist", Set.of("ctl", "utl", "daemon")),
           Map.entry("interop", Set.of("env", "api", "protos", "state", "sim", "client")),
           Map.entry("interop/beside", Set.of("client")),
           Map.entry("bench", Set.of("api", "protos")),
@@ -89,6 +90,13 @@ class TidyTest {
           .map(Pattern::compile)
           .toList();
 
+  /// `member`, the modules below it, and `others`.
+  private static Set<String> coreAnd(String... others) {
+    Set<String> modules = new TreeSet<>(List.of("env", "api", "protos", "raft", "bolt", "wal", "state", "member"));
+    modules.addAll(List.of(others));
+    return modules;
+  }
+
   @Test
   void modulesUseOnlyWhatTheyMay() throws IOException {
     Pattern use = Pattern.compile("dev\\.kvorum\\.(" + String.join("|", EDGES.keySet()) + ")\\b(\\.\\w+pb\\b)?");
@@ -96,7 +104,8 @@ class TidyTest {
     for (Map.Entry<String, Set<String>> module : EDGES.entrySet()) {
       for (Path file : sources(module.getKey(), "main")) {
         for (String line : Files.readAllLines(file)) {
-          Matcher matcher = use.matcher(line);
+          // the package of the module `config` has the name under which it was released
+          Matcher matcher = use.matcher(line.replace("dev.kvorum.server.config", "dev.kvorum.config"));
           while (matcher.find()) {
             String used = matcher.group(2) == null ? matcher.group(1) : "protos";
             if (!used.equals(module.getKey()) && !module.getValue().contains(used)) {

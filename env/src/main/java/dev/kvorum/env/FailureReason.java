@@ -22,6 +22,13 @@ public final class FailureReason {
     };
   }
 
+  /// What happened, and to which file: of some the JDK says no more than the name.
+  public static String sentence(IOException failure) {
+    return failure instanceof FileSystemException e && e.getFile() != null
+        ? e.getFile() + ": " + of(e)
+        : String.valueOf(failure.getMessage());
+  }
+
   /// Go begins no message with a capital.
   public static String lowerFirst(String text) {
     return text.isEmpty() ? text : text.substring(0, 1).toLowerCase(Locale.ROOT) + text.substring(1);

@@ -12,10 +12,11 @@ import org.junit.jupiter.api.Test;
 /// A Maven project that depends on `dev.kvorum:server` does not inherit our `dependencyManagement`.
 class ServerAsDependencyTest {
   @Test
-  void aDependentProjectGetsExactlyTheLibrariesOfTheArchive() throws IOException {
+  void aDependentProjectGetsTheVersionsOfTheArchiveAndNoLogBackend() throws IOException {
     assertThat(librariesOf("interop/dependent"))
         .anyMatch(name -> name.startsWith("protobuf-java-"))
-        .containsExactlyInAnyOrderElementsOf(librariesOf("dist"));
+        .noneMatch(name -> name.startsWith("logback-"))
+        .isSubsetOf(librariesOf("dist"));
   }
 
   /// The file names, with their versions, of the jars that Maven resolved for a module. Our own jars are left out.

@@ -16,9 +16,11 @@ import dev.kvorum.member.host.RaftTap;
 import dev.kvorum.member.host.Surroundings;
 import dev.kvorum.member.host.Witness;
 import dev.kvorum.member.metrics.EtcdMetrics;
-import dev.kvorum.server.audit.AuditLog;
-import dev.kvorum.server.auth.BcryptPasswords;
-import dev.kvorum.server.auth.TokenOptions;
+import dev.kvorum.node.BuildInfo;
+import dev.kvorum.node.DataDirectory;
+import dev.kvorum.node.audit.AuditLog;
+import dev.kvorum.node.auth.BcryptPasswords;
+import dev.kvorum.node.auth.TokenOptions;
 import dev.kvorum.server.cluster.ClusterEntry;
 import dev.kvorum.server.cluster.PeerHttpApi;
 import dev.kvorum.server.cluster.PeerPort;
@@ -79,7 +81,7 @@ public final class EtcdServer {
   /// A supervisor waits: longer than it takes when all is well, and no more.
   private static final long HANDING_OVER_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
-  /// After which a disk counts as stuck, and its files stay locked. A process that ends does not wait for it ([Main]).
+  /// After which a disk counts as stuck, and its files stay locked. A process that ends does not wait for it.
   private static final long LOOPS_GRACE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final ServerConfig config;
@@ -180,7 +182,7 @@ public final class EtcdServer {
   private static EtcdServer start(
       ServerConfig config, Listeners listeners, OnHalt onHalt, SharedResources shared, long stallNanos)
       throws IOException {
-    DataDirectory directory = DataDirectory.inspect(config);
+    DataDirectory directory = DataDirectory.inspect(config.dataDir());
     LOG.atInfo().addKeyValue("listen-peer-urls", GoUrl.texts(config.listeners().peer()))
         .log("configuring peer listeners");
     LOG.atInfo().addKeyValue("listen-client-urls", GoUrl.texts(config.listeners().client()))
@@ -204,7 +206,10 @@ public final class EtcdServer {
     if (config.audit().path().isEmpty()) {
       return new EtcdServer(config, listeners, metrics, null, onHalt, shared, stallNanos);
     }
-    AuditLog audit = AuditLog.open(config.audit(), Clock.systemUTC(), metrics.registry());
+    AuditLog audit =
+        AuditLog.open(
+            MemberSettings.auditFile(config.audit()), MemberSettings.rotation(config.audit().rotation()),
+            Clock.systemUTC(), metrics.registry());
     try {
       return new EtcdServer(config, listeners, metrics, audit, onHalt, shared, stallNanos);
     } catch (IOException | RuntimeException e) {

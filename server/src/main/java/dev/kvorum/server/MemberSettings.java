@@ -3,15 +3,20 @@ package dev.kvorum.server;
 import dev.kvorum.member.config.AutoCompaction;
 import dev.kvorum.member.config.ClusterOptions;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.node.log.Rotation;
 import dev.kvorum.server.config.FeatureGates.Gate;
+import dev.kvorum.server.config.GoPath;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ServerConfig;
+import dev.kvorum.server.config.ValueException;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /// What of the configuration is the member's business, in its words.
-final class MemberSettings {
+public final class MemberSettings {
   private static final long MEGABYTE = 1024 * 1024;
   private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -63,6 +68,21 @@ final class MemberSettings {
                     .withTxnOperationsMax(toInt(config.limits().maxTxnOps()))
                     .withSlowNanos(config.limits().warningApplyNanos())
                     .withProgressNanos(config.limits().watchProgressNotifyNanos()));
+  }
+
+  /// @throws IOException when the flag is not a valid path
+  static Path auditFile(ServerConfig.Audit audit) throws IOException {
+    try {
+      return GoPath.of(audit.path());
+    } catch (ValueException e) {
+      throw new IOException("cannot open the audit log: " + e.getMessage(), e);
+    }
+  }
+
+  /// The rotation settings of a log, as the node's type.
+  public static Rotation rotation(ServerConfig.LogRotation flags) {
+    return new Rotation(
+        flags.maxMegabytes(), flags.maxAgeDays(), flags.maxBackups(), flags.localTime(), flags.compress());
   }
 
   private static ClusterOptions clusterOf(ServerConfig config, ClusterOptions cluster) {

@@ -2,6 +2,7 @@ package dev.kvorum.server;
 
 import dev.kvorum.env.ByteSize;
 import dev.kvorum.env.GoDuration;
+import dev.kvorum.node.BuildInfo;
 import dev.kvorum.server.config.FeatureGates.Gate;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ServerConfig;

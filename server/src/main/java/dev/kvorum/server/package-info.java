@@ -1,6 +1,4 @@
-/// The server process: from a command line to sockets and back to an exit status.
-///
-/// Starting points: [Main] (one process), [EtcdServer] (one running member with its listeners).
+/// The sockets of a member. Starting point: [EtcdServer], one running member with its listeners.
 @NullMarked
 package dev.kvorum.server;
 

@@ -67,8 +67,6 @@ import dev.kvorum.api.v3lockpb.LockGrpc;
 import dev.kvorum.api.v3lockpb.LockRequest;
 import dev.kvorum.api.v3lockpb.UnlockRequest;
 import dev.kvorum.server.gateway.JsonClient;
-import dev.kvorum.server.net.EventLoops;
-import dev.kvorum.server.proxy.GrpcProxy;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -151,8 +149,8 @@ class AccessTest {
   private record Row(String method, Rule rule, Message request) {}
 
   @TempDir Path directory;
-  private EtcdServer server;
-  private ManagedChannel channel;
+  EtcdServer server;
+  ManagedChannel channel;
   private final Map<Who, String> tokens = new EnumMap<>(Who.class);
 
   @BeforeEach
@@ -319,20 +317,6 @@ class AccessTest {
   private static void nest(RequestOp.Builder op, Rule rule, Map<TxnRequest, Rule> into) {
     into.put(TxnRequest.newBuilder().addSuccess(op).build(), rule);
     into.put(TxnRequest.newBuilder().addFailure(op).build(), rule);
-  }
-
-  @Test
-  void neitherIsAProxyAWayAroundThat() throws Exception {
-    EventLoops loops = new EventLoops(1);
-    GrpcProxy proxy = TestServer.proxy(server, loops, "--advertise-client-url=");
-    channel.shutdownNow();
-    channel = NettyChannelBuilder.forAddress(proxy.address()).usePlaintext().build();
-    try {
-      everyMethodIsOpenToThoseAloneWhoMayCallIt();
-    } finally {
-      proxy.stop();
-      loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
-    }
   }
 
   @Test

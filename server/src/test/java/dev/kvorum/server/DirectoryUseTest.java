@@ -15,6 +15,7 @@ import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.RealDisk;
+import dev.kvorum.node.DataDirectory;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;

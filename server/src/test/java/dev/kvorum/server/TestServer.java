@@ -11,11 +11,7 @@ import dev.kvorum.member.call.Reply;
 import dev.kvorum.server.config.Arguments;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.StartRequest;
-import dev.kvorum.server.net.Connections;
-import dev.kvorum.server.net.EventLoops;
-import dev.kvorum.server.proxy.GrpcProxy;
 import dev.kvorum.state.Request;
-import dev.kvorum.testing.Ports;
 import dev.kvorum.testing.Tier;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,7 +30,7 @@ public final class TestServer {
   /// Syncs only in the long tier: a sync that takes a second makes a leader resign.
   ///
   /// @param more flags
-  static ServerConfig config(Path directory, String... more) {
+  public static ServerConfig config(Path directory, String... more) {
     List<String> words =
         new ArrayList<>(
             List.of(
@@ -66,23 +62,6 @@ public final class TestServer {
     server.whenReady().get(30, TimeUnit.SECONDS);
     server.serveClients();
     return server;
-  }
-
-  /// Starts a proxy in front of `server`, and behind somebody who is not there.
-  ///
-  /// @param flags more of them
-  static GrpcProxy proxy(EtcdServer server, EventLoops loops, String... flags) throws Exception {
-    String endpoint = "127.0.0.1:" + server.clientAddresses().getFirst().getPort();
-    String absent = "127.0.0.1:" + Ports.reserve();
-    List<String> words =
-        new ArrayList<>(
-            List.of("grpc-proxy", "start", "--listen-addr=127.0.0.1:0", "--endpoints=" + absent + "," + endpoint));
-    words.addAll(List.of(flags));
-    StartRequest request = Arguments.read("etcd", words, Map.of(), () -> "");
-    assertThat(request).isInstanceOf(StartRequest.Mediate.class);
-    GrpcProxy proxy = new GrpcProxy(((StartRequest.Mediate) request).config(), loops, Connections.unlimited());
-    proxy.start();
-    return proxy;
   }
 
   /// Waits for what another thread brings about.

@@ -5,9 +5,9 @@ import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.ToolException;
 import dev.kvorum.env.CorruptionException;
+import dev.kvorum.env.FailureReason;
 import dev.kvorum.env.RealDisk;
-import dev.kvorum.server.BuildInfo;
-import dev.kvorum.server.FailureText;
+import dev.kvorum.member.config.MemberConfig;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 
@@ -36,13 +36,13 @@ final class Etcdutl {
       case "snapshot restore" -> Restore.run(disk, call);
       case "snapshot status" -> SnapshotStatus.run(disk, call);
       case "version" ->
-          call.out().line("etcdutl version: " + BuildInfo.ETCD_VERSION).line("API version: " + minor());
+          call.out().line("etcdutl version: " + MemberConfig.ETCD_VERSION).line("API version: " + minor());
       default -> throw new IllegalArgumentException("no command " + call.path());
     }
   }
 
   private static String minor() {
-    return BuildInfo.ETCD_VERSION.substring(0, BuildInfo.ETCD_VERSION.lastIndexOf('.'));
+    return MemberConfig.ETCD_VERSION.substring(0, MemberConfig.ETCD_VERSION.lastIndexOf('.'));
   }
 
   /// What went wrong, in the words that operators know.
@@ -50,7 +50,7 @@ final class Etcdutl {
     return switch (failure) {
       // the place says nothing where it is the file as such that is none
       case CorruptionException corruption when corruption.offset() == 0 -> corruption.what();
-      case FileSystemException trouble -> FailureText.sentence(trouble);
+      case FileSystemException trouble -> FailureReason.sentence(trouble);
       default -> String.valueOf(failure.getMessage());
     };
   }

@@ -8,11 +8,11 @@ import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disk;
 import dev.kvorum.member.bootstrap.Genesis;
 import dev.kvorum.member.bootstrap.Origin;
-import dev.kvorum.server.cluster.FoundingRules;
-import dev.kvorum.server.cluster.UrlComparison;
 import dev.kvorum.server.config.ClusterText;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ValueException;
+import dev.kvorum.server.config.founding.FoundingRules;
+import dev.kvorum.server.config.founding.UrlComparison;
 import dev.kvorum.state.Refounding;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
@@ -81,7 +81,7 @@ final class Restore {
               ClusterText.parse(call.text("initial-cluster")),
               new UrlComparison());
       rules.require();
-      return rules.founder(call.text("initial-cluster-token"));
+      return Origin.Founder.of(rules.name(), ClusterText.texts(rules.cluster()), call.text("initial-cluster-token"));
     } catch (ValueException e) {
       throw new IOException(e.getMessage());
     }

@@ -49,6 +49,20 @@ public final class Addresses {
     return octets;
   }
 
+  /// The address as Go prints it (RFC 5952): in an IPv6 address, `::` replaces the first longest run of two or more
+  /// zero groups. Without brackets and zone.
+  public static String text(InetAddress address) {
+    String full = address.getHostAddress().replaceFirst("%.*", "");
+    for (int groups = 8; groups >= 2; groups--) {
+      String zeros = ":" + "0:".repeat(groups);
+      int at = (":" + full + ":").indexOf(zeros);
+      if (at >= 0) {
+        return full.substring(0, Math.max(0, at - 1)) + "::" + full.substring(Math.min(full.length(), at + 2 * groups));
+      }
+    }
+    return full;
+  }
+
   /// `host:port`, with brackets around an IPv6 address.
   public static String join(String host, int port) {
     return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;

@@ -2,6 +2,8 @@ package dev.kvorum.server.cluster;
 
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ServerConfig;
+import dev.kvorum.server.config.founding.FoundingRules;
+import dev.kvorum.server.config.founding.UrlComparison;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

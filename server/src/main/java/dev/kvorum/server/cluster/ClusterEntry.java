@@ -8,6 +8,8 @@ import dev.kvorum.server.config.ClusterText;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.ValueException;
+import dev.kvorum.server.config.founding.FoundingRules;
+import dev.kvorum.server.config.founding.UrlComparison;
 import dev.kvorum.server.peer.Dialling;
 import dev.kvorum.server.peer.PeerClient;
 import dev.kvorum.state.membership.ClusterMember;
@@ -73,7 +75,7 @@ public final class ClusterEntry implements FirstStart {
     BootstrapRules rules = new BootstrapRules(config, cluster, new UrlComparison());
     rules.requireFounding();
     String token = discovers() ? config.discovery().token() : config.bootstrap().token();
-    Origin.Founder founder = rules.founding().founder(token);
+    Origin.Founder founder = Origin.Founder.of(config.name(), ClusterText.texts(cluster), token);
     RemoteCluster running = ask(inquiry, othersOf(cluster), FOUNDING_NANOS, false);
     if (running != null && knows(running, founder.memberId())) {
       throw new IOException("member " + MemberIds.toHex(founder.memberId()) + " has already been bootstrapped");

@@ -3,6 +3,7 @@ package dev.kvorum.server.cluster;
 import dev.kvorum.member.peer.RemoteCluster;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ValueException;
+import dev.kvorum.server.config.founding.UrlComparison;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import java.io.IOException;

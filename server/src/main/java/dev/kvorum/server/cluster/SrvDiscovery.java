@@ -4,6 +4,7 @@ import dev.kvorum.env.SrvRecords;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.ValueException;
+import dev.kvorum.server.config.founding.UrlComparison;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -5,7 +5,6 @@ import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.http.HttpHandler;
 import dev.kvorum.server.http.HttpQuery;
-import dev.kvorum.server.log.Logs;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -149,16 +148,19 @@ public final class DebugPages implements HttpHandler {
   }
 
   private static HttpAnswer logLevel(HttpQuery query) {
+    if (!(LoggerFactory.getILoggerFactory() instanceof LogLevel log)) {
+      return HttpAnswer.error(501, "the program that embeds this server controls the log level");
+    }
     if (query.isGet()) {
-      return HttpAnswer.plain(200, Logs.level() + "\n");
+      return HttpAnswer.plain(200, log.level() + "\n");
     }
     if (!query.method().equals("POST")) {
       return HttpAnswer.methodNotAllowed("GET, POST");
     }
     String wanted = query.all("level").isEmpty() ? "" : query.all("level").getFirst();
-    String before = Logs.level();
-    if (!Logs.setLevel(wanted)) {
-      return HttpAnswer.error(400, "level must be one of " + String.join(", ", Logs.LEVELS));
+    String before = log.level();
+    if (!log.setLevel(wanted)) {
+      return HttpAnswer.error(400, "level must be one of " + String.join(", ", LogLevel.NAMES));
     }
     LOG.atWarn().addKeyValue("from", before).addKeyValue("to", wanted).log("the log's level was changed");
     return HttpAnswer.plain(200, wanted + "\n");

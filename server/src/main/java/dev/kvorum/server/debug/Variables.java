@@ -12,7 +12,7 @@ import java.util.List;
 
 /// `/debug/vars`, under the keys that Go's `expvar` and etcd have there.
 final class Variables {
-  private static final String MAIN = "dev.kvorum.server.Main";
+  private static final String MAIN = "dev.kvorum.daemon.Main";
 
   private Variables() {}
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.server.config.ServerConfig;
+import dev.kvorum.server.config.founding.UrlComparison;
 import java.io.IOException;
 import java.net.InetAddress;
 import org.junit.jupiter.api.Test;

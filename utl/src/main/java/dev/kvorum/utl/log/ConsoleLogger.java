@@ -1,7 +1,7 @@
 package dev.kvorum.utl.log;
 
-import dev.kvorum.server.log.CallSite;
-import dev.kvorum.server.log.JsonText;
+import dev.kvorum.env.log.CallSite;
+import dev.kvorum.env.log.JsonText;
 import java.nio.charset.StandardCharsets;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;

@@ -1,0 +1,178 @@
+package dev.kvorum.daemon;
+
+import dev.kvorum.server.EtcdServer;
+import dev.kvorum.server.config.Arguments;
+import dev.kvorum.server.config.StartRequest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import sun.misc.Signal;
+
+/// Lives three short lives of a server in a JVM that remembers them for the start-up cache: which classes they take,
+/// which methods are worth compiling, and how those are used. What is not done here costs each member that starts
+/// tenths of a second, and its first clients seconds.
+///
+/// The server is started as [Main] starts it: alone, on an empty directory and then on what the first life left there;
+/// and as one of three, so that no member runs its first election, or serves its first peer, on code never seen. The
+/// other two live in this process with it. Its clients ([TrainingClients]) are a process of their own: else the
+/// libraries that both use would be remembered as clients use them. Whoever starts this removes the temporary directory
+/// that it leaves its files in.
+final class Training {
+  private static final String ANY_PORT = "http://127.0.0.1:0";
+  private static final Pattern SERVING =
+      Pattern.compile("serving client traffic.*\"address\":\"127\\.0\\.0\\.1:(\\d+)\"");
+  private static final Pattern STARTING = Pattern.compile("starting an etcd server");
+
+  /// Clients have nothing to say; their libraries would log every frame.
+  private static final String SILENT = "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider";
+
+  private static final int MEMBERS = 3;
+  private static final long START_MILLIS_MAX = 60_000;
+  private static final long CLIENTS_SECONDS_MAX = 400;
+
+  private final Path directory;
+
+  /// Keeps the sockets of [#reservePeerUrls] open until this JVM ends.
+  private final List<Socket> reservations = new ArrayList<>();
+
+  private Training(Path directory) {
+    this.directory = directory;
+  }
+
+  public static void main(String[] none) throws Exception {
+    Training training = new Training(Files.createTempDirectory("kvorum-training"));
+    training.liveAlone("first", true);
+    // a cold member under load is slow, and says so
+    training.liveAlone(
+        "second", false, "--warning-unary-request-duration=1ns", "--warning-apply-duration=1ns", "--snapshot-count=10");
+    training.liveAmongOthers();
+    System.exit(0);
+  }
+
+  /// @param busy whether the clients stay for a moment
+  /// @param more flags
+  private void liveAlone(String life, boolean busy, String... more) throws Exception {
+    Path log = directory.resolve(life + ".log");
+    List<String> flags = new ArrayList<>(flags("alone", ANY_PORT, "alone=" + ANY_PORT, log));
+    flags.addAll(List.of(more));
+    live(flags, () -> ask(log, busy));
+  }
+
+  /// The others begin as soon as this one can say in its log what becomes of it, and outlive it: what it leads is
+  /// handed over.
+  private void liveAmongOthers() throws Exception {
+    List<String> urls = reservePeerUrls();
+    StringJoiner founders = new StringJoiner(",");
+    for (int i = 0; i < MEMBERS; i++) {
+      founders.add("member-" + i + "=" + urls.get(i));
+    }
+    Path log = directory.resolve("third.log");
+    List<EtcdServer> others = new CopyOnWriteArrayList<>();
+    live(
+        flags("member-0", urls.getFirst(), founders.toString(), log),
+        () -> {
+          awaitLine(log, STARTING);
+          for (int i = 1; i < MEMBERS; i++) {
+            others.add(start(flags("member-" + i, urls.get(i), founders.toString(), log)));
+          }
+          ask(log, true);
+        });
+    others.forEach(EtcdServer::stop);
+  }
+
+  private static EtcdServer start(List<String> flags) throws IOException {
+    if (Arguments.read("etcd", flags, Map.of(), () -> "") instanceof StartRequest.Serve serve) {
+      return EtcdServer.start(
+          serve.config(),
+          (what, cause) -> {
+            throw new IllegalStateException(what, cause);
+          });
+    }
+    throw new IllegalStateException("these flags do not start a server: " + flags);
+  }
+
+  /// Each port is held by a socket that is bound and does not listen. Linux gives such a port to no other socket that
+  /// asks for a free port. A member can still listen on the port, because both sockets have `SO_REUSEADDR`.
+  private List<String> reservePeerUrls() throws IOException {
+    List<String> urls = new ArrayList<>();
+    for (int i = 0; i < MEMBERS; i++) {
+      Socket socket = new Socket();
+      reservations.add(socket);
+      socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      socket.setReuseAddress(true); // after the bind, so that the kernel picks a port that no other socket shares
+      urls.add("http://127.0.0.1:" + socket.getLocalPort());
+    }
+    return urls;
+  }
+
+  private List<String> flags(String name, String peerUrl, String founders, Path log) {
+    return List.of(
+        "--name=" + name, "--data-dir=" + directory.resolve(name), "--listen-client-urls=" + ANY_PORT,
+        "--advertise-client-urls=" + ANY_PORT, "--listen-peer-urls=" + peerUrl,
+        "--initial-advertise-peer-urls=" + peerUrl, "--initial-cluster=" + founders, "--log-outputs=stderr," + log);
+  }
+
+  /// What goes on beside the server, and ends it.
+  @FunctionalInterface
+  private interface Company {
+    void keep() throws IOException, InterruptedException;
+  }
+
+  private static void live(List<String> flags, Company company) throws Exception {
+    FutureTask<Void> beside =
+        new FutureTask<>(
+            () -> {
+              try {
+                company.keep();
+              } finally {
+                Signal.raise(new Signal("TERM"));
+              }
+              return null;
+            });
+    new Thread(beside, "company").start();
+    Main.run(flags);
+    beside.get();
+  }
+
+  private static void ask(Path log, boolean busy) throws IOException, InterruptedException {
+    String port = awaitLine(log, SERVING).group(1);
+    Process clients =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow", SILENT, "-cp", System.getProperty("java.class.path"),
+                TrainingClients.class.getName(), port, Boolean.toString(busy))
+            .inheritIO()
+            .start();
+    if (!clients.waitFor(CLIENTS_SECONDS_MAX, TimeUnit.SECONDS)) {
+      clients.destroyForcibly();
+      throw new IllegalStateException("the clients do not end");
+    }
+    if (clients.exitValue() != 0) {
+      throw new IllegalStateException("the clients ended with status " + clients.exitValue());
+    }
+  }
+
+  private static Matcher awaitLine(Path log, Pattern line) throws IOException, InterruptedException {
+    for (long waited = 0; waited < START_MILLIS_MAX; waited += 10) {
+      Matcher found = line.matcher(Files.exists(log) ? Files.readString(log) : "");
+      if (found.find()) {
+        return found;
+      }
+      Thread.sleep(10);
+    }
+    throw new IllegalStateException("the log never said " + line);
+  }
+}

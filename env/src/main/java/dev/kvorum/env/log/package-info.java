@@ -1,0 +1,5 @@
+/// The parts of a log line that the server and the tools format in the same way.
+@NullMarked
+package dev.kvorum.env.log;
+
+import org.jspecify.annotations.NullMarked;

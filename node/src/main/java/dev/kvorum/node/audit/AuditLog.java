@@ -1,0 +1,141 @@
+package dev.kvorum.node.audit;
+
+import dev.kvorum.api.Encoded;
+import dev.kvorum.api.EncodedFields;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
+import dev.kvorum.env.log.JsonText;
+import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.host.Witness;
+import dev.kvorum.member.metrics.Counter;
+import dev.kvorum.member.metrics.MetricsRegistry;
+import dev.kvorum.node.log.LineWriter;
+import dev.kvorum.node.log.RotatingFile;
+import dev.kvorum.node.log.Rotation;
+import dev.kvorum.state.Request;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// A line of JSON for each change that clients asked of this member, each log-in, and each request that was refused,
+/// reads included:
+///
+/// ```json
+/// {"ts":"2026-01-31T09:15:04.123456Z","user":"alice","remote":"127.0.0.1:51324",
+///  "method":"etcdserverpb.KV/Put","key":"foo","code":"OK"}
+/// ```
+///
+/// Nobody waits for the disk: a thread of its own writes, and while that is held up some megabytes are kept. How many
+/// lines did not fit is a line in their place, and a metric. So what was answered in the last moment before a crash may
+/// be missing.
+public final class AuditLog implements Witness {
+  private static final long END_MILLIS_MAX = 500;
+
+  /// Where several answers have what is worth telling: a number of keys, whether a transaction's guards held, the id
+  /// of a lease.
+  private static final int TELLING_FIELD = 2;
+
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSSX", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  private final Clock clock;
+  private final Counter lost;
+  private final LineWriter writer;
+
+  private AuditLog(RotatingFile file, Clock clock, MetricsRegistry metrics) {
+    this.clock = clock;
+    this.lost = metrics.counter("kvorum_audit_lines_lost_total", "Lines that the audit log had no room for.");
+    this.writer = new LineWriter(file, this::lossLine);
+  }
+
+  /// Goes on with the file at its path, or begins it.
+  ///
+  /// @throws IOException when it cannot be opened
+  public static AuditLog open(Path path, Rotation rotation, Clock clock, MetricsRegistry metrics) throws IOException {
+    return new AuditLog(new RotatingFile(path, rotation, clock), clock, metrics);
+  }
+
+  /// Writes what is on its way, as far as that goes at once. What comes later is not written.
+  public void end() {
+    writer.end(END_MILLIS_MAX);
+  }
+
+  @Override
+  public void granted(Asked asked, @Nullable Encoded answer) {
+    if (RequestFields.isDeed(asked.request())) {
+      asked.caller().home().execute(() -> write(asked, answer, null));
+    }
+  }
+
+  @Override
+  public void refused(Asked asked, EtcdException why) {
+    asked.caller().home().execute(() -> write(asked, null, why));
+  }
+
+  private void write(Asked asked, @Nullable Encoded answer, @Nullable EtcdException refusal) {
+    StringBuilder line = begin();
+    Caller caller = asked.caller();
+    field(line, "user", caller.login().user());
+    String certificate = caller.certificateName();
+    field(line, "certificate", certificate == null ? "" : certificate);
+    field(line, "remote", caller.remote().replaceFirst("^/", ""));
+    field(line, "method", asked.method());
+    RequestFields.of(asked.request()).forEach((name, value) -> field(line, name, value));
+    if (refusal != null) {
+      field(line, "code", refusal.code().label());
+      field(line, "error", refusal.text());
+    } else {
+      field(line, "code", GrpcCode.OK.label());
+      if (answer != null) {
+        result(asked.request(), answer).forEach((name, value) -> field(line, name, value));
+      }
+    }
+    add(line);
+  }
+
+  private static Map<String, Object> result(Object request, Encoded answer) {
+    return switch (request) {
+      case Request.Txn _ -> Map.of("succeeded", EncodedFields.number(answer, TELLING_FIELD) != 0);
+      case Request.DeleteRange _ -> Map.of("deleted", EncodedFields.number(answer, TELLING_FIELD));
+      case LeaseGrantRequest _ ->
+          Map.of("lease", Long.toHexString(EncodedFields.number(answer, TELLING_FIELD)));
+      default -> Map.of();
+    };
+  }
+
+  private StringBuilder begin() {
+    StringBuilder line = new StringBuilder(256).append('{');
+    JsonText.DENSE.field(line, "ts", TIME.format(clock.instant()));
+    return line;
+  }
+
+  /// Empty texts are left out.
+  private static void field(StringBuilder line, String name, Object value) {
+    if (!value.equals("")) {
+      JsonText.DENSE.field(line.append(','), name, value);
+    }
+  }
+
+  private void add(StringBuilder line) {
+    if (!writer.add(bytes(line))) {
+      lost.increment();
+    }
+  }
+
+  private byte[] lossLine(long lines) {
+    StringBuilder line = begin();
+    field(line, "lost", lines);
+    return bytes(line);
+  }
+
+  private static byte[] bytes(StringBuilder line) {
+    return line.append("}\n").toString().getBytes(StandardCharsets.UTF_8);
+  }
+}

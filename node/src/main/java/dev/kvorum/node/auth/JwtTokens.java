@@ -1,0 +1,136 @@
+package dev.kvorum.node.auth;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.member.access.SignedTokens;
+import dev.kvorum.state.auth.Identity;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.Key;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Tokens as etcd signs them: JWTs (RFC 7519) with `username`, `revision` and `exp`. Whoever has the keys can check
+/// them, so that all members must be given the same.
+///
+/// @param signing null when there is only a key to verify with
+/// @param lifeSeconds from being signed on
+/// @param genuine tokens whose signature was found right: that takes up to a millisecond, and each call shows one
+record JwtTokens(
+    SignMethod method, @Nullable Key signing, Key verifying, long lifeSeconds, InstantSource clock, Set<String> genuine)
+    implements SignedTokens {
+  private static final Logger LOG = LoggerFactory.getLogger(JwtTokens.class);
+  private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
+  private static final int PARTS = 3;
+  private static final int GENUINE_MAX = 4096;
+
+  JwtTokens(SignMethod method, @Nullable Key signing, Key verifying, long lifeSeconds, InstantSource clock) {
+    this(method, signing, verifying, lifeSeconds, clock, ConcurrentHashMap.newKeySet());
+  }
+
+  @Override
+  public String sign(Identity who) {
+    if (signing == null) {
+      throw EtcdException.of(EtcdError.JWT_VERIFY_ONLY);
+    }
+    JsonObject header = new JsonObject();
+    header.addProperty("alg", method.text());
+    header.addProperty("typ", "JWT");
+    JsonObject claims = new JsonObject();
+    claims.addProperty("exp", clock.instant().getEpochSecond() + lifeSeconds);
+    claims.addProperty("revision", who.authRevision());
+    claims.addProperty("username", who.user());
+    String signed = encoded(header) + "." + encoded(claims);
+    try {
+      return signed + "." + ENCODER.encodeToString(method.sign(signing, bytes(signed)));
+    } catch (GeneralSecurityException e) {
+      throw EtcdException.of(GrpcCode.UNKNOWN, "auth: the token cannot be signed: " + e.getMessage());
+    }
+  }
+
+  private static String encoded(JsonObject part) {
+    return ENCODER.encodeToString(bytes(part.toString()));
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public @Nullable Identity verify(String token) {
+    try {
+      return verified(token);
+    } catch (IllegalArgumentException | JsonParseException | IllegalStateException | GeneralSecurityException e) {
+      LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to parse a JWT token");
+      return null;
+    }
+  }
+
+  private @Nullable Identity verified(String token) throws GeneralSecurityException {
+    String[] parts = token.split("\\.", -1);
+    if (parts.length != PARTS) {
+      return refused("token contains an invalid number of segments");
+    }
+    // whoever sends a token must not choose how it is checked
+    if (!(decoded(parts[0]).get("alg") instanceof JsonPrimitive alg) || !alg.getAsString().equals(method.text())) {
+      return refused("invalid signing method");
+    }
+    if (!genuine.contains(token)) {
+      if (!method.verify(verifying, bytes(parts[0] + "." + parts[1]), Base64.getUrlDecoder().decode(parts[2]))) {
+        return refused("token signature is invalid");
+      }
+      if (genuine.size() >= GENUINE_MAX) {
+        genuine.clear();
+      }
+      genuine.add(token);
+    }
+    return identity(decoded(parts[1]));
+  }
+
+  private @Nullable Identity identity(JsonObject claims) {
+    long now = clock.instant().getEpochSecond();
+    if (now >= number(claims, "exp", Long.MAX_VALUE)) {
+      return refused("token is expired");
+    }
+    if (now < number(claims, "nbf", 0)) {
+      return refused("token is not valid yet");
+    }
+    boolean isNamed = claims.get("username") instanceof JsonPrimitive name && name.isString();
+    long revision = number(claims, "revision", 0);
+    return isNamed && revision > 0
+        ? new Identity(claims.get("username").getAsString(), revision)
+        : refused("it names no user, or no revision");
+  }
+
+  private static long number(JsonObject claims, String name, long otherwise) {
+    JsonElement value = claims.get(name);
+    return value == null ? otherwise : (long) value.getAsDouble();
+  }
+
+  private static JsonObject decoded(String part) {
+    String json = new String(Base64.getUrlDecoder().decode(part), StandardCharsets.UTF_8);
+    return JsonParser.parseString(json).getAsJsonObject();
+  }
+
+  private static @Nullable Identity refused(String why) {
+    LOG.atWarn().addKeyValue("error", why).log("failed to parse a JWT token");
+    return null;
+  }
+
+  /// Without the keys.
+  @Override
+  public String toString() {
+    return "JwtTokens[" + method + "]";
+  }
+}

@@ -1,0 +1,57 @@
+package dev.kvorum.proxy;
+
+import dev.kvorum.api.etcdserverpb.Member;
+import dev.kvorum.api.etcdserverpb.MemberListResponse;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Answers who asks for the cluster's members with the addresses of proxies: clients go by that answer, and would pass
+/// the proxy by, or not get through at all.
+///
+/// @param proxies hands on those there are
+record AdvertisedAddress(Consumer<Consumer<List<Member>>> proxies) implements ServerCallHandler<byte[], byte[]> {
+  static final String METHOD = "etcdserverpb.Cluster/MemberList";
+
+  private static final String DEFAULT_NAME = "localhost";
+
+  /// This proxy as a client is told of it.
+  ///
+  /// @param url by which clients reach it
+  static Member self(String url) {
+    return Member.newBuilder().setName(hostName()).addClientURLs(url).build();
+  }
+
+  /// Never empty: clients take a member without a name for unstarted, and do not use its address. The JDK's
+  /// `getLocalHost` is no use here, because it fails for a name that does not resolve.
+  private static String hostName() {
+    try {
+      String name = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+      return name.isEmpty() ? DEFAULT_NAME : name;
+    } catch (IOException e) {
+      return DEFAULT_NAME;
+    }
+  }
+
+  @Override
+  public ServerCall.Listener<byte[]> startCall(ServerCall<byte[], byte[]> client, Metadata headers) {
+    client.request(2);
+    return new ServerCall.Listener<>() {
+      @Override
+      public void onHalfClose() {
+        proxies.accept(
+            all -> {
+              client.sendHeaders(new Metadata());
+              client.sendMessage(MemberListResponse.newBuilder().addAllMembers(all).build().toByteArray());
+              client.close(Status.OK, new Metadata());
+            });
+      }
+    };
+  }
+}

@@ -1,0 +1,101 @@
+package dev.kvorum.proxy;
+
+import dev.kvorum.api.etcdserverpb.AuthGrpc;
+import dev.kvorum.api.etcdserverpb.ClusterGrpc;
+import dev.kvorum.api.etcdserverpb.KVGrpc;
+import dev.kvorum.api.etcdserverpb.LeaseGrpc;
+import dev.kvorum.api.etcdserverpb.MaintenanceGrpc;
+import dev.kvorum.api.etcdserverpb.WatchGrpc;
+import dev.kvorum.server.grpc.CallContext;
+import dev.kvorum.server.grpc.RpcObserver;
+import dev.kvorum.server.grpc.RpcObserver.CallObserver;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Counts the calls that go through a proxy, and if it is told to, logs how each has ended: never what it carried,
+/// for passwords pass here.
+record CountedCalls(RpcObserver counts, boolean logs) implements ServerInterceptor {
+  private static final Logger LOG = LoggerFactory.getLogger(CountedCalls.class);
+
+  /// Other names are whatever a client sends.
+  private static final Map<String, MethodDescriptor<?, ?>> COUNTED =
+      Stream.of(
+              KVGrpc.getServiceDescriptor(), WatchGrpc.getServiceDescriptor(), LeaseGrpc.getServiceDescriptor(),
+              ClusterGrpc.getServiceDescriptor(), AuthGrpc.getServiceDescriptor(),
+              MaintenanceGrpc.getServiceDescriptor())
+          .flatMap(service -> service.getMethods().stream())
+          .collect(Collectors.toMap(MethodDescriptor::getFullMethodName, method -> method));
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    MethodDescriptor<?, ?> method = call.getMethodDescriptor();
+    CallObserver observer =
+        counts.started(COUNTED.getOrDefault(method.getFullMethodName(), method), CallContext.clientApiVersion(headers));
+    Counted<Q, A> counted = new Counted<>(call, observer);
+    return new SimpleForwardingServerCallListener<>(next.startCall(counted, headers)) {
+      @Override
+      public void onMessage(Q request) {
+        observer.received(((byte[]) request).length);
+        super.onMessage(request);
+      }
+
+      @Override
+      public void onCancel() {
+        counted.ended(Status.CANCELLED);
+        super.onCancel();
+      }
+    };
+  }
+
+  private final class Counted<Q, A> extends SimpleForwardingServerCall<Q, A> {
+    private final CallObserver observer;
+    private final long begunNanos = System.nanoTime();
+    private final AtomicBoolean over = new AtomicBoolean();
+
+    Counted(ServerCall<Q, A> call, CallObserver observer) {
+      super(call);
+      this.observer = observer;
+    }
+
+    @Override
+    public void sendMessage(A answer) {
+      observer.sent(((byte[]) answer).length);
+      super.sendMessage(answer);
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      ended(status);
+      super.close(status, trailers);
+    }
+
+    void ended(Status status) {
+      if (over.getAndSet(true)) {
+        return;
+      }
+      observer.ended(status.getCode().value());
+      if (logs) {
+        LOG.atInfo()
+            .addKeyValue("grpc.service", getMethodDescriptor().getServiceName())
+            .addKeyValue("grpc.method", getMethodDescriptor().getBareMethodName())
+            .addKeyValue("grpc.code", status.getCode().name())
+            .addKeyValue("took", Duration.ofNanos(System.nanoTime() - begunNanos))
+            .log("finished call");
+      }
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package dev.kvorum.proxy;
+
+import dev.kvorum.api.etcdserverpb.WatchResponse;
+import org.jspecify.annotations.Nullable;
+
+/// One watch as its client sees it. Owned by the loop of [JoinedWatches].
+final class Follower {
+  private final ClientWatches stream;
+  private final long id;
+  private @Nullable SharedWatch watch;
+  private boolean created;
+
+  /// @param id by which the client knows it
+  Follower(ClientWatches stream, long id) {
+    this.stream = stream;
+    this.id = id;
+  }
+
+  ClientWatches stream() {
+    return stream;
+  }
+
+  /// Null until it has joined one.
+  @Nullable SharedWatch watch() {
+    return watch;
+  }
+
+  void follows(SharedWatch joined) {
+    watch = joined;
+  }
+
+  void leave() {
+    SharedWatch left = watch;
+    watch = null;
+    if (left != null) {
+      left.remove(this);
+    }
+  }
+
+  /// Passes on what the member says. That a watch was created, a client is told once, however often it changes places.
+  void tell(WatchResponse response) {
+    boolean isNews = !response.getCreated() || !created || response.getCanceled();
+    created |= response.getCreated();
+    if (isNews) {
+      boolean refused = response.getCreated() && response.getCanceled();
+      stream.send(refused ? response : response.toBuilder().setWatchId(id).build());
+    }
+    if (response.getCanceled()) {
+      watch = null;
+      stream.ended(id);
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package dev.kvorum.proxy;
+
+import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.server.config.ProxyConfig;
+import dev.kvorum.server.grpc.RawMessage;
+import dev.kvorum.server.metrics.GrpcMetrics;
+import io.grpc.HandlerRegistry;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Every method there is, also those to come: members know what they serve. Few are not simply passed on.
+final class ForwardedCalls extends HandlerRegistry {
+  private final Members members;
+  private final Map<String, Rewriting> rewritten;
+  private final Map<String, UnaryOperator<byte[]>> ordered;
+  private final CountedCalls counted;
+  private final Map<String, ServerCallHandler<byte[], byte[]>> own = new HashMap<>();
+
+  /// @param home owns what clients share
+  ForwardedCalls(Members members, ProxyConfig config, EtcdMetrics metrics, EventExecutor home) {
+    this.members = members;
+    this.rewritten = config.namespace().isEmpty() ? Map.of() : new Namespace(config.namespace()).methods();
+    this.ordered = config.ordersReads() ? OrderedReads.METHODS : Map.of();
+    this.counted = new CountedCalls(new GrpcMetrics(metrics, false, System::nanoTime), config.diagnosis().logsCalls());
+    own.put(JoinedWatches.METHOD, new JoinedWatches(members, rewriting(JoinedWatches.METHOD), metrics, home));
+    own.put(SharedLeases.METHOD, new SharedLeases(members, home));
+  }
+
+  /// Has `proxies` answer who asks for the members.
+  void advertise(AdvertisedAddress proxies) {
+    own.put(AdvertisedAddress.METHOD, proxies);
+  }
+
+  private Rewriting rewriting(String method) {
+    return rewritten.getOrDefault(method, Rewriting.NONE)
+        .after(ordered.getOrDefault(method, UnaryOperator.identity()));
+  }
+
+  @Override
+  public ServerMethodDefinition<?, ?> lookupMethod(String fullName, @Nullable String authority) {
+    ServerCallHandler<byte[], byte[]> handler =
+        own.getOrDefault(fullName, new Forwarding(members, rewriting(fullName)));
+    return ServerMethodDefinition.create(
+        method(fullName), (call, headers) -> counted.interceptCall(call, headers, handler));
+  }
+
+  /// Of which nothing needs to be known.
+  static MethodDescriptor<byte[], byte[]> method(String fullName) {
+    return MethodDescriptor.<byte[], byte[]>newBuilder()
+        .setFullMethodName(fullName)
+        .setType(MethodType.UNKNOWN)
+        .setRequestMarshaller(RawMessage.INSTANCE)
+        .setResponseMarshaller(RawMessage.INSTANCE)
+        .build();
+  }
+}

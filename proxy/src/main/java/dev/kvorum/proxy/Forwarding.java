@@ -1,0 +1,134 @@
+package dev.kvorum.proxy;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+
+/// Passes a call on to a member, with all that its client says about it, and the answers back: each side is read only
+/// as fast as the other takes it.
+///
+/// @param rewriting of what is said; most methods need none
+record Forwarding(Members members, Rewriting rewriting) implements ServerCallHandler<byte[], byte[]> {
+  @Override
+  public ServerCall.Listener<byte[]> startCall(ServerCall<byte[], byte[]> client, Metadata headers) {
+    Deadline deadline = Context.current().getDeadline();
+    // without a deadline it might wait for ever, and its client never hear why
+    CallOptions options =
+        deadline == null ? CallOptions.DEFAULT : CallOptions.DEFAULT.withDeadline(deadline).withWaitForReady();
+    Pair pair = new Pair(client, members.call(client.getMethodDescriptor(), options), rewriting);
+    Metadata passedOn = new Metadata();
+    passedOn.merge(headers);
+    pair.member.start(pair.fromMember, passedOn);
+    client.request(1);
+    pair.member.request(1);
+    return pair.fromClient;
+  }
+
+  /// The two halves of a call. Each is heard on its connection's loop, and may ask the other for more.
+  private static final class Pair {
+    private final ServerCall<byte[], byte[]> client;
+    private final ClientCall<byte[], byte[]> member;
+    private final Rewriting rewriting;
+    private final FromClient fromClient = new FromClient();
+    private final FromMember fromMember = new FromMember();
+    private boolean requestsWait;
+    private boolean answersWait;
+
+    Pair(ServerCall<byte[], byte[]> client, ClientCall<byte[], byte[]> member, Rewriting rewriting) {
+      this.client = client;
+      this.member = member;
+      this.rewriting = rewriting;
+    }
+
+    private synchronized void readOnFromClient() {
+      if (member.isReady()) {
+        requestsWait = false;
+        client.request(1);
+      } else {
+        requestsWait = true;
+      }
+    }
+
+    private synchronized void readOnFromMember() {
+      if (client.isReady()) {
+        answersWait = false;
+        member.request(1);
+      } else {
+        answersWait = true;
+      }
+    }
+
+    private synchronized boolean requestsWait() {
+      return requestsWait;
+    }
+
+    private synchronized boolean answersWait() {
+      return answersWait;
+    }
+
+    private final class FromClient extends ServerCall.Listener<byte[]> {
+      private boolean isRefused;
+
+      @Override
+      public void onMessage(byte[] request) {
+        try {
+          member.sendMessage(rewriting.request(request));
+          readOnFromClient();
+        } catch (StatusRuntimeException refusal) {
+          isRefused = true;
+          member.cancel("the client sends what cannot be read", refusal); // else nobody would end that call
+        }
+      }
+
+      @Override
+      public void onHalfClose() {
+        if (!isRefused) {
+          member.halfClose();
+        }
+      }
+
+      @Override
+      public void onCancel() {
+        member.cancel("the client has left", null);
+      }
+
+      @Override
+      public void onReady() {
+        if (answersWait()) {
+          readOnFromMember();
+        }
+      }
+    }
+
+    private final class FromMember extends ClientCall.Listener<byte[]> {
+      @Override
+      public void onHeaders(Metadata headers) {
+        client.sendHeaders(headers);
+      }
+
+      @Override
+      public void onMessage(byte[] answer) {
+        client.sendMessage(rewriting.answer(answer));
+        readOnFromMember();
+      }
+
+      @Override
+      public void onReady() {
+        if (requestsWait()) {
+          readOnFromClient();
+        }
+      }
+
+      @Override
+      public void onClose(Status status, Metadata trailers) {
+        client.close(status.getCause() instanceof StatusRuntimeException ours ? ours.getStatus() : status, trailers);
+      }
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package dev.kvorum.proxy;
+
+import dev.kvorum.api.etcdserverpb.Member;
+import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.server.config.GoUrl;
+import dev.kvorum.server.config.ProxyConfig;
+import dev.kvorum.server.config.ProxyConfig.Resolver;
+import dev.kvorum.server.config.ServerConfig;
+import dev.kvorum.server.config.ServerConfig.Limits;
+import dev.kvorum.server.debug.DebugPages;
+import dev.kvorum.server.grpc.FirstRequest;
+import dev.kvorum.server.grpc.GrpcLimits;
+import dev.kvorum.server.grpc.GrpcServer;
+import dev.kvorum.server.http.CleanPaths;
+import dev.kvorum.server.http.HttpDeadlines;
+import dev.kvorum.server.http.HttpFront;
+import dev.kvorum.server.metrics.ProcessMetrics;
+import dev.kvorum.server.net.Connections;
+import dev.kvorum.server.net.EventLoops;
+import dev.kvorum.server.net.Listener;
+import dev.kvorum.server.tls.Handshakes;
+import dev.kvorum.server.tls.MemberTls;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Serves clients what a cluster answers, as one of its members would: with a certificate of its own if need be, and
+/// the keys of one prefix only if it is told so. Whoever a client is, members decide: it passes tokens on.
+public final class GrpcProxy {
+  private static final Logger LOG = LoggerFactory.getLogger(GrpcProxy.class);
+
+  /// What all requests under way may take, of the memory there is.
+  private static final int MEMORY_PARTS = 4;
+
+  private static final int HANDSHAKES_MAX = 1_000;
+
+  private final ServerConfig config;
+  private final Connections connections;
+  private final Members members;
+  private final GrpcServer calls;
+  private final HttpFront pages;
+  private final MemberTls tls;
+  private Runnable unregister = () -> {};
+  private final List<Listener> listeners = new ArrayList<>();
+
+  /// @throws IOException when an address cannot be had, a file cannot be used, or nobody is there to ask
+  public GrpcProxy(ProxyConfig proxy, EventLoops loops, Connections connections) throws IOException {
+    this.config = proxy.port();
+    this.connections = connections;
+    this.tls = new MemberTls(config, new Handshakes(Runtime.getRuntime().availableProcessors(), HANDSHAKES_MAX));
+    this.members = new Members(endpoints(proxy, loops), proxy, loops);
+    for (String flag : proxy.inertFlags()) {
+      LOG.atWarn().addKeyValue("flag", flag).log("flag accepted; it has no effect here");
+    }
+    MemoryBudget memory = new MemoryBudget(Runtime.getRuntime().maxMemory() / MEMORY_PARTS);
+    EtcdMetrics metrics = new EtcdMetrics();
+    ProcessMetrics.addTo(metrics.registry());
+    ForwardedCalls forwarded = new ForwardedCalls(members, proxy, metrics, loops.next());
+    advertise(proxy, forwarded, loops);
+    this.calls = new GrpcServer(forwarded, () -> {}, memory, limits(), loops);
+    ProxyPages shown = new ProxyPages(members, metrics.registry(), DebugPages.ofProxy(proxy.diagnosis().pprof()));
+    this.pages = new HttpFront(new CleanPaths(shown), memory, HttpDeadlines.OF_CLIENTS);
+    try {
+      listen(config.listeners().client(), loops);
+      listen(config.listeners().metrics(), loops);
+    } catch (IOException e) {
+      listeners.forEach(Listener::stop);
+      throw e;
+    }
+  }
+
+  private void advertise(ProxyConfig proxy, ForwardedCalls forwarded, EventLoops loops) {
+    if (proxy.advertised().isEmpty()) {
+      return;
+    }
+    Member self = AdvertisedAddress.self(proxy.advertised());
+    Resolver resolver = proxy.resolver();
+    if (resolver.prefix().isEmpty()) {
+      forwarded.advertise(new AdvertisedAddress(told -> told.accept(List.of(self))));
+      return;
+    }
+    String prefix = proxy.namespace() + resolver.prefix();
+    Registration registration = new Registration(members, prefix, self, resolver.ttlSeconds(), loops.next());
+    registration.begin();
+    unregister = registration::end;
+    forwarded.advertise(new AdvertisedAddress(registration::list));
+  }
+
+  private static List<String> endpoints(ProxyConfig proxy, EventLoops loops) throws IOException {
+    if (proxy.domain().name().isEmpty()) {
+      return proxy.cluster().endpoints();
+    }
+    String scheme = proxy.domain().isTrusted() ? "" : "https://"; // who was found has shown a certificate
+    return DiscoveredMembers.find(proxy.domain(), loops).stream().map(member -> scheme + member).toList();
+  }
+
+  private GrpcLimits limits() {
+    Limits limits = config.limits();
+    return new GrpcLimits(
+        Integer.MAX_VALUE / 4,
+        limits.maxConcurrentStreams(),
+        limits.keepaliveMinTimeNanos(),
+        limits.keepaliveIntervalNanos(),
+        limits.keepaliveTimeoutNanos());
+  }
+
+  private void listen(List<GoUrl> urls, EventLoops loops) throws IOException {
+    for (GoUrl url : urls) {
+      InetSocketAddress address = new InetSocketAddress(url.host(), Integer.parseInt(url.port()));
+      listeners.add(Listener.bind(address, loops, connections));
+    }
+  }
+
+  /// Where clients are served.
+  public InetSocketAddress address() {
+    return listeners.getFirst().address();
+  }
+
+  /// Begins to accept connections.
+  public void start() throws IOException {
+    calls.start();
+    List<GoUrl> clients = config.listeners().client();
+    listeners.getFirst().serve(tls.clients(clients, true), line -> FirstRequest.await(line, calls, pages));
+    for (int i = clients.size(); i < listeners.size(); i++) {
+      listeners.get(i).serve(tls.http(config.listeners().metrics()), pages::addTo);
+    }
+    String address = clients.getFirst().address();
+    LOG.atInfo().addKeyValue("address", address).log("listening for gRPC proxy client requests");
+    LOG.atInfo().addKeyValue("address", address).log("started gRPC proxy");
+  }
+
+  /// Gives the addresses back and ends all connections.
+  public void stop() {
+    listeners.forEach(Listener::refuse);
+    calls.stop();
+    unregister.run();
+    connections.cutAll();
+    members.close();
+    listeners.forEach(Listener::stop);
+  }
+}

@@ -1,0 +1,186 @@
+package dev.kvorum.proxy;
+
+import dev.kvorum.api.etcdserverpb.MemberListRequest;
+import dev.kvorum.api.etcdserverpb.MemberListResponse;
+import dev.kvorum.server.config.ProxyConfig;
+import dev.kvorum.server.net.EventLoops;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A proxy's ways to the members of its cluster, taken in turns as long as they lead somewhere.
+final class Members {
+  private static final Logger LOG = LoggerFactory.getLogger(Members.class);
+  private static final long PATIENCE_MILLIS = 1_000;
+
+  private final ProxyConfig config;
+  private final EventLoops loops;
+  private final AtomicInteger turn = new AtomicInteger();
+  private final Set<WaitingCall> waiting = ConcurrentHashMap.newKeySet();
+  private volatile List<Way> ways = List.of();
+  private List<String> endpoints = List.of();
+  private boolean closed;
+
+  /// @param endpoints `host:port`, with or without a scheme
+  /// @param config how members are spoken to
+  Members(List<String> endpoints, ProxyConfig config, EventLoops loops) throws IOException {
+    this.config = config;
+    this.loops = loops;
+    use(endpoints, "set etcd endpoints");
+    syncLater();
+  }
+
+  /// Calls that are under way go on where they are.
+  ///
+  /// @param message logged when the endpoints have changed
+  private synchronized void use(List<String> wanted, String message) throws IOException {
+    if (wanted.isEmpty()) {
+      throw new IOException("no endpoints");
+    }
+    if (closed || wanted.equals(endpoints)) {
+      return;
+    }
+    List<Way> opened = new ArrayList<>();
+    List<Way> unused = opened;
+    try {
+      for (String endpoint : wanted) {
+        opened.add(Way.to(endpoint, config, loops));
+      }
+      unused = ways;
+      ways = List.copyOf(opened);
+      endpoints = wanted;
+      LOG.atInfo().addKeyValue("endpoints", wanted).log(message);
+      loops.execute(() -> opened.forEach(way -> way.observe(() -> waiting.forEach(this::lead))));
+    } finally {
+      unused.forEach(way -> way.channel().shutdown());
+    }
+  }
+
+  private synchronized void syncLater() {
+    if (config.syncNanos() > 0 && !closed) {
+      loops.schedule(this::sync, config.syncNanos(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void sync() {
+    byte[] question = MemberListRequest.newBuilder().setLinearizable(true).build().toByteArray();
+    Answered useVoters =
+        answer ->
+            use(
+                MemberListResponse.parseFrom(answer).getMembersList().stream()
+                    .filter(member -> !member.getIsLearner())
+                    .flatMap(member -> member.getClientURLsList().stream())
+                    .toList(),
+                "set etcd endpoints by autoSync");
+    ask(
+        AdvertisedAddress.METHOD,
+        question,
+        useVoters,
+        why -> LOG.atInfo().addKeyValue("error", why.getDescription()).log("Auto sync endpoints failed."));
+    syncLater();
+  }
+
+  /// Begins a call of one of them.
+  ClientCall<byte[], byte[]> call(MethodDescriptor<byte[], byte[]> method, CallOptions options) {
+    CallOptions bounded = options.withMaxOutboundMessageSize(config.traffic().requestBytesMax());
+    Way way = next();
+    if (way.isConnected()) {
+      return way.channel().newCall(method, bounded);
+    }
+    WaitingCall call = new WaitingCall(method, bounded, loops, waiting::remove);
+    waiting.add(call);
+    lead(call);
+    return call;
+  }
+
+  /// To a member that is connected; or, where there is no use in waiting, to one whose failure it will tell.
+  private void lead(WaitingCall call) {
+    Way way = next();
+    boolean waits = call.isPatient() || !ways.stream().allMatch(Way::hasFailed);
+    if ((way.isConnected() || !waits) && waiting.remove(call)) {
+      call.goBy(way);
+    }
+  }
+
+  /// What becomes of an answer.
+  @FunctionalInterface
+  interface Answered {
+    void with(byte[] answer) throws IOException;
+  }
+
+  /// Asks one of them a single question, and hears the answer, or why there is none.
+  void ask(String method, byte[] question, Answered answered, Consumer<Status> refused) {
+    CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+    ask(call(ForwardedCalls.method(method), options), new Metadata(), question, answered, refused);
+  }
+
+  /// The same by a call that is yet to start.
+  static void ask(
+      ClientCall<byte[], byte[]> call, Metadata headers, byte[] question, Answered answered, Consumer<Status> refused) {
+    call.start(
+        new ClientCall.Listener<>() {
+          private byte[] answer = new byte[0];
+
+          @Override
+          public void onMessage(byte[] message) {
+            answer = message;
+          }
+
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            if (!status.isOk()) {
+              refused.accept(status);
+              return;
+            }
+            try {
+              answered.with(answer);
+            } catch (IOException e) {
+              refused.accept(Status.INTERNAL.withDescription(e.getMessage()));
+            }
+          }
+        },
+        headers);
+    call.request(2);
+    call.sendMessage(question);
+    call.halfClose();
+  }
+
+  /// One that is connected, if any is; else one that may be soon.
+  private Way next() {
+    List<Way> all = ways;
+    int from = Math.floorMod(turn.getAndIncrement(), all.size());
+    Way hopeful = null;
+    for (int i = 0; i < all.size(); i++) {
+      Way way = all.get((from + i) % all.size());
+      if (way.isConnected()) {
+        return way;
+      }
+      if (hopeful == null && !way.hasFailed()) {
+        hopeful = way;
+      }
+    }
+    return hopeful == null ? all.get(from) : hopeful;
+  }
+
+  /// The same for as long as it can be reached: who scrapes a page again and again wants that of one member.
+  Way first() {
+    return ways.stream().filter(Way::isConnected).findFirst().orElseGet(this::next);
+  }
+
+  synchronized void close() {
+    closed = true;
+    ways.forEach(way -> way.channel().shutdownNow());
+  }
+}

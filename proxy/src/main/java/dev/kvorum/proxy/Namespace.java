@@ -1,0 +1,194 @@
+package dev.kvorum.proxy;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import dev.kvorum.api.etcdserverpb.Compare;
+import dev.kvorum.api.etcdserverpb.DeleteRangeRequest;
+import dev.kvorum.api.etcdserverpb.DeleteRangeResponse;
+import dev.kvorum.api.etcdserverpb.LeaseTimeToLiveResponse;
+import dev.kvorum.api.etcdserverpb.PutRequest;
+import dev.kvorum.api.etcdserverpb.PutResponse;
+import dev.kvorum.api.etcdserverpb.RangeRequest;
+import dev.kvorum.api.etcdserverpb.RangeResponse;
+import dev.kvorum.api.etcdserverpb.RangeStreamResponse;
+import dev.kvorum.api.etcdserverpb.RequestOp;
+import dev.kvorum.api.etcdserverpb.ResponseOp;
+import dev.kvorum.api.etcdserverpb.TxnRequest;
+import dev.kvorum.api.etcdserverpb.TxnResponse;
+import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
+import dev.kvorum.api.etcdserverpb.WatchRequest;
+import dev.kvorum.api.etcdserverpb.WatchResponse;
+import dev.kvorum.api.mvccpb.Event;
+import dev.kvorum.api.mvccpb.KeyValue;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/// Has clients see the keys that begin with a prefix as if these were all there are, and as if none had it.
+final class Namespace {
+  private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+
+  private final ByteString prefix;
+  /// Of all keys with the prefix.
+  private final ByteString end;
+
+  Namespace(String prefix) {
+    this.prefix = ByteString.copyFromUtf8(prefix);
+    this.end = behind(this.prefix);
+  }
+
+  /// The first key behind all that begin with `prefix`.
+  private static ByteString behind(ByteString prefix) {
+    byte[] end = prefix.toByteArray();
+    for (int i = end.length - 1; i >= 0; i--) {
+      if (end[i] != (byte) 0xff) {
+        end[i]++;
+        return ByteString.copyFrom(end, 0, i + 1);
+      }
+    }
+    return ZERO;
+  }
+
+  /// By the methods' names. What is not here names no keys.
+  Map<String, Rewriting> methods() {
+    return Map.of(
+        "etcdserverpb.KV/Range",
+        rewriting(RangeRequest.parser(), this::outer, RangeResponse.parser(), this::inner),
+        "etcdserverpb.KV/RangeStream",
+        rewriting(RangeRequest.parser(), this::outer, RangeStreamResponse.parser(), this::inner),
+        "etcdserverpb.KV/Put",
+        rewriting(PutRequest.parser(), this::outer, PutResponse.parser(), this::inner),
+        "etcdserverpb.KV/DeleteRange",
+        rewriting(DeleteRangeRequest.parser(), this::outer, DeleteRangeResponse.parser(), this::inner),
+        "etcdserverpb.KV/Txn",
+        rewriting(TxnRequest.parser(), this::outer, TxnResponse.parser(), this::inner),
+        "etcdserverpb.Watch/Watch",
+        rewriting(WatchRequest.parser(), this::outer, WatchResponse.parser(), this::inner),
+        "etcdserverpb.Lease/LeaseTimeToLive",
+        new Rewriting(UnaryOperator.identity(), Rewriting.of(LeaseTimeToLiveResponse.parser(), this::inner)));
+  }
+
+  private static <Q extends MessageLite, A extends MessageLite> Rewriting rewriting(
+      Parser<Q> requests, Function<Q, MessageLite> outer, Parser<A> answers, Function<A, MessageLite> inner) {
+    return new Rewriting(Rewriting.of(requests, outer), Rewriting.of(answers, inner));
+  }
+
+  // ---- On the way to the cluster ----
+
+  /// No key stays none, and is refused there.
+  private ByteString key(ByteString inner) {
+    return inner.isEmpty() ? inner : prefix.concat(inner);
+  }
+
+  private ByteString rangeEnd(ByteString inner) {
+    return inner.isEmpty() ? inner : inner.equals(ZERO) ? end : prefix.concat(inner);
+  }
+
+  private RangeRequest outer(RangeRequest request) {
+    return request.toBuilder().setKey(key(request.getKey())).setRangeEnd(rangeEnd(request.getRangeEnd())).build();
+  }
+
+  private PutRequest outer(PutRequest request) {
+    return request.toBuilder().setKey(key(request.getKey())).build();
+  }
+
+  private DeleteRangeRequest outer(DeleteRangeRequest request) {
+    return request.toBuilder().setKey(key(request.getKey())).setRangeEnd(rangeEnd(request.getRangeEnd())).build();
+  }
+
+  private TxnRequest outer(TxnRequest request) {
+    TxnRequest.Builder outer = TxnRequest.newBuilder();
+    for (Compare compare : request.getCompareList()) {
+      outer.addCompare(
+          compare.toBuilder().setKey(key(compare.getKey())).setRangeEnd(rangeEnd(compare.getRangeEnd())));
+    }
+    request.getSuccessList().forEach(op -> outer.addSuccess(outer(op)));
+    request.getFailureList().forEach(op -> outer.addFailure(outer(op)));
+    return outer.build();
+  }
+
+  private RequestOp outer(RequestOp op) {
+    return switch (op.getRequestCase()) {
+      case REQUEST_RANGE -> RequestOp.newBuilder().setRequestRange(outer(op.getRequestRange())).build();
+      case REQUEST_PUT -> RequestOp.newBuilder().setRequestPut(outer(op.getRequestPut())).build();
+      case REQUEST_DELETE_RANGE ->
+          RequestOp.newBuilder().setRequestDeleteRange(outer(op.getRequestDeleteRange())).build();
+      case REQUEST_TXN -> RequestOp.newBuilder().setRequestTxn(outer(op.getRequestTxn())).build();
+      case REQUEST_NOT_SET -> op;
+    };
+  }
+
+  private WatchRequest outer(WatchRequest request) {
+    if (!request.hasCreateRequest()) {
+      return request;
+    }
+    WatchCreateRequest create = request.getCreateRequest();
+    ByteString key = create.getKey().isEmpty() ? ZERO : create.getKey(); // as etcd reads it
+    WatchCreateRequest.Builder outer = create.toBuilder().setRangeEnd(rangeEnd(create.getRangeEnd()));
+    return WatchRequest.newBuilder().setCreateRequest(outer.setKey(key(key))).build();
+  }
+
+  // ---- On the way back ----
+
+  private KeyValue inner(KeyValue outer) {
+    return outer.toBuilder().setKey(outer.getKey().substring(prefix.size())).build();
+  }
+
+  private RangeResponse inner(RangeResponse answer) {
+    RangeResponse.Builder inner = answer.toBuilder().clearKvs();
+    answer.getKvsList().forEach(kv -> inner.addKvs(inner(kv)));
+    return inner.build();
+  }
+
+  private RangeStreamResponse inner(RangeStreamResponse answer) {
+    return answer.hasRangeResponse()
+        ? answer.toBuilder().setRangeResponse(inner(answer.getRangeResponse())).build()
+        : answer;
+  }
+
+  private PutResponse inner(PutResponse answer) {
+    return answer.hasPrevKv() ? answer.toBuilder().setPrevKv(inner(answer.getPrevKv())).build() : answer;
+  }
+
+  private DeleteRangeResponse inner(DeleteRangeResponse answer) {
+    DeleteRangeResponse.Builder inner = answer.toBuilder().clearPrevKvs();
+    answer.getPrevKvsList().forEach(kv -> inner.addPrevKvs(inner(kv)));
+    return inner.build();
+  }
+
+  private TxnResponse inner(TxnResponse answer) {
+    TxnResponse.Builder inner = answer.toBuilder().clearResponses();
+    answer.getResponsesList().forEach(op -> inner.addResponses(inner(op)));
+    return inner.build();
+  }
+
+  private ResponseOp inner(ResponseOp op) {
+    return switch (op.getResponseCase()) {
+      case RESPONSE_RANGE -> ResponseOp.newBuilder().setResponseRange(inner(op.getResponseRange())).build();
+      case RESPONSE_PUT -> ResponseOp.newBuilder().setResponsePut(inner(op.getResponsePut())).build();
+      case RESPONSE_DELETE_RANGE ->
+          ResponseOp.newBuilder().setResponseDeleteRange(inner(op.getResponseDeleteRange())).build();
+      case RESPONSE_TXN -> ResponseOp.newBuilder().setResponseTxn(inner(op.getResponseTxn())).build();
+      case RESPONSE_NOT_SET -> op;
+    };
+  }
+
+  private WatchResponse inner(WatchResponse answer) {
+    WatchResponse.Builder inner = answer.toBuilder().clearEvents();
+    for (Event event : answer.getEventsList()) {
+      Event.Builder seen = event.toBuilder().setKv(inner(event.getKv()));
+      inner.addEvents(event.hasPrevKv() ? seen.setPrevKv(inner(event.getPrevKv())) : seen);
+    }
+    return inner.build();
+  }
+
+  /// Keys elsewhere that hang on the same lease are nobody's business here.
+  private LeaseTimeToLiveResponse inner(LeaseTimeToLiveResponse answer) {
+    LeaseTimeToLiveResponse.Builder inner = answer.toBuilder().clearKeys();
+    answer.getKeysList().stream()
+        .filter(key -> key.startsWith(prefix))
+        .forEach(key -> inner.addKeys(key.substring(prefix.size())));
+    return inner.build();
+  }
+}

@@ -1,0 +1,164 @@
+package dev.kvorum.proxy;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonSyntaxException;
+import com.google.gson.annotations.SerializedName;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
+import dev.kvorum.api.etcdserverpb.LeaseGrantResponse;
+import dev.kvorum.api.etcdserverpb.LeaseKeepAliveRequest;
+import dev.kvorum.api.etcdserverpb.LeaseKeepAliveResponse;
+import dev.kvorum.api.etcdserverpb.Member;
+import dev.kvorum.api.etcdserverpb.PutRequest;
+import dev.kvorum.api.etcdserverpb.RangeRequest;
+import dev.kvorum.api.etcdserverpb.RangeResponse;
+import dev.kvorum.api.mvccpb.KeyValue;
+import io.grpc.Status;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps a proxy's address among those of its kind, in the cluster itself, as long as the proxy lives: so each of them
+/// can tell clients of all (`--resolver-prefix`). Keys and values are those of etcd's proxies, and of its Go resolver.
+final class Registration {
+  private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
+
+  private static final long RETRY_SECONDS = 1;
+  private static final int RENEWALS_PER_LIFE = 3;
+
+  private static final Gson JSON = new Gson();
+
+  private final Members members;
+  private final String prefix;
+  private final Member self;
+  private final long ttlSeconds;
+  private final EventExecutor home;
+  private volatile boolean ended;
+
+  /// A key's value.
+  ///
+  /// @param operation 0 for an address that is there
+  /// @param metadata an [About]
+  private record Entry(
+      @SerializedName("Op") int operation,
+      @SerializedName("Addr") @Nullable String address,
+      @SerializedName("Metadata") @Nullable String metadata) {}
+
+  private record About(@Nullable String name) {}
+
+  /// @param prefix of the keys, without the slash behind it
+  /// @param self name and address of the proxy
+  /// @param ttlSeconds how long it is remembered without a sign of life
+  Registration(Members members, String prefix, Member self, long ttlSeconds, EventExecutor home) {
+    this.members = members;
+    this.prefix = prefix + "/";
+    this.self = self;
+    this.ttlSeconds = ttlSeconds;
+    this.home = home;
+  }
+
+  /// The proxy has gone; its lease sees to the rest.
+  void end() {
+    ended = true;
+  }
+
+  void begin() {
+    if (ended) {
+      return;
+    }
+    LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
+    members.ask(
+        "etcdserverpb.Lease/LeaseGrant",
+        grant.toByteArray(),
+        answer -> register(LeaseGrantResponse.parseFrom(answer).getID()),
+        this::failed);
+  }
+
+  private void register(long lease) {
+    String url = self.getClientURLs(0);
+    String entry = JSON.toJson(new Entry(0, url, JSON.toJson(new About(self.getName()))));
+    PutRequest put =
+        PutRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(prefix + url))
+            .setValue(ByteString.copyFromUtf8(entry))
+            .setLease(lease)
+            .build();
+    members.ask(
+        "etcdserverpb.KV/Put",
+        put.toByteArray(),
+        done -> {
+          LOG.atInfo()
+              .addKeyValue("addr", url)
+              .addKeyValue("lease-ttl", ttlSeconds)
+              .log("registered session with lease");
+          renewLater(lease);
+        },
+        this::failed);
+  }
+
+  private void renewLater(long lease) {
+    long millis = TimeUnit.SECONDS.toMillis(ttlSeconds) / RENEWALS_PER_LIFE;
+    home.schedule(() -> renew(lease), millis, TimeUnit.MILLISECONDS);
+  }
+
+  private void renew(long lease) {
+    if (ended) {
+      return;
+    }
+    members.ask(
+        "etcdserverpb.Lease/LeaseKeepAlive",
+        LeaseKeepAliveRequest.newBuilder().setID(lease).build().toByteArray(),
+        answer -> {
+          if (LeaseKeepAliveResponse.parseFrom(answer).getTTL() > 0) {
+            renewLater(lease);
+          } else {
+            begin();
+          }
+        },
+        this::failed);
+  }
+
+  private void failed(Status why) {
+    LOG.atWarn().addKeyValue("error", String.valueOf(why.getDescription())).log("failed to create a session");
+    home.schedule(this::begin, RETRY_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /// Hands on all proxies there are; this one alone while nobody knows.
+  void list(Consumer<List<Member>> told) {
+    String behind = prefix.substring(0, prefix.length() - 1) + (char) ('/' + 1);
+    RangeRequest range =
+        RangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(prefix))
+            .setRangeEnd(ByteString.copyFromUtf8(behind))
+            .setSerializable(true)
+            .build();
+    members.ask(
+        "etcdserverpb.KV/Range",
+        range.toByteArray(),
+        answer -> told.accept(read(answer)),
+        why -> told.accept(List.of(self)));
+  }
+
+  private List<Member> read(byte[] answer) throws InvalidProtocolBufferException {
+    List<Member> all = new ArrayList<>();
+    for (KeyValue kv : RangeResponse.parseFrom(answer).getKvsList()) {
+      try {
+        Entry entry = JSON.fromJson(kv.getValue().toStringUtf8(), Entry.class);
+        About about = entry == null ? null : JSON.fromJson(entry.metadata(), About.class);
+        if (entry != null && entry.address() != null) {
+          String name = about == null || about.name() == null ? "" : about.name();
+          all.add(Member.newBuilder().setName(name).addClientURLs(entry.address()).build());
+        }
+      } catch (JsonSyntaxException strange) {
+        LOG.atWarn().addKeyValue("key", kv.getKey().toStringUtf8()).log("passed over what is no proxy's address");
+      }
+    }
+    return all.isEmpty() ? List.of(self) : all;
+  }
+}

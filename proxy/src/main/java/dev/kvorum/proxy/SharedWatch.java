@@ -1,0 +1,192 @@
+package dev.kvorum.proxy;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kvorum.api.etcdserverpb.ResponseHeader;
+import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
+import dev.kvorum.api.etcdserverpb.WatchProgressRequest;
+import dev.kvorum.api.etcdserverpb.WatchRequest;
+import dev.kvorum.api.etcdserverpb.WatchResponse;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// One watch of a member, and who follows it: many clients, or one that is on his own.
+///
+/// Owned by the loop of [JoinedWatches].
+final class SharedWatch extends ClientCall.Listener<byte[]> {
+  private static final long OF_THE_STREAM = -1;
+
+  private final JoinedWatches watches;
+  private final WatchCreateRequest keys;
+  private final ClientCall<byte[], byte[]> member;
+  private final Rewriting rewriting;
+  private final Runnable whenOver;
+  private final List<Follower> followers = new ArrayList<>();
+  private final Set<Follower> awaitingProgress = new LinkedHashSet<>();
+  /// With the revision up to which all was told; null before the watch is created.
+  private @Nullable ResponseHeader header;
+  private int joined;
+  private boolean waitsForReader;
+  private boolean over;
+
+  SharedWatch(
+      JoinedWatches watches,
+      WatchCreateRequest keys,
+      ClientCall<byte[], byte[]> member,
+      Rewriting rewriting,
+      Runnable whenOver) {
+    this.watches = watches;
+    this.keys = keys;
+    this.member = member;
+    this.rewriting = rewriting;
+    this.whenOver = whenOver;
+  }
+
+  /// @param headers of the client for whom it is opened
+  void start(Metadata headers) {
+    Metadata passedOn = new Metadata();
+    passedOn.merge(headers);
+    member.start(this, passedOn);
+    ask(WatchRequest.newBuilder().setCreateRequest(keys).build());
+    member.request(1);
+  }
+
+  private void ask(WatchRequest request) {
+    member.sendMessage(rewriting.request(request.toByteArray()));
+  }
+
+  /// Whoever comes later is told that his watch begins where this one stands.
+  void add(Follower follower) {
+    follower.follows(this);
+    followers.add(follower);
+    ResponseHeader now = header;
+    if (now != null) {
+      follower.tell(WatchResponse.newBuilder().setHeader(now).setCreated(true).build());
+    }
+    count();
+    ready(); // one who does not read is waited for no longer
+  }
+
+  void remove(Follower follower) {
+    followers.remove(follower);
+    awaitingProgress.remove(follower);
+    count();
+    if (followers.isEmpty()) {
+      end();
+      member.cancel("nobody watches any more", null);
+    }
+  }
+
+  private void end() {
+    if (!over) {
+      over = true;
+      count();
+      whenOver.run();
+    }
+  }
+
+  private void count() {
+    int now = over ? 0 : Math.max(0, followers.size() - 1);
+    watches.metrics().proxyJoinedWatchers.add(now - joined);
+    joined = now;
+  }
+
+  @Nullable ResponseHeader header() {
+    return header;
+  }
+
+  /// Asks the member how far it is; `follower` hears of it.
+  void askForProgress(Follower follower) {
+    awaitingProgress.add(follower);
+    ask(WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()).build());
+  }
+
+  // ---- What the member says ----
+
+  @Override
+  public void onMessage(byte[] answer) {
+    watches.home().execute(() -> heard(answer));
+  }
+
+  private void heard(byte[] answer) {
+    if (over) {
+      return;
+    }
+    WatchResponse response;
+    try {
+      response = WatchResponse.parseFrom(rewriting.answer(answer));
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("a member's answer that is none", e);
+    }
+    header = reached(response);
+    if (response.getWatchId() == OF_THE_STREAM && !response.getCreated()) {
+      awaitingProgress.forEach(follower -> follower.tell(response));
+      awaitingProgress.clear();
+    } else {
+      watches.metrics().proxySharedAnswers.add(joined);
+      for (Follower follower : List.copyOf(followers)) {
+        tell(follower, response);
+      }
+    }
+    if (response.getCanceled()) {
+      end();
+      member.cancel("it has ended", null);
+    } else {
+      readOn();
+    }
+  }
+
+  /// While a watch catches up, the member's headers are ahead of its events.
+  private static ResponseHeader reached(WatchResponse response) {
+    if (response.getEventsCount() == 0) {
+      return response.getHeader();
+    }
+    long last = response.getEventsList().getLast().getKv().getModRevision();
+    return response.getHeader().toBuilder().setRevision(last).build();
+  }
+
+  private void tell(Follower follower, WatchResponse response) {
+    if (followers.size() == 1 || follower.stream().isReady() || response.getEventsCount() == 0) {
+      follower.tell(response);
+      return;
+    }
+    // he would have the others wait, or us keep what he does not take
+    remove(follower);
+    long from = response.getEvents(0).getKv().getModRevision();
+    watches.open(follower, keys.toBuilder().setStartRevision(from).build());
+  }
+
+  /// As fast as a lone follower reads; of many, none is waited for.
+  private void readOn() {
+    waitsForReader = followers.size() == 1 && !followers.getFirst().stream().isReady();
+    if (!waitsForReader) {
+      member.request(1);
+    }
+  }
+
+  /// A follower reads again.
+  void ready() {
+    if (waitsForReader && !over) {
+      readOn();
+    }
+  }
+
+  @Override
+  public void onClose(Status status, Metadata trailers) {
+    watches
+        .home()
+        .execute(
+            () -> {
+              if (!over) {
+                end();
+                Status told = status.isOk() ? Status.UNAVAILABLE.withDescription("the member has gone") : status;
+                List.copyOf(followers).forEach(follower -> follower.stream().fail(told));
+              }
+            });
+  }
+}

@@ -1,0 +1,333 @@
+package dev.kvorum.proxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import dev.kvorum.api.etcdserverpb.ClusterGrpc;
+import dev.kvorum.api.etcdserverpb.KVGrpc;
+import dev.kvorum.api.etcdserverpb.MemberListRequest;
+import dev.kvorum.api.etcdserverpb.PutRequest;
+import dev.kvorum.api.etcdserverpb.RangeRequest;
+import dev.kvorum.api.etcdserverpb.RangeResponse;
+import dev.kvorum.api.etcdserverpb.RequestOp;
+import dev.kvorum.api.etcdserverpb.TxnRequest;
+import dev.kvorum.api.etcdserverpb.TxnResponse;
+import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
+import dev.kvorum.api.etcdserverpb.WatchGrpc;
+import dev.kvorum.api.etcdserverpb.WatchRequest;
+import dev.kvorum.api.etcdserverpb.WatchResponse;
+import dev.kvorum.api.mvccpb.Event;
+import dev.kvorum.server.EtcdServer;
+import dev.kvorum.server.TestServer;
+import dev.kvorum.server.gateway.JsonClient;
+import dev.kvorum.server.net.EventLoops;
+import dev.kvorum.testing.Ports;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Clients of a cluster, through a proxy in front of it.
+class GrpcProxyTest {
+  private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+
+  @TempDir Path directory;
+  private final EventLoops loops = new EventLoops(1);
+  private final List<GrpcProxy> proxies = new ArrayList<>();
+  private final List<ManagedChannel> channels = new ArrayList<>();
+  private EtcdServer server;
+
+  @BeforeEach
+  void start() throws Exception {
+    server = TestServer.start(directory);
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    for (ManagedChannel channel : channels) {
+      channel.shutdownNow().awaitTermination(20, TimeUnit.SECONDS);
+    }
+    proxies.forEach(GrpcProxy::stop);
+    server.stop();
+    loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+  }
+
+  private Channel to(InetSocketAddress address) {
+    ManagedChannel channel = NettyChannelBuilder.forAddress(address).usePlaintext().build();
+    channels.add(channel);
+    return channel;
+  }
+
+  private Channel through(String... flags) throws Exception {
+    GrpcProxy proxy = TestProxy.start(server, loops, flags);
+    proxies.add(proxy);
+    return to(proxy.address());
+  }
+
+  private static PutRequest put(String key) {
+    return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+  }
+
+  private static List<String> keys(Channel channel) {
+    RangeRequest all = RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).build();
+    RangeResponse answer = KVGrpc.newBlockingStub(channel).withWaitForReady().range(all);
+    return answer.getKvsList().stream().map(kv -> kv.getKey().toStringUtf8()).toList();
+  }
+
+  @Test
+  void callsWaitForTheFirstMemberThatCanBeReached() throws Exception {
+    server.stop();
+    server = EtcdServer.start(TestServer.config(directory), (what, cause) -> {});
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      int late = server.clientAddresses().getFirst().getPort();
+      Channel channel = through("--endpoints=127.0.0.1:" + silent.getLocalPort() + ",127.0.0.1:" + late);
+      var kv = KVGrpc.newFutureStub(channel);
+      var puts = List.of(kv.put(put("a")), kv.put(put("b")));
+      assertThatThrownBy(() -> kv.withDeadlineAfter(200, TimeUnit.MILLISECONDS).put(put("impatient")).get())
+          .hasMessageContaining("DEADLINE_EXCEEDED");
+      // the proxy answers this itself, behind what was said before
+      ClusterGrpc.newBlockingStub(channel).memberList(MemberListRequest.getDefaultInstance());
+      server.whenReady().get(30, TimeUnit.SECONDS);
+      server.serveClients();
+      for (var put : puts) {
+        put.get(20, TimeUnit.SECONDS);
+      }
+      assertThat(keys(channel)).containsExactly("a", "b");
+    }
+  }
+
+  @Test
+  void whereNobodyIsThereACallWithoutADeadlineIsRefused() throws Exception {
+    int gone = Ports.reserve();
+    var put = KVGrpc.newFutureStub(through("--endpoints=127.0.0.1:" + gone)).put(put("a"));
+    assertThatThrownBy(() -> put.get(20, TimeUnit.SECONDS)).hasMessageContaining("UNAVAILABLE");
+  }
+
+  @Test
+  void aNamespaceIsAllThatItsClientsSee() throws Exception {
+    Channel direct = to(server.clientAddresses().getFirst());
+    Channel inside = through("--namespace=ns/");
+    KVGrpc.newBlockingStub(direct).put(put("outside"));
+    KVGrpc.newBlockingStub(inside).put(put("a"));
+    RequestOp op = RequestOp.newBuilder().setRequestPut(put("b")).build();
+    KVGrpc.newBlockingStub(inside).txn(TxnRequest.newBuilder().addSuccess(op).build());
+    assertThat(keys(inside)).containsExactly("a", "b");
+    assertThat(keys(direct)).containsExactly("ns/a", "ns/b", "outside");
+    assertThatThrownBy(() -> KVGrpc.newBlockingStub(inside).put(put("")))
+        .hasMessage("INVALID_ARGUMENT: etcdserver: key is not provided");
+  }
+
+  @Test
+  void whatANamespaceCannotReadIsRefused() throws Exception {
+    Channel inside = through("--namespace=ns/");
+    MethodDescriptor<PutRequest, TxnResponse> confused =
+        KVGrpc.getTxnMethod().toBuilder(KVGrpc.getPutMethod().getRequestMarshaller(),
+            KVGrpc.getTxnMethod().getResponseMarshaller()).build();
+    assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(inside, confused, CallOptions.DEFAULT, put("a")))
+        .hasMessageStartingWith("INTERNAL: grpc: error unmarshalling request: ");
+  }
+
+  @Test
+  void aWatchTellsOfItsNamespaceAlone() throws Exception {
+    Channel direct = to(server.clientAddresses().getFirst());
+    Channel inside = through("--namespace=ns/");
+    LinkedBlockingQueue<WatchResponse> heard = watchAll(inside);
+    KVGrpc.newBlockingStub(direct).put(put("outside"));
+    KVGrpc.newBlockingStub(direct).put(put("ns/k"));
+    WatchResponse event = heard.poll(20, TimeUnit.SECONDS);
+    assertThat(event).isNotNull();
+    assertThat(event.getEvents(0).getKv().getKey().toStringUtf8()).isEqualTo("k");
+  }
+
+  /// A watch of all keys, which has begun.
+  private static LinkedBlockingQueue<WatchResponse> watchAll(Channel channel) throws InterruptedException {
+    LinkedBlockingQueue<WatchResponse> heard = new LinkedBlockingQueue<>();
+    StreamObserver<WatchRequest> watch =
+        WatchGrpc.newStub(channel)
+            .watch(
+                new StreamObserver<>() {
+                  @Override
+                  public void onNext(WatchResponse response) {
+                    heard.add(response);
+                  }
+
+                  @Override
+                  public void onError(Throwable ended) {}
+
+                  @Override
+                  public void onCompleted() {}
+                });
+    WatchCreateRequest all = WatchCreateRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).build();
+    watch.onNext(WatchRequest.newBuilder().setCreateRequest(all).build());
+    assertThat(heard.poll(20, TimeUnit.SECONDS)).isNotNull().matches(WatchResponse::getCreated);
+    return heard;
+  }
+
+  /// Or clients that keep their endpoints up to date would pass it by.
+  @Test
+  void whoAsksForTheMembersHearsOfTheProxy() throws Exception {
+    Channel channel = through("--advertise-client-url=http://proxy:1");
+    var members = ClusterGrpc.newBlockingStub(channel).memberList(MemberListRequest.getDefaultInstance());
+    assertThat(members.getMembersList()).hasSize(1);
+    assertThat(members.getMembers(0).getClientURLsList()).containsExactly("http://proxy:1");
+  }
+
+  @Test
+  void proxiesThatKnowEachOtherTellOfAll() throws Exception {
+    String[] resolver = {"--resolver-prefix=/proxies", "--resolver-ttl=60", ""};
+    List<Channel> both = new ArrayList<>();
+    for (String url : List.of("http://a:1", "http://b:1")) {
+      resolver[2] = "--advertise-client-url=" + url;
+      both.add(through(resolver));
+    }
+    for (Channel channel : both) {
+      var cluster = ClusterGrpc.newBlockingStub(channel);
+      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+      List<String> told = List.of();
+      while (told.size() < 2 && System.nanoTime() < deadline) {
+        told =
+            cluster.memberList(MemberListRequest.getDefaultInstance()).getMembersList().stream()
+                .map(member -> member.getClientURLs(0))
+                .toList();
+      }
+      assertThat(told).containsExactly("http://a:1", "http://b:1");
+    }
+  }
+
+  @Test
+  void clientsThatWatchTheSameShareAWatch() throws Exception {
+    Channel channel = through();
+    List<LinkedBlockingQueue<WatchResponse>> watches = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      watches.add(watchAll(channel));
+    }
+    for (int i = 0; i < 3; i++) {
+      KVGrpc.newBlockingStub(channel).put(put("k" + i));
+    }
+    for (LinkedBlockingQueue<WatchResponse> heard : watches) {
+      hearsAll(heard, 3);
+    }
+    assertThat(page("/metrics")).as("the member's").contains("\netcd_debugging_mvcc_watch_stream_total 1\n");
+    assertThat(page("/proxy/metrics"))
+        .contains("\netcd_grpc_proxy_watchers_coalescing_total 4\n")
+        .containsPattern("\ngrpc_server_handled_total.*OK.*Put.* 3\n");
+  }
+
+  private String page(String path) throws Exception {
+    try (JsonClient client = new JsonClient("http://127.0.0.1:" + proxies.getFirst().address().getPort())) {
+      return client.ask(path, "").body();
+    }
+  }
+
+  /// A watch of all keys on a connection of its own, which has begun, and reads no more until it is told to.
+  private ClientCall<WatchRequest, WatchResponse> idleWatch(LinkedBlockingQueue<WatchResponse> late)
+      throws InterruptedException {
+    ClientCall<WatchRequest, WatchResponse> idle =
+        to(proxies.getFirst().address()).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+    idle.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(WatchResponse response) {
+            late.add(response);
+          }
+        },
+        new Metadata());
+    WatchCreateRequest all = WatchCreateRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).build();
+    idle.sendMessage(WatchRequest.newBuilder().setCreateRequest(all).build());
+    idle.request(1);
+    assertThat(late.poll(20, TimeUnit.SECONDS)).isNotNull().matches(WatchResponse::getCreated);
+    return idle;
+  }
+
+  private static void putLarge(Channel channel, int puts) {
+    ByteString value = ByteString.copyFrom(new byte[200_000]);
+    for (int i = 0; i < puts; i++) {
+      KVGrpc.newBlockingStub(channel).put(put("k" + i).toBuilder().setValue(value).build());
+    }
+  }
+
+  @Test
+  void whoJoinsOneThatHasStoppedReadingDoesNotWaitForHim() throws Exception {
+    Channel channel = through();
+    idleWatch(new LinkedBlockingQueue<>());
+    putLarge(channel, 20);
+    LinkedBlockingQueue<WatchResponse> reader = watchAll(channel);
+    long last = KVGrpc.newBlockingStub(channel).put(put("last")).getHeader().getRevision();
+    WatchResponse heard;
+    do {
+      heard = reader.poll(20, TimeUnit.SECONDS);
+      assertThat(heard).isNotNull();
+    } while (heard.getEventsList().getLast().getKv().getModRevision() < last);
+  }
+
+  /// He is given a watch of his own, from where he stands.
+  @Test
+  void whoDoesNotReadHoldsUpNobodyAndMissesNothing() throws Exception {
+    Channel channel = through();
+    LinkedBlockingQueue<WatchResponse> reader = watchAll(channel);
+    LinkedBlockingQueue<WatchResponse> late = new LinkedBlockingQueue<>();
+    ClientCall<WatchRequest, WatchResponse> idle = idleWatch(late);
+    int puts = 40;
+    putLarge(channel, puts);
+    hearsAll(reader, puts);
+    idle.request(2 * puts);
+    hearsAll(late, puts);
+    idle.cancel("heard enough", null);
+  }
+
+  /// The proxy reads on when he does, and keeps no more answers until then than fit on the way.
+  @Test
+  void whoAsksMuchBeforeHeReadsIsAnsweredInFull() throws Exception {
+    Channel channel = through();
+    LinkedBlockingQueue<WatchResponse> heard = new LinkedBlockingQueue<>();
+    ClientCall<WatchRequest, WatchResponse> call = channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(WatchResponse response) {
+            heard.add(response);
+          }
+        },
+        new Metadata());
+    int requests = 5_000;
+    WatchCreateRequest same = WatchCreateRequest.newBuilder().setKey(ZERO).setWatchId(1).build();
+    for (int i = 0; i < requests; i++) {
+      call.sendMessage(WatchRequest.newBuilder().setCreateRequest(same).build());
+    }
+    call.request(requests);
+    for (int i = 0; i < requests; i++) {
+      assertThat(heard.poll(20, TimeUnit.SECONDS)).as("answer %s", i).isNotNull();
+    }
+    call.cancel("heard enough", null);
+  }
+
+  private static void hearsAll(LinkedBlockingQueue<WatchResponse> heard, int puts) throws InterruptedException {
+    int next = 0;
+    while (next < puts) {
+      WatchResponse response = heard.poll(20, TimeUnit.SECONDS);
+      assertThat(response).as("after %s events", next).isNotNull();
+      for (Event event : response.getEventsList()) {
+        assertThat(event.getKv().getKey().toStringUtf8()).isEqualTo("k" + next);
+        next++;
+      }
+    }
+  }
+}

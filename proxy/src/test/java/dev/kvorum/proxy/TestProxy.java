@@ -1,0 +1,35 @@
+package dev.kvorum.proxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.server.EtcdServer;
+import dev.kvorum.server.config.Arguments;
+import dev.kvorum.server.config.StartRequest;
+import dev.kvorum.server.net.Connections;
+import dev.kvorum.server.net.EventLoops;
+import dev.kvorum.testing.Ports;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// gRPC proxies in this process, on free ports of the loopback.
+public final class TestProxy {
+  private TestProxy() {}
+
+  /// Starts a proxy in front of `server`, and behind somebody who is not there.
+  ///
+  /// @param flags more of them
+  public static GrpcProxy start(EtcdServer server, EventLoops loops, String... flags) throws Exception {
+    String endpoint = "127.0.0.1:" + server.clientAddresses().getFirst().getPort();
+    String absent = "127.0.0.1:" + Ports.reserve();
+    List<String> words =
+        new ArrayList<>(
+            List.of("grpc-proxy", "start", "--listen-addr=127.0.0.1:0", "--endpoints=" + absent + "," + endpoint));
+    words.addAll(List.of(flags));
+    StartRequest request = Arguments.read("etcd", words, Map.of(), () -> "");
+    assertThat(request).isInstanceOf(StartRequest.Mediate.class);
+    GrpcProxy proxy = new GrpcProxy(((StartRequest.Mediate) request).config(), loops, Connections.unlimited());
+    proxy.start();
+    return proxy;
+  }
+}

@@ -1,5 +1,0 @@
-/// How users prove who they are: passwords with bcrypt, and tokens as `--auth-token` says.
-@NullMarked
-package dev.kvorum.server.auth;
-
-import org.jspecify.annotations.NullMarked;
