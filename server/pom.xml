@@ -22,6 +22,11 @@
       <artifactId>node</artifactId>
     </dependency>
     <dependency>
+      <!-- for the discovery service and the collector of traces -->
+      <groupId>dev.kvorum</groupId>
+      <artifactId>client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
     </dependency>
@@ -70,16 +75,11 @@
       <artifactId>opentelemetry-exporter-otlp</artifactId>
       <exclusions>
         <exclusion>
-          <!-- a second HTTP/2, and Kotlin: the next one sends by the gRPC that is here -->
+          <!-- a second HTTP/2, and Kotlin: OtlpSender replaces it -->
           <groupId>io.opentelemetry</groupId>
           <artifactId>opentelemetry-exporter-sender-okhttp</artifactId>
         </exclusion>
       </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-exporter-sender-grpc-managed-channel</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

@@ -1,18 +1,24 @@
 package dev.kvorum.proxy;
 
+import dev.kvorum.api.tls.Authorities;
+import dev.kvorum.api.tls.ShownIdentity;
 import dev.kvorum.api.tls.SubjectNames;
+import dev.kvorum.api.tls.Verifier;
 import dev.kvorum.server.config.ProxyConfig;
 import dev.kvorum.server.config.ServerConfig.Discovery;
 import dev.kvorum.server.net.Endpoint;
 import dev.kvorum.server.net.EventLoops;
-import dev.kvorum.server.net.GrpcTarget;
 import dev.kvorum.server.tls.DiscoveryTls;
+import dev.kvorum.server.tls.ProcessTls;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +52,8 @@ record Way(@Nullable Endpoint place, @Nullable SslContext tls, ManagedChannel ch
       builder.keepAliveWithoutCalls(config.traffic().pingsIdle());
       builder.keepAliveTimeout(settings.keepaliveTimeoutNanos(), TimeUnit.NANOSECONDS);
     }
-    SslContext tls = DiscoveryTls.to(endpoint, place == null ? "localhost" : place.host(), settings);
+    SslContext tls =
+        DiscoveryTls.isUsed(endpoint, settings) ? tlsTo(place == null ? "localhost" : place.host(), settings) : null;
     ManagedChannel channel = tls == null ? builder.usePlaintext().build() : builder.sslContext(tls).build();
     channel.getState(true);
     return new Way(place, tls, channel);
@@ -80,6 +87,22 @@ record Way(@Nullable Endpoint place, @Nullable SslContext tls, ManagedChannel ch
     return NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(name))
         .channelType(NioDomainSocketChannel.class)
         .overrideAuthority("localhost");
+  }
+
+  /// @param host that the certificate must name. grpc-java cannot tell it, since it does not split `my_host:2379`
+  /// @throws IOException when a file cannot be used, and says which
+  private static SslContext tlsTo(String host, Discovery settings) throws IOException {
+    ProcessTls.beforeHandshakes();
+    SslContextBuilder context = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
+    if (DiscoveryTls.hasIdentity(settings)) {
+      context.keyManager(new ShownIdentity(DiscoveryTls.shown(settings)));
+    }
+    Verifier.Rule rule = (_, _) -> {};
+    if (!settings.insecureSkipTlsVerify()) {
+      Authorities trusted = DiscoveryTls.trusted(settings);
+      rule = (chain, _) -> trusted.checkServer(chain, host);
+    }
+    return context.trustManager(new Verifier(rule)).build();
   }
 
   /// Members would take every client of the proxy that shows no token for the user of that name.

@@ -142,7 +142,7 @@ public final class EtcdServer {
         new HttpRoutes(
             member, new MetricsSource(metrics, member)::answer, shared.loops().workers(), metrics,
             DebugPages.ofMember(member, config.monitoring().pprof()));
-    this.tracer = config.tracing().enabled() ? Tracing.start(config.tracing(), shared.connections()) : CallTracer.NONE;
+    this.tracer = config.tracing().enabled() ? Tracing.start(config.tracing()) : CallTracer.NONE;
     GrpcFront calls = grpcFront(stallNanos);
     this.http = httpFront(pages);
     this.clientHttp = config.listeners().grpcGateway() ? httpFront(gateway(calls, pages)) : http;

@@ -1,37 +1,35 @@
 package dev.kvorum.server.cluster;
 
 import com.google.protobuf.ByteString;
-import dev.kvorum.api.etcdserverpb.AuthGrpc;
-import dev.kvorum.api.etcdserverpb.AuthenticateRequest;
-import dev.kvorum.api.etcdserverpb.KVGrpc;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.etcdserverpb.PutRequest;
+import dev.kvorum.api.etcdserverpb.PutResponse;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
-import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.KeyValue;
+import dev.kvorum.client.rpc.CallException;
+import dev.kvorum.client.rpc.CallOptions;
+import dev.kvorum.client.rpc.CallStream;
+import dev.kvorum.client.rpc.Cluster;
+import dev.kvorum.client.rpc.ClusterSettings;
+import dev.kvorum.client.rpc.Credentials;
+import dev.kvorum.client.rpc.Tls;
 import dev.kvorum.env.GoDuration;
 import dev.kvorum.server.config.ServerConfig.Discovery;
 import dev.kvorum.server.net.Endpoint;
-import dev.kvorum.server.net.GrpcTarget;
 import dev.kvorum.server.tls.DiscoveryTls;
-import io.grpc.ClientInterceptor;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.MetadataUtils;
-import io.grpc.stub.StreamObserver;
-import io.netty.channel.ChannelOption;
-import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -44,13 +42,15 @@ import org.slf4j.LoggerFactory;
 /// with `name=url,name=url`. Who comes late finds the cluster full. Source: etcd's `v3discovery`.
 final class DiscoveryService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiscoveryService.class);
-  private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+  private static final String RANGE = "etcdserverpb.KV/Range";
+  private static final String PUT = "etcdserverpb.KV/Put";
+  private static final String WATCH = "etcdserverpb.Watch/Watch";
   private static final int DOUBLINGS_MAX = 8;
 
   private final Discovery settings;
   private final String sizeKey;
   private final String membersPrefix;
-  private final List<ManagedChannel> channels;
+  private final List<Cluster> clients;
   private int failures;
 
   /// @throws IOException when the files for TLS to it cannot be used, or an endpoint has no port
@@ -59,23 +59,24 @@ final class DiscoveryService implements AutoCloseable {
     String registry = "/_etcd/registry/" + settings.token();
     this.sizeKey = registry + "/_config/size";
     this.membersPrefix = registry + "/members";
-    this.channels = new ArrayList<>();
+    this.clients = new ArrayList<>();
     for (String endpoint : settings.endpoints()) {
-      channels.add(channelTo(endpoint));
+      clients.add(clientOf(endpoint));
     }
   }
 
-  private ManagedChannel channelTo(String endpoint) throws IOException {
+  private Cluster clientOf(String endpoint) throws IOException {
     Endpoint place = Endpoint.parse(endpoint.replaceFirst("(?i)^https?://([^/]*).*", "$1"));
-    SslContext tls = DiscoveryTls.to(endpoint, place.host(), settings);
-    NettyChannelBuilder channel = GrpcTarget.of(place.host(), place.port()).channelBuilder();
-    return (tls == null ? channel.usePlaintext() : channel.sslContext(tls))
-        .withOption(
-            ChannelOption.CONNECT_TIMEOUT_MILLIS,
-            Math.clamp(TimeUnit.NANOSECONDS.toMillis(settings.dialTimeoutNanos()), 1, Integer.MAX_VALUE))
-        .keepAliveTime(Math.max(settings.keepaliveTimeNanos(), 1), TimeUnit.NANOSECONDS)
-        .keepAliveTimeout(Math.max(settings.keepaliveTimeoutNanos(), 1), TimeUnit.NANOSECONDS)
-        .build();
+    Tls tls = DiscoveryTls.isUsed(endpoint, settings) ? DiscoveryTls.forClient(settings) : null;
+    ClusterSettings client =
+        ClusterSettings.of(List.of((tls == null ? "http://" : "https://") + place))
+            .withTls(tls)
+            .withCredentials(
+                settings.user().isEmpty() ? null : new Credentials.Password(settings.user(), settings.password()))
+            .withKeepAlive(
+                Duration.ofNanos(Math.max(settings.keepaliveTimeNanos(), 1)),
+                Duration.ofNanos(settings.keepaliveTimeoutNanos()));
+    return Cluster.onDemand(client, Duration.ofNanos(settings.dialTimeoutNanos()));
   }
 
   /// Who has come so far.
@@ -103,9 +104,8 @@ final class DiscoveryService implements AutoCloseable {
   String join(String member, String urls) throws IOException {
     ByteString key = ByteString.copyFromUtf8(membersPrefix + "/" + member);
     requireRoom(key);
-    untilItWorks(
-        "register member itself",
-        caller -> caller.put(PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFromUtf8(urls)).build()));
+    PutRequest entry = PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFromUtf8(urls)).build();
+    untilItWorks("register member itself", PUT, entry, PutResponse.parser());
     LOG.atInfo()
         .addKeyValue("memberKey", key.toStringUtf8())
         .addKeyValue("memberInfo", urls)
@@ -136,18 +136,11 @@ final class DiscoveryService implements AutoCloseable {
   }
 
   private Registry read() throws IOException {
-    RangeResponse size =
-        untilItWorks(
-            "cluster status check",
-            caller -> caller.range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(sizeKey)).build()));
+    RangeResponse size = range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(sizeKey)).build());
     if (size.getKvsCount() == 0) {
       throw refusal("size key not found");
     }
-    RangeResponse members =
-        untilItWorks(
-            "cluster status check",
-            caller ->
-                caller.range(RangeRequest.newBuilder().setKey(membersFrom()).setRangeEnd(membersTo()).build()));
+    RangeResponse members = range(RangeRequest.newBuilder().setKey(membersFrom()).setRangeEnd(membersTo()).build());
     return new Registry(
         sizeOf(size.getKvs(0).getValue().toStringUtf8()),
         members.getKvsList().stream()
@@ -179,54 +172,28 @@ final class DiscoveryService implements AutoCloseable {
 
   /// Waits until something has happened among the members since `revision`, or may have.
   private void awaitChange(long revision) throws IOException {
-    CompletableFuture<Boolean> change = new CompletableFuture<>();
-    ClientInterceptor identity;
-    try {
-      identity = identity();
-    } catch (StatusRuntimeException e) {
+    if (!awaitEvent(revision)) {
       pause(1);
-      return;
-    }
-    StreamObserver<WatchRequest> watch =
-        WatchGrpc.newStub(channel()).withInterceptors(identity).watch(new FirstEvent(change));
-    watch.onNext(
-        WatchRequest.newBuilder()
-            .setCreateRequest(
-                WatchCreateRequest.newBuilder()
-                    .setKey(membersFrom())
-                    .setRangeEnd(membersTo())
-                    .setStartRevision(revision))
-            .build());
-    try {
-      if (change.get()) {
-        watch.onCompleted();
-      } else {
-        pause(1);
-      }
-    } catch (ExecutionException e) {
-      throw new IOException(e);
-    } catch (InterruptedException e) {
-      throw interrupted();
     }
   }
 
-  /// Completes `change` with true at the first event, with false when the watch has ended before.
-  private record FirstEvent(CompletableFuture<Boolean> change) implements StreamObserver<WatchResponse> {
-    @Override
-    public void onNext(WatchResponse response) {
-      if (response.getEventsCount() > 0 || response.getCanceled()) {
-        change.complete(response.getEventsCount() > 0);
+  /// Returns true at the first event, and false when the watch ends without one.
+  private boolean awaitEvent(long revision) throws InterruptedIOException {
+    WatchCreateRequest.Builder members =
+        WatchCreateRequest.newBuilder().setKey(membersFrom()).setRangeEnd(membersTo()).setStartRevision(revision);
+    try (CallStream watch = client().open(WATCH, CallOptions.NONE)) {
+      watch.send(WatchRequest.newBuilder().setCreateRequest(members).build().toByteArray());
+      for (byte[] message = watch.next(); message != null; message = watch.next()) {
+        WatchResponse response = WatchResponse.parseFrom(message);
+        if (response.getEventsCount() > 0 || response.getCanceled()) {
+          return response.getEventsCount() > 0;
+        }
       }
-    }
-
-    @Override
-    public void onError(Throwable lost) {
-      change.complete(false);
-    }
-
-    @Override
-    public void onCompleted() {
-      change.complete(false);
+      return false;
+    } catch (CallException | InvalidProtocolBufferException lost) {
+      return false;
+    } catch (InterruptedException e) {
+      throw interrupted();
     }
   }
 
@@ -237,29 +204,43 @@ final class DiscoveryService implements AutoCloseable {
 
   // ---- Calls ----
 
-  @FunctionalInterface
-  private interface Call<A> {
-    A on(KVGrpc.KVBlockingStub service);
+  private RangeResponse range(RangeRequest request) throws IOException {
+    return untilItWorks("cluster status check", RANGE, request, RangeResponse.parser());
   }
 
   /// Asks one endpoint after another, ever more patiently: the service may start later than its members.
-  private <A> A untilItWorks(String what, Call<A> call) throws IOException {
+  private <A> A untilItWorks(String what, String method, MessageLite request, Parser<A> parser) throws IOException {
     while (true) {
       try {
-        A answer =
-            call.on(service().withDeadlineAfter(settings.requestTimeoutNanos(), TimeUnit.NANOSECONDS));
+        A answer = call(method, request, parser);
         failures = 0;
         return answer;
-      } catch (StatusRuntimeException e) {
+      } catch (CallException e) {
         failures++;
         long pauseSeconds = 1L << Math.min(failures, DOUBLINGS_MAX);
         LOG.atWarn()
             .addKeyValue("reason", what)
             .addKeyValue("backoff", GoDuration.format(TimeUnit.SECONDS.toNanos(pauseSeconds)))
-            .addKeyValue("error", e.getMessage())
+            .addKeyValue("error", e.code() + ": " + e.text())
             .log("retry connecting to discovery service");
         pause(pauseSeconds);
       }
+    }
+  }
+
+  private <A> A call(String method, MessageLite request, Parser<A> parser) throws CallException, IOException {
+    CallOptions options = CallOptions.within(Duration.ofNanos(settings.requestTimeoutNanos()));
+    try {
+      return parser.parseFrom(client().ask(method, request.toByteArray(), options).get());
+    } catch (InvalidProtocolBufferException e) {
+      throw new CallException(GrpcCode.INTERNAL, "Invalid protobuf byte sequence", true, e);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof CallException failure) {
+        throw failure;
+      }
+      throw new IOException(e);
+    } catch (InterruptedException e) {
+      throw interrupted();
     }
   }
 
@@ -271,28 +252,12 @@ final class DiscoveryService implements AutoCloseable {
     }
   }
 
-  private ManagedChannel channel() {
-    return channels.get(failures % channels.size());
-  }
-
-  private KVGrpc.KVBlockingStub service() {
-    return KVGrpc.newBlockingStub(channel()).withInterceptors(identity());
-  }
-
-  private ClientInterceptor identity() {
-    Metadata identity = new Metadata();
-    if (!settings.user().isEmpty()) {
-      AuthenticateRequest request =
-          AuthenticateRequest.newBuilder().setName(settings.user()).setPassword(settings.password()).build();
-      AuthGrpc.AuthBlockingStub door =
-          AuthGrpc.newBlockingStub(channel()).withDeadlineAfter(settings.requestTimeoutNanos(), TimeUnit.NANOSECONDS);
-      identity.put(TOKEN, door.authenticate(request).getToken());
-    }
-    return MetadataUtils.newAttachHeadersInterceptor(identity);
+  private Cluster client() {
+    return clients.get(failures % clients.size());
   }
 
   @Override
   public void close() {
-    channels.forEach(ManagedChannel::shutdownNow);
+    clients.forEach(Cluster::close);
   }
 }

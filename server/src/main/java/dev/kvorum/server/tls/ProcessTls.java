@@ -17,7 +17,7 @@ public final class ProcessTls {
   }
 
   /// Applies the settings that would slow the start of a server without TLS.
-  static void beforeHandshakes() {
+  public static void beforeHandshakes() {
     if (ownsProcess) {
       CertificateParser.install();
     }

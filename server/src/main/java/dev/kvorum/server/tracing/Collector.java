@@ -1,15 +1,11 @@
 package dev.kvorum.server.tracing;
 
-import dev.kvorum.server.net.EventLoops;
-import dev.kvorum.server.net.GrpcTarget;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.opentelemetry.exporter.otlp.trace.OtlpGrpcSpanExporter;
 import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,28 +15,28 @@ import org.slf4j.LoggerFactory;
 /// Where spans are sent. When it ceases to take them the log says so, once.
 final class Collector implements SpanExporter {
   private static final Logger LOG = LoggerFactory.getLogger(Collector.class);
+  /// A gRPC target: a host, a port or both, optionally after `dns:///`.
+  private static final Pattern TARGET =
+      Pattern.compile("(?:dns:(?://[^/]*)?/)?(?=.)([\\w.-]*|\\[[\\w:.%]+])(?::([0-9]{1,5}))?");
+  private static final String DEFAULT_PORT = "80";
 
-  private final ManagedChannel channel;
+  private final String address;
   private final SpanExporter exporter;
   private final AtomicBoolean takes = new AtomicBoolean(true);
 
-  /// @throws IllegalArgumentException when `address` is no `host:port`
-  @SuppressWarnings("deprecation") // a channel of the exporter's own making would bring threads of its own
-  Collector(String address, EventLoops loops) {
-    this.channel =
-        channelTo(address)
-            .eventLoopGroup(loops)
-            .channelType(NioSocketChannel.class)
-            .usePlaintext()
-            .build();
-    this.exporter = OtlpGrpcSpanExporter.builder().setChannel(channel).build();
+  /// @throws IllegalArgumentException when `target` is no `host:port`
+  Collector(String target) {
+    this.address = addressOf(target);
+    this.exporter = OtlpGrpcSpanExporter.builder().setComponentLoader(OtlpSender.loader(address)).build();
   }
 
-  private static NettyChannelBuilder channelTo(String address) {
-    Matcher place = Pattern.compile("([\\w.-]*):([0-9]{1,5})").matcher(address);
-    return place.matches()
-        ? GrpcTarget.of(place.group(1), Integer.parseInt(place.group(2))).channelBuilder()
-        : NettyChannelBuilder.forTarget(address);
+  static String addressOf(String target) {
+    Matcher parts = TARGET.matcher(target);
+    if (!parts.matches()) {
+      throw new IllegalArgumentException("invalid host or port: " + target);
+    }
+    String host = parts.group(1).isEmpty() ? "localhost" : parts.group(1);
+    return host + ":" + Objects.requireNonNullElse(parts.group(2), DEFAULT_PORT);
   }
 
   @Override
@@ -49,7 +45,7 @@ final class Collector implements SpanExporter {
     return sent.whenComplete(
         () -> {
           if (takes.getAndSet(sent.isSuccess()) && !sent.isSuccess()) {
-            LOG.atWarn().addKeyValue("address", channel.authority()).log("the collector takes no traces");
+            LOG.atWarn().addKeyValue("address", address).log("the collector takes no traces");
           }
         });
   }
@@ -61,6 +57,6 @@ final class Collector implements SpanExporter {
 
   @Override
   public CompletableResultCode shutdown() {
-    return exporter.shutdown().whenComplete(channel::shutdownNow);
+    return exporter.shutdown();
   }
 }

@@ -3,7 +3,6 @@ package dev.kvorum.server.tracing;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.grpc.CallTracer;
 import dev.kvorum.server.grpc.RpcObserver.CallObserver;
-import dev.kvorum.server.net.EventLoops;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
@@ -50,9 +49,9 @@ public final class Tracing implements CallTracer {
   }
 
   /// An address that is none is told in the log, and nothing is traced: that is no reason not to serve.
-  public static CallTracer start(ServerConfig.Tracing config, EventLoops loops) {
+  public static CallTracer start(ServerConfig.Tracing config) {
     try {
-      return new Tracing(config, new Collector(config.address(), loops));
+      return new Tracing(config, new Collector(config.address()));
     } catch (IllegalArgumentException e) {
       LOG.atWarn()
           .addKeyValue("address", config.address())

@@ -1,4 +1,4 @@
-package dev.kvorum.server.net;
+package dev.kvorum.proxy;
 
 import dev.kvorum.api.net.Addresses;
 import dev.kvorum.api.net.ConnectRace;
@@ -25,14 +25,14 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// A host that the server reaches with grpc-java, resolved as etcd's client resolves it.
+/// A host that the proxy reaches with grpc-java, resolved as etcd's client resolves it.
 ///
 /// grpc-java's own resolver refuses a name with an underscore and an empty host, keeps addresses for 30 s, and ignores
 /// `HTTPS_PROXY`.
 ///
 /// @param host a name or an address, without brackets; empty for this machine
 /// @param proxy null for a direct connection
-public record GrpcTarget(String host, int port, @Nullable HttpProxy proxy) {
+record GrpcTarget(String host, int port, @Nullable HttpProxy proxy) {
   private static final String SCHEME = "kvorum-host";
   private static final NameResolver.Args.Key<GrpcTarget> TARGET = NameResolver.Args.Key.create(SCHEME);
   private static final int PROBE_MILLIS = 5_000;
@@ -42,11 +42,11 @@ public record GrpcTarget(String host, int port, @Nullable HttpProxy proxy) {
   }
 
   /// With the proxy that the environment names.
-  public static GrpcTarget of(String host, int port) {
+  static GrpcTarget of(String host, int port) {
     return new GrpcTarget(host, port, HttpProxy.forGrpc(System.getenv(), host, port));
   }
 
-  public NettyChannelBuilder channelBuilder() {
+  NettyChannelBuilder channelBuilder() {
     return NettyChannelBuilder.forTarget(SCHEME + ":///target").setNameResolverArg(TARGET, this);
   }
 
