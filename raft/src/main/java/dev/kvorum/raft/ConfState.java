@@ -1,5 +1,6 @@
 package dev.kvorum.raft;
 
+import dev.kvorum.raft.tracker.Configuration;
 import java.util.List;
 
 /// Who votes and who learns, as a snapshot stores it. Lists are ascending by unsigned id.
@@ -20,5 +21,14 @@ public record ConfState(
 
   public static ConfState of(List<Long> voters, List<Long> learners) {
     return new ConfState(voters, learners, List.of(), List.of(), false);
+  }
+
+  public static ConfState of(Configuration configuration) {
+    return new ConfState(
+        configuration.voters().incoming().toList(),
+        configuration.learners().toList(),
+        configuration.voters().outgoing().toList(),
+        configuration.learnersNext().toList(),
+        configuration.autoLeave());
   }
 }

@@ -260,7 +260,7 @@ public final class RawNode {
 
   /// The configuration in force.
   public ConfState confState() {
-    return raft.tracker.configuration().confState();
+    return ConfState.of(raft.tracker.configuration());
   }
 
   /// Allocates; for status pages and metrics, not for each request.

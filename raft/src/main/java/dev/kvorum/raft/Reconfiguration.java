@@ -5,8 +5,6 @@ import static dev.kvorum.raft.Raft.hex;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Invariant;
 import dev.kvorum.env.InvariantViolation;
-import dev.kvorum.raft.confchange.ConfChangeRefusedException;
-import dev.kvorum.raft.confchange.ConfChanger;
 import dev.kvorum.raft.tracker.Configuration;
 import dev.kvorum.raft.tracker.Progress;
 import dev.kvorum.raft.tracker.ProgressTracker;
@@ -41,7 +39,7 @@ final class Reconfiguration {
   ///     their changes already, and making them again would undo later ones.
   ConfState apply(long index, ConfChange applied) {
     if (index <= restoredIndex) {
-      return raft.tracker.configuration().confState();
+      return ConfState.of(raft.tracker.configuration());
     }
     return apply(applied);
   }
@@ -103,7 +101,7 @@ final class Reconfiguration {
     Configuration next = changer.configuration();
     raft.tracker.switchTo(next, changer.members());
     raft.info(() -> hex(raft.id) + " switched to configuration " + next);
-    ConfState state = next.confState();
+    ConfState state = ConfState.of(next);
     if (!raft.isLeader()) {
       return state;
     }

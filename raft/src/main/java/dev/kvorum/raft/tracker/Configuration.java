@@ -1,6 +1,5 @@
 package dev.kvorum.raft.tracker;
 
-import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.quorum.IdSet;
 import dev.kvorum.raft.quorum.JointQuorum;
 
@@ -14,15 +13,6 @@ public record Configuration(JointQuorum voters, IdSet learners, IdSet learnersNe
 
   public boolean isJoint() {
     return voters.isJoint();
-  }
-
-  public ConfState confState() {
-    return new ConfState(
-        voters.incoming().toList(),
-        learners.toList(),
-        voters.outgoing().toList(),
-        learnersNext.toList(),
-        autoLeave);
   }
 
   /// As etcd raft prints it: `voters=(1 2)&&(2 3) learners=(4) learners_next=(1) autoleave`.

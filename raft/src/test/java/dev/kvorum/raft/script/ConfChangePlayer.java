@@ -1,7 +1,7 @@
 package dev.kvorum.raft.script;
 
-import dev.kvorum.raft.confchange.ConfChangeRefusedException;
-import dev.kvorum.raft.confchange.ConfChanger;
+import dev.kvorum.raft.ConfChangeRefusedException;
+import dev.kvorum.raft.ConfChanger;
 import dev.kvorum.raft.tracker.ProgressTracker;
 
 /// Plays files about configuration changes alone.

@@ -1,11 +1,10 @@
-package dev.kvorum.raft.confchange;
+package dev.kvorum.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.raft.ConfChange.Single;
 import dev.kvorum.raft.ConfChange.Type;
-import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.tracker.ProgressTracker;
 import dev.kvorum.testing.SeededTest;
 import java.util.ArrayList;
@@ -63,7 +62,7 @@ class ConfChangerTest {
         leaving.leaveJoint();
         adopt(tracker, leaving);
       }
-      ConfState state = tracker.configuration().confState();
+      ConfState state = ConfState.of(tracker.configuration());
       ProgressTracker restored = new ProgressTracker(10, 0);
       ConfChanger changer = draft(restored);
       changer.restore(state);
@@ -84,7 +83,7 @@ class ConfChangerTest {
       adopt(joint, leaving);
       ProgressTracker simple = new ProgressTracker(10, 0);
       ConfChanger copy = draft(simple);
-      copy.restore(joint.configuration().confState());
+      copy.restore(ConfState.of(joint.configuration()));
       adopt(simple, copy);
 
       List<Single> changes = changes(6);
@@ -111,13 +110,13 @@ class ConfChangerTest {
   void aRefusedDraftLeavesTheTrackerAlone(long seed) {
     random.setSeed(seed);
     ProgressTracker tracker = randomTracker();
-    ConfState before = tracker.configuration().confState();
+    ConfState before = ConfState.of(tracker.configuration());
     try {
       draft(tracker).simple(List.of(new Single(Type.REMOVE_NODE, 1)));
     } catch (ConfChangeRefusedException refused) {
       assertThat(refused).hasMessage("can't apply simple config change in joint config");
     }
-    assertThat(tracker.configuration().confState()).isEqualTo(before);
+    assertThat(ConfState.of(tracker.configuration())).isEqualTo(before);
     tracker.checkInvariants();
   }
 
@@ -141,7 +140,7 @@ class ConfChangerTest {
         .hasMessage("more than one voter changed without entering joint config");
     ConfChanger learners = draft(tracker);
     learners.simple(List.of(new Single(Type.ADD_LEARNER_NODE, 4), new Single(Type.ADD_LEARNER_NODE, 5)));
-    assertThat(learners.configuration().confState())
+    assertThat(ConfState.of(learners.configuration()))
         .as("any number of learners")
         .isEqualTo(ConfState.of(List.of(1L, 2L, 3L), List.of(4L, 5L)));
   }
@@ -161,6 +160,6 @@ class ConfChangerTest {
     ConfChanger leaving = draft(tracker);
     leaving.leaveJoint();
     adopt(tracker, leaving);
-    assertThat(tracker.configuration().confState()).isEqualTo(ConfState.of(List.of(1L, 2L), List.of()));
+    assertThat(ConfState.of(tracker.configuration())).isEqualTo(ConfState.of(List.of(1L, 2L), List.of()));
   }
 }

@@ -1,4 +1,4 @@
-package dev.kvorum.raft.confchange;
+package dev.kvorum.raft;
 
 /// A change that would break an invariant of the configuration. An expected refusal: stackless.
 public final class ConfChangeRefusedException extends Exception {

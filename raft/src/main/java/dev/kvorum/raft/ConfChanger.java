@@ -1,9 +1,8 @@
-package dev.kvorum.raft.confchange;
+package dev.kvorum.raft;
 
 import dev.kvorum.env.Invariant;
 import dev.kvorum.raft.ConfChange.Single;
 import dev.kvorum.raft.ConfChange.Type;
-import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.quorum.IdSet;
 import dev.kvorum.raft.quorum.JointQuorum;
 import dev.kvorum.raft.tracker.Configuration;
