@@ -17,6 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The repository checked by itself: module edges, the world rule, links between documents, names.
 class TidyTest {
@@ -118,24 +120,60 @@ class TidyTest {
     assertThat(crossings).isEmpty();
   }
 
-  /// Who reads about one subject must not have to read about all.
-  @Test
-  void packagesOfTheMemberUseEachOtherInOneDirection() throws IOException {
-    Pattern use = Pattern.compile("(dev\\.kvorum\\.member(?:\\.[a-z]+)*)\\.[A-Z]");
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "env", "api", "cli", "raft", "bolt", "wal", "member", "config", "node", "server", "proxy", "daemon",
+        "client", "ctl", "utl"
+      })
+  void thePackagesOfAShippedModuleHaveNoCycle(String module) throws IOException {
+    Pattern use = Pattern.compile("(dev\\.kvorum(?:\\.[a-z][a-z0-9]*)+)\\.[A-Z]");
     Map<String, Set<String>> uses = new TreeMap<>();
-    for (Path file : sources("member", "main")) {
-      Matcher matcher = use.matcher(Files.readString(file));
-      String own = ROOT.resolve("member/src/main/java").relativize(file.getParent()).toString().replace('/', '.');
+    for (Path file : sources(module, "main")) {
+      String own = ROOT.resolve(module + "/src/main/java").relativize(file.getParent()).toString().replace('/', '.');
       Set<String> used = uses.computeIfAbsent(own, none -> new TreeSet<>());
-      while (matcher.find()) {
-        used.add(matcher.group(1));
-      }
+      use.matcher(Files.readString(file)).results().forEach(match -> used.add(match.group(1)));
       used.remove(own);
     }
+    assertThat(uses).isNotEmpty();
     while (uses.values().removeIf(used -> used.stream().noneMatch(uses::containsKey))) {
-      // whoever uses only those that are gone goes, too
+      // a package that uses none of the remaining packages is on no cycle
     }
     assertThat(uses).isEmpty();
+  }
+
+  @Test
+  void nodeAndConfigUseNoSocketsNetworkLibrariesOrLogBackend() throws IOException {
+    assertThat(
+            linesOf(
+                List.of("node", "config"),
+                "\\b(io\\.(netty|grpc)|ch\\.qos|java\\.net\\.http|javax\\.net|com\\.sun\\.net)\\."
+                    + "|\\bjava\\.(net|nio\\.channels)\\.(Server|Datagram|Multicast|Asynchronous\\w*)?"
+                    + "(Socket(Channel)?|DatagramChannel)\\b"
+                    + "|\\bdev\\.kvorum\\.api\\.\\w+pb\\.\\w+Grpc\\b"))
+        .isEmpty();
+  }
+
+  /// Several nodes share a JVM, and a node is discarded after use.
+  @Test
+  void nodeHasNoStaticVariables() throws IOException {
+    assertThat(linesOf(List.of("node"), "^\\s+(\\w+ )?static (?!final )[^(){]*[=;]")).isEmpty();
+  }
+
+  /// The lines of the modules' main code, without comments, in which `regex` is found.
+  private static List<String> linesOf(List<String> modules, String regex) throws IOException {
+    Pattern pattern = Pattern.compile(regex);
+    List<String> found = new ArrayList<>();
+    for (String module : modules) {
+      for (Path file : sources(module, "main")) {
+        for (String line : Files.readAllLines(file)) {
+          if (pattern.matcher(line.replaceFirst("//.*", "")).find()) {
+            found.add(ROOT.relativize(file) + ": " + line.strip());
+          }
+        }
+      }
+    }
+    return found;
   }
 
   @Test

@@ -15,6 +15,7 @@ import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.StartRequest;
 import dev.kvorum.server.config.Usage;
 import dev.kvorum.server.config.ValueException;
+import dev.kvorum.server.debug.DebugPages;
 import dev.kvorum.server.tls.ProcessTls;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -36,6 +37,7 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] words) {
+    System.setProperty(DebugPages.MAIN_CLASS_PROPERTY, Main.class.getName());
     run(NativeText.words(words)).endProcess();
   }
 

@@ -19,6 +19,10 @@ import org.slf4j.LoggerFactory;
 /// `vars` is for everybody, as in etcd. The rest is there with `--enable-pprof`: at the paths where a Go program shows
 /// its profiles, the JVM's counterparts, which its own tools read; and `log-level`, to change it while the member runs.
 public final class DebugPages implements HttpHandler {
+  /// The system property in which the process `etcd` names its main class. The pages show the words that follow this
+  /// name on the JVM's command line. They show nothing of the command line of a program that embeds a server.
+  public static final String MAIN_CLASS_PROPERTY = "kvorum.main.class";
+
   private static final Logger LOG = LoggerFactory.getLogger(DebugPages.class);
   private static final String PROFILES = "/debug/pprof/";
   private static final long SECONDS_MAX = 600;

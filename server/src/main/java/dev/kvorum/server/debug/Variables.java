@@ -12,8 +12,6 @@ import java.util.List;
 
 /// `/debug/vars`, under the keys that Go's `expvar` and etcd have there.
 final class Variables {
-  private static final String MAIN = "dev.kvorum.daemon.Main";
-
   private Variables() {}
 
   static String json(Member member) {
@@ -24,10 +22,13 @@ final class Variables {
   /// As it was typed, without the JVM's part and without passwords.
   static JsonArray commandLine() {
     List<String> words = NativeText.commandLine().stream().map(NativeText::printable).toList();
+    String main = System.getProperty(DebugPages.MAIN_CLASS_PROPERTY);
     JsonArray shown = new JsonArray();
-    shown.add("etcd");
-    Secrets.hideInWords(words.subList(words.indexOf(MAIN) + 1, words.size())).forEach(shown::add);
-    return words.contains(MAIN) ? shown : new JsonArray(); // else another program has this server within
+    if (main != null && words.contains(main)) {
+      shown.add("etcd");
+      Secrets.hideInWords(words.subList(words.indexOf(main) + 1, words.size())).forEach(shown::add);
+    }
+    return shown;
   }
 
   /// Of Go's names those that mean something in a JVM.
