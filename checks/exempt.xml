@@ -57,7 +57,6 @@
   <suppress files="server/.*/BootstrapRulesTest[.]java" checks="LineLength"/>
   <suppress files="server/.*/EtcdServerTest[.]java" checks="LineLength"/>
   <suppress files="server/.*/FailpointServer[.]java" checks="UnusedImports"/>
-  <suppress files="server/.*/GrpcFront[.]java" checks="AvoidStarImport"/>
   <suppress files="server/.*/MemoryCeilingTest[.]java" checks="LineLength"/>
   <suppress files="server/.*/MetricsSource[.]java" checks="LineLength"/>
   <suppress files="sim/.*/Caller[.]java" checks="LineLength"/>

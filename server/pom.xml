@@ -10,7 +10,7 @@
   </parent>
   <artifactId>server</artifactId>
   <properties>
-    <exempt>MemoryCeilingTest|ServerStreamHandlerTest</exempt>
+    <exempt>MemoryCeilingTest</exempt>
   </properties>
   <dependencies>
     <dependency>

@@ -1,14 +1,16 @@
 package dev.kvorum.proxy;
 
+import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.etcdserverpb.AuthGrpc;
 import dev.kvorum.api.etcdserverpb.ClusterGrpc;
 import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.LeaseGrpc;
 import dev.kvorum.api.etcdserverpb.MaintenanceGrpc;
 import dev.kvorum.api.etcdserverpb.WatchGrpc;
+import dev.kvorum.node.call.CallObserver;
+import dev.kvorum.node.call.RpcMethod;
+import dev.kvorum.node.call.RpcMetrics;
 import dev.kvorum.server.grpc.CallContext;
-import dev.kvorum.server.grpc.RpcObserver;
-import dev.kvorum.server.grpc.RpcObserver.CallObserver;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -19,6 +21,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,24 +30,34 @@ import org.slf4j.LoggerFactory;
 
 /// Counts the calls that go through a proxy, and if it is told to, logs how each has ended: never what it carried,
 /// for passwords pass here.
-record CountedCalls(RpcObserver counts, boolean logs) implements ServerInterceptor {
+record CountedCalls(RpcMetrics counts, boolean logs) implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(CountedCalls.class);
 
   /// Other names are whatever a client sends.
-  private static final Map<String, MethodDescriptor<?, ?>> COUNTED =
+  private static final Map<String, RpcMethod> COUNTED =
       Stream.of(
               KVGrpc.getServiceDescriptor(), WatchGrpc.getServiceDescriptor(), LeaseGrpc.getServiceDescriptor(),
               ClusterGrpc.getServiceDescriptor(), AuthGrpc.getServiceDescriptor(),
               MaintenanceGrpc.getServiceDescriptor())
           .flatMap(service -> service.getMethods().stream())
-          .collect(Collectors.toMap(MethodDescriptor::getFullMethodName, method -> method));
+          .collect(Collectors.toMap(MethodDescriptor::getFullMethodName, CountedCalls::methodOf));
+
+  private static RpcMethod methodOf(MethodDescriptor<?, ?> method) {
+    RpcMethod.Type type =
+        switch (method.getType()) {
+          case UNARY -> RpcMethod.Type.UNARY;
+          case SERVER_STREAMING -> RpcMethod.Type.SERVER_STREAM;
+          default -> RpcMethod.Type.BIDI_STREAM;
+        };
+    return new RpcMethod(method.getFullMethodName(), type);
+  }
 
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    MethodDescriptor<?, ?> method = call.getMethodDescriptor();
+    RpcMethod method = COUNTED.get(call.getMethodDescriptor().getFullMethodName());
     CallObserver observer =
-        counts.started(COUNTED.getOrDefault(method.getFullMethodName(), method), CallContext.clientApiVersion(headers));
+        method == null ? CallObserver.NONE : counts.started(method, CallContext.of(headers).clientApiVersion());
     Counted<Q, A> counted = new Counted<>(call, observer);
     return new SimpleForwardingServerCallListener<>(next.startCall(counted, headers)) {
       @Override
@@ -87,7 +100,7 @@ record CountedCalls(RpcObserver counts, boolean logs) implements ServerIntercept
       if (over.getAndSet(true)) {
         return;
       }
-      observer.ended(status.getCode().value());
+      observer.ended(Objects.requireNonNull(GrpcCode.ofNumber(status.getCode().value())));
       if (logs) {
         LOG.atInfo()
             .addKeyValue("grpc.service", getMethodDescriptor().getServiceName())

@@ -1,9 +1,9 @@
 package dev.kvorum.proxy;
 
 import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.node.call.RpcMetrics;
 import dev.kvorum.server.config.ProxyConfig;
 import dev.kvorum.server.grpc.RawMessage;
-import dev.kvorum.server.metrics.GrpcMetrics;
 import io.grpc.HandlerRegistry;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
@@ -28,7 +28,7 @@ final class ForwardedCalls extends HandlerRegistry {
     this.members = members;
     this.rewritten = config.namespace().isEmpty() ? Map.of() : new Namespace(config.namespace()).methods();
     this.ordered = config.ordersReads() ? OrderedReads.METHODS : Map.of();
-    this.counted = new CountedCalls(new GrpcMetrics(metrics, false, System::nanoTime), config.diagnosis().logsCalls());
+    this.counted = new CountedCalls(new RpcMetrics(metrics, false, System::nanoTime), config.diagnosis().logsCalls());
     own.put(JoinedWatches.METHOD, new JoinedWatches(members, rewriting(JoinedWatches.METHOD), metrics, home));
     own.put(SharedLeases.METHOD, new SharedLeases(members, home));
   }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param token null when it shows none
 record Standing(@Nullable String token, boolean requiresLeader) {
   static Standing of(Metadata headers) {
-    return new Standing(CallContext.token(headers), CallContext.requiresLeader(headers));
+    return new Standing(CallContext.of(headers).token(), CallContext.of(headers).requiresLeader());
   }
 
   /// Without the token, which must not come into a log.

@@ -1,11 +1,5 @@
 package dev.kvorum.server;
 
-import dev.kvorum.api.etcdserverpb.AuthGrpc;
-import dev.kvorum.api.etcdserverpb.ClusterGrpc;
-import dev.kvorum.api.etcdserverpb.KVGrpc;
-import dev.kvorum.api.etcdserverpb.LeaseGrpc;
-import dev.kvorum.api.etcdserverpb.MaintenanceGrpc;
-import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.env.Posix;
 import dev.kvorum.env.World;
 import dev.kvorum.member.Member;
@@ -21,6 +15,9 @@ import dev.kvorum.node.DataDirectory;
 import dev.kvorum.node.audit.AuditLog;
 import dev.kvorum.node.auth.BcryptPasswords;
 import dev.kvorum.node.auth.TokenOptions;
+import dev.kvorum.node.call.CallTracer;
+import dev.kvorum.node.call.RpcDispatcher;
+import dev.kvorum.node.call.RpcMetrics;
 import dev.kvorum.server.cluster.ClusterEntry;
 import dev.kvorum.server.cluster.PeerHttpApi;
 import dev.kvorum.server.cluster.PeerPort;
@@ -30,9 +27,7 @@ import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.ServerConfig.Limits;
 import dev.kvorum.server.debug.DebugPages;
 import dev.kvorum.server.gateway.Gateway;
-import dev.kvorum.server.grpc.CallTracer;
 import dev.kvorum.server.grpc.FirstRequest;
-import dev.kvorum.server.grpc.GrpcFront;
 import dev.kvorum.server.grpc.GrpcLimits;
 import dev.kvorum.server.grpc.GrpcServer;
 import dev.kvorum.server.http.CleanPaths;
@@ -42,7 +37,6 @@ import dev.kvorum.server.http.HttpDeadlines;
 import dev.kvorum.server.http.HttpFront;
 import dev.kvorum.server.http.HttpHandler;
 import dev.kvorum.server.http.HttpRoutes;
-import dev.kvorum.server.metrics.GrpcMetrics;
 import dev.kvorum.server.metrics.ProcessMetrics;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.peer.Dialling;
@@ -50,7 +44,6 @@ import dev.kvorum.server.peer.HttpLinks;
 import dev.kvorum.server.peer.LinkSettings;
 import dev.kvorum.server.tls.MemberTls;
 import dev.kvorum.server.tracing.Tracing;
-import io.grpc.health.v1.HealthGrpc;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -143,7 +136,7 @@ public final class EtcdServer {
             member, new MetricsSource(metrics, member)::answer, shared.loops().workers(), metrics,
             DebugPages.ofMember(member, config.monitoring().pprof()));
     this.tracer = config.tracing().enabled() ? Tracing.start(config.tracing()) : CallTracer.NONE;
-    GrpcFront calls = grpcFront(stallNanos);
+    RpcDispatcher calls = dispatcher(world, stallNanos);
     this.http = httpFront(pages);
     this.clientHttp = config.listeners().grpcGateway() ? httpFront(gateway(calls, pages)) : http;
     this.grpc = grpcServer(calls, shared.connections());
@@ -265,7 +258,7 @@ public final class EtcdServer {
     return new HttpFront(guarded, member.memory(), HttpDeadlines.OF_CLIENTS);
   }
 
-  private HttpHandler gateway(GrpcFront calls, HttpHandler others) {
+  private HttpHandler gateway(RpcDispatcher calls, HttpHandler others) {
     return new Gateway(calls, () -> !member.admission().isOpen(), others);
   }
 
@@ -302,31 +295,23 @@ public final class EtcdServer {
     listeners.clientHttp().log("http");
   }
 
-  private GrpcMetrics grpcMetrics() {
-    GrpcMetrics counts = new GrpcMetrics(metrics, config.monitoring().extensive(), System::nanoTime);
-    counts.announce(KVGrpc.getServiceDescriptor());
-    counts.announce(WatchGrpc.getServiceDescriptor());
-    counts.announce(LeaseGrpc.getServiceDescriptor());
-    counts.announce(ClusterGrpc.getServiceDescriptor());
-    counts.announce(AuthGrpc.getServiceDescriptor());
-    counts.announce(MaintenanceGrpc.getServiceDescriptor());
-    counts.announce(HealthGrpc.getServiceDescriptor());
-    return counts;
-  }
-
   private int requestBytesMax() {
     return Math.clamp(config.limits().maxRequestBytes(), 0, Integer.MAX_VALUE / 4);
   }
 
-  private GrpcFront grpcFront(long stallNanos) {
-    GrpcFront calls =
-        new GrpcFront(
-            member, requestBytesMax(), grpcMetrics(), tracer, config.limits().warningUnaryRequestNanos(), stallNanos);
+  private RpcDispatcher dispatcher(World world, long stallNanos) {
+    RpcDispatcher calls =
+        new RpcDispatcher(
+            member,
+            new RpcDispatcher.Limits(requestBytesMax(), config.limits().warningUnaryRequestNanos(), stallNanos),
+            new RpcMetrics(metrics, config.monitoring().extensive(), world.clock()::nanos),
+            tracer,
+            world.clock());
     observer.onLeaderLost(calls::leaderLost);
     return calls;
   }
 
-  private GrpcServer grpcServer(GrpcFront calls, EventLoops loops) {
+  private GrpcServer grpcServer(RpcDispatcher calls, EventLoops loops) {
     Limits limits = config.limits();
     GrpcLimits connections =
         new GrpcLimits(

@@ -20,8 +20,11 @@ import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.state.Request;
 import dev.kvorum.testing.Tier;
 import io.grpc.CallOptions;
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -178,6 +181,24 @@ class EtcdServerTest {
           .contains(
               "etcd_server_has_leader 1\n", "etcd_server_version{server_version=\"3.7.4\"} 1\n",
               "etcd_server_feature_enabled{name=\"FastLeaseKeepAlive\",stage=\"BETA\"} 1\n");
+    } finally {
+      server.stop();
+    }
+  }
+
+  @Test
+  void anUnknownMethodIsRejectedAndGetsNoMetrics() throws Exception {
+    EtcdServer server = TestServer.start(config());
+    try {
+      MethodDescriptor<PutRequest, ?> unknown = KVGrpc.getPutMethod().toBuilder().setFullMethodName("no/such").build();
+      PutRequest request = PutRequest.getDefaultInstance();
+      withKv(
+          server,
+          kv ->
+              assertThatThrownBy(
+                      () -> ClientCalls.blockingUnaryCall(kv.getChannel(), unknown, CallOptions.DEFAULT, request))
+                  .hasMessage("UNIMPLEMENTED: unknown service no"));
+      assertThat(get(server.clientAddresses().getFirst(), "/metrics")).doesNotContain("no/such", "grpc_service=\"no\"");
     } finally {
       server.stop();
     }

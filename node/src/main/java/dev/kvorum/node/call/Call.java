@@ -8,12 +8,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Only [#loop], [#account] and [#isReady] may be called outside the call's loop. The transport does not call the
 /// [CallListener] from within [CallHandler#start], and never reports `onClosed` from within a method of this interface.
-public interface Call {
+public interface Call extends RequestHeaders {
   /// `package.Service/Method`, without a leading slash.
   String method();
-
-  /// The last value of a request header, or null. `name` is in lower case.
-  @Nullable String metadata(String name);
 
   /// The client's address in Go's notation (`host:port`), for logs and traces.
   String remoteAddress();

@@ -1,7 +1,7 @@
 package dev.kvorum.server.gateway;
 
 import dev.kvorum.api.GrpcCode;
-import dev.kvorum.server.grpc.GrpcFront;
+import dev.kvorum.node.call.RpcDispatcher;
 import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.http.HttpHandler;
@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 /// @param calls where requests go
 /// @param usersSignIn whether authentication is on
 /// @param others answers what is asked elsewhere
-public record Gateway(GrpcFront calls, BooleanSupplier usersSignIn, HttpHandler others) implements HttpHandler {
+public record Gateway(RpcDispatcher calls, BooleanSupplier usersSignIn, HttpHandler others) implements HttpHandler {
   private static final String ROOT = "/v3/";
 
   /// The name in etcd 3.3; clients of that time still come.

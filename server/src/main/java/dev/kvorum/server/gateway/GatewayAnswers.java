@@ -4,7 +4,6 @@ import com.google.protobuf.Descriptors.Descriptor;
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.GoJson;
 import dev.kvorum.api.GrpcCode;
-import dev.kvorum.server.grpc.BridgedCall;
 import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.http.HttpStream;
@@ -30,7 +29,8 @@ final class GatewayAnswers {
 
   private final HttpExchange exchange;
   private final Descriptor type;
-  private final BridgedCall<?> call;
+  private final boolean isStream;
+  private final Runnable onReady;
   /// Null until something has left.
   private volatile @Nullable HttpStream stream;
   /// The single answer, until the call is known to have succeeded.
@@ -39,16 +39,17 @@ final class GatewayAnswers {
   private @Nullable JsonAnswer parts;
 
   /// @param type of the answers
-  /// @param call hears when the client has caught up
-  GatewayAnswers(HttpExchange exchange, Descriptor type, BridgedCall<?> call) {
+  /// @param onReady runs when the client has caught up
+  GatewayAnswers(HttpExchange exchange, Descriptor type, boolean isStream, Runnable onReady) {
     this.exchange = exchange;
     this.type = type;
-    this.call = call;
+    this.isStream = isStream;
+    this.onReady = onReady;
   }
 
   void add(Encoded message) {
     ByteBuf json = bufferFor(message);
-    if (call.givesManyAnswers()) {
+    if (isStream) {
       ByteBufUtil.writeAscii(json, "{\"result\":");
       JsonAnswer.write(message, type, json);
       ByteBufUtil.writeAscii(json, "}\n");
@@ -82,7 +83,7 @@ final class GatewayAnswers {
     out.write(json);
     out.flush();
     if (!out.isWritable()) {
-      out.whenWritable(call::ready);
+      out.whenWritable(onReady);
     }
   }
 
@@ -120,6 +121,14 @@ final class GatewayAnswers {
       HttpStream out = exchange.begin(success(new byte[0]).with("Content-Length", Integer.toString(size)));
       out.write(json);
       out.end();
+    }
+  }
+
+  /// Closes the connection, if the response has started.
+  void cut() {
+    HttpStream out = stream;
+    if (out != null) {
+      out.cut();
     }
   }
 

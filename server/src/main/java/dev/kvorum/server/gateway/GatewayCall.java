@@ -4,86 +4,77 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.member.call.MemoryBudget;
-import dev.kvorum.server.grpc.BridgedCall;
-import dev.kvorum.server.grpc.GrpcFront;
+import dev.kvorum.node.call.Call;
+import dev.kvorum.node.call.CallAccount;
+import dev.kvorum.node.call.CallListener;
+import dev.kvorum.node.call.CallLoop;
+import dev.kvorum.node.call.RpcDispatcher;
+import dev.kvorum.node.call.RpcMethod;
 import dev.kvorum.server.http.HttpExchange;
-import io.netty.buffer.ByteBuf;
+import dev.kvorum.server.net.NettyCallLoop;
+import dev.kvorum.server.net.RemoteAddress;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.concurrent.EventExecutor;
-import java.io.IOException;
-import java.net.SocketAddress;
-import java.util.concurrent.Executor;
+import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One HTTP request and its answer, as the call they stand for.
+/// One HTTP request and its response as a [Call]. [GatewayRequests] reads the body, and [GatewayAnswers] writes the
+/// response.
 ///
-/// Where a method takes one request, the first JSON value of the body is it, and none at all means all defaults. Where
-/// it takes many, each value is one, and the next is read when the call wants it. [GatewayAnswers] has the way back.
-///
-/// On the connection's loop, but for [#isReady].
-final class GatewayCall implements BridgedCall.Way, HttpExchange.BodyReader {
+/// A call with a single request starts only when that request has been read, because a malformed request is not counted
+/// as a call.
+final class GatewayCall implements Call, GatewayRequests.Receiver {
   private final HttpExchange exchange;
-  private final Route route;
-  private final BridgedCall<?> call;
-  private final Executor home;
+  private final RpcDispatcher dispatcher;
+  private final RpcMethod method;
+  private final NettyCallLoop loop;
+  private final CallAccount account;
+  private final GatewayRequests requests;
   private final GatewayAnswers answers;
-  private final JsonValues requests;
-  private int wanted;
-  /// Asks for the next piece of the body, when there is one to ask for.
-  private @Nullable Runnable more;
-  private boolean bodyEnded;
-  private boolean feeding;
-  /// The call has all the requests it will get.
-  private boolean asked;
-
+  /// Null before the call has started and after it is closed.
+  private @Nullable CallListener listener;
   private @Nullable ScheduledFuture<?> deadline;
-  private boolean isShortOfMemory;
-  private boolean ended;
+  private boolean hasReceivedRequest;
+  private boolean responseTooLarge;
+  private volatile boolean ended;
 
-  GatewayCall(HttpExchange exchange, Route route, GrpcFront calls) {
+  GatewayCall(HttpExchange exchange, Route route, RpcDispatcher dispatcher) {
     this.exchange = exchange;
-    this.route = route;
-    this.home = exchange.query().home();
-    this.requests = new JsonValues(2 * calls.requestBytesMax()); // base64, names and blanks
-    HttpHeaders headers = exchange.query().headers();
-    this.call = calls.bridge(route.method(), name -> metadata(headers, name), this);
-    this.answers = new GatewayAnswers(exchange, route.answer(), call);
-  }
-
-  private static @Nullable String metadata(HttpHeaders headers, String name) {
-    String given = headers.get(GatewayAnswers.METADATA + name);
-    return given == null && name.equals("authorization") ? headers.get(HttpHeaderNames.AUTHORIZATION) : given;
+    this.dispatcher = dispatcher;
+    this.method = Objects.requireNonNull(dispatcher.method(route.method()), route.method());
+    this.loop = new NettyCallLoop((EventExecutor) exchange.query().home());
+    this.account = new CallAccount(dispatcher.memory(), 0);
+    int jsonBytesMax = 2 * dispatcher.requestBytesMax(); // base64, field names and white space
+    this.requests = new GatewayRequests(route.request(), method.hasRequestStream(), jsonBytesMax, account, this);
+    this.answers = new GatewayAnswers(exchange, route.answer(), method.hasResponseStream(), this::ready);
   }
 
   void begin() {
-    exchange.whenOver(() -> home.execute(this::over));
+    exchange.whenOver(() -> loop.execute(this::closed));
     String timeout = exchange.query().headers().get("Grpc-Timeout", "");
     if (!timeout.isEmpty()) {
       long nanos = nanos(timeout);
       if (nanos < 0) {
-        EtcdException refusal = EtcdException.invalidGrpcTimeout(timeout);
-        ended(refusal.code(), refusal.text());
+        reject(EtcdException.invalidGrpcTimeout(timeout));
         return;
       }
-      if (home instanceof EventExecutor loop) {
-        deadline = loop.schedule(this::expire, nanos, TimeUnit.NANOSECONDS);
-      }
+      deadline = loop.loop().schedule(this::expire, nanos, TimeUnit.NANOSECONDS);
     }
-    call.open();
-    if (!call.takesManyRequests()) {
-      wanted = 1;
+    account.onExhausted(() -> reject(MemoryBudget.refusal()));
+    if (!method.hasRequestStream()) {
+      requests.request(1);
     } else if (!ended) {
-      call.begin();
+      listener = dispatcher.start(this);
     }
     if (!ended) {
-      exchange.read(this);
+      exchange.read(requests);
     }
   }
 
-  /// @return -1 when it is none
+  /// @return -1 if `timeout` is malformed
   private static long nanos(String timeout) {
     int last = timeout.length() - 1;
     if (!timeout.matches("[0-9]{1,18}[HMSmun]")) {
@@ -101,186 +92,166 @@ final class GatewayCall implements BridgedCall.Way, HttpExchange.BodyReader {
     return unit.toNanos(Long.parseLong(timeout.substring(0, last)));
   }
 
+  /// A single request is read first: if it is malformed, that error takes precedence.
   private void expire() {
-    if (asked || call.takesManyRequests()) { // one request is read first: if it is malformed, that is the answer
-      asked = true;
-      ended(GrpcCode.DEADLINE_EXCEEDED, "context deadline exceeded");
+    if (hasReceivedRequest || method.hasRequestStream()) {
+      close(GrpcCode.DEADLINE_EXCEEDED, "context deadline exceeded");
     }
   }
 
-  /// The answer has left, or the client has.
-  private void over() {
+  @Override
+  public void received(byte[] request) {
+    hasReceivedRequest = true;
+    if (method.hasRequestStream()) {
+      Objects.requireNonNull(listener).onMessage(request);
+    } else if (deadline != null && deadline.getDelay(TimeUnit.NANOSECONDS) <= 0) {
+      expire();
+    } else {
+      CallListener started = dispatcher.start(this);
+      listener = started;
+      started.onMessage(request);
+      started.onHalfClose();
+    }
+  }
+
+  @Override
+  public void requestsEnded() {
+    Objects.requireNonNull(listener).onHalfClose();
+  }
+
+  /// As in etcd, a stream keeps what its earlier requests asked for, and later requests are ignored. etcd does the same
+  /// for a malformed first request, so that its client waits for ever. Here that request gets the error.
+  @Override
+  public void malformed(EtcdException why) {
+    if (method.hasRequestStream() && hasReceivedRequest) {
+      requestsEnded();
+    } else {
+      reject(why);
+    }
+  }
+
+  private void reject(EtcdException why) {
+    close(why.code(), why.text());
+  }
+
+  private void ready() {
+    if (listener != null && !ended) {
+      listener.onReady();
+    }
+  }
+
+  /// The response has left, or the client has gone.
+  private void closed() {
     ended = true;
-    asked = true;
     requests.release();
     if (deadline != null) {
       deadline.cancel(false);
     }
-    call.over();
-  }
-
-  // ---- Requests ----
-
-  @Override
-  public boolean isPatient() {
-    return call.takesManyRequests();
+    account.close();
+    CallListener last = listener;
+    listener = null;
+    if (last != null) {
+      last.onClosed();
+    }
   }
 
   @Override
-  public void piece(ByteBuf piece, Runnable next) {
-    if (asked) {
-      piece.release();
-      next.run(); // or nobody would notice that the client leaves
-      return;
-    }
-    call.received(piece.readableBytes());
-    requests.add(piece);
-    more = next;
-    feed();
+  public String method() {
+    return method.fullName();
   }
 
   @Override
-  public void ended() {
-    bodyEnded = true;
-    feed();
+  public @Nullable String metadata(String name) {
+    HttpHeaders headers = exchange.query().headers();
+    String value = headers.get(GatewayAnswers.METADATA + name);
+    return value == null && name.equals("authorization") ? headers.get(HttpHeaderNames.AUTHORIZATION) : value;
   }
 
   @Override
-  public void broken(IOException why) {
-    asked = true;
+  public String remoteAddress() {
+    return RemoteAddress.text(exchange.remote());
+  }
+
+  /// As in etcd, a certificate identifies no user of the gateway.
+  @Override
+  public @Nullable String certificateName() {
+    return null;
   }
 
   @Override
-  public void wants(int count) {
-    wanted += count;
-    feed();
-  }
-
-  private void feed() {
-    if (feeding) {
-      return;
-    }
-    feeding = true;
-    try {
-      while (!asked && wanted > 0 && feedNext()) {
-        wanted--;
-      }
-    } catch (EtcdException malformed) {
-      refuse(malformed);
-    } finally {
-      feeding = false;
-    }
-    if (asked && !ended) {
-      readOn();
-    }
-  }
-
-  /// @return false when the next request has not come yet, or will not
-  private boolean feedNext() {
-    byte[] json = requests.next();
-    while (json == null && readOn()) {
-      json = requests.next();
-    }
-    if (json == null && bodyEnded) {
-      json = requests.last();
-      asked = json == null;
-    }
-    if (json != null) {
-      hand(JsonRequest.encoded(json, route.request()));
-    } else if (asked) {
-      handLast();
-    }
-    return json != null;
-  }
-
-  /// @return false when nobody can say now what comes next
-  private boolean readOn() {
-    Runnable next = more;
-    more = null;
-    if (next != null) {
-      next.run();
-    }
-    return next != null;
-  }
-
-  private void hand(byte[] request) {
-    if (call.takesManyRequests()) {
-      call.message(request);
-      return;
-    }
-    asked = true;
-    if (deadline != null && deadline.getDelay(TimeUnit.NANOSECONDS) <= 0) {
-      expire();
-    } else {
-      call.begin();
-      call.message(request);
-      call.halfClose();
-    }
-  }
-
-  private void handLast() {
-    if (call.takesManyRequests()) {
-      call.halfClose();
-    } else {
-      hand(new byte[0]);
-    }
-  }
-
-  /// Who has asked for something already keeps what he has: as in etcd, nothing he says from now on is heard. (etcd
-  /// does so with a first request, too, and its client waits for ever.)
-  private void refuse(EtcdException malformed) {
-    asked = true;
-    if (call.takesManyRequests() && call.hasMessages()) {
-      call.halfClose();
-    } else {
-      ended(malformed.code(), malformed.text());
-    }
-  }
-
-  // ---- Answers ----
-
-  @Override
-  public SocketAddress remote() {
-    return exchange.remote();
+  public CallLoop loop() {
+    return loop;
   }
 
   @Override
-  public void answer(Encoded message) {
+  public CallAccount account() {
+    return account;
+  }
+
+  @Override
+  public void request(int count) {
+    requests.request(count);
+  }
+
+  /// The HTTP status depends on the first response or error, so the headers wait for it.
+  @Override
+  public void sendHeaders() {}
+
+  @Override
+  public void send(Encoded message) {
     if (ended) {
       return;
     }
-    if (call.givesManyAnswers() || call.charge(2L * message.size())) {
+    if (method.hasResponseStream() || account.chargeAnswer(2L * message.size())) {
       answers.add(message);
     } else {
-      isShortOfMemory = true;
+      responseTooLarge = true;
     }
   }
 
   @Override
-  public void part(Encoded fields) {
+  public void startMessage(int size) {}
+
+  @Override
+  public void sendChunk(Encoded fields) {
     if (!ended) {
       answers.addPart(fields);
     }
   }
 
   @Override
-  public boolean isReady() {
-    return answers.isReady();
+  public boolean acceptsByteChunks() {
+    return false;
   }
 
   @Override
-  public void ended(GrpcCode code, String text) {
+  public boolean isReady() {
+    return !ended && answers.isReady();
+  }
+
+  @Override
+  public void close(GrpcCode code, String text) {
     if (ended) {
       return;
     }
     ended = true;
-    if (isShortOfMemory) {
-      EtcdException refusal = MemoryBudget.refusal();
-      answers.fail(refusal.code(), refusal.text());
+    requests.stop();
+    if (responseTooLarge) {
+      answers.fail(MemoryBudget.refusal().code(), MemoryBudget.refusal().text());
     } else if (code == GrpcCode.OK) {
       answers.succeed();
     } else {
       answers.fail(code, text);
     }
+  }
+
+  @Override
+  public void abort(GrpcCode code, String text) {
+    close(code, text);
+  }
+
+  @Override
+  public void closeConnection() {
+    answers.cut();
   }
 }

@@ -1,5 +1,6 @@
 package dev.kvorum.server.grpc;
 
+import dev.kvorum.node.call.RpcDispatcher;
 import java.util.concurrent.TimeUnit;
 
 /// How gRPC's connections are kept; see etcd's `--grpc-keepalive-*` and `--max-*`.
@@ -22,7 +23,7 @@ public record GrpcLimits(
 
   /// Our own refusal comes first, in etcd's words; this only bounds what is read before it.
   int readBytesMax() {
-    long requestBytesMax = (long) maxRequestBytes + GrpcFront.REQUEST_OVERHEAD_BYTES;
+    long requestBytesMax = (long) maxRequestBytes + RpcDispatcher.REQUEST_OVERHEAD_BYTES;
     return (int) Math.min(Integer.MAX_VALUE, Math.max(READ_BYTES_MIN, 2 * requestBytesMax));
   }
 

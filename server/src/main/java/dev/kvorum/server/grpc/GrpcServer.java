@@ -1,6 +1,7 @@
 package dev.kvorum.server.grpc;
 
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.node.call.RpcDispatcher;
 import dev.kvorum.server.net.EventLoops;
 import io.grpc.HandlerRegistry;
 import io.grpc.Server;
@@ -29,8 +30,8 @@ public final class GrpcServer {
   private final GrpcDoor door = new GrpcDoor();
 
   /// @param loops that carry the connections
-  public GrpcServer(GrpcFront front, GrpcLimits limits, EventLoops loops) {
-    this(front, front::endStreams, front.memory(), limits, loops);
+  public GrpcServer(RpcDispatcher calls, GrpcLimits limits, EventLoops loops) {
+    this(new GrpcFront(calls), calls::endStreams, calls.memory(), limits, loops);
   }
 
   /// @param calls what is served
@@ -50,7 +51,7 @@ public final class GrpcServer {
             .withChildOption(ChannelOption.SO_KEEPALIVE, null)
             .directExecutor()
             .fallbackHandlerRegistry(calls)
-            .addStreamTracerFactory(CallAccount.factory(memory))
+            .addStreamTracerFactory(AccountTracer.factory(memory))
             .flowControlWindow(windowBytes())
             .maxInboundMessageSize(limits.readBytesMax())
             .maxInboundMetadataSize(METADATA_BYTES_MAX)

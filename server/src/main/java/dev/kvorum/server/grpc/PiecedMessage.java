@@ -25,7 +25,7 @@ import java.lang.invoke.VarHandle;
 /// then would allocate too little); hence [#BUFFER_BYTES].
 ///
 /// Owned by the connection's loop.
-final class PiecedMessage extends InputStream implements KnownLength, Drainable, OpenMessage {
+final class PiecedMessage extends InputStream implements KnownLength, Drainable {
   /// `NettyWritableBufferAllocator.MAX_BUFFER`.
   static final int BUFFER_BYTES = 1 << 20;
 
@@ -69,8 +69,7 @@ final class PiecedMessage extends InputStream implements KnownLength, Drainable,
   }
 
   /// Sends what is full.
-  @Override
-  public void write(Encoded piece) {
+  void write(Encoded piece) {
     try {
       piece.writeTo(new Buffers());
     } catch (IOException e) {
@@ -78,8 +77,7 @@ final class PiecedMessage extends InputStream implements KnownLength, Drainable,
     }
   }
 
-  @Override
-  public boolean isWhole() {
+  boolean isWhole() {
     return written == size;
   }
 
@@ -89,14 +87,12 @@ final class PiecedMessage extends InputStream implements KnownLength, Drainable,
   }
 
   /// The buffer that was being filled goes nowhere; gRPC would hold it for ever.
-  @Override
-  public void abandon() {
+  void abandon() {
     stream.flush();
   }
 
   /// By a reset.
-  @Override
-  public void cancel(Status why) {
+  void cancel(Status why) {
     stream.cancel(why);
   }
 

@@ -1,8 +1,7 @@
 package dev.kvorum.server.tracing;
 
-import dev.kvorum.server.grpc.RpcObserver.CallObserver;
-import io.grpc.Status;
-import io.grpc.Status.Code;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.node.call.CallObserver;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanBuilder;
 import io.opentelemetry.api.trace.StatusCode;
@@ -16,9 +15,10 @@ import java.util.Set;
 /// Owned by the call's loop.
 final class TracedCall implements CallObserver {
   /// By OpenTelemetry's conventions the others are the caller's fault, and no error of a server.
-  private static final Set<Code> ERRORS =
+  private static final Set<GrpcCode> ERRORS =
       EnumSet.of(
-          Code.UNKNOWN, Code.DEADLINE_EXCEEDED, Code.UNIMPLEMENTED, Code.INTERNAL, Code.UNAVAILABLE, Code.DATA_LOSS);
+          GrpcCode.UNKNOWN, GrpcCode.DEADLINE_EXCEEDED, GrpcCode.UNIMPLEMENTED, GrpcCode.INTERNAL,
+          GrpcCode.UNAVAILABLE, GrpcCode.DATA_LOSS);
 
   private final Tracer tracer;
   private final Span call;
@@ -37,7 +37,7 @@ final class TracedCall implements CallObserver {
   }
 
   @Override
-  public void asked(Object request) {
+  public void parsed(Object request) {
     operation.end();
     SpanBuilder next = RequestSpans.of(request, tracer);
     operation = next == null ? Span.getInvalid() : next.setParent(Context.root().with(call)).startSpan();
@@ -49,12 +49,11 @@ final class TracedCall implements CallObserver {
   }
 
   @Override
-  public void ended(int number) {
-    Code code = Status.fromCodeValue(number).getCode();
+  public void ended(GrpcCode code) {
     operation.end();
-    call.setAttribute("rpc.response.status_code", code.name())
+    call.setAttribute("rpc.response.status_code", code == GrpcCode.CANCELED ? "CANCELLED" : code.name())
         .setStatus(ERRORS.contains(code) ? StatusCode.ERROR : StatusCode.UNSET)
         .end();
-    counted.ended(number);
+    counted.ended(code);
   }
 }

@@ -1,12 +1,9 @@
 package dev.kvorum.server.tracing;
 
+import dev.kvorum.node.call.Call;
+import dev.kvorum.node.call.CallObserver;
+import dev.kvorum.node.call.CallTracer;
 import dev.kvorum.server.config.ServerConfig;
-import dev.kvorum.server.grpc.CallTracer;
-import dev.kvorum.server.grpc.RpcObserver.CallObserver;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.MethodType;
-import io.grpc.ServerCall;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.Tracer;
@@ -62,17 +59,13 @@ public final class Tracing implements CallTracer {
   }
 
   @Override
-  public CallObserver follow(ServerCall<?, ?> call, Metadata headers, CallObserver counted) {
-    MethodDescriptor<?, ?> method = call.getMethodDescriptor();
-    if (method.getType() == MethodType.UNKNOWN) {
-      return counted; // its name is whatever a client sends
-    }
+  public CallObserver follow(Call call, CallObserver counted) {
     Span span =
-        tracer.spanBuilder(method.getFullMethodName())
-            .setParent(W3CTraceContextPropagator.getInstance().extract(Context.root(), headers, Headers.INSTANCE))
+        tracer.spanBuilder(call.method())
+            .setParent(W3CTraceContextPropagator.getInstance().extract(Context.root(), call, Headers.INSTANCE))
             .setSpanKind(SpanKind.SERVER)
             .setAttribute("rpc.system.name", "grpc")
-            .setAttribute("rpc.method", method.getFullMethodName())
+            .setAttribute("rpc.method", call.method())
             .startSpan();
     return span.isRecording() ? new TracedCall(tracer, span, counted) : counted;
   }
@@ -82,18 +75,18 @@ public final class Tracing implements CallTracer {
     provider.shutdown().join(END_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  private enum Headers implements TextMapGetter<Metadata> {
+  private enum Headers implements TextMapGetter<Call> {
     INSTANCE;
 
     @Override
     @Deprecated // and yet to be implemented by all
-    public Iterable<String> keys(Metadata headers) {
-      return headers.keys();
+    public Iterable<String> keys(Call call) {
+      return W3CTraceContextPropagator.getInstance().fields();
     }
 
     @Override
-    public @Nullable String get(@Nullable Metadata headers, String name) {
-      return headers == null ? null : headers.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER));
+    public @Nullable String get(@Nullable Call call, String name) {
+      return call == null ? null : call.metadata(name);
     }
   }
 }

@@ -2,19 +2,21 @@ package dev.kvorum.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.api.etcdserverpb.WatchGrpc;
+import dev.kvorum.api.GrpcCode;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.metrics.MetricsRegistry;
+import dev.kvorum.node.call.CallObserver;
+import dev.kvorum.node.call.RpcMethod;
+import dev.kvorum.node.call.RpcMetrics;
 import dev.kvorum.node.metrics.MetricsPage;
-import dev.kvorum.server.grpc.RpcObserver.CallObserver;
-import io.grpc.MethodDescriptor;
-import io.grpc.Status;
-import io.grpc.health.v1.HealthGrpc;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class MetricsPageTest {
+  private static final RpcMethod CHECK = new RpcMethod("grpc.health.v1.Health/Check", RpcMethod.Type.UNARY);
+  private static final RpcMethod WATCH = new RpcMethod("etcdserverpb.Watch/Watch", RpcMethod.Type.BIDI_STREAM);
+
   private static String page(MetricsRegistry registry) {
     return new String(new MetricsPage(registry).render(), StandardCharsets.UTF_8);
   }
@@ -66,7 +68,9 @@ class MetricsPageTest {
   @Test
   void announcedMethodsShowWithZerosForEachCode() {
     EtcdMetrics metrics = new EtcdMetrics();
-    new GrpcMetrics(metrics, false, () -> 0).announce(HealthGrpc.getServiceDescriptor());
+    RpcMetrics grpc = new RpcMetrics(metrics, false, () -> 0);
+    grpc.list(CHECK);
+    grpc.list(new RpcMethod("grpc.health.v1.Health/Watch", RpcMethod.Type.SERVER_STREAM));
     assertThat(page(metrics.registry()))
         .contains(
             "grpc_server_started_total{grpc_method=\"Check\",grpc_service=\"grpc.health.v1.Health\","
@@ -80,12 +84,12 @@ class MetricsPageTest {
   void aCallIsCountedFromItsStartToItsEnd() {
     EtcdMetrics metrics = new EtcdMetrics();
     AtomicLong now = new AtomicLong();
-    GrpcMetrics grpc = new GrpcMetrics(metrics, true, now::get);
-    CallObserver call = grpc.started(HealthGrpc.getCheckMethod(), "3.7.1");
+    RpcMetrics grpc = new RpcMetrics(metrics, true, now::get);
+    CallObserver call = grpc.started(CHECK, "3.7.1");
     call.received(10);
     call.sent(20);
     now.set(20_000_000);
-    call.ended(5);
+    call.ended(GrpcCode.NOT_FOUND);
     String labels = "grpc_method=\"Check\",grpc_service=\"grpc.health.v1.Health\",grpc_type=\"unary\"";
     assertThat(page(metrics.registry()))
         .contains(
@@ -99,9 +103,9 @@ class MetricsPageTest {
   @Test
   void aStreamHasFailedWhenARequestCouldNotBeTakenInButNotWhenItsClientLeft() {
     EtcdMetrics metrics = new EtcdMetrics();
-    GrpcMetrics grpc = new GrpcMetrics(metrics, false, () -> 0);
-    grpc.started(WatchGrpc.getWatchMethod(), "").ended(Status.Code.CANCELLED.value());
-    grpc.started(WatchGrpc.getWatchMethod(), "").ended(Status.Code.INTERNAL.value());
+    RpcMetrics grpc = new RpcMetrics(metrics, false, () -> 0);
+    grpc.started(WATCH, "").ended(GrpcCode.CANCELED);
+    grpc.started(WATCH, "").ended(GrpcCode.INTERNAL);
     assertThat(page(metrics.registry()))
         .contains("etcd_network_server_stream_failures_total{API=\"watch\",Type=\"receive\"} 1\n");
   }
@@ -109,17 +113,12 @@ class MetricsPageTest {
   @Test
   void namesThatClientsMakeUpDoNotGrowThePage() {
     EtcdMetrics metrics = new EtcdMetrics();
-    GrpcMetrics grpc = new GrpcMetrics(metrics, false, () -> 0);
+    RpcMetrics grpc = new RpcMetrics(metrics, false, () -> 0);
     for (int i = 0; i < 1000; i++) {
-      grpc.started(HealthGrpc.getCheckMethod(), "made-up-" + i).ended(0);
+      grpc.started(CHECK, "made-up-" + i).ended(GrpcCode.OK);
     }
-    MethodDescriptor<?, ?> unknown =
-        HealthGrpc.getCheckMethod().toBuilder()
-            .setType(MethodDescriptor.MethodType.UNKNOWN).setFullMethodName("no/such").build();
-    grpc.started(unknown, "").ended(12);
     String page = page(metrics.registry());
     assertThat(page.lines().filter(line -> line.startsWith("etcd_server_client_requests_total{")).count())
         .isLessThanOrEqualTo(65);
-    assertThat(page).doesNotContain("no/such", "grpc_service=\"no\"");
   }
 }

@@ -1,16 +1,13 @@
-package dev.kvorum.server.grpc;
+package dev.kvorum.node.call;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EncodedFields;
 import dev.kvorum.api.etcdserverpb.DeleteRangeResponse;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.api.etcdserverpb.TxnResponse;
+import dev.kvorum.env.Clock;
 import dev.kvorum.state.Request;
 import dev.kvorum.state.RequestText;
-import io.grpc.Grpc;
-import io.grpc.ServerCall;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -24,7 +21,7 @@ import org.slf4j.event.Level;
 /// Tells the log what slow calls asked and got (`--warning-unary-request-duration`), and at level debug all of them.
 ///
 /// @param slowNanos calls that take longer are slow
-record RequestStats(long slowNanos) {
+record RequestStats(Clock clock, long slowNanos) {
   private static final Logger LOG = LoggerFactory.getLogger(RequestStats.class);
 
   /// Made when the first call is told of: it would cost every member's first call some 20 ms.
@@ -43,50 +40,54 @@ record RequestStats(long slowNanos) {
     }
   }
 
-  /// What a call asked.
+  /// What a call started.
   ///
   /// @param size of the request as it came
-  record Asked(Object request, int size, long atNanos) {}
+  record Started(Object request, int size, long atNanos) {}
 
   /// What is counted of a request and its answer; -1 where etcd counts nothing.
   private record Counts(long requests, long requestBytes, long responses, long responseBytes) {
     static final Counts NONE = new Counts(-1, -1, -1, -1);
   }
 
+  Started start(Object request, int size) {
+    return new Started(request, size, clock.nanos());
+  }
+
   /// @param answer the last of it, or all; null when the call was refused
   /// @param answerBytes the size of all of it
-  void ended(ServerCall<?, ?> call, Asked asked, @Nullable Encoded answer, int answerBytes) {
-    long took = System.nanoTime() - asked.atNanos();
+  void end(Call call, Started started, @Nullable Encoded answer, int answerBytes) {
+    long took = clock.nanos() - started.atNanos();
     boolean everything = LOG.isDebugEnabled();
     if (took <= slowNanos && !everything) {
       return;
     }
-    Counts counts = counts(asked, answer, answerBytes);
-    boolean told = counts != Counts.NONE && !(asked.request() instanceof Request.Txn && answer == null);
+    Counts counts = counts(started, answer, answerBytes);
+    boolean told = counts != Counts.NONE && !(started.request() instanceof Request.Txn && answer == null);
     Instant start = Instant.now().minusNanos(took);
     LOG.atLevel(everything ? Level.DEBUG : Level.WARN)
         .addKeyValue("start time", new Late(() -> TimeText.FORMAT.format(start)))
         .addKeyValue("time spent", Duration.ofNanos(took))
-        .addKeyValue("remote", new Late(() -> remote(call)))
-        .addKeyValue("response type", "/" + call.getMethodDescriptor().getFullMethodName())
+        .addKeyValue("remote", call.remoteAddress())
+        .addKeyValue("response type", "/" + call.method())
         .addKeyValue("request count", counts.requests())
         .addKeyValue("request size", counts.requestBytes())
         .addKeyValue("response count", counts.responses())
         .addKeyValue("response size", counts.responseBytes())
-        .addKeyValue("request content", new Late(() -> told ? RequestText.of((Request) asked.request()) : ""))
+        .addKeyValue("request content", new Late(() -> told ? RequestText.of((Request) started.request()) : ""))
         .log("request stats");
   }
 
-  private static Counts counts(Asked asked, @Nullable Encoded answer, int answerBytes) {
-    return switch (asked.request()) {
+  private static Counts counts(Started started, @Nullable Encoded answer, int answerBytes) {
+    return switch (started.request()) {
       case Request.Range _ ->
-          new Counts(0, asked.size(), number(answer, RangeResponse.COUNT_FIELD_NUMBER), answerBytes);
-      case Request.Put _ -> new Counts(1, asked.size(), 0, answerBytes);
+          new Counts(0, started.size(), number(answer, RangeResponse.COUNT_FIELD_NUMBER), answerBytes);
+      case Request.Put _ -> new Counts(1, started.size(), 0, answerBytes);
       case Request.DeleteRange _ ->
-          new Counts(0, asked.size(), number(answer, DeleteRangeResponse.DELETED_FIELD_NUMBER), answerBytes);
+          new Counts(0, started.size(), number(answer, DeleteRangeResponse.DELETED_FIELD_NUMBER), answerBytes);
       case Request.Txn txn when answer != null -> {
         boolean succeeded = number(answer, TxnResponse.SUCCEEDED_FIELD_NUMBER) != 0;
-        yield new Counts((succeeded ? txn.success() : txn.failure()).size(), asked.size(), 0, answerBytes);
+        yield new Counts((succeeded ? txn.success() : txn.failure()).size(), started.size(), 0, answerBytes);
       }
       case Request.Txn _ -> new Counts(0, 0, 0, 0);
       default -> Counts.NONE;
@@ -95,14 +96,5 @@ record RequestStats(long slowNanos) {
 
   private static long number(@Nullable Encoded answer, int field) {
     return answer == null ? 0 : EncodedFields.number(answer, field);
-  }
-
-  private static String remote(ServerCall<?, ?> call) {
-    SocketAddress remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-    if (remote instanceof InetSocketAddress address && address.getAddress() != null) {
-      String host = address.getAddress().getHostAddress();
-      return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
-    }
-    return remote == null ? "No remote client info." : remote.toString();
   }
 }

@@ -1,0 +1,18 @@
+package dev.kvorum.node.call;
+
+import java.util.function.BooleanSupplier;
+
+/// What the calls of one member share.
+///
+/// @param hasLeader whether the member knows a leader, or expects one from the current election
+/// @param requestBytesMax the size of the largest request message
+/// @param stallNanos how long a large response waits for a client that does not read
+record CallServices(
+    BooleanSupplier hasLeader,
+    BooleanSupplier isLearner,
+    RpcMetrics metrics,
+    CallTracer tracer,
+    OpenStreams streams,
+    RequestStats stats,
+    int requestBytesMax,
+    long stallNanos) {}

@@ -1,0 +1,136 @@
+package dev.kvorum.node.call;
+
+import dev.kvorum.api.Encoded;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.member.call.StreamReply;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The response of a unary call, sent in chunks as fast as the client reads. A client that stops reading is given up,
+/// because other requests wait for the memory that its response holds.
+///
+/// The methods of [StreamReply] are called by the producer, and all others on the call's loop.
+final class ChunkedReply implements StreamReply<Encoded> {
+  private static final Logger LOG = LoggerFactory.getLogger(ChunkedReply.class);
+
+  private final UnaryCall<?> owner;
+  private final Call call;
+  private final int size;
+  private final StallTimer stalls;
+  /// Chunks that wait for the call's loop.
+  private final AtomicInteger queued = new AtomicInteger();
+  private volatile Runnable onReady = () -> {};
+  private volatile boolean finished;
+  /// Null until the message has started.
+  private volatile @Nullable Encoded lastChunk;
+  private long sentBytes;
+
+  ChunkedReply(UnaryCall<?> owner, int size) {
+    this.owner = owner;
+    this.call = owner.call;
+    this.size = size;
+    this.stalls = new StallTimer(call, owner.services.stallNanos(), this::giveUp);
+  }
+
+  @Override
+  public void next(Encoded chunk) {
+    queued.incrementAndGet();
+    call.loop().dispatch(() -> send(chunk));
+  }
+
+  private void send(Encoded chunk) {
+    queued.decrementAndGet();
+    if (finished) {
+      return;
+    }
+    if (lastChunk == null) {
+      call.startMessage(size);
+      stalls.start();
+    }
+    lastChunk = chunk;
+    sentBytes += chunk.size();
+    stalls.progress();
+    call.sendChunk(chunk);
+    if (call.isReady()) {
+      onReady.run();
+    }
+  }
+
+  void ready() {
+    stalls.progress();
+    onReady.run();
+  }
+
+  /// The call is closed.
+  void cancel() {
+    finish();
+    onReady.run();
+  }
+
+  @Override
+  public boolean isReady() {
+    return !finished && queued.get() == 0 && (lastChunk == null || call.isReady());
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return finished;
+  }
+
+  @Override
+  public void onReady(Runnable callback) {
+    onReady = callback;
+  }
+
+  @Override
+  public void complete() {
+    call.loop().dispatch(this::succeed);
+  }
+
+  private void succeed() {
+    Encoded last = lastChunk;
+    if (last == null || sentBytes != size) {
+      fail(GrpcCode.INTERNAL, "the response is not of the size announced");
+    } else if (!finished) {
+      finish();
+      owner.succeed(last, size);
+    }
+  }
+
+  @Override
+  public void refuse(EtcdException why) {
+    call.loop().dispatch(() -> fail(why.code(), why.text()));
+  }
+
+  private void giveUp() {
+    LOG.atWarn()
+        .addKeyValue("response-size", size)
+        .addKeyValue("waited", Duration.ofNanos(owner.services.stallNanos()))
+        .log("gave up on a client that does not read the response it asked for");
+    fail(GrpcCode.DEADLINE_EXCEEDED, "the client does not read its response");
+  }
+
+  private void fail(GrpcCode code, String text) {
+    if (finished) {
+      return;
+    }
+    boolean started = lastChunk != null;
+    finish();
+    if (started) {
+      call.abort(code, text);
+    } else {
+      owner.end(code, text);
+    }
+  }
+
+  /// Drops the last chunk, because the call lives until the client has read everything.
+  private void finish() {
+    finished = true;
+    lastChunk = null;
+    stalls.stop();
+  }
+}

@@ -1,0 +1,29 @@
+package dev.kvorum.node.call;
+
+/// The name and type of a method.
+///
+/// @param fullName `package.Service/Method`
+public record RpcMethod(String fullName, Type type) {
+  /// How many requests and responses a call has.
+  public enum Type {
+    UNARY,
+    SERVER_STREAM,
+    BIDI_STREAM
+  }
+
+  public String service() {
+    return fullName.substring(0, fullName.indexOf('/'));
+  }
+
+  public String name() {
+    return fullName.substring(fullName.indexOf('/') + 1);
+  }
+
+  public boolean hasRequestStream() {
+    return type == Type.BIDI_STREAM;
+  }
+
+  public boolean hasResponseStream() {
+    return type != Type.UNARY;
+  }
+}

@@ -1,0 +1,179 @@
+package dev.kvorum.node.call;
+
+import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.etcdserverpb.StatusRequest;
+import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.state.Request;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What all types of call have in common: the caller's identity, metrics, the memory budget, the learner and leader
+/// checks, and exactly one end.
+///
+/// Owned by the call's loop, except for [#refuse] and [#hasEnded].
+///
+/// @param <Q> the request
+abstract class ServedCall<Q> implements CallListener {
+  private static final Logger LOG = LoggerFactory.getLogger(ServedCall.class);
+  private static final String SNAPSHOT = "etcdserverpb.Maintenance/Snapshot";
+
+  final Call call;
+  final Endpoint<Q> endpoint;
+  final CallServices services;
+  final Caller caller;
+  /// [CallObserver#NONE] until the call is counted.
+  CallObserver observer = CallObserver.NONE;
+
+  private boolean halfClosed;
+  private volatile boolean ended;
+
+  ServedCall(Call call, Endpoint<Q> endpoint) {
+    this.call = call;
+    this.endpoint = endpoint;
+    this.services = endpoint.services();
+    this.caller = new Caller(call.token(), call.certificateName(), call.remoteAddress(), call.loop(), call.account());
+  }
+
+  /// Starts to serve the call, unless the memory budget has no room for it.
+  final CallListener start() {
+    if (endpoint.method().hasResponseStream()) {
+      count();
+    }
+    call.account().onExhausted(this::rejectForMemory);
+    try {
+      if (!ended) {
+        open();
+      }
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+    return this;
+  }
+
+  /// Asks for the first request. This method and the next two end the call by throwing an [EtcdException].
+  abstract void open();
+
+  abstract void handleMessage(byte[] message);
+
+  abstract void handleHalfClose();
+
+  /// Called before the status is sent.
+  void ending(GrpcCode code) {}
+
+  /// Called last: frees what was held for the client.
+  ///
+  /// @param cancelled whether the call was closed before it had a status
+  void release(boolean cancelled) {}
+
+  @Override
+  public final void onMessage(byte[] message) {
+    try {
+      if (!ended) {
+        handleMessage(message);
+      }
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+  }
+
+  @Override
+  public final void onHalfClose() {
+    countHalfClose();
+    try {
+      if (!ended) {
+        handleHalfClose();
+      }
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+  }
+
+  @Override
+  public final void onClosed() {
+    boolean cancelled = !ended;
+    if (cancelled) {
+      ended = true;
+      countHalfClose();
+      finish(GrpcCode.CANCELED);
+    }
+    release(cancelled);
+  }
+
+  /// Starts metrics and tracing. As in etcd, a stream counts at once, and a unary call when its request is parsed.
+  final void count() {
+    if (observer == CallObserver.NONE) {
+      observer = services.tracer().follow(call, services.metrics().started(endpoint.method(), call.clientApiVersion()));
+    }
+  }
+
+  /// etcd counts the end of a request stream as one more message.
+  private void countHalfClose() {
+    if (!halfClosed && endpoint.method().hasRequestStream()) {
+      observer.received(0);
+    }
+    halfClosed = true;
+  }
+
+  /// Checks a stream, and registers it to be ended when the server stops or loses its leader.
+  final void admitStream() {
+    checkMember(call.method().equals(SNAPSHOT));
+    services.streams().add(this, call.requiresLeader());
+  }
+
+  /// Checks a unary request.
+  final void admit(Q request) {
+    checkMember(request instanceof StatusRequest || request instanceof Request.Range range && range.serializable());
+  }
+
+  /// A learner may be far behind, so it sends clients to a voting member for nearly everything.
+  private void checkMember(boolean servedByLearners) {
+    if (!servedByLearners && services.isLearner().getAsBoolean()) {
+      throw EtcdException.of(EtcdError.NOT_SUPPORTED_FOR_LEARNER);
+    }
+    if (call.requiresLeader() && !services.hasLeader().getAsBoolean()) {
+      throw EtcdException.of(EtcdError.NO_LEADER);
+    }
+  }
+
+  final boolean hasEnded() {
+    return ended;
+  }
+
+  /// Ends the call with an error, unless it has ended.
+  public final void refuse(EtcdException why) {
+    call.loop().dispatch(() -> end(why.code(), why.text()));
+  }
+
+  final void end(GrpcCode code, String text) {
+    if (!ended) {
+      ended = true;
+      ending(code);
+      call.close(code, text);
+      finish(code);
+    }
+  }
+
+  private void finish(GrpcCode code) {
+    if (endpoint.method().hasResponseStream()) {
+      services.streams().remove(this);
+    }
+    observer.ended(code);
+  }
+
+  private void rejectForMemory() {
+    count();
+    refuse(MemoryBudget.refusal());
+  }
+
+  private void fail(RuntimeException cause) {
+    if (cause instanceof EtcdException refusal) {
+      refuse(refusal);
+    } else {
+      LOG.atError().addKeyValue("method", call.method()).setCause(cause).log("failed to handle a request");
+      end(GrpcCode.UNKNOWN, "Application error processing RPC");
+    }
+  }
+}
