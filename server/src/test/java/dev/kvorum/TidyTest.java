@@ -123,7 +123,7 @@ class TidyTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "env", "api", "cli", "raft", "bolt", "wal", "member", "config", "node", "server", "proxy", "daemon",
+        "env", "api", "cli", "raft", "bolt", "wal", "state", "member", "config", "node", "server", "proxy", "daemon",
         "client", "ctl", "utl"
       })
   void thePackagesOfAShippedModuleHaveNoCycle(String module) throws IOException {

@@ -29,7 +29,7 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.member.host.Surroundings;
 import dev.kvorum.member.peer.PeerLinks;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

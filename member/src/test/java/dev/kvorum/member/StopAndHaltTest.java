@@ -13,7 +13,7 @@ import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.BatchSizes;
 import dev.kvorum.member.config.MemberConfig;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

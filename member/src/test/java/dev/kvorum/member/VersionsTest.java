@@ -7,7 +7,7 @@ import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
 import dev.kvorum.env.RealDisk;
 import dev.kvorum.member.call.Caller;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.Objects;

@@ -14,7 +14,7 @@ import dev.kvorum.env.RealDisk;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.watch.WatchSession;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import dev.kvorum.testing.SeededTest;
 import java.nio.file.Path;
 import java.util.ArrayList;

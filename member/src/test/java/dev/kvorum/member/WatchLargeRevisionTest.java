@@ -13,7 +13,7 @@ import dev.kvorum.env.RealDisk;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.watch.WatchSession;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -15,7 +15,7 @@ import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.watch.WatchSession;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

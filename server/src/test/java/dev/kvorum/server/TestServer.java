@@ -11,7 +11,7 @@ import dev.kvorum.member.call.Reply;
 import dev.kvorum.server.config.Arguments;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.StartRequest;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import dev.kvorum.testing.Tier;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -8,6 +8,7 @@ import dev.kvorum.state.auth.AuthView;
 import dev.kvorum.state.auth.User;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.keys.Changes;
+import dev.kvorum.state.request.AuthRequest;
 import java.util.List;
 
 /// The part of [Applier] that is about users and roles. Whether the proposer may has been settled.

@@ -3,6 +3,7 @@ package dev.kvorum.state;
 import dev.kvorum.state.auth.AuthView;
 import dev.kvorum.state.membership.MembershipEffect;
 import dev.kvorum.state.membership.MembershipView;
+import dev.kvorum.state.request.AuthRequest;
 import dev.kvorum.state.schema.Version;
 
 /// What the member must do because of an applied entry: state decides, it acts. All are local; none changes what

@@ -17,6 +17,8 @@ import dev.kvorum.api.etcdserverpb.LeaseCheckpoint;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Invariant;
 import dev.kvorum.state.alarm.AlarmType;
+import dev.kvorum.state.request.AuthRequest;
+import dev.kvorum.state.request.Request;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

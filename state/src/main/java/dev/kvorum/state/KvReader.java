@@ -2,9 +2,10 @@ package dev.kvorum.state;
 
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Invariant;
-import dev.kvorum.state.Request.Op;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.keys.RangeResult;
+import dev.kvorum.state.request.Request;
+import dev.kvorum.state.request.Request.Op;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -7,7 +7,9 @@ import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.state.Request.Op;
+import dev.kvorum.state.request.Compare;
+import dev.kvorum.state.request.Request;
+import dev.kvorum.state.request.Request.Op;
 import java.util.ArrayList;
 import java.util.List;
 

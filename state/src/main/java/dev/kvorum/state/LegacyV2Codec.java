@@ -6,6 +6,7 @@ import static dev.kvorum.api.ProtoReader.VARINT;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
+import dev.kvorum.state.request.Request;
 import org.jspecify.annotations.Nullable;
 
 /// Entries that etcd 3.5 and before left in a log for their v2 store: a member's name and URLs, the cluster's version.

@@ -1,6 +1,7 @@
 package dev.kvorum.state;
 
 import dev.kvorum.state.backend.BackendSize;
+import dev.kvorum.state.request.Request;
 
 /// How much the db may hold before requests that add to it are refused. Free pages do not count: what is deleted and
 /// compacted makes room, without a defragmentation. etcd counts the whole file.

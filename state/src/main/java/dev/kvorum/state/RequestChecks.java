@@ -1,7 +1,9 @@
 package dev.kvorum.state;
 
 import dev.kvorum.api.EtcdError;
-import dev.kvorum.state.Request.Op;
+import dev.kvorum.state.request.Compare;
+import dev.kvorum.state.request.Request;
+import dev.kvorum.state.request.Request.Op;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

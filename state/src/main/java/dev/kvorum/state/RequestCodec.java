@@ -13,6 +13,7 @@ import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.api.etcdserverpb.InternalRaftRequest;
 import dev.kvorum.env.Bytes;
+import dev.kvorum.state.request.Request;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 

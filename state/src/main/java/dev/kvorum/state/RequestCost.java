@@ -1,6 +1,8 @@
 package dev.kvorum.state;
 
-import dev.kvorum.state.Request.Op;
+import dev.kvorum.state.request.AuthRequest;
+import dev.kvorum.state.request.Request;
+import dev.kvorum.state.request.Request.Op;
 import java.util.List;
 
 /// What a request may add to the db, in bytes, as etcd's quota estimates it. Part of replicated behaviour: while

@@ -2,6 +2,9 @@ package dev.kvorum.state;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.state.alarm.AlarmType;
+import dev.kvorum.state.request.AuthRequest;
+import dev.kvorum.state.request.Compare;
+import dev.kvorum.state.request.Request;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

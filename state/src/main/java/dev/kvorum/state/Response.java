@@ -2,6 +2,7 @@ package dev.kvorum.state;
 
 import dev.kvorum.state.alarm.AlarmMember;
 import dev.kvorum.state.auth.Identity;
+import dev.kvorum.state.request.AuthRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -4,6 +4,7 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.state.alarm.AlarmMember;
+import dev.kvorum.state.request.AuthRequest;
 import java.util.List;
 
 /// Answers as etcd's response messages, by hand: stored key values go out as the bytes they are.

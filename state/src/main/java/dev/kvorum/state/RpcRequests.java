@@ -24,6 +24,8 @@ import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.TxnRequest;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Invariant;
+import dev.kvorum.state.request.AuthRequest;
+import dev.kvorum.state.request.Request;
 
 /// A client's messages as requests, for callers that hold generated classes (the JSON gateway). Those that hold bytes
 /// use [RequestCodec], which is faster.

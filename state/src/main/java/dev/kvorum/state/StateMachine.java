@@ -7,6 +7,7 @@ import dev.kvorum.state.auth.AuthStore;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BucketName;
 import dev.kvorum.state.backend.MetaKey;
+import dev.kvorum.state.backend.UnappliableException;
 import dev.kvorum.state.keys.KvStore;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.lease.Lease;

@@ -1,9 +1,11 @@
 package dev.kvorum.state;
 
 import dev.kvorum.env.CorruptionException;
-import dev.kvorum.state.Request.Op;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.keys.StoredKv;
+import dev.kvorum.state.request.Compare;
+import dev.kvorum.state.request.Request;
+import dev.kvorum.state.request.Request.Op;
 import java.util.Arrays;
 import java.util.BitSet;
 

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.state.AuthRequest.Permission;
 import dev.kvorum.state.auth.Identity;
 import dev.kvorum.state.backend.BucketName;
+import dev.kvorum.state.request.AuthRequest;
+import dev.kvorum.state.request.AuthRequest.Permission;
+import dev.kvorum.state.request.Request;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

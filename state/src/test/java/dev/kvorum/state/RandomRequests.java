@@ -1,7 +1,9 @@
 package dev.kvorum.state;
 
 import dev.kvorum.env.Bytes;
-import dev.kvorum.state.Request.Op;
+import dev.kvorum.state.request.Compare;
+import dev.kvorum.state.request.Request;
+import dev.kvorum.state.request.Request.Op;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

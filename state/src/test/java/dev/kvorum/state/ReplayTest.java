@@ -10,6 +10,7 @@ import dev.kvorum.state.backend.WriteBatch;
 import dev.kvorum.state.keys.Compaction;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MembershipChange;
+import dev.kvorum.state.request.Request;
 import dev.kvorum.testing.SeededTest;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.state.Request.Op;
-import dev.kvorum.state.Request.SortOrder;
-import dev.kvorum.state.Request.SortTarget;
+import dev.kvorum.state.request.Compare;
+import dev.kvorum.state.request.Request;
+import dev.kvorum.state.request.Request.Op;
+import dev.kvorum.state.request.Request.SortOrder;
+import dev.kvorum.state.request.Request.SortTarget;
 import dev.kvorum.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.Arrays;

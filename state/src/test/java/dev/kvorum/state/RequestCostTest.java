@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.state.backend.BackendSize;
+import dev.kvorum.state.request.Request;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

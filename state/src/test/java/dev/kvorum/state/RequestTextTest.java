@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.state.alarm.AlarmType;
+import dev.kvorum.state.request.AuthRequest;
+import dev.kvorum.state.request.Compare;
+import dev.kvorum.state.request.Request;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -11,6 +11,7 @@ import dev.kvorum.state.keys.Compaction;
 import dev.kvorum.state.keys.KvHash;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.membership.MembershipChange;
+import dev.kvorum.state.request.Request;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.TreeMap;

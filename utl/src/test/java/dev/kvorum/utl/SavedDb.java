@@ -2,11 +2,11 @@ package dev.kvorum.utl;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.RealDisk;
-import dev.kvorum.state.Request;
 import dev.kvorum.state.RequestHeader;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.StateOptions;
 import dev.kvorum.state.backend.BackendSnapshot;
+import dev.kvorum.state.request.Request;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

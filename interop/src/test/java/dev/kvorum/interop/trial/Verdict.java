@@ -13,7 +13,7 @@ import dev.kvorum.sim.model.Change;
 import dev.kvorum.sim.model.Known;
 import dev.kvorum.sim.model.Kv;
 import dev.kvorum.sim.model.Operation;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

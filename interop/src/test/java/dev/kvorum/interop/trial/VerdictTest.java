@@ -15,7 +15,7 @@ import dev.kvorum.sim.client.Watching;
 import dev.kvorum.sim.model.Answer;
 import dev.kvorum.sim.model.Kv;
 import dev.kvorum.sim.model.Operation;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -17,7 +17,7 @@ import dev.kvorum.state.Effect;
 import dev.kvorum.state.Proposal;
 import dev.kvorum.state.RequestCodec;
 import dev.kvorum.state.StateMachine;
-import dev.kvorum.state.UnappliableException;
+import dev.kvorum.state.backend.UnappliableException;
 import dev.kvorum.state.keys.Event;
 import dev.kvorum.state.membership.MembershipChange;
 import java.io.IOException;

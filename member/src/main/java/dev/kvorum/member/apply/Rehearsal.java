@@ -6,7 +6,7 @@ import dev.kvorum.state.Applier;
 import dev.kvorum.state.Proposal;
 import dev.kvorum.state.RequestCodec;
 import dev.kvorum.state.StateMachine;
-import dev.kvorum.state.UnappliableException;
+import dev.kvorum.state.backend.UnappliableException;
 import java.io.IOException;
 import java.util.List;
 

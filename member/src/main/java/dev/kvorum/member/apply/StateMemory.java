@@ -1,9 +1,9 @@
 package dev.kvorum.member.apply;
 
 import dev.kvorum.member.call.MemoryBudget;
-import dev.kvorum.state.Request;
 import dev.kvorum.state.RequestCost;
 import dev.kvorum.state.StateMachine;
+import dev.kvorum.state.request.Request;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,8 +1,8 @@
 package dev.kvorum.member.auth;
 
-import dev.kvorum.state.AuthRequest;
 import dev.kvorum.state.auth.AuthView;
 import dev.kvorum.state.auth.User;
+import dev.kvorum.state.request.AuthRequest;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

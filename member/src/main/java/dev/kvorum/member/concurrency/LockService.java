@@ -17,7 +17,7 @@ import dev.kvorum.member.concurrency.Queue.Place;
 import dev.kvorum.member.kv.KvService;
 import dev.kvorum.member.lease.LeaseService;
 import dev.kvorum.member.watch.WatchHub;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.util.List;
 
 /// Locks: one holder for each name, for as long as his lease lives.

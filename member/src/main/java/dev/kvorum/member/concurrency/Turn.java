@@ -9,7 +9,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.concurrency.Queue.Place;
 import dev.kvorum.member.watch.WatchHub;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.util.function.Consumer;
 
 /// Waits until a key is the oldest of its queue.

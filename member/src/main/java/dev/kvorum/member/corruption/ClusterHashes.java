@@ -10,10 +10,10 @@ import dev.kvorum.member.consensus.ReadIndex;
 import dev.kvorum.member.maintenance.KeyHasher;
 import dev.kvorum.member.peer.PeerApi.KeyHash;
 import dev.kvorum.member.peer.PeerLinks;
-import dev.kvorum.state.Request;
 import dev.kvorum.state.alarm.AlarmType;
 import dev.kvorum.state.keys.KvHash;
 import dev.kvorum.state.membership.ClusterMember;
+import dev.kvorum.state.request.Request;
 import java.util.List;
 import java.util.function.Consumer;
 

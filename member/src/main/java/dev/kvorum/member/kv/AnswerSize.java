@@ -1,11 +1,11 @@
 package dev.kvorum.member.kv;
 
 import dev.kvorum.api.EtcdException;
-import dev.kvorum.state.Request;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KeyScan;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.keys.RangeOptions;
+import dev.kvorum.state.request.Request;
 import java.io.IOException;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package dev.kvorum.member.kv;
 
-import dev.kvorum.state.Compare;
-import dev.kvorum.state.Request;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
+import dev.kvorum.state.request.Compare;
+import dev.kvorum.state.request.Request;
 import java.io.IOException;
 import java.util.List;
 

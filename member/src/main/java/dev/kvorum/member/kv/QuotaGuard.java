@@ -6,10 +6,10 @@ import dev.kvorum.env.ByteSize;
 import dev.kvorum.member.call.Login;
 import dev.kvorum.member.consensus.Proposals;
 import dev.kvorum.state.Quota;
-import dev.kvorum.state.Request;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.alarm.AlarmType;
 import dev.kvorum.state.backend.BackendSize;
+import dev.kvorum.state.request.Request;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

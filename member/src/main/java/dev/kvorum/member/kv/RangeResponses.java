@@ -4,9 +4,9 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.member.call.Headers;
-import dev.kvorum.state.Request;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.keys.RangeResult;
+import dev.kvorum.state.request.Request;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

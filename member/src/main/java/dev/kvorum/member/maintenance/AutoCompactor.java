@@ -5,7 +5,7 @@ import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.call.Login;
 import dev.kvorum.member.config.AutoCompaction;
 import dev.kvorum.member.consensus.Proposals;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;

@@ -13,7 +13,7 @@ import dev.kvorum.member.metrics.MetricsRegistry;
 import dev.kvorum.node.log.LineWriter;
 import dev.kvorum.node.log.RotatingFile;
 import dev.kvorum.node.log.Rotation;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.MemoryBudget;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

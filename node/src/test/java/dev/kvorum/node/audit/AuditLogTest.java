@@ -12,7 +12,7 @@ import dev.kvorum.member.host.Witness.Asked;
 import dev.kvorum.member.metrics.Counter;
 import dev.kvorum.member.metrics.MetricsRegistry;
 import dev.kvorum.node.log.Rotation;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
 import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import io.opentelemetry.api.trace.SpanBuilder;
 import io.opentelemetry.api.trace.Tracer;
 import java.nio.charset.StandardCharsets;

@@ -21,7 +21,7 @@ import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.raft.Message;
 import dev.kvorum.server.net.EventLoops;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

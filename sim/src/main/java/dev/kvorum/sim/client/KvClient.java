@@ -10,7 +10,7 @@ import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.model.Answer;
 import dev.kvorum.sim.model.Operation;
 import dev.kvorum.sim.world.Scheduler;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -15,7 +15,7 @@ import dev.kvorum.sim.model.Answer;
 import dev.kvorum.sim.model.Operation;
 import dev.kvorum.sim.world.Scheduler;
 import dev.kvorum.sim.world.SimHost;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 

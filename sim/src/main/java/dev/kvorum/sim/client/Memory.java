@@ -2,7 +2,7 @@ package dev.kvorum.sim.client;
 
 import dev.kvorum.sim.model.Answer;
 import dev.kvorum.sim.model.Operation;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

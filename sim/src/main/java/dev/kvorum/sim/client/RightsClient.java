@@ -6,9 +6,9 @@ import dev.kvorum.member.call.Login;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.world.Scheduler;
-import dev.kvorum.state.AuthRequest;
-import dev.kvorum.state.AuthRequest.Permission;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.AuthRequest;
+import dev.kvorum.state.request.AuthRequest.Permission;
+import dev.kvorum.state.request.Request;
 import java.util.List;
 import java.util.SplittableRandom;
 

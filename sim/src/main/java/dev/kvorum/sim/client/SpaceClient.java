@@ -9,7 +9,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.world.Scheduler;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.util.List;
 import java.util.SplittableRandom;
 

@@ -11,7 +11,7 @@ import dev.kvorum.sim.model.KvModel;
 import dev.kvorum.sim.model.Linearizer;
 import dev.kvorum.sim.model.Operation;
 import dev.kvorum.sim.model.Store;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.util.Map;
 import java.util.function.LongBinaryOperator;
 

@@ -10,7 +10,7 @@ import dev.kvorum.api.etcdserverpb.PutResponse;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.api.etcdserverpb.ResponseOp;
 import dev.kvorum.api.etcdserverpb.TxnResponse;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

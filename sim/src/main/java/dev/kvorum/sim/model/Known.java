@@ -1,6 +1,6 @@
 package dev.kvorum.sim.model;
 
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

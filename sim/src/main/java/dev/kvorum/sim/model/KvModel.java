@@ -2,8 +2,8 @@ package dev.kvorum.sim.model;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.state.Compare;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Compare;
+import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

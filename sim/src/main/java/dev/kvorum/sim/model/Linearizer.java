@@ -2,7 +2,7 @@ package dev.kvorum.sim.model;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

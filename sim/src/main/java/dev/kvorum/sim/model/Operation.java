@@ -1,6 +1,6 @@
 package dev.kvorum.sim.model;
 
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import org.jspecify.annotations.Nullable;
 
 /// One request of one client, and what came of it.
@@ -49,7 +49,7 @@ public record Operation(
           "txn if "
               + txn.compares().stream()
                   .map(c -> c.target() + " of " + interval(c.key(), c.rangeEnd()) + " " + c.result() + " "
-                      + (c.target() == dev.kvorum.state.Compare.Target.VALUE ? cut(c.value().toUtf8()) : c.number()))
+                      + (c.target() == dev.kvorum.state.request.Compare.Target.VALUE ? cut(c.value().toUtf8()) : c.number()))
                   .toList()
               + " then "
               + txn.success().stream().map(Operation::shown).toList()

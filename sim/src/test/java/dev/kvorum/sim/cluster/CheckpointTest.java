@@ -7,7 +7,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.sim.client.KvClient;
 import dev.kvorum.sim.client.TransferClient;
 import dev.kvorum.sim.model.Answer;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import org.junit.jupiter.api.Test;
 
 /// Three members, a lease of some minutes, and a change of leader.

@@ -9,7 +9,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

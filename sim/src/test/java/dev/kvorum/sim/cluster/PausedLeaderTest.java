@@ -15,7 +15,7 @@ import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.raft.Message;
 import dev.kvorum.sim.world.SimHost;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;

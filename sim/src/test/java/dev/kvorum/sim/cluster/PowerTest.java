@@ -6,7 +6,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.env.sim.Survival;
 import dev.kvorum.sim.client.KvClient;
 import dev.kvorum.sim.model.Answer;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 

@@ -10,7 +10,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.env.sim.Survival;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -4,7 +4,7 @@ import static dev.kvorum.sim.cluster.Stage.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

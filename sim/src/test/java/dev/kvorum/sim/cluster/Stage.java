@@ -8,7 +8,7 @@ import dev.kvorum.sim.client.Requests;
 import dev.kvorum.sim.model.Answer;
 import dev.kvorum.sim.world.Scheduler;
 import dev.kvorum.sim.world.Trace;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Request;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;

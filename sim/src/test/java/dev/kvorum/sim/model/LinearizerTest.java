@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.state.Compare;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Compare;
+import dev.kvorum.state.request.Request;
 import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.SeededTest;
 import java.time.Duration;

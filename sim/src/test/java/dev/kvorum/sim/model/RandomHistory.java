@@ -1,8 +1,8 @@
 package dev.kvorum.sim.model;
 
 import dev.kvorum.env.Bytes;
-import dev.kvorum.state.Compare;
-import dev.kvorum.state.Request;
+import dev.kvorum.state.request.Compare;
+import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,11 +3,11 @@ package dev.kvorum.state.auth;
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.state.AuthRequest;
-import dev.kvorum.state.AuthRequest.Permission;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BucketName;
 import dev.kvorum.state.backend.WriteBatch;
+import dev.kvorum.state.request.AuthRequest;
+import dev.kvorum.state.request.AuthRequest.Permission;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ public final class AuthStore {
 
   private AuthStore() {}
 
-  /// @throws dev.kvorum.state.UnappliableException when the buckets hold what is no user or role
+  /// @throws dev.kvorum.state.backend.UnappliableException when the buckets hold what is no user or role
   public static AuthStore load(Backend backend) throws IOException {
     AuthStore store = new AuthStore();
     byte[] enabled = backend.get(BucketName.AUTH, ENABLED);

@@ -1,6 +1,6 @@
 package dev.kvorum.state.auth;
 
-import dev.kvorum.state.AuthRequest.Permission;
+import dev.kvorum.state.request.AuthRequest.Permission;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;

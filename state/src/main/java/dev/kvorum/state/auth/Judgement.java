@@ -1,12 +1,12 @@
 package dev.kvorum.state.auth;
 
 import dev.kvorum.api.EtcdError;
-import dev.kvorum.state.AuthRequest;
-import dev.kvorum.state.Compare;
-import dev.kvorum.state.Request;
-import dev.kvorum.state.Request.Op;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KeySpans;
+import dev.kvorum.state.request.AuthRequest;
+import dev.kvorum.state.request.Compare;
+import dev.kvorum.state.request.Request;
+import dev.kvorum.state.request.Request.Op;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

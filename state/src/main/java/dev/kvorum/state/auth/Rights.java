@@ -1,8 +1,8 @@
 package dev.kvorum.state.auth;
 
-import dev.kvorum.state.AuthRequest.Permission;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KeySpans;
+import dev.kvorum.state.request.AuthRequest.Permission;
 
 /// What the roles of one user allow together: permissions that touch make one.
 final class Rights {

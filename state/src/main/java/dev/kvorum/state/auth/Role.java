@@ -3,8 +3,8 @@ package dev.kvorum.state.auth;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.state.AuthRequest.Permission;
-import dev.kvorum.state.UnappliableException;
+import dev.kvorum.state.backend.UnappliableException;
+import dev.kvorum.state.request.AuthRequest.Permission;
 import java.util.ArrayList;
 import java.util.List;
 

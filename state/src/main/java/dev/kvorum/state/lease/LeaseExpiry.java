@@ -1,7 +1,7 @@
 package dev.kvorum.state.lease;
 
 import dev.kvorum.env.Invariant;
-import dev.kvorum.state.Request.LeaseCheckpoint.Remaining;
+import dev.kvorum.state.request.Request.LeaseCheckpoint.Remaining;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -2,9 +2,9 @@ package dev.kvorum.state.membership;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.state.UnappliableException;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BucketName;
+import dev.kvorum.state.backend.UnappliableException;
 import dev.kvorum.state.backend.WriteBatch;
 import dev.kvorum.state.schema.Version;
 import java.io.IOException;

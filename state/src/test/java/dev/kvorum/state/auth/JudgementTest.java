@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.state.AuthRequest.Permission;
-import dev.kvorum.state.Compare;
-import dev.kvorum.state.Request;
-import dev.kvorum.state.Request.Op;
 import dev.kvorum.state.keys.KeyRange;
+import dev.kvorum.state.request.AuthRequest.Permission;
+import dev.kvorum.state.request.Compare;
+import dev.kvorum.state.request.Request;
+import dev.kvorum.state.request.Request.Op;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.kvorum.state.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.state.Request.LeaseCheckpoint.Remaining;
+import dev.kvorum.state.request.Request.LeaseCheckpoint.Remaining;
 import dev.kvorum.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.HashMap;

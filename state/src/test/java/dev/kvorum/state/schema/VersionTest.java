@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.state.membership.DowngradeInfo;
+import dev.kvorum.state.membership.VersionMonitor;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;

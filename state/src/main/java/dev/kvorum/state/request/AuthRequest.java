@@ -1,4 +1,4 @@
-package dev.kvorum.state;
+package dev.kvorum.state.request;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.state.keys.KeyRange;

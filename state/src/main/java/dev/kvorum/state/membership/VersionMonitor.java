@@ -1,6 +1,7 @@
-package dev.kvorum.state.schema;
+package dev.kvorum.state.membership;
 
-import dev.kvorum.state.membership.DowngradeInfo;
+import dev.kvorum.state.schema.SchemaException;
+import dev.kvorum.state.schema.Version;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package dev.kvorum.state;
+package dev.kvorum.state.request;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.state.alarm.AlarmType;
@@ -40,11 +40,11 @@ public sealed interface Request
 
     private static final SortOrder[] ALL = values();
 
-    static SortOrder of(int number) {
+    public static SortOrder of(int number) {
       return number >= 0 && number < UNKNOWN.ordinal() ? ALL[number] : UNKNOWN;
     }
 
-    RangeOptions.SortOrder toOptions() {
+    public RangeOptions.SortOrder toOptions() {
       return switch (this) {
         case NONE, UNKNOWN -> RangeOptions.SortOrder.NONE;
         case ASCEND -> RangeOptions.SortOrder.ASCEND;
@@ -64,11 +64,11 @@ public sealed interface Request
 
     private static final SortTarget[] ALL = values();
 
-    static SortTarget of(int number) {
+    public static SortTarget of(int number) {
       return number >= 0 && number < UNKNOWN.ordinal() ? ALL[number] : UNKNOWN;
     }
 
-    RangeOptions.SortTarget toOptions() {
+    public RangeOptions.SortTarget toOptions() {
       return switch (this) {
         case KEY, UNKNOWN -> RangeOptions.SortTarget.KEY;
         case VERSION -> RangeOptions.SortTarget.VERSION;
@@ -238,7 +238,7 @@ public sealed interface Request
 
       private static final Action[] ALL = values();
 
-      static Action of(int number) {
+      public static Action of(int number) {
         return number >= 0 && number < UNKNOWN.ordinal() ? ALL[number] : UNKNOWN;
       }
     }

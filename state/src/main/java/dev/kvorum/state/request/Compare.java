@@ -1,4 +1,4 @@
-package dev.kvorum.state;
+package dev.kvorum.state.request;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.state.keys.KeyRange;
@@ -20,7 +20,7 @@ public record Compare(Result result, Target target, Bytes key, Bytes rangeEnd, l
 
     private static final Result[] ALL = values();
 
-    static Result of(int number) {
+    public static Result of(int number) {
       return number >= 0 && number < UNKNOWN.ordinal() ? ALL[number] : UNKNOWN;
     }
 
@@ -47,7 +47,7 @@ public record Compare(Result result, Target target, Bytes key, Bytes rangeEnd, l
 
     private static final Target[] ALL = values();
 
-    static Target of(int number) {
+    public static Target of(int number) {
       return number >= 0 && number < UNKNOWN.ordinal() ? ALL[number] : UNKNOWN;
     }
   }

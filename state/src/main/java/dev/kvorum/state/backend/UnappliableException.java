@@ -1,4 +1,4 @@
-package dev.kvorum.state;
+package dev.kvorum.state.backend;
 
 import java.io.IOException;
 
