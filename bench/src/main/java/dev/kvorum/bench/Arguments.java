@@ -2,6 +2,7 @@ package dev.kvorum.bench;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The words of a command line: a command, then options with their values, each taken out when asked for.
 ///
@@ -36,9 +37,25 @@ final class Arguments {
 
   int number(String option, int otherwise, int min, int max) {
     String text = text(option, "");
-    if (text.isEmpty()) {
-      return otherwise;
+    return text.isEmpty() ? otherwise : parseNumber(option, text, min, max);
+  }
+
+  /// A list with commas between its numbers.
+  List<Integer> numbers(String option, String otherwise, int min, int max) {
+    return Stream.of(text(option, otherwise).split(",", -1)).map(text -> parseNumber(option, text, min, max)).toList();
+  }
+
+  /// Some of the words in `all`, which has commas between them and is the default.
+  List<String> choices(String option, String all) {
+    String text = text(option, all);
+    List<String> chosen = List.of(text.split(",", -1));
+    if (!List.of(all.split(",")).containsAll(chosen)) {
+      throw new IllegalArgumentException(option + " takes some of " + all + ", not " + text);
     }
+    return chosen;
+  }
+
+  private static int parseNumber(String option, String text, int min, int max) {
     try {
       int number = Integer.parseInt(text);
       if (number >= min && number <= max) {

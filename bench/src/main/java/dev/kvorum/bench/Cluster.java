@@ -22,8 +22,22 @@ final class Cluster implements Server {
     for (int i = 0; i < size; i++) {
       members.add(new ServerProcess(label, binary, parent));
     }
+    setInitialCluster();
+  }
+
+  private void setInitialCluster() {
     String founders = members.stream().map(ServerProcess::asFounder).collect(Collectors.joining(","));
     members.forEach(member -> member.foundWith(founders));
+  }
+
+  /// See [ServerProcess#useMutualTls].
+  void useMutualTls(Path certificates) {
+    members.forEach(member -> member.useMutualTls(certificates));
+    setInitialCluster();
+  }
+
+  List<ServerProcess> members() {
+    return List.copyOf(members);
   }
 
   @Override

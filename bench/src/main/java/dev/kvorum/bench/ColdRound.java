@@ -115,6 +115,7 @@ final class ColdRound {
       second(1, loop, meter);
       second(2, loop, meter);
       Sample sample = firstSeconds.end();
+      figures.add("put 100x10, first " + FIRST_SECONDS + " s", "per second", sample.perSecond());
       for (int second = FIRST_SECONDS + 1; second <= options.seconds(); second++) {
         second(second, loop, meter);
       }

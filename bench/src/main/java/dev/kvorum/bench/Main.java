@@ -38,6 +38,7 @@ public final class Main {
           switch (words.length == 0 ? "" : words[0]) {
             case Million.COMMAND -> new Million(Million.Options.parse(root, words)).run();
             case Cold.COMMAND -> new Cold(Cold.Options.parse(root, words)).run();
+            case Steady.COMMAND, Steady.CROWD_COMMAND -> new Steady(root, Steady.Options.parse(root, words)).run();
             case Heartbeat.COMMAND -> new Heartbeat(Heartbeat.Options.parse(root, words)).run();
             case Laggard.COMMAND -> new Laggard(Laggard.Options.parse(root, words)).run();
             case ListStorm.COMMAND -> new ListStorm(ListStorm.Options.parse(root, words)).run();

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The command line of the rows, checked.
 ///
-/// @param command `all`, or a row's word
+/// @param command `all`, or the words of rows with commas between them
 /// @param conns connections; 0 for each row's usual shape
 /// @param inflight requests in flight per connection
 /// @param members of each server's cluster
@@ -38,7 +38,7 @@ record Options(
 
   static final String USAGE =
       """
-      usage: bench/run ROW|cold|million|heartbeat|laggard|list-storm [options]
+      usage: bench/run ROW[,ROW...]|steady|crowd|cold|million|heartbeat|laggard|list-storm [options]
 
       rows: put, txn, range, range-many, watch, lease-keepalive, mixed; all
 
@@ -52,6 +52,26 @@ record Options(
         --value-size N     bytes per value (default 256)
         --keys N           number of keys (default 10000)
         --with LIST        of tls, tokens: servers that are protected so (not with --members)
+
+      steady: puts at a fixed rate from etcd's Go client: cold, warm and over a rolling restart (needs Go)
+
+        --members LIST     sizes of the clusters (default 1,3)
+        --transport LIST   of plain,tls (default both)
+        --rate LIST        puts per second (default 100,1000,5000)
+        --parts LIST       of idle,cold,warm,rolling (default all); cold is always measured
+        --idle N           seconds before the memory of an idle cluster is read (default 5)
+        --warmup N         seconds between the cold second and the warm phase (default 24)
+        --seconds N        of the warm phase (default 8)
+        --pause N          seconds after each restarted member is healthy (default 4)
+        --rounds N         runs per cluster, in turns (default 1)
+        --value-size N     bytes per value (default 256)
+        --keys N           number of keys (default 10000)
+
+      crowd: Go clients that connect over TLS at once to a cold member under steady puts (needs Go)
+
+        --clients N        clients that connect (default 100)
+        --rounds N         runs per server, in turns (default 3)
+        --members LIST, --rate LIST, --value-size N, --keys N    as for steady (default 1 member, rate 5000)
 
       cold: what a start costs, the first requests, and puts in the first seconds
 
@@ -115,9 +135,10 @@ record Options(
   static Options parse(Path root, String[] args) {
     Arguments arguments = new Arguments(args);
     String command = arguments.command();
-    boolean known = Arrays.stream(Row.Kind.values()).anyMatch(kind -> kind.word().equals(command));
-    if (!known && !command.equals(ALL)) {
-      throw new IllegalArgumentException("no row is called " + command);
+    for (String word : command.split(",", -1)) {
+      if (!command.equals(ALL) && Arrays.stream(Row.Kind.values()).noneMatch(kind -> kind.word().equals(word))) {
+        throw new IllegalArgumentException("no row is called " + word);
+      }
     }
     int clients = arguments.number("--clients", 0, 0, 1_000_000);
     int conns = arguments.number("--conns", clients == 0 ? 0 : Math.min(clients, CONNS_OF_CLIENTS_MAX), 1, CONNS_MAX);

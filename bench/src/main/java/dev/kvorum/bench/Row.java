@@ -41,11 +41,11 @@ record Row(Kind kind, int conns, int inflight, boolean isSerializable, boolean i
     return name.toString();
   }
 
-  /// The rows a command asks for: `all`, or the word of a kind, whose shapes are the usual ones unless given.
+  /// The rows a command asks for: `all`, or the words of kinds, whose shapes are the usual ones unless given.
   static List<Row> of(Options options) {
     List<Row> rows = new ArrayList<>();
     for (Kind kind : Kind.values()) {
-      if (options.command().equals(Options.ALL) || options.command().equals(kind.word())) {
+      if (options.command().equals(Options.ALL) || List.of(options.command().split(",")).contains(kind.word())) {
         addRows(rows, kind, options);
       }
     }

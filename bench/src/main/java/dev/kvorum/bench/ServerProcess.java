@@ -47,6 +47,7 @@ final class ServerProcess implements Server {
   private Endpoint endpoint;
   private boolean hasUsers;
   private String founders;
+  private @Nullable Path certificates;
   private @Nullable Process process;
   private long launchedNanos;
   private double readySeconds;
@@ -108,7 +109,22 @@ final class ServerProcess implements Server {
   }
 
   private String peerUrl() {
-    return "http://127.0.0.1:" + peerPort;
+    return (certificates == null ? "http" : "https") + "://127.0.0.1:" + peerPort;
+  }
+
+  String clientUrl() {
+    return (certificates == null ? protection.scheme() : "https") + "://127.0.0.1:" + clientPort;
+  }
+
+  /// Before the first start: clients and peers must use TLS and present a certificate. Only a [GoClient] can then
+  /// connect. It writes the files into this directory.
+  void useMutualTls(Path certificates) {
+    this.certificates = certificates;
+  }
+
+  /// Deleted by [#close].
+  Path directory() {
+    return directory;
   }
 
   @Override
@@ -154,7 +170,7 @@ final class ServerProcess implements Server {
 
   /// Starts it and does not wait.
   void launch() throws IOException {
-    String client = protection.scheme() + "://127.0.0.1:" + clientPort;
+    String client = clientUrl();
     String peer = peerUrl();
     List<String> commandLine = new ArrayList<>(ceiling == null ? List.of() : ceiling.commandPrefix());
     commandLine.addAll(
@@ -170,6 +186,14 @@ final class ServerProcess implements Server {
             "--quota-backend-bytes=" + QUOTA_BYTES));
     if (protection.tls()) {
       commandLine.add("--auto-tls");
+    }
+    if (certificates != null) {
+      for (String prefix : List.of("--", "--peer-")) {
+        commandLine.add(prefix + "client-cert-auth");
+        commandLine.add(prefix + "trusted-ca-file=" + certificates.resolve("ca.pem"));
+        commandLine.add(prefix + "cert-file=" + certificates.resolve("cert.pem"));
+        commandLine.add(prefix + "key-file=" + certificates.resolve("key.pem"));
+      }
     }
     ProcessBuilder builder = new ProcessBuilder(commandLine);
     builder.environment().keySet().removeIf(name -> name.startsWith("ETCD_"));

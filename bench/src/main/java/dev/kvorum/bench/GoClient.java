@@ -1,0 +1,118 @@
+package dev.kvorum.bench;
+
+import java.io.BufferedReader;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/// A running `interop/go/cmd/steady`, which uses etcd's Go client. That program's documentation describes the commands.
+final class GoClient implements AutoCloseable {
+  /// The puts that were due during one phase.
+  ///
+  /// @param p50Millis like the other latencies, of the puts that succeeded; NaN if all failed
+  /// @param firstError empty if no put failed
+  record Puts(long due, long failed, double p50Millis, double p99Millis, double maxMillis, String firstError) {
+    static Puts parse(String line) {
+      String[] fields = line.split("\t", 6);
+      return new Puts(
+          Long.parseLong(fields[0]),
+          Long.parseLong(fields[1]),
+          Double.parseDouble(fields[2]),
+          Double.parseDouble(fields[3]),
+          Double.parseDouble(fields[4]),
+          fields[5]);
+    }
+  }
+
+  /// Clients that connected at the same time.
+  ///
+  /// @param firstError empty if no stream was lost
+  record Crowd(long lostStreams, double allServedMillis, String firstError) {
+    static Crowd parse(String line) {
+      String[] fields = line.split("\t", 3);
+      return new Crowd(Long.parseLong(fields[0]), Double.parseDouble(fields[1]), fields[2]);
+    }
+  }
+
+  private final Process process;
+  private final BufferedWriter commands;
+  private final BufferedReader answers;
+
+  /// Builds the program in the repository `root`, and returns its path.
+  static Path build(Path root) throws IOException, InterruptedException {
+    Path program = root.resolve("bench/target/steady").toAbsolutePath();
+    ProcessBuilder build = new ProcessBuilder("go", "build", "-o", program.toString(), "./cmd/steady");
+    if (build.directory(root.resolve("interop/go").toFile()).inheritIO().start().waitFor() != 0) {
+      throw new IOException("go build failed");
+    }
+    return program;
+  }
+
+  /// Starts the program, and waits until it has written the certificates that the command line asks for.
+  GoClient(List<String> commandLine) throws IOException {
+    process = new ProcessBuilder(commandLine).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    commands = process.outputWriter();
+    answers = process.inputReader();
+    readAnswer();
+  }
+
+  /// Returns when the first of these members is healthy.
+  void awaitAnyHealthy(List<ServerProcess> members) throws IOException, InterruptedException {
+    send("healthy " + String.join(" ", members.stream().map(ServerProcess::clientUrl).toList()));
+    while (!answers.ready() && process.isAlive()) {
+      if (!members.stream().allMatch(ServerProcess::isAlive)) {
+        throw new IOException("a member exited while starting");
+      }
+      Thread.sleep(5);
+    }
+    readAnswer();
+  }
+
+  String leaderUrl() throws IOException {
+    return ask("leader");
+  }
+
+  /// Counts the puts that are due from now on under this name. The first phase starts the puts.
+  void beginPhase(String name) throws IOException {
+    ask("phase " + name);
+  }
+
+  /// Returns when every put has been answered or has failed.
+  void stopPuts() throws IOException {
+    ask("stop");
+  }
+
+  /// Call [#stopPuts] first.
+  Puts puts(String phase) throws IOException {
+    return Puts.parse(ask("result " + phase));
+  }
+
+  /// Returns when all clients have been served.
+  Crowd connectAtOnce(int clients) throws IOException {
+    return Crowd.parse(ask("crowd " + clients));
+  }
+
+  private String ask(String command) throws IOException {
+    send(command);
+    return readAnswer();
+  }
+
+  private void send(String command) throws IOException {
+    commands.write(command + "\n");
+    commands.flush();
+  }
+
+  private String readAnswer() throws IOException {
+    String answer = answers.readLine();
+    if (answer == null) {
+      throw new IOException("the Go client has ended");
+    }
+    return answer;
+  }
+
+  @Override
+  public void close() {
+    process.destroyForcibly().onExit().join();
+  }
+}

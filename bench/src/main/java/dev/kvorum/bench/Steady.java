@@ -1,0 +1,100 @@
+package dev.kvorum.bench;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/// `bench/run steady` and `bench/run crowd`: puts at everyday rates from etcd's Go client. Each row has its own table.
+/// [SteadyRound] measures one cluster.
+final class Steady {
+  static final String COMMAND = "steady";
+  static final String CROWD_COMMAND = "crowd";
+
+  /// @param rate puts per second
+  record Setup(int members, boolean tls, int rate) {
+    String name() {
+      String cluster = members == 1 ? "1 member" : members + " members";
+      return "%s, %s, %,d puts/s".formatted(cluster, tls ? "TLS" : "plain", rate);
+    }
+  }
+
+  /// The command line, checked.
+  ///
+  /// @param crowdClients clients that connect at once; 0 for `steady`
+  /// @param idleSeconds before the memory of an idle cluster is read; 0 omits this part
+  /// @param warmupSeconds between the cold phase and the warm phase
+  /// @param warmSeconds length of the warm phase; 0 omits it
+  /// @param pauseSeconds after each restarted member is healthy; 0 omits the rolling restart
+  record Options(
+      List<Setup> setups,
+      int crowdClients,
+      int idleSeconds,
+      int warmupSeconds,
+      int warmSeconds,
+      int pauseSeconds,
+      int keys,
+      int valueBytes,
+      int rounds,
+      Sides sides) {
+    static Options parse(Path root, String[] args) {
+      Arguments arguments = new Arguments(args);
+      boolean isCrowd = arguments.command().equals(CROWD_COMMAND);
+      List<String> parts = isCrowd ? List.of() : arguments.choices("--parts", "idle,cold,warm,rolling");
+      boolean needsWarmup = parts.contains("warm") || parts.contains("rolling");
+      Options options =
+          new Options(
+              setups(arguments, isCrowd),
+              isCrowd ? arguments.number("--clients", 100, 1, 10_000) : 0,
+              parts.contains("idle") ? arguments.number("--idle", 5, 1, 600) : 0,
+              needsWarmup ? arguments.number("--warmup", 24, 0, 600) : 0,
+              parts.contains("warm") ? arguments.number("--seconds", 8, 1, 600) : 0,
+              parts.contains("rolling") ? arguments.number("--pause", 4, 1, 600) : 0,
+              arguments.number("--keys", 10_000, 1, 10_000_000),
+              arguments.number("--value-size", 256, 1, 1 << 20),
+              arguments.number("--rounds", isCrowd ? 3 : 1, 1, 100),
+              Sides.parse(root, arguments));
+      arguments.mustBeUsedUp();
+      return options;
+    }
+
+    private static List<Setup> setups(Arguments arguments, boolean isCrowd) {
+      List<Integer> sizes = arguments.numbers("--members", isCrowd ? "1" : "1,3", 1, 9);
+      List<String> transports = isCrowd ? List.of("tls") : arguments.choices("--transport", "plain,tls");
+      List<Integer> rates = arguments.numbers("--rate", isCrowd ? "5000" : "100,1000,5000", 1, 100_000);
+      List<Setup> setups = new ArrayList<>();
+      for (int members : sizes) {
+        for (String transport : transports) {
+          rates.forEach(rate -> setups.add(new Setup(members, transport.equals("tls"), rate)));
+        }
+      }
+      return setups;
+    }
+  }
+
+  private final Path root;
+  private final Options options;
+
+  Steady(Path root, Options options) {
+    this.root = root;
+    this.options = options;
+  }
+
+  /// The exit status.
+  int run() throws InterruptedException {
+    Path program;
+    try {
+      program = GoClient.build(root);
+    } catch (IOException e) {
+      System.err.println("bench: this benchmark needs Go: " + e.getMessage());
+      return 1;
+    }
+    int status = 0;
+    for (Setup setup : options.setups()) {
+      System.out.printf("%n### %s%n", setup.name());
+      ClusterRounds.Round round = (cluster, figures) -> new SteadyRound(options, setup, cluster, figures).run(program);
+      status |= new ClusterRounds(options.sides(), setup.members(), round).run(options.rounds());
+    }
+    return status;
+  }
+}

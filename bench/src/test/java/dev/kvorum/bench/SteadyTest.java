@@ -1,0 +1,73 @@
+package dev.kvorum.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.kvorum.bench.Steady.Setup;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SteadyTest {
+  private static Steady.Options parse(String line) {
+    return Steady.Options.parse(Path.of("/repo"), line.split(" "));
+  }
+
+  @Test
+  void theRowsAreAllCombinationsOfSizeTransportAndRate() {
+    assertThat(parse("steady").setups()).hasSize(12).doesNotHaveDuplicates();
+    assertThat(parse("steady --members 3 --transport tls --rate 100,1000").setups())
+        .containsExactly(new Setup(3, true, 100), new Setup(3, true, 1000));
+  }
+
+  @Test
+  void aPartThatIsNotChosenTakesNoTime() {
+    assertThat(parse("steady --parts cold"))
+        .extracting("idleSeconds", "warmupSeconds", "warmSeconds", "pauseSeconds")
+        .containsExactly(0, 0, 0, 0);
+    assertThat(parse("steady --parts rolling --pause 2"))
+        .extracting("idleSeconds", "warmupSeconds", "warmSeconds", "pauseSeconds")
+        .containsExactly(0, 24, 0, 2);
+  }
+
+  @Test
+  void theCrowdConnectsOverTlsToOneBusyMember() {
+    Steady.Options options = parse("crowd");
+    assertThat(options.setups()).containsExactly(new Setup(1, true, 5000));
+    assertThat(options.crowdClients()).isEqualTo(100);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "steady --rate 100,0",
+        "steady --rate 100,",
+        "steady --transport ssl",
+        "steady --parts hot",
+        "steady --parts cold --seconds 3",
+        "steady --clients 5",
+        "crowd --parts warm"
+      })
+  void invalidOptionsAreRefused(String line) {
+    assertThatThrownBy(() -> parse(line)).isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void theAnswersOfTheGoClientAreParsed() {
+    assertThat(GoClient.Puts.parse("1000\t0\t1.500\t14.000\t20.250\t"))
+        .isEqualTo(new GoClient.Puts(1000, 0, 1.5, 14, 20.25, ""));
+    assertThat(GoClient.Puts.parse("2\t2\tNaN\tNaN\tNaN\tno\tleader"))
+        .isEqualTo(new GoClient.Puts(2, 2, Double.NaN, Double.NaN, Double.NaN, "no\tleader"));
+    assertThat(GoClient.Crowd.parse("40\t9500.000\tEOF")).isEqualTo(new GoClient.Crowd(40, 9500, "EOF"));
+  }
+
+  @Test
+  void severalWorkloadsRunInOneCommand() {
+    assertThat(Row.of(Options.parse(Path.of("/repo"), "put,txn,mixed".split(" "))))
+        .extracting(Row::name)
+        .containsExactly("put 1x1", "put 100x10", "txn 100x10", "mixed 100x10");
+    assertThatThrownBy(() -> Options.parse(Path.of("/repo"), "put,ranges".split(" ")))
+        .hasMessage("no row is called ranges");
+  }
+}
