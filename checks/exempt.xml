@@ -48,6 +48,7 @@
   <suppress files="member/.*/WatchGuaranteesTest[.]java" checks="LineLength"/>
   <suppress files="member/.*/WatchHub[.]java" checks="LineLength"/>
   <suppress files="member/.*/WatchMemoryTest[.]java" checks="LineLength"/>
+  <suppress files="node/.*/MetricsSource[.]java" checks="LineLength"/>
   <suppress files="raft/.*/Describe[.]java" checks="ParameterName"/>
   <suppress files="raft/.*/RaftScripts[.]java" checks="LineLength"/>
   <suppress files="raft/.*/RawNode[.]java" checks="UnusedImports"/>
@@ -58,7 +59,6 @@
   <suppress files="server/.*/EtcdServerTest[.]java" checks="LineLength"/>
   <suppress files="server/.*/FailpointServer[.]java" checks="UnusedImports"/>
   <suppress files="server/.*/MemoryCeilingTest[.]java" checks="LineLength"/>
-  <suppress files="server/.*/MetricsSource[.]java" checks="LineLength"/>
   <suppress files="sim/.*/Caller[.]java" checks="LineLength"/>
   <suppress files="sim/.*/Cluster[.]java" checks="LineLength"/>
   <suppress files="sim/.*/Coroutine[.]java" checks="LineLength"/>

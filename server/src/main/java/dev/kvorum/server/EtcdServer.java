@@ -3,21 +3,16 @@ package dev.kvorum.server;
 import dev.kvorum.env.Posix;
 import dev.kvorum.env.World;
 import dev.kvorum.member.Member;
-import dev.kvorum.member.access.Credentials;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.config.MemberConfig;
-import dev.kvorum.member.host.RaftTap;
-import dev.kvorum.member.host.Surroundings;
-import dev.kvorum.member.host.Witness;
 import dev.kvorum.member.metrics.EtcdMetrics;
-import dev.kvorum.node.BuildInfo;
 import dev.kvorum.node.DataDirectory;
-import dev.kvorum.node.audit.AuditLog;
-import dev.kvorum.node.auth.BcryptPasswords;
-import dev.kvorum.node.auth.TokenOptions;
+import dev.kvorum.node.Node;
+import dev.kvorum.node.NodeEnvironment;
+import dev.kvorum.node.NodeSettings;
 import dev.kvorum.node.call.CallTracer;
 import dev.kvorum.node.call.RpcDispatcher;
-import dev.kvorum.node.call.RpcMetrics;
+import dev.kvorum.node.metrics.MetricsPage;
 import dev.kvorum.server.cluster.ClusterEntry;
 import dev.kvorum.server.cluster.PeerHttpApi;
 import dev.kvorum.server.cluster.PeerPort;
@@ -46,17 +41,13 @@ import dev.kvorum.server.tls.MemberTls;
 import dev.kvorum.server.tracing.Tracing;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One running member with its sockets.
+/// One running member: a [Node] and its sockets.
 ///
 /// [#start] puts it together in the order operators know from the log: directories, sockets, the member. Once the
 /// cluster knows the member ([#whenReady]), [#serveClients] opens the doors. [#stop] goes the other way, from any of
@@ -65,29 +56,17 @@ public final class EtcdServer {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
   private static final long CONNECTIONS_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /// How long a large answer waits for its client to read on, before others take its place.
-  private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(30);
-
   /// How long another member may take to accept a connection, besides the time of an election.
   private static final long DIAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  /// A supervisor waits: longer than it takes when all is well, and no more.
-  private static final long HANDING_OVER_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
-
-  /// After which a disk counts as stuck, and its files stay locked. A process that ends does not wait for it.
-  private static final long LOOPS_GRACE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final ServerConfig config;
   private final Listeners listeners;
   private final MemberTls tls;
-  private final EtcdMetrics metrics;
-  private final MemberObserver observer;
-  private final @Nullable AuditLog audit;
+  private final Node node;
   private final Member member;
   private final HttpFront http;
   private final HttpFront clientHttp;
   private final GrpcServer grpc;
-  private final CallTracer tracer;
 
   /// Hears that a running server cannot go on. Called once, on a loop of the member.
   @FunctionalInterface
@@ -95,68 +74,26 @@ public final class EtcdServer {
     void halted(String what, Throwable cause);
   }
 
-  private EtcdServer(
-      ServerConfig config,
-      Listeners listeners,
-      EtcdMetrics metrics,
-      @Nullable AuditLog audit,
-      OnHalt onHalt,
-      SharedResources shared,
-      long stallNanos)
-      throws IOException {
+  private EtcdServer(ServerConfig config, Listeners listeners, MemberTls tls, Node node, SharedResources shared) {
     this.config = config;
     this.listeners = listeners;
-    this.metrics = metrics;
-    this.audit = audit;
-    this.tls = new MemberTls(config, shared.handshakes());
-    this.observer = new MemberObserver(metrics, onHalt);
-    MemberConfig settings = MemberSettings.of(config);
-    World world = shared.world();
-    Dialling dialling = new Dialling(tls.dialling(), Dialling.localAddress(config));
-    HttpLinks links =
-        new HttpLinks(
-            world,
-            shared.budget(),
-            shared.peers(),
-            linkSettings(settings, dialling),
-            PeerHttpApi::new,
-            metrics);
-    PeerPort port = new PeerPort(links.handler());
-    servePeers(port, shared.budget());
-    Surroundings around =
-        new Surroundings(
-            world, shared.budget(), links, credentials(shared), observer, observer, RaftTap.NONE,
-            audit == null ? Witness.NONE : audit);
-    ClusterEntry entry =
-        new ClusterEntry(config, shared.peers().next(), dialling, settings.requestTimeoutNanos());
-    this.member = Succession.whenFree(settings.dbFile(), () -> Member.start(around, settings, entry));
-    port.open(member.peers());
+    this.tls = tls;
+    this.node = node;
+    this.member = node.member();
     HttpRoutes pages =
         new HttpRoutes(
-            member, new MetricsSource(metrics, member)::answer, shared.loops().workers(), metrics,
-            DebugPages.ofMember(member, config.monitoring().pprof()));
-    this.tracer = config.tracing().enabled() ? Tracing.start(config.tracing()) : CallTracer.NONE;
-    RpcDispatcher calls = dispatcher(world, stallNanos);
+            member, () -> new HttpRoutes.MetricsText(MetricsPage.CONTENT_TYPE, node.metricsPage()),
+            shared.loops().workers(), node.metrics(), DebugPages.ofMember(member, config.monitoring().pprof()));
     this.http = httpFront(pages);
-    this.clientHttp = config.listeners().grpcGateway() ? httpFront(gateway(calls, pages)) : http;
-    this.grpc = grpcServer(calls, shared.connections());
-    StartReport.logQuota(config.backend());
-  }
-
-  private Credentials credentials(SharedResources shared) throws IOException {
-    ServerConfig.Auth auth = config.auth();
-    return new Credentials(
-        new BcryptPasswords(shared.hashing(), auth.bcryptCost()),
-        new SecureRandom(),
-        TokenOptions.read(auth.token()),
-        TimeUnit.SECONDS.toNanos(auth.tokenTtlSeconds()));
+    this.clientHttp = config.listeners().grpcGateway() ? httpFront(gateway(node.calls(), pages)) : http;
+    this.grpc = grpcServer(node.calls(), shared.connections());
   }
 
   /// Starts a member. It elects a leader, or finds one, by itself.
   ///
   /// @throws IOException in etcd's words when it cannot: address in use, directory unusable, data that does not fit
   public static EtcdServer start(ServerConfig config, OnHalt onHalt) throws IOException {
-    return start(config, onHalt, SharedResources.ofThisProcess(), STALL_NANOS);
+    return start(config, onHalt, SharedResources.ofThisProcess(), NodeSettings.STALL_NANOS);
   }
 
   /// @param stallNanos how long a large answer waits for a client that does not read
@@ -186,46 +123,61 @@ public final class EtcdServer {
     if (config.backend().lockMemory()) {
       Posix.lockMemory();
     }
-    EtcdServer server = create(config, listeners, onHalt, shared, stallNanos);
-    server.describe();
-    server.serveMetrics();
-    return server;
-  }
-
-  private static EtcdServer create(
-      ServerConfig config, Listeners listeners, OnHalt onHalt, SharedResources shared, long stallNanos)
-      throws IOException {
-    EtcdMetrics metrics = new EtcdMetrics();
-    if (config.audit().path().isEmpty()) {
-      return new EtcdServer(config, listeners, metrics, null, onHalt, shared, stallNanos);
-    }
-    AuditLog audit =
-        AuditLog.open(
-            MemberSettings.auditFile(config.audit()), MemberSettings.rotation(config.audit().rotation()),
-            Clock.systemUTC(), metrics.registry());
+    NodeSettings settings = MemberSettings.ofNode(config, stallNanos);
+    MemberTls tls = new MemberTls(config, shared.handshakes());
+    Node node = startNode(config, settings, listeners, tls, onHalt, shared);
     try {
-      return new EtcdServer(config, listeners, metrics, audit, onHalt, shared, stallNanos);
-    } catch (IOException | RuntimeException e) {
-      audit.end();
+      EtcdServer server = new EtcdServer(config, listeners, tls, node, shared);
+      StartReport.logQuota(config.backend());
+      server.describe();
+      server.serveMetrics();
+      return server;
+    } catch (RuntimeException e) {
+      node.close();
       throw e;
     }
   }
 
+  /// Starts the node with its links to the other members. The peer port accepts connections while the node starts.
+  private static Node startNode(
+      ServerConfig config,
+      NodeSettings settings,
+      Listeners listeners,
+      MemberTls tls,
+      OnHalt onHalt,
+      SharedResources shared)
+      throws IOException {
+    EtcdMetrics metrics = new EtcdMetrics();
+    World world = shared.world();
+    Dialling dialling = new Dialling(tls.dialling(), Dialling.localAddress(config));
+    HttpLinks links =
+        new HttpLinks(
+            world,
+            shared.budget(),
+            shared.peers(),
+            linkSettings(config, settings.member(), dialling),
+            PeerHttpApi::new,
+            metrics);
+    PeerPort port = new PeerPort(links.handler());
+    servePeers(config, listeners, tls, port, shared.budget());
+    ClusterEntry entry =
+        new ClusterEntry(config, shared.peers().next(), dialling, settings.member().requestTimeoutNanos());
+    CallTracer tracer = config.tracing().enabled() ? Tracing.start(config.tracing()) : CallTracer.NONE;
+    NodeEnvironment environment =
+        new NodeEnvironment(world, shared.budget(), shared.hashing(), metrics, links, tracer, onHalt::halted);
+    Node node = Node.start(settings, environment, entry);
+    port.open(node.member().peers());
+    return node;
+  }
+
   private void describe() {
-    MemberObserver.readLive(metrics, member);
-    metrics.quotaBackendBytes.set(config.backend().quotaBytes());
-    metrics.serverVersion.labels(BuildInfo.ETCD_VERSION).set(1);
-    metrics.goVersion.labels(BuildInfo.runtime()).set(1);
-    String id = Long.toHexString(member.memberId());
-    metrics.serverId.labels(id).set(1);
-    metrics.knownPeers.labels(id, id).set(1);
+    EtcdMetrics metrics = node.metrics();
     for (Gate gate : Gate.values()) {
       metrics.featureEnabled.labels(gate.name(), gate.stage()).set(config.gates().isOn(gate));
     }
     ProcessMetrics.addTo(metrics.registry());
-    MemoryMetrics.addTo(metrics.registry(), member);
     LOG.atInfo()
-        .addKeyValue("local-member-id", id)
+        .addKeyValue("local-member-id", Long.toHexString(member.memberId()))
         .addKeyValue("initial-advertise-peer-urls", GoUrl.texts(config.listeners().advertisePeer()))
         .addKeyValue("listen-peer-urls", GoUrl.texts(config.listeners().peer()))
         .addKeyValue("advertise-client-urls", GoUrl.texts(config.listeners().advertiseClient()))
@@ -234,7 +186,8 @@ public final class EtcdServer {
         .log("now serving peer/client/metrics");
   }
 
-  private void servePeers(PeerPort port, MemoryBudget memory) {
+  private static void servePeers(
+      ServerConfig config, Listeners listeners, MemberTls tls, PeerPort port, MemoryBudget memory) {
     HttpDeadlines deadlines =
         HttpDeadlines.ofPeers(config.raft().readTimeoutNanos(), config.raft().writeTimeoutNanos());
     listeners.peers().serve(tls::peers, new HttpFront(new CleanPaths(port), memory, deadlines)::addTo);
@@ -243,7 +196,7 @@ public final class EtcdServer {
     }
   }
 
-  private LinkSettings linkSettings(MemberConfig settings, Dialling dialling) {
+  private static LinkSettings linkSettings(ServerConfig config, MemberConfig settings, Dialling dialling) {
     return new LinkSettings(
         settings.advertised().peer(),
         DIAL_NANOS + settings.raft().electionNanos(),
@@ -272,12 +225,12 @@ public final class EtcdServer {
   /// Completes when the cluster knows this member and clients can be served; with the reason when the member halted
   /// first.
   public CompletableFuture<Void> whenReady() {
-    return observer.whenReady();
+    return node.whenReady();
   }
 
   /// Completes when the cluster has removed this member for good; it is to be stopped then.
   public CompletableFuture<Void> whenRemoved() {
-    return observer.whenRemoved();
+    return node.whenRemoved();
   }
 
   /// Opens the doors to clients.
@@ -295,27 +248,11 @@ public final class EtcdServer {
     listeners.clientHttp().log("http");
   }
 
-  private int requestBytesMax() {
-    return Math.clamp(config.limits().maxRequestBytes(), 0, Integer.MAX_VALUE / 4);
-  }
-
-  private RpcDispatcher dispatcher(World world, long stallNanos) {
-    RpcDispatcher calls =
-        new RpcDispatcher(
-            member,
-            new RpcDispatcher.Limits(requestBytesMax(), config.limits().warningUnaryRequestNanos(), stallNanos),
-            new RpcMetrics(metrics, config.monitoring().extensive(), world.clock()::nanos),
-            tracer,
-            world.clock());
-    observer.onLeaderLost(calls::leaderLost);
-    return calls;
-  }
-
   private GrpcServer grpcServer(RpcDispatcher calls, EventLoops loops) {
     Limits limits = config.limits();
     GrpcLimits connections =
         new GrpcLimits(
-            requestBytesMax(),
+            MemberSettings.requestBytesMax(config),
             limits.maxConcurrentStreams(),
             limits.keepaliveMinTimeNanos(),
             limits.keepaliveIntervalNanos(),
@@ -340,30 +277,17 @@ public final class EtcdServer {
     closingLine("closing etcd server");
     try {
       endConnections();
-      handOver();
-      member.stop(LOOPS_GRACE_NANOS);
     } catch (InterruptedException e) {
       interrupted = true;
-    } catch (IOException | RuntimeException e) {
+    } catch (RuntimeException e) {
       LOG.atWarn().setCause(e).log("closing was not clean");
     }
+    node.close();
+    interrupted |= Thread.interrupted();
     stopPeers();
-    tracer.end();
-    if (audit != null) {
-      audit.end();
-    }
     closingLine("closed etcd server");
     if (interrupted) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  /// So that nobody waits for an election.
-  private void handOver() throws InterruptedException {
-    CountDownLatch done = new CountDownLatch(1);
-    member.handOver(done::countDown);
-    if (!done.await(HANDING_OVER_NANOS, TimeUnit.NANOSECONDS)) {
-      LOG.warn("leadership transfer failed; another member is about to be elected");
     }
   }
 

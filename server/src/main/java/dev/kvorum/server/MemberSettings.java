@@ -3,6 +3,8 @@ package dev.kvorum.server;
 import dev.kvorum.member.config.AutoCompaction;
 import dev.kvorum.member.config.ClusterOptions;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.node.NodeSettings;
+import dev.kvorum.node.call.RpcDispatcher;
 import dev.kvorum.node.log.Rotation;
 import dev.kvorum.server.config.FeatureGates.Gate;
 import dev.kvorum.server.config.GoPath;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /// What of the configuration is the member's business, in its words.
 public final class MemberSettings {
@@ -21,6 +24,23 @@ public final class MemberSettings {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private MemberSettings() {}
+
+  /// @param stallNanos how long a large response waits for a client that does not read
+  /// @throws IOException when the audit log's path is not valid
+  static NodeSettings ofNode(ServerConfig config, long stallNanos) throws IOException {
+    ServerConfig.Auth auth = config.auth();
+    ServerConfig.Audit audit = config.audit();
+    return new NodeSettings(
+        of(config),
+        new NodeSettings.Auth(auth.token(), TimeUnit.SECONDS.toNanos(auth.tokenTtlSeconds()), auth.bcryptCost()),
+        audit.path().isEmpty() ? null : new NodeSettings.Audit(auditFile(audit), rotation(audit.rotation())),
+        new RpcDispatcher.Limits(requestBytesMax(config), config.limits().warningUnaryRequestNanos(), stallNanos),
+        config.monitoring().extensive());
+  }
+
+  static int requestBytesMax(ServerConfig config) {
+    return Math.clamp(config.limits().maxRequestBytes(), 0, Integer.MAX_VALUE / 4);
+  }
 
   static MemberConfig of(ServerConfig config) {
     return MemberConfig.of(config.name(), config.dataDir())
@@ -70,8 +90,7 @@ public final class MemberSettings {
                     .withProgressNanos(config.limits().watchProgressNotifyNanos()));
   }
 
-  /// @throws IOException when the flag is not a valid path
-  static Path auditFile(ServerConfig.Audit audit) throws IOException {
+  private static Path auditFile(ServerConfig.Audit audit) throws IOException {
     try {
       return GoPath.of(audit.path());
     } catch (ValueException e) {

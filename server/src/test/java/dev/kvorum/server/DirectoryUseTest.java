@@ -16,6 +16,7 @@ import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.RealDisk;
 import dev.kvorum.node.DataDirectory;
+import dev.kvorum.node.Succession;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;

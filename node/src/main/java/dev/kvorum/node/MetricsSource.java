@@ -1,4 +1,4 @@
-package dev.kvorum.server;
+package dev.kvorum.node;
 
 import dev.kvorum.member.Member;
 import dev.kvorum.member.metrics.Counter;
@@ -6,7 +6,6 @@ import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.metrics.Gauge;
 import dev.kvorum.member.metrics.MetricFamily;
 import dev.kvorum.node.metrics.MetricsPage;
-import dev.kvorum.server.http.HttpRoutes.MetricsText;
 import dev.kvorum.state.alarm.AlarmMember;
 import java.util.HashSet;
 import java.util.List;
@@ -35,12 +34,12 @@ final class MetricsSource {
     this.answered = byCode.labels("200");
   }
 
-  synchronized MetricsText answer() {
+  synchronized byte[] answer() {
     inFlight.increment();
     try {
       showAlarms();
       metrics.authRevision.set(member.authRevision());
-      return new MetricsText(MetricsPage.CONTENT_TYPE, page.render());
+      return page.render();
     } finally {
       inFlight.decrement();
       answered.increment();

@@ -1,4 +1,4 @@
-package dev.kvorum.server;
+package dev.kvorum.node;
 
 import dev.kvorum.member.Member;
 import dev.kvorum.member.call.MemoryBudget;

@@ -1,4 +1,4 @@
-package dev.kvorum.server;
+package dev.kvorum.node;
 
 import dev.kvorum.member.Member;
 import dev.kvorum.member.host.Lifecycle;
@@ -8,6 +8,7 @@ import dev.kvorum.member.metrics.WatchMetrics;
 import dev.kvorum.state.KvUse;
 import dev.kvorum.state.keys.KeyRange;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,12 +18,12 @@ final class MemberObserver implements Lifecycle, Meters, WatchMetrics {
   private static final Logger LOG = LoggerFactory.getLogger(MemberObserver.class);
 
   private final EtcdMetrics metrics;
-  private final EtcdServer.OnHalt onHalt;
+  private final BiConsumer<String, Throwable> onHalt;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> removed = new CompletableFuture<>();
   private volatile Runnable onLeaderLost = () -> {};
 
-  MemberObserver(EtcdMetrics metrics, EtcdServer.OnHalt onHalt) {
+  MemberObserver(EtcdMetrics metrics, BiConsumer<String, Throwable> onHalt) {
     this.metrics = metrics;
     this.onHalt = onHalt;
   }
@@ -64,7 +65,7 @@ final class MemberObserver implements Lifecycle, Meters, WatchMetrics {
   @Override
   public void halted(String what, Throwable cause) {
     ready.completeExceptionally(cause);
-    onHalt.halted(what + " failed; the member stopped", cause);
+    onHalt.accept(what + " failed; the member stopped", cause);
   }
 
   @Override

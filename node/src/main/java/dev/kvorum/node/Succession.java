@@ -1,9 +1,8 @@
-package dev.kvorum.server;
+package dev.kvorum.node;
 
 import dev.kvorum.bolt.FileLockedException;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
-import dev.kvorum.env.RealDisk;
 import dev.kvorum.wal.WalException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -14,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /// Whoever starts on a directory in use, by a server or by a tool, waits for its end and takes over, as etcd does.
 ///
 /// Nothing is read or tidied before: what lies there may be half of something that another process is about to finish.
-final class Succession {
+public final class Succession {
   private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
 
   /// As bbolt.
@@ -29,9 +28,9 @@ final class Succession {
   }
 
   /// @param database what its user holds locked
-  static <T> T whenFree(Path database, Start<T> successor) throws IOException {
+  static <T> T whenFree(Disk disk, Path database, Start<T> successor) throws IOException {
     for (boolean told = false; ; told = true) {
-      if (isFree(database)) {
+      if (isFree(disk, database)) {
         try {
           return successor.start();
         } catch (FileLockedException anotherWaitedToo) {
@@ -50,8 +49,7 @@ final class Succession {
     }
   }
 
-  private static boolean isFree(Path database) throws IOException {
-    Disk disk = new RealDisk();
+  private static boolean isFree(Disk disk, Path database) throws IOException {
     if (!disk.exists(database)) {
       return true;
     }

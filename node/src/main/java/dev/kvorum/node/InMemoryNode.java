@@ -1,0 +1,50 @@
+package dev.kvorum.node;
+
+import dev.kvorum.env.Failpoints;
+import dev.kvorum.env.Loops;
+import dev.kvorum.env.RealWorld;
+import dev.kvorum.env.World;
+import dev.kvorum.env.sim.MemoryDisk;
+import dev.kvorum.member.bootstrap.FirstStart;
+import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.node.call.CallTracer;
+import dev.kvorum.wal.WalOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.BiConsumer;
+
+/// Starts a node that is a cluster of its own and keeps its files in memory. Its data is lost when it closes.
+public final class InMemoryNode {
+  /// The backend quota. A client that writes more compacts in between.
+  public static final long QUOTA_BYTES = 8 << 20;
+
+  /// The database grows beyond its quota by the writes that are accepted before the next commit.
+  private static final long MAP_BYTES = 2 * QUOTA_BYTES;
+
+  private static final long BUDGET_BYTES = 32 << 20;
+  private static final WalOptions WAL = new WalOptions(1 << 20, 64 << 10, false);
+  private static final int OLD_FILES_MAX = 1;
+
+  private InMemoryNode() {}
+
+  /// The node has its own memory budget and metrics, so it does not affect those of other nodes.
+  ///
+  /// @param loops its workers also hash passwords
+  /// @param onHalt see [NodeEnvironment]
+  public static Node start(Loops loops, BiConsumer<String, Throwable> onHalt) throws IOException {
+    MemberConfig member =
+        MemberConfig.of("in-memory", Path.of("/in-memory"))
+            .withBackend(backend -> backend.withQuotaBytes(QUOTA_BYTES))
+            .withLog(log -> log.withWal(WAL).withFilesMax(OLD_FILES_MAX, OLD_FILES_MAX));
+    World real = RealWorld.create(loops, Failpoints.NONE);
+    World world = new World(real.clock(), new MemoryDisk(MAP_BYTES), loops, real.random());
+    NodeEnvironment environment =
+        new NodeEnvironment(
+            world, new MemoryBudget(BUDGET_BYTES), loops.workers(), new EtcdMetrics(), PeerLinks.toNobody(),
+            CallTracer.NONE, onHalt);
+    return Node.start(NodeSettings.of(member), environment, FirstStart.founding(member));
+  }
+}

@@ -1,0 +1,196 @@
+package dev.kvorum.node;
+
+import dev.kvorum.env.World;
+import dev.kvorum.member.Member;
+import dev.kvorum.member.access.Credentials;
+import dev.kvorum.member.bootstrap.FirstStart;
+import dev.kvorum.member.host.RaftTap;
+import dev.kvorum.member.host.Surroundings;
+import dev.kvorum.member.host.Witness;
+import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.node.audit.AuditLog;
+import dev.kvorum.node.auth.BcryptPasswords;
+import dev.kvorum.node.auth.TokenOptions;
+import dev.kvorum.node.call.CallTracer;
+import dev.kvorum.node.call.RpcDispatcher;
+import dev.kvorum.node.call.RpcMetrics;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A running member with its credentials, audit log, metrics and RPCs, but without sockets. Thread-safe.
+///
+/// A transport passes its calls to [#calls] once [#whenReady] has completed. [InMemoryNode] starts a node that needs no
+/// files either.
+public final class Node implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+
+  /// Longer than a leadership transfer normally takes, and short enough for a supervisor that waits for the stop.
+  private static final long TRANSFER_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+
+  /// After this time, a disk counts as stuck and its files stay locked.
+  private static final long STOP_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final EtcdMetrics metrics;
+  private final CallTracer tracer;
+  private final @Nullable AuditLog audit;
+  private final MemberObserver observer;
+  private final Member member;
+  private final MetricsSource page;
+  private final RpcDispatcher calls;
+  private boolean closed;
+
+  private Node(
+      NodeSettings settings, NodeEnvironment environment, @Nullable AuditLog audit, MemberObserver observer,
+      Member member) {
+    World world = environment.world();
+    this.metrics = environment.metrics();
+    this.tracer = environment.tracer();
+    this.audit = audit;
+    this.observer = observer;
+    this.member = member;
+    this.page = new MetricsSource(metrics, member);
+    RpcMetrics callMetrics = new RpcMetrics(metrics, settings.extensiveMetrics(), world.clock()::nanos);
+    this.calls = new RpcDispatcher(member, settings.calls(), callMetrics, tracer, world.clock());
+    observer.onLeaderLost(calls::leaderLost);
+    describeMember();
+  }
+
+  /// Opens the data directory and starts the member. Waits while another process uses the directory. A failed start
+  /// leaves nothing running.
+  ///
+  /// @param firstStart asked how the member enters its cluster, if the directory is empty
+  /// @throws IOException with etcd's text, if the settings or the data cannot be used
+  public static Node start(NodeSettings settings, NodeEnvironment environment, FirstStart firstStart)
+      throws IOException {
+    AuditLog audit = null;
+    Member member = null;
+    try {
+      audit = openAudit(settings.audit(), environment.metrics());
+      MemberObserver observer = new MemberObserver(environment.metrics(), environment.onHalt());
+      Surroundings around =
+          new Surroundings(
+              environment.world(), environment.memory(), environment.links(), credentials(settings.auth(), environment),
+              observer, observer, RaftTap.NONE, audit == null ? Witness.NONE : audit);
+      member =
+          Succession.whenFree(
+              environment.world().disk(),
+              settings.member().dbFile(),
+              () -> Member.start(around, settings.member(), firstStart));
+      return new Node(settings, environment, audit, observer, member);
+    } catch (IOException | RuntimeException e) {
+      end(member, environment.tracer(), audit);
+      throw e;
+    }
+  }
+
+  private static @Nullable AuditLog openAudit(NodeSettings.@Nullable Audit audit, EtcdMetrics metrics)
+      throws IOException {
+    return audit == null ? null : AuditLog.open(audit.file(), audit.rotation(), Clock.systemUTC(), metrics.registry());
+  }
+
+  private static Credentials credentials(NodeSettings.Auth auth, NodeEnvironment environment) throws IOException {
+    return new Credentials(
+        new BcryptPasswords(environment.hashing(), auth.bcryptCost()),
+        new SecureRandom(),
+        TokenOptions.read(auth.token()),
+        auth.tokenNanos());
+  }
+
+  private void describeMember() {
+    MemberObserver.readLive(metrics, member);
+    MemoryMetrics.addTo(metrics.registry(), member);
+    metrics.quotaBackendBytes.set(member.config().backend().quotaBytes());
+    metrics.serverVersion.labels(BuildInfo.ETCD_VERSION).set(1);
+    metrics.goVersion.labels(BuildInfo.runtime()).set(1);
+    String id = Long.toHexString(member.memberId());
+    metrics.serverId.labels(id).set(1);
+    metrics.knownPeers.labels(id, id).set(1);
+  }
+
+  /// Completes when the cluster knows this member and clients can be served. Fails if the member halts first.
+  public CompletableFuture<Void> whenReady() {
+    return observer.whenReady();
+  }
+
+  /// Completes when the cluster has removed this member. The caller then closes the node.
+  public CompletableFuture<Void> whenRemoved() {
+    return observer.whenRemoved();
+  }
+
+  public Member member() {
+    return member;
+  }
+
+  /// Serves the calls of every transport.
+  public RpcDispatcher calls() {
+    return calls;
+  }
+
+  public EtcdMetrics metrics() {
+    return metrics;
+  }
+
+  /// Renders all metrics in the format of [dev.kvorum.node.metrics.MetricsPage]. This takes milliseconds.
+  public byte[] metricsPage() {
+    return page.answer();
+  }
+
+  /// Ends the open streams, transfers leadership, and ends the loops, the links, the tracer and the audit log. A second
+  /// call does nothing.
+  ///
+  /// It waits for a slow disk even if the thread was interrupted before, because files that stay locked would keep the
+  /// next node from starting.
+  @Override
+  public synchronized void close() {
+    if (!closed) {
+      closed = true;
+      calls.endStreams();
+      transferLeadership();
+      end(member, tracer, audit);
+    }
+  }
+
+  /// Saves the other members an election.
+  private void transferLeadership() {
+    boolean interrupted = Thread.interrupted();
+    CountDownLatch done = new CountDownLatch(1);
+    member.handOver(done::countDown);
+    try {
+      if (!done.await(TRANSFER_NANOS, TimeUnit.NANOSECONDS)) {
+        LOG.warn("leadership transfer failed; another member is about to be elected");
+      }
+    } catch (InterruptedException e) {
+      interrupted = true;
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static void end(@Nullable Member member, CallTracer tracer, @Nullable AuditLog audit) {
+    boolean interrupted = Thread.interrupted();
+    try {
+      if (member != null) {
+        member.stop(STOP_NANOS);
+      }
+    } catch (InterruptedException e) {
+      interrupted = true;
+    } catch (IOException | RuntimeException e) {
+      LOG.atWarn().setCause(e).log("closing was not clean");
+    }
+    tracer.end();
+    if (audit != null) {
+      audit.end();
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

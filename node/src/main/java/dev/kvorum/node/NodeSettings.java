@@ -1,0 +1,35 @@
+package dev.kvorum.node;
+
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.node.call.RpcDispatcher;
+import dev.kvorum.node.log.Rotation;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The settings of a [Node].
+///
+/// @param audit null for no audit log
+/// @param extensiveMetrics whether each RPC has a latency histogram
+public record NodeSettings(
+    MemberConfig member, Auth auth, @Nullable Audit audit, RpcDispatcher.Limits calls, boolean extensiveMetrics) {
+  /// How long a large response waits for a client that does not read.
+  public static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private static final long SLOW_CALL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+
+  /// @param token the kind of tokens and its options, in the syntax of `--auth-token`
+  /// @param tokenNanos how long an unused simple token is valid
+  public record Auth(String token, long tokenNanos, long bcryptCost) {
+    public static final Auth DEFAULT = new Auth("simple", TimeUnit.MINUTES.toNanos(5), 10);
+  }
+
+  /// @param file a path in the machine's file system, whichever disk the member has
+  public record Audit(Path file, Rotation rotation) {}
+
+  /// `member`, and etcd's defaults for the rest.
+  public static NodeSettings of(MemberConfig member) {
+    RpcDispatcher.Limits calls = new RpcDispatcher.Limits(member.requests().bytesMax(), SLOW_CALL_NANOS, STALL_NANOS);
+    return new NodeSettings(member, Auth.DEFAULT, null, calls, false);
+  }
+}
