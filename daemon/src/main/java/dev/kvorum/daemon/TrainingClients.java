@@ -1,6 +1,7 @@
 package dev.kvorum.daemon;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Empty;
 import dev.kvorum.api.etcdserverpb.AlarmRequest;
 import dev.kvorum.api.etcdserverpb.ClusterGrpc;
 import dev.kvorum.api.etcdserverpb.CompactionRequest;
@@ -30,11 +31,13 @@ import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.api.etcdserverpb.WatchProgressRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
-import io.grpc.health.v1.HealthCheckRequest;
-import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.InputStream;
@@ -66,6 +69,14 @@ final class TrainingClients {
   private static final ByteString END = utf8("/registry/pods0");
   private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
   private static final AtomicInteger FAILED = new AtomicInteger();
+
+  /// The request for the whole server is empty, and the response is not read.
+  private static final MethodDescriptor<Empty, Empty> HEALTH_CHECK =
+      MethodDescriptor.newBuilder(
+              ProtoUtils.marshaller(Empty.getDefaultInstance()), ProtoUtils.marshaller(Empty.getDefaultInstance()))
+          .setType(MethodDescriptor.MethodType.UNARY)
+          .setFullMethodName("grpc.health.v1.Health/Check")
+          .build();
 
   private final int port;
   private final boolean isBusy;
@@ -126,7 +137,7 @@ final class TrainingClients {
     maintenance.defragment(DefragmentRequest.getDefaultInstance());
     maintenance.snapshot(SnapshotRequest.getDefaultInstance()).forEachRemaining(piece -> {});
     ClusterGrpc.newBlockingStub(channel).memberList(MemberListRequest.newBuilder().setLinearizable(true).build());
-    HealthGrpc.newBlockingStub(channel).check(HealthCheckRequest.getDefaultInstance());
+    ClientCalls.blockingUnaryCall(channel, HEALTH_CHECK, CallOptions.DEFAULT, Empty.getDefaultInstance());
     for (String path : List.of("/health", "/livez", "/readyz", "/version", "/metrics", "/nowhere")) {
       get(path);
     }
