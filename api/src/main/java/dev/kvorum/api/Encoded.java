@@ -49,12 +49,17 @@ public final class Encoded {
 
   public byte[] toByteArray() {
     byte[] whole = new byte[size];
-    int at = 0;
+    copyTo(whole, 0);
+    return whole;
+  }
+
+  /// Copies all bytes to `target`, starting at `offset`.
+  public void copyTo(byte[] target, int offset) {
+    int at = offset;
     for (int i = 0; i < arrays.length; i++) {
-      System.arraycopy(arrays[i], offsets[i], whole, at, lengths[i]);
+      System.arraycopy(arrays[i], offsets[i], target, at, lengths[i]);
       at += lengths[i];
     }
-    return whole;
   }
 
   void appendTo(ProtoWriter out) {

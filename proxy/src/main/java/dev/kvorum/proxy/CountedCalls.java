@@ -10,7 +10,6 @@ import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.node.call.CallObserver;
 import dev.kvorum.node.call.RpcMethod;
 import dev.kvorum.node.call.RpcMetrics;
-import dev.kvorum.server.grpc.CallContext;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -56,8 +55,8 @@ record CountedCalls(RpcMetrics counts, boolean logs) implements ServerIntercepto
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     RpcMethod method = COUNTED.get(call.getMethodDescriptor().getFullMethodName());
-    CallObserver observer =
-        method == null ? CallObserver.NONE : counts.started(method, CallContext.of(headers).clientApiVersion());
+    String version = RequestMetadata.asHeaders(headers).clientApiVersion();
+    CallObserver observer = method == null ? CallObserver.NONE : counts.started(method, version);
     Counted<Q, A> counted = new Counted<>(call, observer);
     return new SimpleForwardingServerCallListener<>(next.startCall(counted, headers)) {
       @Override

@@ -1,22 +1,20 @@
 package dev.kvorum.proxy;
 
 import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.node.call.CallListener;
 import dev.kvorum.node.call.RpcMetrics;
 import dev.kvorum.server.config.ProxyConfig;
-import dev.kvorum.server.grpc.RawMessage;
-import io.grpc.HandlerRegistry;
+import dev.kvorum.server.front.GrpcCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCallHandler;
-import io.grpc.ServerMethodDefinition;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /// Every method there is, also those to come: members know what they serve. Few are not simply passed on.
-final class ForwardedCalls extends HandlerRegistry {
+final class ForwardedCalls {
   private final Members members;
   private final Map<String, Rewriting> rewritten;
   private final Map<String, UnaryOperator<byte[]>> ordered;
@@ -43,12 +41,10 @@ final class ForwardedCalls extends HandlerRegistry {
         .after(ordered.getOrDefault(method, UnaryOperator.identity()));
   }
 
-  @Override
-  public ServerMethodDefinition<?, ?> lookupMethod(String fullName, @Nullable String authority) {
+  CallListener start(GrpcCall call) {
     ServerCallHandler<byte[], byte[]> handler =
-        own.getOrDefault(fullName, new Forwarding(members, rewriting(fullName)));
-    return ServerMethodDefinition.create(
-        method(fullName), (call, headers) -> counted.interceptCall(call, headers, handler));
+        own.getOrDefault(call.method(), new Forwarding(members, rewriting(call.method())));
+    return ServerCallAdapter.start(call, (client, headers) -> counted.interceptCall(client, headers, handler));
   }
 
   /// Of which nothing needs to be known.

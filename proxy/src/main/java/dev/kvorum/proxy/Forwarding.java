@@ -2,7 +2,6 @@ package dev.kvorum.proxy;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -17,7 +16,7 @@ import io.grpc.StatusRuntimeException;
 record Forwarding(Members members, Rewriting rewriting) implements ServerCallHandler<byte[], byte[]> {
   @Override
   public ServerCall.Listener<byte[]> startCall(ServerCall<byte[], byte[]> client, Metadata headers) {
-    Deadline deadline = Context.current().getDeadline();
+    Deadline deadline = client.getAttributes().get(ServerCallAdapter.DEADLINE);
     // without a deadline it might wait for ever, and its client never hear why
     CallOptions options =
         deadline == null ? CallOptions.DEFAULT : CallOptions.DEFAULT.withDeadline(deadline).withWaitForReady();

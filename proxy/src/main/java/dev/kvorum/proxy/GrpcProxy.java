@@ -9,9 +9,8 @@ import dev.kvorum.server.config.ProxyConfig.Resolver;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.ServerConfig.Limits;
 import dev.kvorum.server.debug.DebugPages;
-import dev.kvorum.server.grpc.FirstRequest;
-import dev.kvorum.server.grpc.GrpcLimits;
-import dev.kvorum.server.grpc.GrpcServer;
+import dev.kvorum.server.front.Front;
+import dev.kvorum.server.front.GrpcLimits;
 import dev.kvorum.server.http.CleanPaths;
 import dev.kvorum.server.http.HttpDeadlines;
 import dev.kvorum.server.http.HttpFront;
@@ -41,7 +40,7 @@ public final class GrpcProxy {
   private final ServerConfig config;
   private final Connections connections;
   private final Members members;
-  private final GrpcServer calls;
+  private final Front front;
   private final HttpFront pages;
   private final MemberTls tls;
   private Runnable unregister = () -> {};
@@ -61,7 +60,7 @@ public final class GrpcProxy {
     ProcessMetrics.addTo(metrics.registry());
     ForwardedCalls forwarded = new ForwardedCalls(members, proxy, metrics, loops.next());
     advertise(proxy, forwarded, loops);
-    this.calls = new GrpcServer(forwarded, () -> {}, memory, limits(), loops);
+    this.front = new Front(forwarded::start, limits(), memory);
     ProxyPages shown = new ProxyPages(members, metrics.registry(), DebugPages.ofProxy(proxy.diagnosis().pprof()));
     this.pages = new HttpFront(new CleanPaths(shown), memory, HttpDeadlines.OF_CLIENTS);
     try {
@@ -122,11 +121,10 @@ public final class GrpcProxy {
 
   /// Begins to accept connections.
   public void start() throws IOException {
-    calls.start();
     List<GoUrl> clients = config.listeners().client();
-    listeners.getFirst().serve(tls.clients(clients, true), line -> FirstRequest.await(line, calls, pages));
+    listeners.getFirst().serve(tls.clients(clients, true), line -> front.serveGrpcAndHttp(line, pages));
     for (int i = clients.size(); i < listeners.size(); i++) {
-      listeners.get(i).serve(tls.http(config.listeners().metrics()), pages::addTo);
+      listeners.get(i).serve(tls.http(config.listeners().metrics()), line -> front.serveHttp(line, pages));
     }
     String address = clients.getFirst().address();
     LOG.atInfo().addKeyValue("address", address).log("listening for gRPC proxy client requests");
@@ -136,7 +134,7 @@ public final class GrpcProxy {
   /// Gives the addresses back and ends all connections.
   public void stop() {
     listeners.forEach(Listener::refuse);
-    calls.stop();
+    front.stop();
     unregister.run();
     connections.cutAll();
     members.close();

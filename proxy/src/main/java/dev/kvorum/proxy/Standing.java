@@ -1,6 +1,6 @@
 package dev.kvorum.proxy;
 
-import dev.kvorum.server.grpc.CallContext;
+import dev.kvorum.node.call.RequestHeaders;
 import io.grpc.Metadata;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// @param token null when it shows none
 record Standing(@Nullable String token, boolean requiresLeader) {
   static Standing of(Metadata headers) {
-    return new Standing(CallContext.of(headers).token(), CallContext.of(headers).requiresLeader());
+    RequestHeaders request = RequestMetadata.asHeaders(headers);
+    return new Standing(request.token(), request.requiresLeader());
   }
 
   /// Without the token, which must not come into a log.

@@ -21,10 +21,9 @@ import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.ServerConfig.Limits;
 import dev.kvorum.server.debug.DebugPages;
+import dev.kvorum.server.front.Front;
+import dev.kvorum.server.front.GrpcLimits;
 import dev.kvorum.server.gateway.Gateway;
-import dev.kvorum.server.grpc.FirstRequest;
-import dev.kvorum.server.grpc.GrpcLimits;
-import dev.kvorum.server.grpc.GrpcServer;
 import dev.kvorum.server.http.CleanPaths;
 import dev.kvorum.server.http.Cors;
 import dev.kvorum.server.http.HostWhitelist;
@@ -33,7 +32,6 @@ import dev.kvorum.server.http.HttpFront;
 import dev.kvorum.server.http.HttpHandler;
 import dev.kvorum.server.http.HttpRoutes;
 import dev.kvorum.server.metrics.ProcessMetrics;
-import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.peer.Dialling;
 import dev.kvorum.server.peer.HttpLinks;
 import dev.kvorum.server.peer.LinkSettings;
@@ -66,7 +64,7 @@ public final class EtcdServer {
   private final Member member;
   private final HttpFront http;
   private final HttpFront clientHttp;
-  private final GrpcServer grpc;
+  private final Front front;
 
   /// Hears that a running server cannot go on. Called once, on a loop of the member.
   @FunctionalInterface
@@ -86,7 +84,7 @@ public final class EtcdServer {
             shared.loops().workers(), node.metrics(), DebugPages.ofMember(member, config.monitoring().pprof()));
     this.http = httpFront(pages);
     this.clientHttp = config.listeners().grpcGateway() ? httpFront(gateway(node.calls(), pages)) : http;
-    this.grpc = grpcServer(node.calls(), shared.connections());
+    this.front = new Front(node.calls()::start, grpcLimits(), member.memory());
   }
 
   /// Starts a member. It elects a leader, or finds one, by itself.
@@ -216,7 +214,7 @@ public final class EtcdServer {
   }
 
   private void serveMetrics() {
-    listeners.metrics().serve(tls::http, http::addTo);
+    listeners.metrics().serve(tls::http, pipeline -> front.serveHttp(pipeline, http));
     for (GoUrl url : config.listeners().metrics()) {
       LOG.atInfo().addKeyValue("address", url.text()).log("serving metrics");
     }
@@ -235,29 +233,26 @@ public final class EtcdServer {
 
   /// Opens the doors to clients.
   ///
-  /// @throws IOException when gRPC cannot begin
+  /// @throws IOException if clients cannot be served
   public void serveClients() throws IOException {
     boolean split = !config.listeners().clientHttp().isEmpty();
-    grpc.start();
     listeners.clients()
         .serve(
             urls -> tls.clients(urls, !split),
-            pipeline -> FirstRequest.await(pipeline, grpc, split ? null : clientHttp));
-    listeners.clientHttp().serve(tls::http, clientHttp::addTo);
+            split ? front::serveGrpc : pipeline -> front.serveGrpcAndHttp(pipeline, clientHttp));
+    listeners.clientHttp().serve(tls::http, pipeline -> front.serveHttp(pipeline, clientHttp));
     listeners.clients().log(split ? "grpc" : "grpc+http");
     listeners.clientHttp().log("http");
   }
 
-  private GrpcServer grpcServer(RpcDispatcher calls, EventLoops loops) {
+  private GrpcLimits grpcLimits() {
     Limits limits = config.limits();
-    GrpcLimits connections =
-        new GrpcLimits(
-            MemberSettings.requestBytesMax(config),
-            limits.maxConcurrentStreams(),
-            limits.keepaliveMinTimeNanos(),
-            limits.keepaliveIntervalNanos(),
-            limits.keepaliveTimeoutNanos());
-    return new GrpcServer(calls, connections, loops);
+    return new GrpcLimits(
+        node.calls().requestBytesMax(),
+        limits.maxConcurrentStreams(),
+        limits.keepaliveMinTimeNanos(),
+        limits.keepaliveIntervalNanos(),
+        limits.keepaliveTimeoutNanos());
   }
 
   /// Where clients are served, in the order of `--listen-client-urls`.
@@ -307,11 +302,12 @@ public final class EtcdServer {
     listeners.clients().refuse();
     listeners.clientHttp().refuse();
     listeners.metrics().refuse();
-    grpc.stop();
-    grpc.awaitIdle(CONNECTIONS_GRACE_NANOS);
+    front.stop();
+    node.calls().endStreams();
+    front.awaitClosed(CONNECTIONS_GRACE_NANOS);
     listeners.clients().connections().cutAll();
     listeners.metrics().connections().cutAll();
-    grpc.awaitIdle(CONNECTIONS_GRACE_NANOS);
+    front.awaitClosed(CONNECTIONS_GRACE_NANOS);
   }
 
   private void closingLine(String message) {

@@ -6,7 +6,6 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -50,16 +49,12 @@ final class Exchange implements HttpExchange {
 
   @Override
   public boolean isSecure() {
-    return connection().pipeline().get(SslHandler.class) != null;
+    return channel.pipeline().get(SslHandler.class) != null;
   }
 
   @Override
   public @Nullable String certificateName() {
-    return ClientCertificate.nameOf(connection());
-  }
-
-  private Channel connection() {
-    return channel instanceof Http2StreamChannel stream ? stream.parent() : channel;
+    return ClientCertificate.nameOf(channel);
   }
 
   @Override

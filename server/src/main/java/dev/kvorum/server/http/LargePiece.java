@@ -39,7 +39,7 @@ final class LargePiece {
       written.accept(afterChunks.write(ascii(Integer.toHexString(piece.readableBytes()) + CRLF)));
       writeParts(piece, afterChunks::write, written);
       written.accept(afterChunks.write(ascii(CRLF)));
-    } else { // HTTP/2, or a body without chunks
+    } else { // a body without chunks
       writeParts(piece, part -> channel.write(new DefaultHttpContent(part)), written);
     }
   }

@@ -80,7 +80,7 @@ public final class Connections {
     open.forEach(Connections::cut);
   }
 
-  /// Closes it at once. (Told to close, gRPC's handler would wait for the streams of the connection to end.)
+  /// Closes it at once. No handler of its pipeline can delay that.
   public static void cut(Channel connection) {
     if (connection.eventLoop().inEventLoop()) {
       connection.unsafe().close(connection.voidPromise());

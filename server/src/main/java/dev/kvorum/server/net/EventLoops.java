@@ -1,7 +1,5 @@
 package dev.kvorum.server.net;
 
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -16,11 +14,5 @@ public final class EventLoops extends MultiThreadIoEventLoopGroup {
   /// @param name of its threads, with a number behind it
   public EventLoops(String name, int threads) {
     super(threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
-  }
-
-  /// A connection that has a thread keeps it: gRPC registers what it is given, as if it had accepted it itself.
-  @Override
-  public ChannelFuture register(Channel channel) {
-    return channel.isRegistered() ? channel.newSucceededFuture() : super.register(channel);
   }
 }

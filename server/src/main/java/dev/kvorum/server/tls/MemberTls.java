@@ -94,9 +94,9 @@ public final class MemberTls {
     return entrance(urls, ofClients, config.security().client(), "client", false, applications);
   }
 
-  /// To a port that serves HTTP/1.1 and no gRPC.
+  /// To a port that serves HTTP and no gRPC.
   public Entrance http(Collection<GoUrl> urls) {
-    return entrance(urls, ofClients, config.security().client(), "client", false, List.of(HTTP1));
+    return entrance(urls, ofClients, config.security().client(), "client", false, List.of(HTTP2, HTTP1));
   }
 
   private Entrance entrance(

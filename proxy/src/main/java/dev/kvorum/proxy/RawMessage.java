@@ -1,4 +1,4 @@
-package dev.kvorum.server.grpc;
+package dev.kvorum.proxy;
 
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
@@ -8,7 +8,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 
 /// Messages as their bytes, for whoever parses them himself or passes them on.
-public enum RawMessage implements MethodDescriptor.Marshaller<byte[]> {
+enum RawMessage implements MethodDescriptor.Marshaller<byte[]> {
   INSTANCE;
 
   @Override

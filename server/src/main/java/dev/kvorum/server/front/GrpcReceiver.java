@@ -1,0 +1,105 @@
+package dev.kvorum.server.front;
+
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.node.call.CallListener;
+import dev.kvorum.server.http2.StreamListener;
+import io.netty.buffer.ByteBuf;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Turns the events of a stream into those of its call. An exception of the handler ends only that call.
+final class GrpcReceiver implements StreamListener {
+  private static final Logger LOG = LoggerFactory.getLogger(GrpcReceiver.class);
+
+  private final GrpcCall call;
+  private final MessageReader messages;
+  /// Null if the handler failed to start the call.
+  private @Nullable CallListener listener;
+
+  GrpcReceiver(GrpcCall call, MessageReader messages) {
+    this.call = call;
+    this.messages = messages;
+  }
+
+  void start(Function<GrpcCall, CallListener> handler) {
+    try {
+      listener = handler.apply(call);
+      if (!call.account().requestGrewTo(0)) {
+        fail(MemoryBudget.refusal());
+      }
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+  }
+
+  @Override
+  public void onData(ByteBuf data) {
+    try {
+      while (listener != null && call.wantsMessage() && data.isReadable()) {
+        byte[] message = messages.read(data);
+        if (message != null) {
+          call.countMessage();
+          listener.onMessage(message);
+        }
+      }
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+    if (call.hasEnded()) {
+      data.skipBytes(data.readableBytes());
+    }
+  }
+
+  @Override
+  public void onEndOfData() {
+    if (listener == null || call.hasEnded()) {
+      return;
+    }
+    try {
+      if (messages.isBetweenMessages()) {
+        listener.onHalfClose();
+      } else {
+        call.close(GrpcCode.INTERNAL, "unexpected EOF");
+      }
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+  }
+
+  @Override
+  public void onWritable() {
+    try {
+      if (listener != null && !call.hasEnded()) {
+        listener.onReady();
+      }
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+  }
+
+  @Override
+  public void onClosed() {
+    call.account().close();
+    try {
+      if (listener != null) {
+        listener.onClosed();
+      }
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+  }
+
+  private void fail(RuntimeException cause) {
+    messages.discard();
+    if (cause instanceof EtcdException refusal) {
+      call.close(refusal.code(), refusal.text());
+    } else {
+      LOG.atError().addKeyValue("method", call.method()).setCause(cause).log("a call could not be served");
+      call.close(GrpcCode.UNKNOWN, "Application error processing RPC");
+    }
+  }
+}

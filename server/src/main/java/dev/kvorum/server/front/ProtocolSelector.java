@@ -1,0 +1,61 @@
+package dev.kvorum.server.front;
+
+import dev.kvorum.server.net.Connections;
+import dev.kvorum.server.net.Patience;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// Chooses HTTP/2 if a connection starts with its preface, and HTTP/1.1 otherwise. Then it leaves the pipeline.
+final class ProtocolSelector extends ByteToMessageDecoder {
+  /// etcd's limit for the headers of an HTTP request.
+  private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+  private final Consumer<ChannelPipeline> http1;
+  private final Consumer<ChannelPipeline> http2;
+  private final Patience timeout;
+
+  /// @param http1 adds the handlers that read the connection from its first byte
+  /// @param http2 adds the handlers that read what follows the preface
+  ProtocolSelector(Channel channel, Consumer<ChannelPipeline> http1, Consumer<ChannelPipeline> http2) {
+    this.http1 = http1;
+    this.http2 = http2;
+    this.timeout = new Patience(channel.eventLoop(), SILENCE_NANOS, () -> Connections.cut(channel));
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    timeout.begin();
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+    ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
+    int count = Math.min(in.readableBytes(), preface.readableBytes());
+    if (!ByteBufUtil.equals(in, in.readerIndex(), preface, 0, count)) {
+      http1.accept(context.pipeline());
+      context.pipeline().remove(this);
+    } else if (count == preface.readableBytes()) {
+      in.skipBytes(count);
+      http2.accept(context.pipeline());
+      context.pipeline().remove(this);
+    }
+  }
+
+  @Override
+  protected void handlerRemoved0(ChannelHandlerContext context) {
+    timeout.stop();
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    context.close(); // the connection is lost, or its TLS is broken
+  }
+}

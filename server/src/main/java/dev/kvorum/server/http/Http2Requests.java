@@ -1,0 +1,88 @@
+package dev.kvorum.server.http;
+
+import dev.kvorum.server.http2.HeaderFields;
+import dev.kvorum.server.http2.Http2Connection;
+import dev.kvorum.server.http2.Http2Stream;
+import dev.kvorum.server.http2.StreamHandler;
+import dev.kvorum.server.http2.StreamListener;
+import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http2.Http2Error;
+import java.util.concurrent.TimeUnit;
+
+/// Passes the plain HTTP requests of one HTTP/2 connection to an [HttpHandler].
+///
+/// One small request at a time is free of charge, so health checks are answered however full the memory budget is.
+/// Other requests are charged, and are refused if the budget has no room.
+final class Http2Requests implements StreamHandler {
+  private static final int REQUEST_BYTES = 16 * 1024;
+
+  /// A handler may go on working after its request was reset, so the rate of resets is limited (CVE-2023-44487).
+  private static final int RESETS_PER_PERIOD_MAX = 200;
+
+  private static final long RESET_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final HttpFront front;
+  private final Http2Connection connection;
+  private int openRequests;
+  private int resets;
+  private long periodStartNanos;
+
+  Http2Requests(HttpFront front, Http2Connection connection) {
+    this.front = front;
+    this.connection = connection;
+  }
+
+  @Override
+  public StreamListener open(Http2Stream stream, HeaderFields headers) {
+    connection.allowAllPings();
+    HttpRequest request;
+    try {
+      request = toRequest(headers);
+    } catch (IllegalArgumentException malformed) {
+      stream.reset(Http2Error.PROTOCOL_ERROR);
+      return StreamListener.NONE;
+    }
+    int chargedBytes = Math.max(REQUEST_BYTES, headers.sizeBytes()) - (openRequests == 0 ? REQUEST_BYTES : 0);
+    if (chargedBytes > 0 && !front.memory().tryTake(chargedBytes)) {
+      stream.reset(Http2Error.REFUSED_STREAM);
+      return StreamListener.NONE;
+    }
+    openRequests++;
+    Http2Exchange exchange = new Http2Exchange(connection.channel(), stream, request, front.deadlines());
+    exchange.whenOver(() -> closed(stream, chargedBytes));
+    exchange.start(front.handler());
+    return exchange;
+  }
+
+  private static HttpRequest toRequest(HeaderFields headers) {
+    HttpRequest request =
+        new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.valueOf(headers.method()), headers.path());
+    headers.forEach(request.headers()::add);
+    String authority = headers.authority();
+    request.headers().set(HttpHeaderNames.HOST, authority == null ? "" : authority);
+    return request;
+  }
+
+  private void closed(Http2Stream stream, int chargedBytes) {
+    openRequests--;
+    front.memory().give(chargedBytes);
+    if (stream.wasResetByClient() && !stream.isResponseComplete()) {
+      countReset();
+    }
+  }
+
+  private void countReset() {
+    long now = connection.channel().eventLoop().ticker().nanoTime();
+    if (resets == 0 || now - periodStartNanos > RESET_PERIOD_NANOS) {
+      periodStartNanos = now;
+      resets = 0;
+    }
+    if (++resets > RESETS_PER_PERIOD_MAX) {
+      connection.fail(Http2Error.ENHANCE_YOUR_CALM, "too many reset streams");
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package dev.kvorum.server.http2;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameReader;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One HTTP/2 connection: the last handler of its pipeline. Its input starts after the client's 24-byte preface.
+public final class Http2Connection extends ByteToMessageDecoder {
+  private static final Logger LOG = LoggerFactory.getLogger(Http2Connection.class);
+  private static final int FRAME_TYPE_OFFSET = 3;
+
+  private final Channel channel;
+  private final Http2Options options;
+  private final Flusher flusher;
+  private final StreamTable streams;
+  private final KeepAlive keepAlive;
+  private final PingPolicy pingPolicy;
+  private final GracefulClose gracefulClose;
+  private final FrameDispatcher dispatcher;
+  private final Http2FrameReader reader;
+  private boolean sawFirstFrame;
+  private boolean failed;
+
+  /// @param newHandler creates the handler of this connection's requests
+  public Http2Connection(Channel channel, Http2Options options, Function<Http2Connection, StreamHandler> newHandler) {
+    this.channel = channel;
+    this.options = options;
+    this.flusher = new Flusher(channel);
+    this.streams = new StreamTable(channel.eventLoop(), flusher, options);
+    this.keepAlive = new KeepAlive(channel, flusher.frames, options);
+    this.pingPolicy = new PingPolicy(options.clientPingNanosMin());
+    this.gracefulClose = new GracefulClose(flusher.frames, streams);
+    this.dispatcher = new FrameDispatcher(flusher, streams, pingPolicy, gracefulClose, newHandler.apply(this));
+    this.reader = new DefaultHttp2FrameReader(dispatcher.headersDecoder);
+  }
+
+  public Channel channel() {
+    return channel;
+  }
+
+  /// Lifts gRPC's limit on pings, which plain HTTP clients do not know.
+  public void allowAllPings() {
+    pingPolicy.disable();
+  }
+
+  /// Tells the client to open no more streams, and closes the connection when the open ones are complete.
+  public void closeGracefully() {
+    gracefulClose.start();
+  }
+
+  /// Sends GOAWAY and closes the connection, without waiting for its streams.
+  public void fail(Http2Error error, String reason) {
+    if (!failed) {
+      failed = true;
+      flusher.frames.goAway(streams.lastId(), error, reason);
+      flusher.frames.flushLast();
+      channel.close();
+    }
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    flusher.frames.settings(options);
+    flusher.frames.windowUpdate(0, FrameDispatcher.WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+    keepAlive.onInput();
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
+    flusher.holdUntilRun();
+    super.channelRead(context, bytes);
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+    if (failed || !channel.isActive()) {
+      in.skipBytes(in.readableBytes());
+      return;
+    }
+    try {
+      readFrames(context, in);
+    } catch (Http2Exception e) {
+      fail(e.error(), String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void readFrames(ChannelHandlerContext context, ByteBuf in) throws Http2Exception {
+    if (!sawFirstFrame && in.readableBytes() > FRAME_TYPE_OFFSET) {
+      sawFirstFrame = true;
+      if (in.getByte(in.readerIndex() + FRAME_TYPE_OFFSET) != Http2FrameTypes.SETTINGS) {
+        throw new Http2Exception(Http2Error.PROTOCOL_ERROR, "the first frame must be SETTINGS");
+      }
+    }
+    try {
+      reader.readFrame(context, in, dispatcher);
+    } catch (Http2Exception.StreamException e) {
+      dispatcher.onStreamError(e.streamId(), e.error());
+    }
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {
+    flusher.run();
+    if (channel.isActive()) {
+      keepAlive.onInput();
+    }
+    discardSomeReadBytes();
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    if (channel.isWritable()) {
+      flusher.request();
+    }
+  }
+
+  @Override
+  protected void handlerRemoved0(ChannelHandlerContext context) {
+    keepAlive.stop();
+    reader.close();
+    streams.closeAll();
+    flusher.run();
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
+    Throwable cause = thrown instanceof DecoderException && thrown.getCause() != null ? thrown.getCause() : thrown;
+    if (!(cause instanceof IOException)) { // a lost connection or broken TLS is the client's matter
+      LOG.atError().addKeyValue("remote-addr", String.valueOf(channel.remoteAddress())).setCause(cause)
+          .log("closed an HTTP/2 connection after an unexpected error");
+    }
+    failed = true;
+    channel.close();
+  }
+}

@@ -1,0 +1,182 @@
+package dev.kvorum.server.http2;
+
+import dev.kvorum.api.Encoded;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http2.Http2Error;
+
+/// One request and its response. Output after the end of the response, or on a closed stream, is ignored.
+public final class Http2Stream {
+  private static final byte[] NO_PREFIX = {};
+
+  final int id;
+  final StreamInput input;
+  final StreamOutput output;
+  /// The time at which the stream is reset, if [#hasDeadline]. Both belong to [StreamDeadlines].
+  long deadlineNanos;
+  boolean hasDeadline;
+
+  private final StreamTable table;
+  private final Flusher flusher;
+  private StreamListener listener = StreamListener.NONE;
+  private boolean closed;
+  private boolean resetByClient;
+  private boolean eventsDeferred;
+  private boolean writableEventDue;
+
+  Http2Stream(int id, StreamTable table, Flusher flusher, long contentLength) {
+    this.id = id;
+    this.table = table;
+    this.flusher = flusher;
+    this.input = new StreamInput(this, flusher.frames, table.receiveBudget, table.receiveWindowBytes, contentLength);
+    this.output = new StreamOutput(this, flusher, table.sendWindowBytes());
+  }
+
+  public void sendHeaders(HeaderBlock headers) {
+    output.sendHeaders(headers);
+  }
+
+  public void sendData(Encoded data) {
+    output.sendData(NO_PREFIX, data);
+  }
+
+  /// Sends `prefix` and then `data`, in one frame if they fit. Neither may be changed afterwards.
+  public void sendData(byte[] prefix, Encoded data) {
+    output.sendData(prefix, data);
+  }
+
+  /// Ends the response. The stream stays open until the request has ended, too.
+  public void endData() {
+    output.end(null);
+  }
+
+  /// Ends the response with a header block, which may be its only one. The rest of the request is declined.
+  public void sendTrailers(HeaderBlock trailers) {
+    output.end(trailers);
+  }
+
+  /// Whether little data waits to be sent. If not, [StreamListener#onWritable] follows. Any thread may ask.
+  public boolean isWritable() {
+    return output.isWritable();
+  }
+
+  /// Whether any data waits for the client to read or to open its window.
+  public boolean hasWaitingData() {
+    return output.hasWaitingData();
+  }
+
+  /// The bytes of data that no longer wait.
+  public long sentBytes() {
+    return output.sentBytes();
+  }
+
+  /// Whether the whole response has been passed to the connection.
+  public boolean isResponseComplete() {
+    return output.isComplete();
+  }
+
+  public boolean isClosed() {
+    return closed;
+  }
+
+  public boolean wasResetByClient() {
+    return resetByClient;
+  }
+
+  /// Has the data that the listener left unread offered again, soon.
+  public void resumeReading() {
+    if (input.hasUnreadData()) {
+      deferEvents();
+    }
+  }
+
+  /// Closes the stream at once, and discards unsent data.
+  public void reset(Http2Error error) {
+    if (!closed) {
+      flusher.frames.reset(id, error);
+      close();
+    }
+  }
+
+  /// Resets the stream with `CANCEL` if it is still open after this time.
+  public void cancelAfter(long nanos) {
+    table.deadlines.set(this, nanos);
+  }
+
+  // ---- For the connection ----
+
+  void open(StreamHandler handler, HeaderFields headers, boolean endOfStream) {
+    listener = handler.open(this, headers);
+    if (endOfStream) {
+      endInput();
+    }
+  }
+
+  StreamListener listener() {
+    return listener;
+  }
+
+  /// The request ends with a header block.
+  void endInput() {
+    if (!closed) {
+      input.receive(Unpooled.EMPTY_BUFFER, 0, true);
+    }
+  }
+
+  /// The request has ended, and the listener has read all of it.
+  void inputEnded() {
+    listener.onEndOfData();
+    if (output.isComplete()) {
+      close();
+    }
+  }
+
+  void outputEnded(boolean declineInput) {
+    if (input.hasEnded()) {
+      close();
+    } else if (declineInput) {
+      reset(Http2Error.NO_ERROR);
+    }
+  }
+
+  void becameWritable() {
+    writableEventDue = true;
+    deferEvents();
+  }
+
+  void resetByClient() {
+    resetByClient = true;
+    close();
+  }
+
+  void close() {
+    if (!closed) {
+      closed = true;
+      input.close();
+      output.close();
+      deferEvents();
+      table.remove(this);
+    }
+  }
+
+  private void deferEvents() {
+    if (!eventsDeferred) {
+      eventsDeferred = true;
+      flusher.defer(this);
+    }
+  }
+
+  void reportEvents() {
+    if (closed) {
+      listener.onClosed(); // eventsDeferred stays set, so this is the last event
+      return;
+    }
+    eventsDeferred = false;
+    input.offerUnreadData();
+    if (writableEventDue) {
+      writableEventDue = false;
+      if (isWritable()) {
+        listener.onWritable();
+      }
+    }
+  }
+}

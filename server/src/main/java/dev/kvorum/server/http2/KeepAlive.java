@@ -1,0 +1,36 @@
+package dev.kvorum.server.http2;
+
+import dev.kvorum.server.net.Connections;
+import dev.kvorum.server.net.Patience;
+import io.netty.channel.Channel;
+
+/// Pings a silent client, and closes its connection if it stays silent.
+///
+/// The streams are not reset first. A client that was only paused would take a reset for a cancellation, and would not
+/// resume its watches.
+final class KeepAlive {
+  private final FrameWriter frames;
+  private final Patience beforePing;
+  private final Patience afterPing;
+
+  KeepAlive(Channel channel, FrameWriter frames, Http2Options options) {
+    this.frames = frames;
+    this.afterPing = new Patience(channel.eventLoop(), options.pingTimeoutNanos(), () -> Connections.cut(channel));
+    this.beforePing = new Patience(channel.eventLoop(), options.pingAfterNanos(), this::ping);
+  }
+
+  void onInput() {
+    afterPing.end();
+    beforePing.begin();
+  }
+
+  void stop() {
+    beforePing.stop();
+    afterPing.stop();
+  }
+
+  private void ping() {
+    frames.ping(0, false);
+    afterPing.begin();
+  }
+}

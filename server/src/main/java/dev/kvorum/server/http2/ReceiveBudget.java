@@ -1,0 +1,36 @@
+package dev.kvorum.server.http2;
+
+import dev.kvorum.member.call.MemoryBudget;
+
+/// Accounts for the buffers in which the streams of one connection keep data that they have not read yet.
+///
+/// One stream window is free of charge, so that watch and keep-alive streams survive a full budget.
+final class ReceiveBudget {
+  private final MemoryBudget memory;
+  private final long freeBytes;
+  private long heldBytes;
+
+  ReceiveBudget(Http2Options options) {
+    this.memory = options.memory();
+    this.freeBytes = options.streamWindowBytes();
+  }
+
+  /// @return false if the memory budget has no room
+  boolean tryTake(long bytes) {
+    long due = charge(heldBytes + bytes) - charge(heldBytes);
+    if (due > 0 && !memory.tryTake(due)) {
+      return false;
+    }
+    heldBytes += bytes;
+    return true;
+  }
+
+  void give(long bytes) {
+    memory.give(charge(heldBytes) - charge(heldBytes - bytes));
+    heldBytes -= bytes;
+  }
+
+  private long charge(long bytes) {
+    return Math.max(0, bytes - freeBytes);
+  }
+}

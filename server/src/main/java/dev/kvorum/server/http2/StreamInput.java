@@ -1,0 +1,117 @@
+package dev.kvorum.server.http2;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http2.Http2Error;
+
+/// The receiving half of a stream. It offers data to the listener and keeps what the listener does not read. The
+/// client's window grows only by what the listener has read.
+final class StreamInput {
+  private final Http2Stream stream;
+  private final FrameWriter frames;
+  private final ReceiveBudget budget;
+  private final int windowBytesMax;
+  /// -1 if the request does not state its length.
+  private final long contentLength;
+  private int windowBytes;
+  private long receivedBytes;
+  /// An unpooled heap buffer. Its capacity is charged to [#budget].
+  private ByteBuf unread = Unpooled.EMPTY_BUFFER;
+  private boolean ended;
+  private boolean closed;
+
+  StreamInput(Http2Stream stream, FrameWriter frames, ReceiveBudget budget, int windowBytes, long contentLength) {
+    this.stream = stream;
+    this.frames = frames;
+    this.budget = budget;
+    this.windowBytesMax = windowBytes;
+    this.windowBytes = windowBytes;
+    this.contentLength = contentLength;
+  }
+
+  /// Whether the client has ended its half of the stream.
+  boolean hasEnded() {
+    return ended;
+  }
+
+  boolean hasUnreadData() {
+    return unread != Unpooled.EMPTY_BUFFER;
+  }
+
+  void receive(ByteBuf data, int padding, boolean endOfStream) {
+    int count = data.readableBytes();
+    windowBytes -= count + padding;
+    receivedBytes += count;
+    if (ended) {
+      stream.reset(Http2Error.STREAM_CLOSED);
+    } else if (windowBytes < 0) {
+      stream.reset(Http2Error.FLOW_CONTROL_ERROR);
+    } else if (contentLength >= 0 && (endOfStream ? receivedBytes != contentLength : receivedBytes > contentLength)) {
+      stream.reset(Http2Error.PROTOCOL_ERROR);
+    } else {
+      ended = endOfStream;
+      if (count > 0 && !hasUnreadData()) {
+        stream.listener().onData(data);
+      }
+      if (data.isReadable() && !closed) {
+        keep(data);
+      }
+      afterReading();
+    }
+  }
+
+  void offerUnreadData() {
+    if (hasUnreadData()) {
+      stream.listener().onData(unread);
+      if (!unread.isReadable()) {
+        releaseUnread();
+      }
+      afterReading();
+    }
+  }
+
+  void close() {
+    closed = true;
+    releaseUnread();
+  }
+
+  private void keep(ByteBuf data) {
+    if (unread.writableBytes() < data.readableBytes()) {
+      int capacity = Math.min(windowBytesMax, 2 * unread.readableBytes() + data.readableBytes());
+      if (!budget.tryTake(capacity)) {
+        stream.reset(Http2Error.ENHANCE_YOUR_CALM); // gRPC clients report RESOURCE_EXHAUSTED
+        return;
+      }
+      ByteBuf larger = Unpooled.wrappedBuffer(new byte[capacity]).clear().writeBytes(unread);
+      releaseUnread();
+      unread = larger;
+    }
+    unread.writeBytes(data);
+  }
+
+  private void releaseUnread() {
+    if (hasUnreadData()) {
+      budget.give(unread.capacity());
+      unread = Unpooled.EMPTY_BUFFER;
+    }
+  }
+
+  private void afterReading() {
+    if (closed) {
+      return;
+    }
+    if (!ended) {
+      updateWindow();
+    } else if (!hasUnreadData()) {
+      stream.inputEnded();
+    }
+  }
+
+  private void updateWindow() {
+    int readBytes = windowBytesMax - windowBytes - unread.readableBytes();
+    if (readBytes >= windowBytesMax / 4) {
+      windowBytes += readBytes;
+      frames.windowUpdate(stream.id, readBytes);
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package dev.kvorum.server.http2;
+
+import io.netty.buffer.ByteBuf;
+
+/// Receives the events of one [Http2Stream]. No event is reported from within a method of the stream.
+public interface StreamListener {
+  /// Discards the request.
+  StreamListener NONE =
+      new StreamListener() {
+        @Override
+        public void onData(ByteBuf data) {
+          data.skipBytes(data.readableBytes());
+        }
+
+        @Override
+        public void onEndOfData() {}
+
+        @Override
+        public void onWritable() {}
+
+        @Override
+        public void onClosed() {}
+      };
+
+  /// Offers the next bytes of the request. The listener reads as many as it wants, and does not keep the buffer. The
+  /// rest is offered again after [Http2Stream#resumeReading].
+  void onData(ByteBuf data);
+
+  /// The request is complete, and the listener has read all of it.
+  void onEndOfData();
+
+  /// [Http2Stream#isWritable] has become true again.
+  void onWritable();
+
+  /// The last event, reported exactly once: the stream is complete, was reset, or has lost its connection.
+  void onClosed();
+}

@@ -1,0 +1,176 @@
+package dev.kvorum.server.http2;
+
+import dev.kvorum.api.Encoded;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import org.jspecify.annotations.Nullable;
+
+/// The sending half of a stream. Output goes straight into the connection's batch if the batch and both send windows
+/// have room. Otherwise it waits here for the stream's turns in the [SendScheduler].
+final class StreamOutput {
+  /// A stream with this much waiting data is not writable.
+  private static final int QUEUE_BYTES_MAX = 64 * 1024;
+
+  private final Http2Stream stream;
+  private final Flusher flusher;
+  private final FrameWriter frames;
+  private final SendScheduler scheduler;
+  private long windowBytes;
+  private long sentBytes;
+  private @Nullable HeaderBlock waitingHeaders;
+  /// Null while no data waits.
+  private @Nullable SendQueue queue;
+  private @Nullable HeaderBlock trailers;
+  /// Whether the stream accepts no more output.
+  private boolean ending;
+  private boolean complete;
+  private volatile boolean full;
+
+  StreamOutput(Http2Stream stream, Flusher flusher, int windowBytes) {
+    this.stream = stream;
+    this.flusher = flusher;
+    this.frames = flusher.frames;
+    this.scheduler = flusher.scheduler;
+    this.windowBytes = windowBytes;
+  }
+
+  boolean isWritable() {
+    return !full;
+  }
+
+  /// Whether the frame that ends the stream has been written.
+  boolean isComplete() {
+    return complete;
+  }
+
+  long sentBytes() {
+    return sentBytes;
+  }
+
+  boolean hasWaitingData() {
+    return queue != null;
+  }
+
+  void sendHeaders(HeaderBlock headers) {
+    if (ending) {
+      return;
+    }
+    writeWaitingHeaders(); // of an interim response
+    if (frames.hasRoom()) {
+      frames.headers(stream.id, headers, false);
+    } else {
+      waitingHeaders = headers;
+      awaitTurn();
+    }
+  }
+
+  void sendData(byte[] prefix, Encoded data) {
+    long size = (long) prefix.length + data.size();
+    if (ending || size == 0) {
+      return;
+    }
+    if (queue == null && waitingHeaders == null && size <= nextFrameBytesMax() && frames.hasRoom()) {
+      frames.data(stream.id, prefix, data);
+      consumeWindows((int) size);
+      return;
+    }
+    if (queue == null) {
+      queue = new SendQueue();
+    }
+    queue.add(Encoded.wrap(prefix));
+    queue.add(data);
+    full = queue.sizeBytes() >= QUEUE_BYTES_MAX;
+    awaitTurn();
+  }
+
+  /// Ends the stream after the waiting data.
+  ///
+  /// @param last null to end it with an empty DATA frame
+  void end(@Nullable HeaderBlock last) {
+    if (!ending) {
+      ending = true;
+      trailers = last;
+      if (queue == null) {
+        writeEnd();
+      }
+    }
+  }
+
+  /// @param bytes negative if the client has reduced its initial window
+  /// @return false if the window has grown beyond the protocol's maximum
+  boolean growWindow(long bytes) {
+    windowBytes += bytes;
+    if (queue != null) {
+      awaitTurn();
+    }
+    return windowBytes <= Http2CodecUtil.MAX_INITIAL_WINDOW_SIZE;
+  }
+
+  /// Writes one frame of the waiting data.
+  void takeTurn() {
+    writeWaitingHeaders();
+    SendQueue data = queue;
+    if (data == null || windowBytes <= 0) {
+      return;
+    }
+    int count = (int) Math.min(data.sizeBytes(), nextFrameBytesMax());
+    frames.data(stream.id, data, count);
+    consumeWindows(count);
+    if (full && data.sizeBytes() < QUEUE_BYTES_MAX) {
+      full = false;
+      stream.becameWritable();
+    }
+    if (data.sizeBytes() > 0) {
+      awaitTurn();
+    } else {
+      queue = null;
+      if (ending) {
+        writeEnd();
+      }
+    }
+  }
+
+  /// Discards what waits.
+  void close() {
+    ending = true;
+    full = true;
+    queue = null;
+    waitingHeaders = null;
+    scheduler.remove(this);
+  }
+
+  private long nextFrameBytesMax() {
+    return Math.min(FrameWriter.PAYLOAD_BYTES_MAX, Math.min(windowBytes, scheduler.windowBytes()));
+  }
+
+  private void consumeWindows(int bytes) {
+    windowBytes -= bytes;
+    sentBytes += bytes;
+    scheduler.consumeWindow(bytes);
+  }
+
+  private void awaitTurn() {
+    if (windowBytes > 0 || waitingHeaders != null) {
+      scheduler.add(this);
+      flusher.request();
+    }
+  }
+
+  private void writeWaitingHeaders() {
+    if (waitingHeaders != null) {
+      frames.headers(stream.id, waitingHeaders, false);
+      waitingHeaders = null;
+    }
+  }
+
+  /// Does not wait for room: a rejected request must not stay in memory while its client does not read.
+  private void writeEnd() {
+    writeWaitingHeaders();
+    if (trailers == null) {
+      frames.endOfData(stream.id);
+    } else {
+      frames.headers(stream.id, trailers, true);
+    }
+    complete = true;
+    stream.outputEnded(trailers != null);
+  }
+}

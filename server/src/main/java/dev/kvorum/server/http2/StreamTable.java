@@ -1,0 +1,117 @@
+package dev.kvorum.server.http2;
+
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.util.collection.IntObjectHashMap;
+import io.netty.util.collection.IntObjectMap;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The open streams of a connection, and the values with which a new one starts.
+final class StreamTable {
+  final StreamDeadlines deadlines;
+  final ReceiveBudget receiveBudget;
+  final int receiveWindowBytes;
+
+  private final IntObjectMap<Http2Stream> open = new IntObjectHashMap<>();
+  private final Flusher flusher;
+  private final int openMax;
+  private int sendWindowBytes = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
+  private int lastId;
+  /// Set when no more streams are accepted.
+  private @Nullable Runnable whenEmpty;
+
+  StreamTable(EventExecutor loop, Flusher flusher, Http2Options options) {
+    this.flusher = flusher;
+    this.deadlines = new StreamDeadlines(loop, this::all);
+    this.receiveBudget = new ReceiveBudget(options);
+    this.receiveWindowBytes = options.streamWindowBytes();
+    this.openMax = options.streamsMax();
+  }
+
+  /// The highest ID that the client has used.
+  int lastId() {
+    return lastId;
+  }
+
+  boolean isEmpty() {
+    return open.isEmpty();
+  }
+
+  int sendWindowBytes() {
+    return sendWindowBytes;
+  }
+
+  /// @return null if the stream is closed
+  /// @throws Http2Exception if the client has not opened the stream yet
+  @Nullable Http2Stream get(int id) throws Http2Exception {
+    if (isIdle(id)) {
+      throw Http2Exception.connectionError(Http2Error.PROTOCOL_ERROR, "stream %d has not been opened", id);
+    }
+    return open.get(id);
+  }
+
+  boolean isIdle(int id) {
+    return id > lastId || id % 2 == 0;
+  }
+
+  /// Opens an idle stream.
+  ///
+  /// @return null if the request was refused
+  @Nullable Http2Stream open(int id, HeaderFields headers) throws Http2Exception {
+    if (id % 2 == 0) {
+      throw Http2Exception.connectionError(Http2Error.PROTOCOL_ERROR, "a client cannot open stream %d", id);
+    }
+    lastId = id;
+    if (!headers.isValidRequest()) {
+      flusher.frames.reset(id, Http2Error.PROTOCOL_ERROR);
+      return null;
+    }
+    if (whenEmpty != null || open.size() >= openMax) {
+      flusher.frames.reset(id, Http2Error.REFUSED_STREAM);
+      return null;
+    }
+    Http2Stream stream = new Http2Stream(id, this, flusher, headers.contentLength());
+    open.put(id, stream);
+    return stream;
+  }
+
+  void remove(Http2Stream stream) {
+    open.remove(stream.id);
+    if (whenEmpty != null && open.isEmpty()) {
+      whenEmpty.run();
+    }
+  }
+
+  /// Applies the client's `SETTINGS_INITIAL_WINDOW_SIZE`, also to the open streams.
+  void setSendWindow(int bytes) throws Http2Exception {
+    long change = (long) bytes - sendWindowBytes;
+    sendWindowBytes = bytes;
+    for (Http2Stream stream : open.values()) {
+      if (!stream.output.growWindow(change)) {
+        throw Http2Exception.connectionError(Http2Error.FLOW_CONTROL_ERROR, "a stream's window is too large");
+      }
+    }
+  }
+
+  /// Refuses new streams, and runs `action` when the last open stream has closed.
+  void refuseNew(Runnable action) {
+    whenEmpty = action;
+    if (open.isEmpty()) {
+      action.run();
+    }
+  }
+
+  /// The connection is gone.
+  void closeAll() {
+    whenEmpty = () -> {};
+    deadlines.stop();
+    all().forEach(Http2Stream::close);
+  }
+
+  private List<Http2Stream> all() {
+    return List.copyOf(open.values());
+  }
+}
