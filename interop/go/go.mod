@@ -11,6 +11,7 @@ tool (
 
 require (
 	github.com/gorilla/websocket v1.5.3
+	github.com/summerwind/h2spec v2.2.1+incompatible
 	go.etcd.io/bbolt v1.5.0
 	go.etcd.io/etcd/api/v3 v3.7.4
 	go.etcd.io/etcd/client/v3 v3.7.4
