@@ -18,12 +18,11 @@ import java.util.function.BiConsumer;
 
 /// Starts a node that is a cluster of its own and keeps its files in memory. Its data is lost when it closes.
 public final class InMemoryNode {
-  /// The backend quota. A client that writes more compacts in between.
+  /// The backend quota. The caller must stay below it, for example by compacting: the quota is checked against the last
+  /// commit, and the node fails if quick, large writes take the database beyond [#MAP_BYTES].
   public static final long QUOTA_BYTES = 8 << 20;
 
-  /// The database grows beyond its quota by the writes that are accepted before the next commit.
   private static final long MAP_BYTES = 2 * QUOTA_BYTES;
-
   private static final long BUDGET_BYTES = 32 << 20;
   private static final WalOptions WAL = new WalOptions(1 << 20, 64 << 10, false);
   private static final int OLD_FILES_MAX = 1;

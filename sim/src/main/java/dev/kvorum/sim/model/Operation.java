@@ -1,5 +1,6 @@
 package dev.kvorum.sim.model;
 
+import dev.kvorum.state.request.Compare;
 import dev.kvorum.state.request.Request;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,7 @@ public record Operation(
           "txn if "
               + txn.compares().stream()
                   .map(c -> c.target() + " of " + interval(c.key(), c.rangeEnd()) + " " + c.result() + " "
-                      + (c.target() == dev.kvorum.state.request.Compare.Target.VALUE ? cut(c.value().toUtf8()) : c.number()))
+                      + (c.target() == Compare.Target.VALUE ? cut(c.value().toUtf8()) : c.number()))
                   .toList()
               + " then "
               + txn.success().stream().map(Operation::shown).toList()
