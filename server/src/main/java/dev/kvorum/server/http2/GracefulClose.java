@@ -6,8 +6,8 @@ import io.netty.handler.codec.http2.Http2Error;
 /// Closes a connection without losing a request (RFC 9113 §6.8).
 ///
 /// The first GOAWAY tells the client to open no more streams, and a ping follows it. When the client has answered the
-/// ping, all of its requests have arrived. The second GOAWAY names the last of them, and the connection closes when they
-/// are complete. The caller limits how long this may take.
+/// ping, all of its requests have arrived. The second GOAWAY names the last of them, and the connection closes when
+/// they are complete. The caller limits how long this may take.
 final class GracefulClose {
   private static final long PING_PAYLOAD = 0x676f_6177_6179L;
   private static final String REASON = "graceful_stop";
