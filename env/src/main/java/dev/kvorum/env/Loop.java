@@ -4,9 +4,12 @@ import java.util.concurrent.Executor;
 
 /// The owner of mutable state: runs tasks one at a time, in the order they came.
 ///
-/// In production each loop is one thread; in the simulator one scheduler steps them all. Tasks never block, except on
-/// the disk in loops whose work is the disk. A task that throws is our bug: the loop stops and its `onFailure` (given to
-/// [Loops#loop]) hears of it once.
+/// In production each loop has a thread of its own; in the simulator one scheduler steps them all. While a loop is idle,
+/// a thread that gives it a [ShortTask] may *borrow* the loop and run the turn itself. A loop has one owner at a time,
+/// and each turn sees all writes of the turns before it. Timers and all other tasks run on the loop's own thread.
+///
+/// Tasks never block, except on the disk in loops whose work is the disk. A task that throws is our bug: the loop stops
+/// and its `onFailure` (given to [Loops#loop]) hears of it once.
 public interface Loop extends Executor {
   /// The bounded way in, for work that callers can be told to retry.
   ///
@@ -17,10 +20,26 @@ public interface Loop extends Executor {
   @Override
   void execute(Runnable task);
 
+  /// [#offer] for a lambda that is a [ShortTask].
+  default boolean offerShort(ShortTask task) {
+    return offer(task);
+  }
+
+  /// [#execute] for a lambda that is a [ShortTask].
+  default void executeShort(ShortTask task) {
+    execute(task);
+  }
+
+  /// Like [#execute], but an idle loop need not wake up. The task keeps its place in the order, so it runs at the latest
+  /// before the next task, or when the loop stops.
+  default void executeLazily(Runnable task) {
+    execute(task);
+  }
+
   /// Runs `task` on this loop, `delayNanos` from now at the earliest.
   Cancellable schedule(long delayNanos, Runnable task);
 
-  /// True when the caller runs on this loop.
+  /// True when the caller runs a turn of this loop, on the loop's own thread or as a borrower.
   boolean isCurrent();
 
   /// Guards owned state. @throws InvariantViolation when called from elsewhere

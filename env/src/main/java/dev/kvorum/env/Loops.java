@@ -14,6 +14,11 @@ public interface Loops {
   /// @param onFailure hears, on the loop's own thread, what a task or `afterBatch` threw; the loop has ended by then
   Loop loop(String name, int inboxMax, Runnable afterBatch, Consumer<Throwable> onFailure);
 
+  /// The same, with loops that are never borrowed.
+  default Loops withoutBorrowing() {
+    return this;
+  }
+
   /// A bounded pool for long reads that own nothing (large ranges, watch catch-up, hashing). Order is not kept.
   Executor workers();
 }

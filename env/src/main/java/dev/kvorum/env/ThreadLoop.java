@@ -5,37 +5,51 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// One thread that runs tasks from an inbox and timers from a heap.
 ///
 /// A turn takes what was waiting when it began (so that a steady stream of tasks cannot starve `afterBatch`), then the
 /// timers that are due, then `afterBatch`, and sleeps only when nothing came meanwhile. Whoever adds a task wakes the
 /// thread only if it sleeps: under load nobody pays for a wake-up.
+///
+/// A turn belongs to the thread that has set `owner`: the loop's own thread, or a [Borrower]. No task is left behind,
+/// because each side writes first and reads second. A sender adds its task and then reads `asleep`. The loop's thread
+/// sets `asleep` and then reads the inbox. A borrower clears `owner` and then reads the inbox and `wanted`.
 final class ThreadLoop implements Loop, Runnable {
   private final ConcurrentLinkedQueue<Runnable> inbox = new ConcurrentLinkedQueue<>();
   private final AtomicInteger waiting = new AtomicInteger();
+  private final AtomicReference<@Nullable Thread> owner = new AtomicReference<>();
+  /// Confined to the loop's own thread.
   private final PriorityQueue<Timer> timers = new PriorityQueue<>();
   private final CountDownLatch ended = new CountDownLatch(1);
   private final int inboxMax;
+  private final boolean borrowable;
   private final Runnable afterBatch;
   private final Consumer<Throwable> onFailure;
   private volatile Thread thread;
   private volatile boolean asleep;
+  /// The loop's own thread has work and waits for a borrower to finish. No other borrower may begin.
+  private volatile boolean wanted;
   private volatile boolean stopping;
+  /// What a borrowed turn threw. Guarded by `owner`.
+  private @Nullable Throwable borrowedFailure;
   private long timersMade;
 
   @SuppressWarnings("NullAway") // the thread is set by start, before any task can be seen
-  ThreadLoop(int inboxMax, Runnable afterBatch, Consumer<Throwable> onFailure) {
+  ThreadLoop(int inboxMax, boolean borrowable, Runnable afterBatch, Consumer<Throwable> onFailure) {
     this.inboxMax = inboxMax;
+    this.borrowable = borrowable;
     this.afterBatch = afterBatch;
     this.onFailure = onFailure;
   }
 
-  void start(Thread owner) {
-    thread = owner;
-    owner.start();
+  void start(Thread own) {
+    thread = own;
+    own.start();
   }
 
   @Override
@@ -54,13 +68,30 @@ final class ThreadLoop implements Loop, Runnable {
     }
   }
 
-  private void add(Runnable task) {
-    waiting.incrementAndGet();
-    inbox.add(task);
-    wake();
+  @Override
+  public void executeLazily(Runnable task) {
+    if (!stopping || isCurrent()) {
+      waiting.incrementAndGet();
+      inbox.add(task);
+    }
   }
 
-  private void wake() {
+  private void add(Runnable task) {
+    int backlog = waiting.incrementAndGet();
+    inbox.add(task);
+    if (!asleep) {
+      return;
+    }
+    boolean isShort = borrowable && task instanceof ShortTask && backlog <= ShortTask.PER_TURN_MAX;
+    Borrower borrower = isShort ? Borrower.current() : null;
+    if (borrower == null) {
+      wake();
+    } else {
+      borrower.add(this);
+    }
+  }
+
+  void wake() {
     if (asleep) {
       asleep = false; // the next one to come need not wake it again; losing this race costs one unpark
       LockSupport.unpark(thread);
@@ -70,7 +101,7 @@ final class ThreadLoop implements Loop, Runnable {
   @Override
   public Cancellable schedule(long delayNanos, Runnable task) {
     Timer timer = new Timer(System.nanoTime() + delayNanos, task);
-    if (isCurrent()) {
+    if (Thread.currentThread() == thread) {
       enter(timer);
     } else {
       execute(() -> enter(timer));
@@ -85,7 +116,7 @@ final class ThreadLoop implements Loop, Runnable {
 
   @Override
   public boolean isCurrent() {
-    return Thread.currentThread() == thread;
+    return Thread.currentThread() == owner.get();
   }
 
   @Override
@@ -107,20 +138,59 @@ final class ThreadLoop implements Loop, Runnable {
 
   @Override
   public void run() {
+    Borrower borrower = Borrower.register(turns -> {}); // the turns are run below
     try {
-      sleepUntilWork(); // whoever made this loop may still be making the rest of its owner
-      while (!(stopping && inbox.isEmpty())) {
+      acquire(); // not before there is work: whoever made this loop may still be making the rest of its owner
+      while (borrowedFailure == null && !(stopping && inbox.isEmpty())) {
         runWaiting();
         runDueTimers();
         afterBatch.run();
-        sleepUntilWork();
+        owner.set(null);
+        borrower.runTurns();
+        acquire();
+      }
+      if (borrowedFailure != null) {
+        throw borrowedFailure;
       }
     } catch (Throwable failure) {
       stopping = true;
       onFailure.accept(failure);
     } finally {
-      stopping = true;
+      stopping = true; // and this thread stays the owner, so nobody borrows an ended loop
+      borrower.wakePending();
       ended.countDown();
+    }
+  }
+
+  /// Runs the short tasks at the head of the inbox on the calling thread, unless another thread will run them.
+  void runBorrowed(Borrower borrower) {
+    if (inbox.isEmpty() || !asleep || wanted || !owner.compareAndSet(null, Thread.currentThread())) {
+      return;
+    }
+    int ran = 0;
+    try {
+      while (ran < ShortTask.PER_TURN_MAX && !stopping && inbox.peek() instanceof ShortTask task && task.isShort()) {
+        inbox.remove();
+        waiting.decrementAndGet();
+        ran++;
+        task.run();
+      }
+      if (ran > 0) {
+        afterBatch.run();
+      }
+    } catch (Throwable failure) {
+      borrowedFailure = failure;
+      stopping = true;
+    }
+    owner.set(null);
+    if (wanted || stopping) {
+      wake();
+    } else if (!inbox.isEmpty()) {
+      if (ran == 0 || ran == ShortTask.PER_TURN_MAX) {
+        wake();
+      } else {
+        borrower.add(this);
+      }
     }
   }
 
@@ -146,23 +216,26 @@ final class ThreadLoop implements Loop, Runnable {
     }
   }
 
-  private void sleepUntilWork() {
-    asleep = true;
-    try {
-      if (!inbox.isEmpty() || stopping) {
-        return;
-      }
+  /// Sleeps until there is work and no borrower owns the loop, and then takes the loop.
+  private void acquire() {
+    while (true) {
+      asleep = true;
       Timer timer = timers.peek();
-      if (timer == null) {
+      long nanos = timer == null ? Long.MAX_VALUE : timer.dueNanos - System.nanoTime();
+      if (nanos <= 0 || !inbox.isEmpty() || stopping) {
+        wanted = true;
+        if (owner.compareAndSet(null, thread)) {
+          asleep = false;
+          wanted = false;
+          return;
+        }
+        LockSupport.park(this);
+        wanted = false;
+      } else if (timer == null) {
         LockSupport.park(this);
       } else {
-        long nanos = timer.dueNanos - System.nanoTime();
-        if (nanos > 0) {
-          LockSupport.parkNanos(this, nanos);
-        }
+        LockSupport.parkNanos(this, nanos);
       }
-    } finally {
-      asleep = false;
     }
   }
 

@@ -11,11 +11,21 @@ import java.util.function.Consumer;
 public final class ThreadLoops implements Loops {
   private static final int WORKER_BACKLOG_MAX = 65_536;
 
-  private final ThreadPoolExecutor workers;
+  private final Executor workers;
+  private final boolean borrowable;
 
   public ThreadLoops(int workerCount) {
+    this(pool(workerCount), true);
+  }
+
+  private ThreadLoops(Executor workers, boolean borrowable) {
+    this.workers = workers;
+    this.borrowable = borrowable;
+  }
+
+  private static Executor pool(int workerCount) {
     AtomicInteger next = new AtomicInteger();
-    workers =
+    ThreadPoolExecutor workers =
         new ThreadPoolExecutor(
             workerCount,
             workerCount,
@@ -24,13 +34,19 @@ public final class ThreadLoops implements Loops {
             new LinkedBlockingQueue<>(WORKER_BACKLOG_MAX),
             task -> daemon(task, "worker-" + next.getAndIncrement()));
     workers.allowCoreThreadTimeOut(true);
+    return workers;
   }
 
   @Override
   public Loop loop(String name, int inboxMax, Runnable afterBatch, Consumer<Throwable> onFailure) {
-    ThreadLoop loop = new ThreadLoop(inboxMax, afterBatch, onFailure);
+    ThreadLoop loop = new ThreadLoop(inboxMax, borrowable, afterBatch, onFailure);
     loop.start(daemon(loop, name));
     return loop;
+  }
+
+  @Override
+  public Loops withoutBorrowing() {
+    return new ThreadLoops(workers, false);
   }
 
   @Override

@@ -46,7 +46,8 @@ class SlowApplyTest {
       live.grant(LEASE, 3_600);
       live.put("leased", "v", LEASE);
       try (Hold hold = new Hold()) {
-        member.kv().put(Request.Put.of(Bytes.utf8("k"), Bytes.EMPTY), Caller.LOCAL, hold);
+        // A range of keys is applied on the apply loop's own thread, so no other loop is held with it.
+        member.kv().deleteRange(Request.DeleteRange.of(Bytes.utf8("x"), Bytes.utf8("y")), Caller.LOCAL, hold);
         hold.begun.get(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS);
         for (int i = 0; i <= LAG_MAX; i++) {
           var _ = live.putSoon("k", "v");

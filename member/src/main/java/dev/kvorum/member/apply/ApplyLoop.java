@@ -148,6 +148,11 @@ public final class ApplyLoop {
     return loop;
   }
 
+  /// This loop, for tasks that keep the rules of a [dev.kvorum.env.ShortTask].
+  public Executor shortTasks() {
+    return task -> loop.executeShort(task::run);
+  }
+
   public StateMachine machine() {
     loop.assertCurrent();
     return machine;
@@ -169,7 +174,7 @@ public final class ApplyLoop {
       home.execute(then);
       return;
     }
-    loop.execute(
+    loop.executeShort(
         () -> {
           if (appliedIndex >= wanted) {
             home.execute(then);
@@ -181,14 +186,15 @@ public final class ApplyLoop {
 
   /// Entries that raft says are committed. From the raft loop.
   public void apply(Message.StorageApply message, Source from) {
-    loop.execute(
+    Runnable task =
         () -> {
           if (installing == null) {
             applyNow(message, from);
           } else {
             installing.add(() -> applyNow(message, from));
           }
-        });
+        };
+    loop.execute(ShortApply.isSmall(message.entries()) ? new ShortApply(message.entries(), machine, task) : task);
   }
 
   private void applyNow(Message.StorageApply message, Source from) {

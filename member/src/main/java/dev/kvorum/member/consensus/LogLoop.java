@@ -7,6 +7,7 @@ import dev.kvorum.member.apply.DiskFailure;
 import dev.kvorum.member.apply.Halt;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.Meters;
+import dev.kvorum.raft.HardState;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.Snapshot;
 import dev.kvorum.wal.SnapStore;
@@ -89,6 +90,22 @@ public final class LogLoop {
             throw new DiskFailure("append to the log", e);
           }
           unsynced.add(message);
+        });
+  }
+
+  /// Records a hard state of which only the commit index is new. It is written before whatever the log is given next,
+  /// and becomes durable with the next sync. Nobody is told.
+  void appendCommitIndex(HardState state) {
+    if (state.isEmpty()) {
+      return;
+    }
+    loop.executeLazily(
+        () -> {
+          try {
+            wal.append(state, List.of());
+          } catch (IOException e) {
+            throw new DiskFailure("append to the log", e);
+          }
         });
   }
 

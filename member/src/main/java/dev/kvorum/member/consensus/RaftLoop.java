@@ -43,6 +43,8 @@ import java.util.stream.Stream;
 /// A turn drains all waiting proposals and messages, then makes Ready after Ready: batches form by themselves under
 /// load, and a lone request never waits. Storage is asynchronous (Raft thesis §10.2.1): appends go to [LogLoop],
 /// committed entries to [ApplyLoop], and what they answer comes back through the inbox.
+///
+/// Raft works in memory only, so the tasks of a request are short tasks, which the thread that brings them may run.
 public final class RaftLoop implements ApplyLoop.Source {
   /// Messages of others that may wait for a turn.
   private static final int RECEIVED_MAX = 8_192;
@@ -79,6 +81,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final Vacancy vacancy;
   private final LeaderAbsence leaderAbsence;
   private final LeadershipLog leadershipLog;
+  private final RepeatedAcks repeatedAcks = new RepeatedAcks();
   private final Loop loop;
   private final Consumer<List<Message.StorageAppend>> whenDurable;
   private final Queue<Long> appending = new ArrayDeque<>(); // since when, for each append that is not durable yet
@@ -132,7 +135,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     this.leadershipLog = new LeadershipLog(node.id());
     this.timeoutCause = new TimeoutCause(config, node, links);
     this.heartbeats = new Heartbeats(world.clock(), config.raft().tickNanos(), around.meters()::heartbeatLate);
-    this.whenDurable = done -> loop().execute(() -> persisted(done));
+    this.whenDurable = done -> loop().executeShort(() -> persisted(done));
     this.fence =
         new ConfChangeFence(
             log.entries(
@@ -216,7 +219,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   /// @param id what its waiter is parked under; refused from here if the entry is not taken
   /// @param leadership [#ANY_TERM], or the term in which this member leads and decided on it: no later leader is told
   void propose(Bytes data, long id, long leadership) {
-    boolean taken = loop.offer(() -> gather(new ProposedEntry(data, id, leadership)));
+    boolean taken = loop.offerShort(() -> gather(new ProposedEntry(data, id, leadership)));
     if (!taken) {
       refuse(id, refusal());
     }
@@ -255,7 +258,7 @@ public final class RaftLoop implements ApplyLoop.Source {
 
   @Override
   public void applied(List<Message> responses) {
-    loop.execute(() -> stepOwn(responses));
+    loop.executeShort(() -> responses.forEach(node::step));
   }
 
   /// Drops log entries up to `index` from memory: who needs them is sent the state instead, which has come to `applied`.
@@ -281,9 +284,9 @@ public final class RaftLoop implements ApplyLoop.Source {
       return; // despite its name, etcd's failpoint drops every message that a stream brings
     }
     if (message instanceof Message.Propose) {
-      loop.offer(() -> node.step(message));
+      loop.offerShort(() -> node.step(message));
     } else if (received.incrementAndGet() <= RECEIVED_MAX) {
-      loop.execute(
+      loop.executeShort(
           () -> {
             received.decrementAndGet();
             if (message instanceof Message.VoteRequest request) {
@@ -403,19 +406,20 @@ public final class RaftLoop implements ApplyLoop.Source {
       if (!append.entries().isEmpty()) {
         log.append(append.entries());
       }
-      if (!append.hardState().isEmpty()) {
-        log.setHardState(append.hardState());
-      }
-      stepOwn(append.responses());
+      respond(append);
     }
     readIndex.logAdvanced();
   }
 
-  private void stepOwn(List<Message> responses) {
-    for (Message response : responses) {
+  /// All that `append` and the appends before it need on disk is durable.
+  private void respond(Message.StorageAppend append) {
+    if (!append.hardState().isEmpty()) {
+      log.setHardState(append.hardState());
+    }
+    for (Message response : append.responses()) {
       if (response.to() == node.id()) {
         node.step(response);
-      } else {
+      } else if (!repeatedAcks.isNeedless(response, append)) {
         send(response);
       }
     }
@@ -565,7 +569,7 @@ public final class RaftLoop implements ApplyLoop.Source {
       switch (message) {
         case Message.Vote vote -> candidacy.add(vote);
         case Message.StorageAppend append -> {
-          save(append.before(candidacy), decides);
+          save(append.before(candidacy), ready.mustSync(), decides);
           candidacy = new ArrayList<>();
         }
         default -> fence.pass(message);
@@ -574,8 +578,17 @@ public final class RaftLoop implements ApplyLoop.Source {
     Invariant.check(candidacy.isEmpty(), "votes asked for in a term that goes to no log");
   }
 
+  /// A new commit index alone needs no sync. If no earlier append is under way either, the responses go out at once, and
+  /// the log loop is not woken.
+  ///
+  /// @param mustSync whether it has entries, a new term or a new vote
   /// @param decides whether it says that a change of members is committed
-  private void save(Message.StorageAppend append, boolean decides) {
+  private void save(Message.StorageAppend append, boolean mustSync, boolean decides) {
+    if (!mustSync && !decides && append.snapshot().isEmpty() && !isAppending()) {
+      logLoop.appendCommitIndex(append.hardState());
+      respond(append);
+      return;
+    }
     appending.add(world.clock().nanos());
     tell(append);
     if (decides) {

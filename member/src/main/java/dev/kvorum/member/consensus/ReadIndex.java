@@ -105,7 +105,7 @@ public final class ReadIndex {
   }
 
   private void gather(Reader reader, boolean isProbe) {
-    if (!raftLoop.loop().offer(() -> enqueue(reader, isProbe))) {
+    if (!raftLoop.loop().offerShort(() -> enqueue(reader, isProbe))) {
       reader.refuse.accept(raftLoop.refusal());
     }
   }

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -134,17 +135,22 @@ public final class LeaseKeeper {
     expiry.promote(now(), config.raft().electionNanos());
     List<Early> asked = List.copyOf(early);
     early.clear();
-    asked.forEach(one -> confirm(one.then(), one.refuse()));
+    asked.forEach(one -> confirm(applyLoop.loop(), one.then(), one.refuse()));
   }
 
   /// Runs `then` while this member is the one who knows: now, or once it has begun to lead and applied all before its
   /// term, and in either case once that is [#confirm]ed. A client that comes in between must not hear that its lease is
   /// gone.
   void whenPrimary(Runnable then, Consumer<EtcdException> refuse) {
+    whenPrimary(applyLoop.loop(), then, refuse);
+  }
+
+  /// @param home the apply loop, or [ApplyLoop#shortTasks] if `then` is short
+  private void whenPrimary(Executor home, Runnable then, Consumer<EtcdException> refuse) {
     if (retired) {
       refuse.accept(EtcdException.of(EtcdError.NO_LEADER));
     } else if (expiry.isPrimary()) {
-      confirm(then, refuse);
+      confirm(home, then, refuse);
     } else {
       early.add(new Early(then, refuse, world.clock().nanos() + config.requestTimeoutNanos()));
     }
@@ -152,9 +158,9 @@ public final class LeaseKeeper {
 
   /// Runs `then` if this member leads still, after a round to the others in which it would hear of its end, and with all
   /// applied that was committed when it was asked.
-  private void confirm(Runnable then, Consumer<EtcdException> refuse) {
+  private void confirm(Executor home, Runnable then, Consumer<EtcdException> refuse) {
     readIndex.await(
-        applyLoop.loop(),
+        home,
         () -> {
           if (expiry.isPrimary()) {
             renewable();
@@ -198,7 +204,7 @@ public final class LeaseKeeper {
 
   /// Renews on the leader. A lease that has expired but is not revoked yet answers as gone once it is.
   void renew(long id, Reply<Long> ttlSeconds) {
-    whenPrimary(() -> renewNow(id, ttlSeconds), ttlSeconds::refuse);
+    whenPrimary(applyLoop.shortTasks(), () -> renewNow(id, ttlSeconds), ttlSeconds::refuse);
   }
 
   private void renewNow(long id, Reply<Long> ttlSeconds) {
@@ -245,7 +251,7 @@ public final class LeaseKeeper {
       return;
     }
     // what was committed by now is applied then: a lease granted anew under the same id is not taken for the old one
-    confirm(this::revokeExpired, why -> {});
+    confirm(applyLoop.loop(), this::revokeExpired, why -> {});
     List<Request.LeaseCheckpoint.Remaining> due =
         expiry.dueCheckpoints(now(), LeaseExpiry.CHECKPOINTS_PER_REQUEST_MAX);
     if (!due.isEmpty()) {

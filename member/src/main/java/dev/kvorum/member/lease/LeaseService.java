@@ -37,6 +37,7 @@ import dev.kvorum.state.lease.Leases;
 import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -104,23 +105,23 @@ public final class LeaseService {
 
   public void keepAlive(LeaseKeepAliveRequest request, Caller caller, Reply<Encoded> reply) {
     long id = request.getID();
-    applyLoop
-        .loop()
-        .execute(
-            () -> {
-              ResponseHeader before = headers.at(applyLoop.machine().keys().currentRevision());
-              if (refused(judge(caller).writingKeysOf(id), reply)) {
-                return;
-              }
-              askLeader(
-                  here -> keeper.renew(id, here),
-                  (peer, there) -> peer.renewLease(caller, id, there),
-                  answering(
-                      reply,
-                      ttlSeconds ->
-                          LeaseKeepAliveResponse.newBuilder().setHeader(before).setID(id).setTTL(ttlSeconds).build(),
-                      0L));
-            });
+    // With authentication, a renewal checks the permission for every key of the lease.
+    Executor home = state.rights().isEnabled() ? applyLoop.loop() : applyLoop.shortTasks();
+    home.execute(
+        () -> {
+          ResponseHeader before = headers.at(applyLoop.machine().keys().currentRevision());
+          if (refused(judge(caller).writingKeysOf(id), reply)) {
+            return;
+          }
+          askLeader(
+              here -> keeper.renew(id, here),
+              (peer, there) -> peer.renewLease(caller, id, there),
+              answering(
+                  reply,
+                  ttlSeconds ->
+                      LeaseKeepAliveResponse.newBuilder().setHeader(before).setID(id).setTTL(ttlSeconds).build(),
+                  0L));
+        });
   }
 
   public void timeToLive(LeaseTimeToLiveRequest request, Caller caller, Reply<Encoded> reply) {
@@ -215,6 +216,7 @@ public final class LeaseService {
   public void renewForPeer(long id, Reply<Long> reply) {
     world.failpoints().reach(Failpoint.BEFORE_SERVE_HTTP_LEASE_RENEW);
     onceApplied(
+        applyLoop.shortTasks(),
         () ->
             keeper.renew(
                 id,
@@ -239,16 +241,16 @@ public final class LeaseService {
   /// Another member asks after a lease. Any thread.
   public void timeToLiveForPeer(long id, boolean keys, Reply<PeerApi.LeaseTimes> reply) {
     world.failpoints().reach(Failpoint.BEFORE_LOOKUP_WHEN_FORWARD_LEASE_TIME_TO_LIVE);
-    onceApplied(() -> timeToLiveHere(id, keys, memory::hasRoomForAnswer, reply), reply);
+    onceApplied(applyLoop.loop(), () -> timeToLiveHere(id, keys, memory::hasRoomForAnswer, reply), reply);
   }
 
   /// Who does not lead must not answer; who leads answers once all that is committed is applied.
-  private void onceApplied(Runnable then, Reply<?> reply) {
+  private void onceApplied(Executor home, Runnable then, Reply<?> reply) {
     if (!raftLoop.status().leader()) {
       reply.refuse(EtcdException.of(EtcdError.NOT_LEADER));
       return;
     }
-    applyLoop.whenApplied(raftLoop.status().committed(), applyLoop.loop(), then, reply::refuse);
+    applyLoop.whenApplied(raftLoop.status().committed(), home, then, reply::refuse);
   }
 
   /// @param room says whether an answer of so many bytes may be made

@@ -1,8 +1,14 @@
 package dev.kvorum.server.net;
 
+import dev.kvorum.env.Borrower;
+import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 
 /// The threads that carry connections, accepted and dialled, however many listeners there are. They keep no process
 /// alive.
@@ -14,5 +20,22 @@ public final class EventLoops extends MultiThreadIoEventLoopGroup {
   /// @param name of its threads, with a number behind it
   public EventLoops(String name, int threads) {
     super(threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
+  }
+
+  /// Each thread may borrow a member's idle loops. Netty runs the borrowed turns after it has read from all ready
+  /// connections, so their requests form one batch.
+  @Override
+  protected IoEventLoop newChild(Executor threads, IoHandlerFactory handlers, Object... arguments) {
+    AtomicReference<IoEventLoop> loop = new AtomicReference<>();
+    Executor borrowing =
+        body ->
+            threads.execute(
+                () -> {
+                  Borrower.register(Objects.requireNonNull(loop.get()));
+                  body.run();
+                });
+    IoEventLoop child = super.newChild(borrowing, handlers, arguments);
+    loop.set(child);
+    return child;
   }
 }

@@ -1,5 +1,6 @@
 package dev.kvorum.server.net;
 
+import dev.kvorum.env.Borrower;
 import dev.kvorum.env.Cancellable;
 import dev.kvorum.node.call.CallLoop;
 import io.netty.util.concurrent.EventExecutor;
@@ -13,9 +14,10 @@ public record NettyCallLoop(EventExecutor loop) implements CallLoop {
     loop.execute(task);
   }
 
+  /// False while the thread has borrowed a member's loop: the work of a call must not run inside that loop's turn.
   @Override
   public boolean isCurrent() {
-    return loop.inEventLoop();
+    return loop.inEventLoop() && !Borrower.isBorrowing();
   }
 
   @Override

@@ -176,6 +176,7 @@ public final class Node {
     process.loops().durations(clock::simulated);
     process.loops().onFailure(this::taskFailed);
     process.loops().rejectPerMille(cluster.isHealing() ? 0 : cluster.scenario().rejectPerMille());
+    process.loops().borrowPercent(Math.min(100, 50 * random.nextInt(4))); // never, sometimes, or always (twice)
     LatentDisk view = new LatentDisk(disk, process, random.split(), cluster.scenario().speed());
     latent = view;
     SimLinks net = cluster.network().links(process, clock);

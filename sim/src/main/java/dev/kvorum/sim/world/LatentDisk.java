@@ -2,6 +2,7 @@ package dev.kvorum.sim.world;
 
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
+import dev.kvorum.env.InvariantViolation;
 import dev.kvorum.env.sim.PowerLoss;
 import dev.kvorum.env.sim.SimDisk;
 import java.io.IOException;
@@ -107,6 +108,7 @@ public final class LatentDisk implements Disk {
     if (!host.isCurrent()) {
       return work.run(); // a judge looks at what a dead member left
     }
+    checkNotBorrowing();
     long takes = nanos / 2 + random.nextLong(nanos + 1) + bytes / 2;
     if (isWriteAhead(deed)) {
       scheduler.spend(takes);
@@ -121,6 +123,14 @@ public final class LatentDisk implements Disk {
     T done = guarded(work);
     witness.did(deed);
     return done;
+  }
+
+  /// A borrower may be a network thread, which must never wait for the disk.
+  private void checkNotBorrowing() {
+    Strand current = scheduler.current();
+    if (current != null && current.borrowed != null) {
+      throw new InvariantViolation(current.name + " uses the disk in a borrowed turn of " + current.borrowed);
+    }
   }
 
   /// The log waits out a worker that zeroes blocks ahead of it, spinning: nobody else would get to run.
@@ -143,6 +153,7 @@ public final class LatentDisk implements Disk {
 
   private <T> T reading(Work<T> work) throws IOException {
     if (host.isCurrent()) {
+      checkNotBorrowing();
       scheduler.spend(500);
       if (random.nextInt(16) == 0) {
         scheduler.sleep(random.nextLong(20_000));

@@ -115,6 +115,16 @@ public final class SimHost {
     return Math.max(pausedUntilNanos, strand.heldUntilNanos);
   }
 
+  /// The loop whose own strand runs now; null if there is none.
+  @Nullable SimLoop runningLoop() {
+    for (SimLoop loop : all) {
+      if (loop.isOwnStrand()) {
+        return loop;
+      }
+    }
+    return null;
+  }
+
   void add(SimLoop loop) {
     all.add(loop);
   }

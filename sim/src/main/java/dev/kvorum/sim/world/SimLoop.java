@@ -3,6 +3,7 @@ package dev.kvorum.sim.world;
 import dev.kvorum.env.Cancellable;
 import dev.kvorum.env.Invariant;
 import dev.kvorum.env.Loop;
+import dev.kvorum.env.ShortTask;
 import java.util.ArrayDeque;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A turn takes what waits (sometimes only some of it), the timers that are due, then `afterBatch`. Each task uses a
 /// little time, and between any two of them, as at any operation of the disk, others may run.
+///
+/// An idle loop may be borrowed for its [ShortTask]s, as often as [SimLoops#borrowPercent] says. The borrower is the
+/// loop that has queued the task, after its own turn, or else the network thread of the process.
 public final class SimLoop implements Loop {
   private final SimHost host;
   private final Scheduler scheduler;
@@ -23,7 +27,12 @@ public final class SimLoop implements Loop {
   private final Consumer<Throwable> onFailure;
   private final ArrayDeque<Runnable> inbox = new ArrayDeque<>();
   private final PriorityQueue<Timer> timers = new PriorityQueue<>();
+  /// The loops whose short tasks this loop's strand runs after its own turn.
+  private final ArrayDeque<SimLoop> toBorrow = new ArrayDeque<>();
   private final Strand strand;
+  /// The strand that runs a turn of this loop.
+  private @Nullable Strand owner;
+  private @Nullable Throwable borrowedFailure;
   private @Nullable Cancellable wakeUp;
   private long wakeUpAtNanos;
   private long timersMade;
@@ -76,10 +85,15 @@ public final class SimLoop implements Loop {
 
   private void live() {
     try {
-      rest(); // whoever made this loop may still be making the rest of its owner
-      while (!(stopping && inbox.isEmpty())) {
+      acquire(); // whoever made this loop may still be making the rest of its owner
+      while (borrowedFailure == null && !(stopping && inbox.isEmpty())) {
         turn();
-        rest();
+        owner = null;
+        borrowOthers();
+        acquire();
+      }
+      if (borrowedFailure != null) {
+        throw borrowedFailure;
       }
     } catch (Throwable failure) {
       stopping = true;
@@ -87,6 +101,7 @@ public final class SimLoop implements Loop {
       onFailure.accept(failure);
     }
     stopping = true;
+    toBorrow.forEach(SimLoop::wake);
     ended = true;
   }
 
@@ -116,9 +131,55 @@ public final class SimLoop implements Loop {
     task.run();
   }
 
+  private void borrowOthers() {
+    for (int turns = 1 + random.nextInt(8); !toBorrow.isEmpty(); turns--) {
+      SimLoop other = toBorrow.remove();
+      if (turns > 0) {
+        other.runBorrowed(strand);
+      }
+      if (!other.inbox.isEmpty() || other.stopping) {
+        other.wake();
+      }
+    }
+  }
+
+  /// A starved loop is not borrowed: the scenario wants its tasks to wait.
+  private void runBorrowed(Strand borrower) {
+    if (!idle || owner != null || strand.heldUntilNanos > scheduler.now()) {
+      return;
+    }
+    owner = borrower;
+    borrower.borrowed = name;
+    try {
+      int tasksMax = random.nextInt(8) == 0 ? 1 + random.nextInt(4) : ShortTask.PER_TURN_MAX;
+      int ran = 0;
+      for (; ran < tasksMax && !stopping && inbox.peek() instanceof ShortTask task && task.isShort(); ran++) {
+        work(inbox.remove());
+      }
+      if (ran > 0) {
+        afterBatch.run();
+        scheduler.trace().event(scheduler.now(), borrower.name, "has borrowed " + name, ran, 0);
+      }
+    } catch (Throwable failure) {
+      borrowedFailure = failure;
+      stopping = true;
+    }
+    borrower.borrowed = null;
+    owner = null;
+  }
+
+  /// Waits for work, and then for the end of a borrowed turn.
+  private void acquire() {
+    rest();
+    while (owner != null) {
+      scheduler.sleep(scheduler.jitter());
+    }
+    owner = strand;
+  }
+
   /// Until there is work.
   private void rest() {
-    while (inbox.isEmpty() && !stopping) {
+    while (inbox.isEmpty() && toBorrow.isEmpty() && !stopping) {
       Timer timer = timers.peek();
       if (timer != null) {
         if (timer.dueNanos <= scheduler.now()) {
@@ -172,15 +233,33 @@ public final class SimLoop implements Loop {
     }
   }
 
+  @Override
+  public void executeLazily(Runnable task) {
+    if (!stopping || isCurrent()) {
+      inbox.add(task);
+    }
+  }
+
   private void add(Runnable task) {
     inbox.add(task);
-    wake();
+    SimLoop borrower = idle && task instanceof ShortTask ? host.loops().borrower() : null;
+    if (borrower == null) {
+      wake();
+    } else if (!borrower.toBorrow.contains(this)) {
+      borrower.toBorrow.add(this);
+      borrower.wake();
+    }
+  }
+
+  /// Whether the running strand is this loop's own, and will go on to borrow other loops.
+  boolean isOwnStrand() {
+    return scheduler.current() == strand && !ended;
   }
 
   @Override
   public Cancellable schedule(long delayNanos, Runnable task) {
     Timer timer = new Timer(scheduler.now() + host.loops().simulated(delayNanos), timersMade++, task);
-    if (isCurrent()) {
+    if (scheduler.current() == strand) {
       timers.add(timer);
     } else {
       execute(() -> timers.add(timer));
@@ -190,7 +269,7 @@ public final class SimLoop implements Loop {
 
   @Override
   public boolean isCurrent() {
-    return scheduler.current() == strand;
+    return owner != null && scheduler.current() == owner;
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// The loops of one process. Its workers take tasks in an order of the seed's, and sometimes none.
 public final class SimLoops implements Loops {
@@ -17,6 +18,8 @@ public final class SimLoops implements Loops {
   private LongUnaryOperator durations = LongUnaryOperator.identity();
   private Consumer<RuntimeException> onFailure = failure -> {};
   private int rejectPerMille;
+  private int borrowPercent;
+  private @Nullable SimLoop network;
   private int working;
 
   SimLoops(SimHost host) {
@@ -31,6 +34,24 @@ public final class SimLoops implements Loops {
   /// How often, of a thousand, the workers have too much to do.
   public void rejectPerMille(int perMille) {
     rejectPerMille = perMille;
+  }
+
+  /// How many of a hundred short tasks for an idle loop are left to a borrower.
+  public void borrowPercent(int percent) {
+    borrowPercent = percent;
+    if (percent > 0 && network == null) {
+      network = new SimLoop(host, "network", 0, () -> {}, failure -> onFailure.accept(new RuntimeException(failure)));
+    }
+  }
+
+  /// The loop whose strand will run a short task that is queued now; null if the task's own loop is to be woken.
+  /// Clients and messages reach a process through its network thread.
+  @Nullable SimLoop borrower() {
+    if (borrowPercent == 0 || host.random().nextInt(100) >= borrowPercent) {
+      return null;
+    }
+    SimLoop running = host.runningLoop();
+    return running == null ? network : running;
   }
 
   /// Who hears of a worker's task that fails.

@@ -9,6 +9,8 @@ public final class Strand {
   final Coroutine coroutine;
   /// It does not run before this time.
   long heldUntilNanos;
+  /// The name of the loop whose turn this strand runs as a borrower; null otherwise.
+  @Nullable String borrowed;
 
   Strand(@Nullable SimHost host, String name, Runnable body) {
     this.host = host;
