@@ -3,6 +3,7 @@ package dev.kvorum.daemon;
 import dev.kvorum.api.net.NameCache;
 import dev.kvorum.daemon.log.LogMarkers;
 import dev.kvorum.daemon.log.Logs;
+import dev.kvorum.daemon.warmup.WarmUp;
 import dev.kvorum.env.NativeText;
 import dev.kvorum.node.BuildInfo;
 import dev.kvorum.server.EtcdServer;
@@ -137,6 +138,9 @@ public final class Main {
     CompletableFuture<Object> end = CompletableFuture.anyOf(signals.came(), server.whenRemoved());
     // a member that halts before it is ready ends the process in die()
     CompletableFuture.anyOf(server.whenReady().exceptionallyCompose(halted -> new CompletableFuture<>()), end).join();
+    if (!end.isDone()) {
+      CompletableFuture.anyOf(WarmUp.start(server, config.warmUpNanos()), end).join();
+    }
     if (!end.isDone()) {
       try {
         server.serveClients();

@@ -8,14 +8,14 @@ public final class RealWorld {
 
   /// @param workerCount threads of [Loops#workers]
   public static World create(int workerCount) {
-    return create(new ThreadLoops(workerCount), Failpoints.NONE);
+    return create(new RealDisk(), new ThreadLoops(workerCount), Failpoints.NONE);
   }
 
   /// For one of several members that share their workers.
   ///
   /// @param failpoints what a test has planted
-  public static World create(Loops loops, Failpoints failpoints) {
-    return new World(new SystemClock(), new RealDisk(), loops, RandomGenerator.getDefault(), failpoints);
+  public static World create(Disk disk, Loops loops, Failpoints failpoints) {
+    return new World(new SystemClock(), disk, loops, RandomGenerator.getDefault(), failpoints);
   }
 
   private static final class SystemClock implements Clock {

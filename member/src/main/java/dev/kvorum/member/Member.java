@@ -60,11 +60,13 @@ public final class Member {
   private final AuthService auth;
   private final DowngradeService downgrades;
   private final Peers peers;
+  private final boolean fresh;
   private final AtomicBoolean stopped = new AtomicBoolean();
 
   private Member(Surroundings around, MemberConfig config, Bootstrap boot) {
     World world = around.world();
     this.config = config;
+    this.fresh = boot.fresh();
     this.memory = around.memory();
     this.witness = around.witness();
     this.failpoints = world.failpoints();
@@ -270,7 +272,7 @@ public final class Member {
 
   /// Reads as a health check does. `done` hears null when that works, else why not.
   public void probe(boolean linearizable, Caller caller, Consumer<@Nullable String> done) {
-    if (linearizable && !replica.isReady()) {
+    if (linearizable && (!replica.isReady() || replica.raftLoop.isStandingBy())) {
       done.accept("etcdserver: the member is starting");
     } else if (linearizable) {
       replica.raftLoop.readIndex().probe(caller.home(), () -> done.accept(null), why -> done.accept(why.text()));
@@ -282,6 +284,28 @@ public final class Member {
         done.accept("etcdserver: server stopped");
       }
     }
+  }
+
+  /// Starts an election without waiting for the election timeout, unless there is a leader or an election.
+  public void campaignIfLeaderless() {
+    replica.raftLoop.campaignIfLeaderless();
+  }
+
+  /// Lets a member that has just become ready leave clients and leadership to the others for a while. It replicates and
+  /// votes as usual, but fails linearizable health checks.
+  ///
+  /// @param onStart runs unless this is the member's first start, or the cluster needs the member
+  /// @param onEnd runs once: when the cluster needs the member, after [#endStandby], or after the timeout
+  public void standBy(long timeoutNanos, Runnable onStart, Runnable onEnd) {
+    if (fresh) {
+      onEnd.run();
+    } else {
+      replica.raftLoop.standBy(timeoutNanos, onStart, onEnd);
+    }
+  }
+
+  public void endStandby() {
+    replica.raftLoop.endStandby();
   }
 
   // ---- The end ----

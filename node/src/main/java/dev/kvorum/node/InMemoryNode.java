@@ -1,5 +1,6 @@
 package dev.kvorum.node;
 
+import dev.kvorum.env.Disk;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.Loops;
 import dev.kvorum.env.RealWorld;
@@ -20,26 +21,35 @@ import java.util.function.BiConsumer;
 public final class InMemoryNode {
   /// The backend quota. The caller must stay below it, for example by compacting: the quota is checked against the last
   /// commit, and the node fails if quick, large writes take the database beyond [#MAP_BYTES].
-  public static final long QUOTA_BYTES = 8 << 20;
+  public static final long QUOTA_BYTES = 2 << 20;
 
   private static final long MAP_BYTES = 2 * QUOTA_BYTES;
-  private static final long BUDGET_BYTES = 32 << 20;
+
+  public static final long BUDGET_BYTES = 32 << 20;
   private static final WalOptions WAL = new WalOptions(1 << 20, 64 << 10, false);
   private static final int OLD_FILES_MAX = 1;
 
   private InMemoryNode() {}
+
+  /// A disk for members whose configuration has been [#fitted].
+  public static Disk newDisk() {
+    return new MemoryDisk(MAP_BYTES);
+  }
+
+  /// `config` with a quota and WAL files that are small enough for memory.
+  public static MemberConfig fitted(MemberConfig config) {
+    return config
+        .withBackend(backend -> backend.withQuotaBytes(QUOTA_BYTES))
+        .withLog(log -> log.withWal(WAL).withFilesMax(OLD_FILES_MAX, OLD_FILES_MAX));
+  }
 
   /// The node has its own memory budget and metrics, so it does not affect those of other nodes.
   ///
   /// @param loops its workers also hash passwords
   /// @param onHalt see [NodeEnvironment]
   public static Node start(Loops loops, BiConsumer<String, Throwable> onHalt) throws IOException {
-    MemberConfig member =
-        MemberConfig.of("in-memory", Path.of("/in-memory"))
-            .withBackend(backend -> backend.withQuotaBytes(QUOTA_BYTES))
-            .withLog(log -> log.withWal(WAL).withFilesMax(OLD_FILES_MAX, OLD_FILES_MAX));
-    World real = RealWorld.create(loops, Failpoints.NONE);
-    World world = new World(real.clock(), new MemoryDisk(MAP_BYTES), loops, real.random());
+    MemberConfig member = fitted(MemberConfig.of("in-memory", Path.of("/in-memory")));
+    World world = RealWorld.create(newDisk(), loops, Failpoints.NONE);
     NodeEnvironment environment =
         new NodeEnvironment(
             world, new MemoryBudget(BUDGET_BYTES), loops.workers(), new EtcdMetrics(), PeerLinks.toNobody(),

@@ -12,6 +12,7 @@ import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.Loop;
 import dev.kvorum.env.Loops;
+import dev.kvorum.env.RealDisk;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.ThreadLoops;
 import dev.kvorum.member.call.MemoryBudget;
@@ -101,7 +102,8 @@ class NodeTest {
     NodeSettings settings = new NodeSettings(defaults.member(), defaults.auth(), audit, defaults.calls(), false);
     NodeEnvironment environment =
         new NodeEnvironment(
-            RealWorld.create(loops, Failpoints.NONE), new MemoryBudget(1 << 20), loops.workers(), new EtcdMetrics(),
+            RealWorld.create(new RealDisk(), loops, Failpoints.NONE), new MemoryBudget(1 << 20),
+            loops.workers(), new EtcdMetrics(),
             PeerLinks.toNobody(), CallTracer.NONE, (what, cause) -> failures.add(cause));
     assertThatIOException()
         .isThrownBy(

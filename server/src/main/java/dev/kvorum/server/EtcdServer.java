@@ -3,6 +3,7 @@ package dev.kvorum.server;
 import dev.kvorum.env.Posix;
 import dev.kvorum.env.World;
 import dev.kvorum.member.Member;
+import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.EtcdMetrics;
@@ -42,6 +43,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,7 +74,7 @@ public final class EtcdServer {
     void halted(String what, Throwable cause);
   }
 
-  private EtcdServer(ServerConfig config, Listeners listeners, MemberTls tls, Node node, SharedResources shared) {
+  EtcdServer(ServerConfig config, Listeners listeners, MemberTls tls, Node node, SharedResources shared) {
     this.config = config;
     this.listeners = listeners;
     this.tls = tls;
@@ -123,7 +125,11 @@ public final class EtcdServer {
     }
     NodeSettings settings = MemberSettings.ofNode(config, stallNanos);
     MemberTls tls = new MemberTls(config, shared.handshakes());
-    Node node = startNode(config, settings, listeners, tls, onHalt, shared);
+    long timeoutNanos = settings.member().requestTimeoutNanos();
+    Node node =
+        startNode(
+            config, settings, listeners, tls, onHalt, shared,
+            dialling -> new ClusterEntry(config, shared.peers().next(), dialling, timeoutNanos));
     try {
       EtcdServer server = new EtcdServer(config, listeners, tls, node, shared);
       StartReport.logQuota(config.backend());
@@ -137,13 +143,14 @@ public final class EtcdServer {
   }
 
   /// Starts the node with its links to the other members. The peer port accepts connections while the node starts.
-  private static Node startNode(
+  static Node startNode(
       ServerConfig config,
       NodeSettings settings,
       Listeners listeners,
       MemberTls tls,
       OnHalt onHalt,
-      SharedResources shared)
+      SharedResources shared,
+      Function<Dialling, FirstStart> firstStart)
       throws IOException {
     EtcdMetrics metrics = new EtcdMetrics();
     World world = shared.world();
@@ -158,12 +165,10 @@ public final class EtcdServer {
             metrics);
     PeerPort port = new PeerPort(links.handler());
     servePeers(config, listeners, tls, port, shared.budget());
-    ClusterEntry entry =
-        new ClusterEntry(config, shared.peers().next(), dialling, settings.member().requestTimeoutNanos());
     CallTracer tracer = config.tracing().enabled() ? Tracing.start(config.tracing()) : CallTracer.NONE;
     NodeEnvironment environment =
         new NodeEnvironment(world, shared.budget(), shared.hashing(), metrics, links, tracer, onHalt::halted);
-    Node node = Node.start(settings, environment, entry);
+    Node node = Node.start(settings, environment, firstStart.apply(dialling));
     port.open(node.member().peers());
     return node;
   }
@@ -258,6 +263,18 @@ public final class EtcdServer {
   /// Where clients are served, in the order of `--listen-client-urls`.
   public List<InetSocketAddress> clientAddresses() {
     return listeners.clients().addresses();
+  }
+
+  public Node node() {
+    return node;
+  }
+
+  ServerConfig config() {
+    return config;
+  }
+
+  MemberTls tls() {
+    return tls;
   }
 
   /// The member, for who runs the server in its own process.

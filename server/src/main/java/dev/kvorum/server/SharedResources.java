@@ -1,11 +1,14 @@
 package dev.kvorum.server;
 
+import dev.kvorum.env.Disk;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.Loops;
+import dev.kvorum.env.RealDisk;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.ThreadLoops;
 import dev.kvorum.env.World;
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.node.InMemoryNode;
 import dev.kvorum.server.failpoint.FailpointServer;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.tls.Handshakes;
@@ -29,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// @param memory how it is divided
 /// @param budget what all requests of all members may take of it
 record SharedResources(
+    Disk disk,
     Loops loops,
     EventLoops connections,
     EventLoops peers,
@@ -60,8 +64,18 @@ record SharedResources(
   }
 
   static SharedResources create(ProcessMemory memory, Failpoints failpoints) {
-    int processors = Runtime.getRuntime().availableProcessors();
+    return create(new RealDisk(), Runtime.getRuntime().availableProcessors(), memory, failpoints);
+  }
+
+  /// The resources of a [ThrowAwayCluster], which ends them with [#endEventLoops]. Its other threads end when idle.
+  static SharedResources throwAway() {
+    ProcessMemory memory = ProcessMemory.ofThisProcess().withBudget(InMemoryNode.BUDGET_BYTES);
+    return create(InMemoryNode.newDisk(), 1, memory, Failpoints.NONE);
+  }
+
+  private static SharedResources create(Disk disk, int processors, ProcessMemory memory, Failpoints failpoints) {
     return new SharedResources(
+        disk,
         new ThreadLoops(processors),
         new EventLoops(processors),
         new EventLoops("peers", Math.ceilDiv(processors, PROCESSORS_PER_PEER_THREAD)),
@@ -83,6 +97,11 @@ record SharedResources(
 
   /// The world of one member.
   World world() {
-    return RealWorld.create(loops, failpoints);
+    return RealWorld.create(disk, loops, failpoints);
+  }
+
+  void endEventLoops() {
+    connections.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    peers.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 }

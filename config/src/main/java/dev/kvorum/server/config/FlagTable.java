@@ -392,6 +392,9 @@ final class FlagTable {
     add("bootstrap-defrag-threshold-megabytes", UINT, "0",
             "Defragment before serving if that frees at least this much, 0 for never.")
         .unit("megabytes");
+    add("warm-up-timeout", DURATION, "5s",
+        "How long a restarted member may warm up before it serves clients, if its cluster has a quorum without it."
+            + "\n0 turns all warming up off.");
     add("max-learners", INT, "1", "Learners that a cluster may have.");
     add("downgrade-check-time", DURATION, "5s", "Without effect: the leader asks for all versions every 4s anyway.")
         .inert();

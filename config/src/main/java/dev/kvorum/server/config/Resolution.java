@@ -143,6 +143,7 @@ final class Resolution {
         FeatureGates.parse(values.text("feature-gates")),
         intOf("max-learners"),
         values.bool("unsafe-no-fsync"),
+        values.number("warm-up-timeout"),
         pendingFlags());
   }
 

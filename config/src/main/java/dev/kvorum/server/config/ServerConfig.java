@@ -11,6 +11,7 @@ import java.util.Map;
 /// @param walDirGiven what `--wal-dir` said, empty when nothing
 /// @param maxLearners learners a cluster may have
 /// @param unsafeNoSync never wait for the disk
+/// @param warmUpNanos `--warm-up-timeout`, which only `bin/etcd` acts on
 /// @param pendingFlags flags that were given and have no effect here
 public record ServerConfig(
     String name,
@@ -34,6 +35,7 @@ public record ServerConfig(
     FeatureGates gates,
     int maxLearners,
     boolean unsafeNoSync,
+    long warmUpNanos,
     List<String> pendingFlags) {
 
   /// Sockets: where we listen, and what we tell others.

@@ -6,10 +6,10 @@ import org.junit.jupiter.api.Test;
 
 class FlagTableTest {
   @Test
-  void allFlagsOfEtcdAndThreeMoreAreThere() {
+  void allFlagsOfEtcdAndFourMoreAreThere() {
     assertThat(FlagTable.SERVER.all().stream().filter(flag -> !flag.isHidden()).map(Flag::name))
-        .hasSize(116)
-        .contains("print-config", "audit-log-path", "audit-log-rotation-config-json");
+        .hasSize(117)
+        .contains("print-config", "audit-log-path", "audit-log-rotation-config-json", "warm-up-timeout");
     assertThat(FlagTable.SERVER.all().stream().filter(Flag::isHidden)).hasSize(15);
   }
 

@@ -45,6 +45,7 @@ public final class Logs {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
     context.setMaxCallerDataDepth(32);
+    context.addTurboFilter(new ThrowAwayFilter());
     List<WritableByteChannel> outputs;
     try {
       outputs = open(logging);

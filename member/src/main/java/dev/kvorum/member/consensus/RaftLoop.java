@@ -78,6 +78,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final TimeoutCause timeoutCause;
   private final Heartbeats heartbeats;
   private final ConfChangeFence fence;
+  private final Standby standby;
   private final Vacancy vacancy;
   private final LeaderAbsence leaderAbsence;
   private final LeadershipLog leadershipLog;
@@ -145,7 +146,8 @@ public final class RaftLoop implements ApplyLoop.Source {
     this.status = RaftStatus.of(node, soleVoter);
     this.loop =
         world.loops().loop("raft", INBOX_MAX, this::afterBatch, failure -> halt.because("raft loop", failure));
-    this.vacancy = new Vacancy(node, config.raft(), loop);
+    this.standby = new Standby(node, links, world.clock());
+    this.vacancy = new Vacancy(node, config.raft(), loop, standby);
     this.readIndex = new ReadIndex(world.clock(), config, this, applyLoop, ids, around.meters());
   }
 
@@ -204,6 +206,31 @@ public final class RaftLoop implements ApplyLoop.Source {
   /// See [LeaderAbsence#expectsLeader]. Any thread.
   public boolean expectsLeader() {
     return leaderAbsence.expectsLeader();
+  }
+
+  /// Any thread.
+  public void campaignIfLeaderless() {
+    loop.execute(
+        () -> {
+          if (node.lead() == 0 && node.state() != RaftState.CANDIDATE) {
+            node.campaign();
+          }
+        });
+  }
+
+  /// See [Standby#start]. Any thread; answered on this loop.
+  public void standBy(long timeoutNanos, Runnable onStart, Runnable onEnd) {
+    loop.execute(() -> standby.start(timeoutNanos, onStart, onEnd));
+  }
+
+  /// Any thread.
+  public void endStandby() {
+    loop.execute(standby::end);
+  }
+
+  /// Any thread.
+  public boolean isStandingBy() {
+    return standby.isActive();
   }
 
   public ReadIndex readIndex() {
@@ -443,6 +470,7 @@ public final class RaftLoop implements ApplyLoop.Source {
         config.raft().tickNanos(),
         () -> {
           tick();
+          standby.check();
           leaderAbsence.tick(node.lead());
           readIndex.tick(isLogStalled());
           waiters.refuseLate(timeoutCause);
@@ -628,6 +656,7 @@ public final class RaftLoop implements ApplyLoop.Source {
       lifecycle.leaderChanged(before.lead(), now.lead(), now.term());
       readIndex.leaderChanged();
       heartbeats.leaderChanged();
+      standby.check();
     }
     if (now.leader() && before.leader() && now.term() == before.term() && now.committed() > before.committed()) {
       tap.committed(now.committed(), now.term());

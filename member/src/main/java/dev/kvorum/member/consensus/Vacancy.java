@@ -21,13 +21,15 @@ final class Vacancy {
   private final RawNode node;
   private final RaftOptions options;
   private final Loop loop;
+  private final Standby standby;
   private Cancellable turn = () -> {};
   private boolean anotherStands;
 
-  Vacancy(RawNode node, RaftOptions options, Loop loop) {
+  Vacancy(RawNode node, RaftOptions options, Loop loop, Standby standby) {
     this.node = node;
     this.options = options;
     this.loop = loop;
+    this.standby = standby;
   }
 
   /// A silent leader is given up at the first tick at which raft's lot could have done so.
@@ -50,7 +52,8 @@ final class Vacancy {
     if (isVoter()) {
       turn.cancel();
       anotherStands = false;
-      long before = node.confState().voters().stream().filter(id -> id < node.id() && id != member).count();
+      long rank = standby.isActive() ? Long.MAX_VALUE : node.id(); // a member in standby campaigns last
+      long before = node.confState().voters().stream().filter(id -> id < rank && id != member).count();
       long turnNanos = before * TURN_TICKS * options.tickNanos();
       // a moment in which the others, too, hear of it
       standIn(options.tickNanos() / 4 + turnNanos, options.electionNanos() / 2 + turnNanos, options.electionTicks());

@@ -42,6 +42,21 @@ public final class MemberTls {
     this.ofClients = files("client", config.security().client(), clients, used);
   }
 
+  /// The TLS of a throw-away member, which uses `identity` on all its secure ports.
+  public MemberTls(ServerConfig config, Handshakes handshakes, ThrowAwayIdentity identity) throws IOException {
+    this.config = config;
+    this.handshakes = handshakes;
+    this.protocols = Protocols.of(config.security());
+    this.ofPeers = identity.files();
+    this.ofClients = ofPeers;
+  }
+
+  /// A new identity whose key is of the same kind as this member's; null if this member has no key.
+  public @Nullable ThrowAwayIdentity newThrowAwayIdentity() throws IOException {
+    TlsFiles files = ofClients == null ? ofPeers : ofClients;
+    return files == null ? null : new ThrowAwayIdentity(files.shown().get().key());
+  }
+
   /// @param kind `peer` or `client`
   /// @param used false when no URL asks for them; etcd does not look at the files then
   private @Nullable TlsFiles files(String kind, Tls tls, List<GoUrl> urls, boolean used) throws IOException {

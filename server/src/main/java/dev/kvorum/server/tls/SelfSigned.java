@@ -50,7 +50,11 @@ record SelfSigned(Path certificate, Path key) {
   private static final int SERIAL_BITS = 128;
   private static final int CURVE_BYTES = 66;
   private static final Der CURVE = Der.oid("1.3.132.0.35");
-  private static final Der SIGNED_HOW = Der.of(Der.SEQUENCE, Der.oid("1.2.840.10045.4.3.4"));
+  private static final Der SHA512_WITH_ECDSA = Der.of(Der.SEQUENCE, Der.oid("1.2.840.10045.4.3.4"));
+  private static final Der SHA512_WITH_RSA =
+      Der.of(Der.SEQUENCE, Der.oid("1.2.840.113549.1.1.13"), new Der(0x05, new byte[0]));
+  private static final Der SERVER_AUTH = Der.oid("1.3.6.1.5.5.7.3.1");
+  private static final Der CLIENT_AUTH = Der.oid("1.3.6.1.5.5.7.3.2");
 
   /// Those in `directory`, which are made when one is missing.
   ///
@@ -73,12 +77,7 @@ record SelfSigned(Path certificate, Path key) {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
       generator.initialize(new ECGenParameterSpec("secp521r1"));
       KeyPair pair = generator.generateKeyPair();
-      Der content = certificateOf(pair, hosts, now, now.plus(validity));
-      Signature signature = Signature.getInstance("SHA512withECDSA");
-      signature.initSign(pair.getPrivate());
-      signature.update(content.encoded());
-      Der signed = Der.of(Der.SEQUENCE, content, SIGNED_HOW, Der.bits(0, signature.sign()));
-      Files.write(certificate, Pem.encode(Pem.CERTIFICATE, signed.encoded()));
+      Files.write(certificate, certificate(pair, hosts, now, now.plus(validity), false));
       LOG.atInfo().addKeyValue("path", certificate.toString()).log("created cert file");
       writeSecret(Pem.encode("EC PRIVATE KEY", keyOf(pair).encoded()));
       LOG.atInfo().addKeyValue("path", key.toString()).log("created key file");
@@ -101,7 +100,23 @@ record SelfSigned(Path certificate, Path key) {
 
   // ---- RFC 5280 ----
 
-  private static Der certificateOf(KeyPair pair, List<String> hosts, Instant from, Instant until)
+  /// A certificate in PEM for an ECDSA or RSA key, signed by that key.
+  ///
+  /// @param alsoForClients whether a client may present it, too
+  static byte[] certificate(KeyPair pair, List<String> hosts, Instant from, Instant until, boolean alsoForClients)
+      throws IOException, GeneralSecurityException {
+    boolean isRsa = pair.getPrivate().getAlgorithm().equals("RSA");
+    Der algorithm = isRsa ? SHA512_WITH_RSA : SHA512_WITH_ECDSA;
+    Der usage = alsoForClients ? Der.of(Der.SEQUENCE, SERVER_AUTH, CLIENT_AUTH) : Der.of(Der.SEQUENCE, SERVER_AUTH);
+    Der content = contentOf(pair, algorithm, usage, hosts, from, until);
+    Signature signature = Signature.getInstance(isRsa ? "SHA512withRSA" : "SHA512withECDSA");
+    signature.initSign(pair.getPrivate());
+    signature.update(content.encoded());
+    Der signed = Der.of(Der.SEQUENCE, content, algorithm, Der.bits(0, signature.sign()));
+    return Pem.encode(Pem.CERTIFICATE, signed.encoded());
+  }
+
+  private static Der contentOf(KeyPair pair, Der algorithm, Der usage, List<String> hosts, Instant from, Instant until)
       throws IOException, GeneralSecurityException {
     Der name =
         Der.of(
@@ -112,12 +127,12 @@ record SelfSigned(Path certificate, Path key) {
         Der.SEQUENCE,
         Der.of(0xa0, Der.integer(BigInteger.TWO)), // version 3
         Der.integer(new BigInteger(SERIAL_BITS, new SecureRandom())),
-        SIGNED_HOW,
+        algorithm,
         name,
         Der.of(Der.SEQUENCE, time(from), time(until)),
         name,
         open,
-        Der.of(0xa3, Der.of(Der.SEQUENCE, extensions(open, hosts))));
+        Der.of(0xa3, Der.of(Der.SEQUENCE, extensions(open, usage, hosts))));
   }
 
   private static Der time(Instant at) {
@@ -131,15 +146,15 @@ record SelfSigned(Path certificate, Path key) {
     return text.getBytes(StandardCharsets.US_ASCII);
   }
 
-  private static Der[] extensions(Der open, List<String> hosts) throws IOException, GeneralSecurityException {
+  private static Der[] extensions(Der open, Der usage, List<String> hosts)
+      throws IOException, GeneralSecurityException {
     byte[] point = open.parts().getLast().content();
     MessageDigest digest = MessageDigest.getInstance("SHA-1");
     digest.update(point, 1, point.length - 1);
     return new Der[] {
       // what the key may be used for: signatures, encipherment of keys, revocation lists
       extension("2.5.29.15", true, Der.bits(1, (byte) 0b1010_0010)),
-      // as a server
-      extension("2.5.29.37", false, Der.of(Der.SEQUENCE, Der.oid("1.3.6.1.5.5.7.3.1"))),
+      extension("2.5.29.37", false, usage),
       // it is an authority: its own
       extension("2.5.29.19", true, Der.of(Der.SEQUENCE, new Der(Der.BOOLEAN, new byte[] {-1}))),
       extension("2.5.29.14", false, new Der(Der.OCTET_STRING, digest.digest())),

@@ -1,0 +1,110 @@
+package dev.kvorum.daemon.warmup;
+
+import dev.kvorum.member.Member;
+import dev.kvorum.server.EtcdServer;
+import dev.kvorum.server.ThrowAwayCluster;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs the [Workload] against a [ThrowAwayCluster], on a thread of its own.
+///
+/// A member that returns to a cluster which does not need it does this before it serves clients. Any other member
+/// serves at once. The rest of the workload runs while the member is idle. Real requests make the JVM compile the same
+/// code, so they count towards the total.
+public final class WarmUp {
+  /// The threads of the throw-away cluster belong to a group of this name. Their log lines are not the member's.
+  public static final String THREAD_GROUP = "throw-away";
+
+  private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
+
+  /// The JVM compiles a method with its optimizing compiler after 5,000 to 15,000 calls.
+  private static final int REQUESTS = 30_000;
+
+  /// The throw-away cluster needs about half of this.
+  private static final long FREE_HEAP_BYTES_MIN = 64 << 20;
+
+  private final EtcdServer server;
+  private final Member member;
+  private final Idleness idleness;
+  private final CompletableFuture<Void> mayServe = new CompletableFuture<>();
+  private final CompletableFuture<Void> standingBy = new CompletableFuture<>();
+  private int sent;
+
+  private WarmUp(EtcdServer server) {
+    this.server = server;
+    this.member = server.member();
+    this.idleness = new Idleness(server.node());
+  }
+
+  /// Starts the warm-up of a server that is ready and does not serve clients yet.
+  ///
+  /// @param timeoutNanos how long clients may be kept waiting; 0 or less for no warm-up at all
+  /// @return completes when the server is to serve clients
+  public static CompletableFuture<Void> start(EtcdServer server, long timeoutNanos) {
+    if (timeoutNanos <= 0) {
+      return CompletableFuture.completedFuture(null);
+    }
+    WarmUp warmUp = new WarmUp(server);
+    warmUp.member.standBy(timeoutNanos, () -> warmUp.standingBy.complete(null), () -> warmUp.mayServe.complete(null));
+    Thread.ofPlatform().daemon().name("warm-up").start(warmUp::run);
+    return warmUp.mayServe;
+  }
+
+  private void run() {
+    CompletableFuture.anyOf(standingBy, mayServe).join();
+    try {
+      if (!mayServe.isDone() && hasMemory()) {
+        LOG.info("warming up before serving clients; the cluster has a quorum without this member");
+        send("before serving", () -> !mayServe.isDone());
+      }
+      member.endStandby();
+      while (idleness.await(this::isIncomplete) && hasMemory()) {
+        send("while idle", idleness::continues);
+      }
+    } catch (ExecutionException e) {
+      LOG.atWarn().addKeyValue("error", String.valueOf(e.getCause())).log("failed to warm up");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      member.endStandby();
+    }
+  }
+
+  private boolean isIncomplete() {
+    return sent + idleness.clientRequests() < REQUESTS;
+  }
+
+  private static boolean hasMemory() {
+    Runtime heap = Runtime.getRuntime();
+    return heap.maxMemory() - heap.totalMemory() + heap.freeMemory() >= FREE_HEAP_BYTES_MIN;
+  }
+
+  /// Starts a throw-away cluster, and sends requests to it for as long as `allowed` holds.
+  private void send(String when, BooleanSupplier allowed) throws InterruptedException, ExecutionException {
+    long startNanos = System.nanoTime();
+    FutureTask<Void> task =
+        new FutureTask<>(
+            () -> {
+              try (ThrowAwayCluster cluster = ThrowAwayCluster.like(server);
+                  Workload workload = new Workload(cluster)) {
+                while (isIncomplete() && allowed.getAsBoolean()) {
+                  sent += workload.step();
+                }
+              }
+              return null;
+            });
+    Thread.ofPlatform().daemon().group(new ThreadGroup(THREAD_GROUP)).name("warm-up-client").start(task);
+    task.get();
+    LOG.atInfo()
+        .addKeyValue("when", when)
+        .addKeyValue("requests", sent)
+        .addKeyValue("complete", !isIncomplete())
+        .addKeyValue("took", Duration.ofNanos(System.nanoTime() - startNanos))
+        .log("warmed up");
+  }
+}
