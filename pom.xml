@@ -51,6 +51,8 @@
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
     <protobuf.version>4.36.2</protobuf.version>
     <grpc.version>1.85.1</grpc.version>
+    <!-- the version that grpc-netty asks for -->
+    <netty.version>4.2.17.Final</netty.version>
     <grpc.codegen.version>1.83.0</grpc.codegen.version>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -191,6 +193,11 @@
         <artifactId>testing</artifactId>
         <version>${project.version}</version>
         <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-codec-http2</artifactId>
+        <version>${netty.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>

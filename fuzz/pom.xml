@@ -9,7 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>fuzz</artifactId>
-  <description>Everything that reads files or peers' bytes, fuzzed. Tests only.</description>
+  <description>Everything that reads files, or the bytes of peers and clients, fuzzed. Tests only.</description>
 
   <properties>
     <exempt>BoltEdits|CodecTarget|MemoryDisk|StateTargets</exempt>
@@ -43,6 +43,11 @@
     <dependency>
       <groupId>dev.kvorum</groupId>
       <artifactId>state</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>server</artifactId>
+      <scope>test</scope>
     </dependency>
     <!-- The driver only: its JUnit integration is built for JUnit 5. -->
     <dependency>

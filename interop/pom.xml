@@ -11,10 +11,6 @@
   <artifactId>interop</artifactId>
   <description>Our bytes and wire against the Go programs and other clients. Tests only.</description>
 
-  <properties>
-    <netty.version>4.2.17.Final</netty.version>
-  </properties>
-
   <dependencyManagement>
     <dependencies>
       <!-- jetcd's Vert.x brings one Netty, grpc-netty another: one for both -->

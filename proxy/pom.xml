@@ -35,6 +35,11 @@
       <artifactId>grpc-stub</artifactId>
     </dependency>
     <dependency>
+      <!-- for WaitingCall -->
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>

@@ -16,10 +16,6 @@ var slowOperations = []string{
 	"command-goes-on-without-its-lock", "snapshot-restored-on-one-of-three", "watch-outlives-a-killed-leader",
 }
 
-// knownToFail need gRPC and plain HTTP on one HTTP/2 connection; see "Known
-// problems" in docs/operating/differences.md.
-var knownToFail = []string{"grpc-and-http-behind-haproxy", "late-first-request"}
-
 func TestEveryScriptOfOperationsPasses(t *testing.T) {
 	harness.Needs(t, "curl", "openssl", "pgrep", "python3")
 	for _, script := range shared(t, "cases", "operations", "*.sh") {
@@ -35,11 +31,8 @@ func TestEveryScriptOfOperationsPasses(t *testing.T) {
 
 func TestEveryScriptOfNetworksPasses(t *testing.T) {
 	harness.LongTier(t)
-	harness.Needs(t, "curl", "nginx", "openssl", "python3", "qemu-x86_64")
+	harness.Needs(t, "curl", "haproxy", "nginx", "openssl", "python3", "qemu-x86_64")
 	for _, script := range shared(t, "cases", "network", "*.sh") {
-		if slices.Contains(knownToFail, nameOf(script)) {
-			continue
-		}
 		t.Run(nameOf(script), func(t *testing.T) {
 			runIsolated(t, []string{"JAVA25=" + harness.Java()}, script, harness.ReleaseBin(), filepath.Dir(harness.Reference()))
 		})

@@ -60,7 +60,8 @@ class TidyTest {
           "api", Set.of("protos"),
           "wal", Set.of("protos"),
           "client-tests", Set.of("client", "server"),
-          "ctl", Set.of("server"));
+          "ctl", Set.of("server"),
+          "fuzz", Set.of("member", "node", "server"));
 
   /// Modules that reach the world through `env` alone.
   private static final List<String> PURE = List.of("raft", "bolt", "wal", "state", "member");

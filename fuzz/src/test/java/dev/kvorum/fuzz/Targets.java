@@ -21,6 +21,7 @@ final class Targets {
     ALL.put("state-pages", StateTargets.Pages::new);
     ALL.put("state-file", StateTargets.File::new);
     ALL.put("state-log", StateTargets.Log::new);
+    ALL.put("front", FrontTarget::new);
   }
 
   private static final Map<String, List<String>> GROUPS = new LinkedHashMap<>();
@@ -29,7 +30,7 @@ final class Targets {
     GROUPS.put("state", List.of("state-records", "state-pages", "state-file", "state-log"));
     GROUPS.put("bolt", List.of("bolt-edits", "bolt-file", "bolt-mend"));
     GROUPS.put("wal", List.of("wal-damage", "wal-records"));
-    GROUPS.put("wire", List.of("snap-file", "codecs"));
+    GROUPS.put("wire", List.of("snap-file", "codecs", "front"));
   }
 
   private Targets() {}

@@ -1,6 +1,7 @@
 package dev.kvorum.server.http2;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
@@ -46,9 +47,9 @@ final class FrameDispatcher extends Http2FrameAdapter {
       onTrailers(id, headers, endOfStream);
       return;
     }
-    Http2Stream stream = streams.open(id, headers);
+    Http2Stream stream = streams.open(id, headers, endOfStream);
     if (stream != null) {
-      stream.open(handler, headers, endOfStream);
+      stream.open(handler, headers);
     }
   }
 
@@ -62,12 +63,13 @@ final class FrameDispatcher extends Http2FrameAdapter {
   private void onTrailers(int id, HeaderFields trailers, boolean endOfStream) throws Http2Exception {
     Http2Stream stream = streams.get(id);
     if (stream == null) {
-      throw Http2Exception.connectionError(Http2Error.PROTOCOL_ERROR, "stream %d is closed", id);
-    }
-    if (stream.input.hasEnded()) {
+      if (!streams.mayHaveReset(id)) {
+        throw Http2Exception.connectionError(Http2Error.PROTOCOL_ERROR, "stream %d is closed", id);
+      }
+    } else if (stream.input.hasEnded()) {
       stream.reset(Http2Error.STREAM_CLOSED);
     } else if (endOfStream && trailers.isValidTrailer()) {
-      stream.endInput();
+      stream.input.receive(Unpooled.EMPTY_BUFFER, 0, true);
     } else {
       stream.reset(Http2Error.PROTOCOL_ERROR);
     }
@@ -86,10 +88,10 @@ final class FrameDispatcher extends Http2FrameAdapter {
       bytesSinceWindowUpdate = 0;
     }
     Http2Stream stream = streams.get(id);
-    if (stream == null) {
-      frames.reset(id, Http2Error.STREAM_CLOSED);
-    } else {
+    if (stream != null) {
       stream.input.receive(data, padding, endOfStream);
+    } else if (!streams.mayHaveReset(id)) {
+      streams.reset(id, Http2Error.STREAM_CLOSED);
     }
     return 0; // only Netty's own flow control uses the result
   }
@@ -152,7 +154,7 @@ final class FrameDispatcher extends Http2FrameAdapter {
   void onStreamError(int id, Http2Error error) throws Http2Exception {
     Http2Stream stream = streams.isIdle(id) ? null : streams.get(id);
     if (stream == null) {
-      frames.reset(id, error);
+      streams.reset(id, error);
     } else {
       stream.reset(error);
     }

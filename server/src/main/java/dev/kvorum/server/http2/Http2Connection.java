@@ -65,9 +65,12 @@ public final class Http2Connection extends ByteToMessageDecoder {
   public void fail(Http2Error error, String reason) {
     if (!failed) {
       failed = true;
-      flusher.frames.goAway(streams.lastId(), error, reason);
-      flusher.frames.flushLast();
-      channel.close();
+      try {
+        flusher.frames.goAway(streams.lastId(), error, reason);
+        flusher.frames.flushLast();
+      } finally {
+        channel.close();
+      }
     }
   }
 
@@ -131,6 +134,7 @@ public final class Http2Connection extends ByteToMessageDecoder {
   protected void handlerRemoved0(ChannelHandlerContext context) {
     keepAlive.stop();
     reader.close();
+    flusher.holdUntilRun();
     streams.closeAll();
     flusher.run();
   }
@@ -138,11 +142,12 @@ public final class Http2Connection extends ByteToMessageDecoder {
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
     Throwable cause = thrown instanceof DecoderException && thrown.getCause() != null ? thrown.getCause() : thrown;
-    if (!(cause instanceof IOException)) { // a lost connection or broken TLS is the client's matter
+    if (cause instanceof IOException) { // the connection is lost, or its TLS is broken
+      channel.close();
+    } else if (!failed) {
       LOG.atError().addKeyValue("remote-addr", String.valueOf(channel.remoteAddress())).setCause(cause)
           .log("closed an HTTP/2 connection after an unexpected error");
+      fail(Http2Error.INTERNAL_ERROR, "");
     }
-    failed = true;
-    channel.close();
   }
 }

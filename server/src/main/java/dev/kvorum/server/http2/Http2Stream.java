@@ -1,7 +1,6 @@
 package dev.kvorum.server.http2;
 
 import dev.kvorum.api.Encoded;
-import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2Error;
 
 /// One request and its response. Output after the end of the response, or on a closed stream, is ignored.
@@ -23,11 +22,11 @@ public final class Http2Stream {
   private boolean eventsDeferred;
   private boolean writableEventDue;
 
-  Http2Stream(int id, StreamTable table, Flusher flusher, long contentLength) {
+  Http2Stream(int id, StreamTable table, Flusher flusher, long contentLength, boolean requestEnded) {
     this.id = id;
     this.table = table;
     this.flusher = flusher;
-    this.input = new StreamInput(this, flusher.frames, table.receiveBudget, table.receiveWindowBytes, contentLength);
+    this.input = new StreamInput(this, table, flusher.frames, contentLength, requestEnded);
     this.output = new StreamOutput(this, flusher, table.sendWindowBytes());
   }
 
@@ -92,7 +91,7 @@ public final class Http2Stream {
   /// Closes the stream at once, and discards unsent data.
   public void reset(Http2Error error) {
     if (!closed) {
-      flusher.frames.reset(id, error);
+      table.reset(id, error);
       close();
     }
   }
@@ -104,22 +103,15 @@ public final class Http2Stream {
 
   // ---- For the connection ----
 
-  void open(StreamHandler handler, HeaderFields headers, boolean endOfStream) {
+  void open(StreamHandler handler, HeaderFields headers) {
     listener = handler.open(this, headers);
-    if (endOfStream) {
-      endInput();
+    if (input.hasEnded() && !closed) {
+      inputEnded();
     }
   }
 
   StreamListener listener() {
     return listener;
-  }
-
-  /// The request ends with a header block.
-  void endInput() {
-    if (!closed) {
-      input.receive(Unpooled.EMPTY_BUFFER, 0, true);
-    }
   }
 
   /// The request has ended, and the listener has read all of it.

@@ -20,13 +20,14 @@ final class StreamInput {
   private boolean ended;
   private boolean closed;
 
-  StreamInput(Http2Stream stream, FrameWriter frames, ReceiveBudget budget, int windowBytes, long contentLength) {
+  StreamInput(Http2Stream stream, StreamTable table, FrameWriter frames, long contentLength, boolean ended) {
     this.stream = stream;
     this.frames = frames;
-    this.budget = budget;
-    this.windowBytesMax = windowBytes;
-    this.windowBytes = windowBytes;
+    this.budget = table.receiveBudget;
+    this.windowBytesMax = table.receiveWindowBytes;
+    this.windowBytes = windowBytesMax;
     this.contentLength = contentLength;
+    this.ended = ended;
   }
 
   /// Whether the client has ended its half of the stream.

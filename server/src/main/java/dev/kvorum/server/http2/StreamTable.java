@@ -20,6 +20,7 @@ final class StreamTable {
   private final int openMax;
   private int sendWindowBytes = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
   private int lastId;
+  private int highestResetId;
   /// Set when no more streams are accepted.
   private @Nullable Runnable whenEmpty;
 
@@ -60,22 +61,34 @@ final class StreamTable {
   /// Opens an idle stream.
   ///
   /// @return null if the request was refused
-  @Nullable Http2Stream open(int id, HeaderFields headers) throws Http2Exception {
+  @Nullable Http2Stream open(int id, HeaderFields headers, boolean endOfStream) throws Http2Exception {
     if (id % 2 == 0) {
       throw Http2Exception.connectionError(Http2Error.PROTOCOL_ERROR, "a client cannot open stream %d", id);
     }
     lastId = id;
-    if (!headers.isValidRequest()) {
-      flusher.frames.reset(id, Http2Error.PROTOCOL_ERROR);
+    if (!headers.isValidRequest() || endOfStream && headers.contentLength() > 0) {
+      reset(id, Http2Error.PROTOCOL_ERROR);
       return null;
     }
     if (whenEmpty != null || open.size() >= openMax) {
-      flusher.frames.reset(id, Http2Error.REFUSED_STREAM);
+      reset(id, Http2Error.REFUSED_STREAM);
       return null;
     }
-    Http2Stream stream = new Http2Stream(id, this, flusher, headers.contentLength());
+    Http2Stream stream = new Http2Stream(id, this, flusher, headers.contentLength(), endOfStream);
     open.put(id, stream);
     return stream;
+  }
+
+  /// Sends RST_STREAM.
+  void reset(int id, Http2Error error) {
+    flusher.frames.reset(id, error);
+    highestResetId = Math.max(highestResetId, Math.min(id, lastId));
+  }
+
+  /// Whether the server may have reset this closed stream. Its frames are then ignored, because the client may have sent
+  /// them before it knew.
+  boolean mayHaveReset(int id) {
+    return id <= highestResetId;
   }
 
   void remove(Http2Stream stream) {

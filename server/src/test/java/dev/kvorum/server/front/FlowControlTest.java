@@ -1,0 +1,145 @@
+package dev.kvorum.server.front;
+
+import static dev.kvorum.server.front.TestConnection.message;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.api.Encoded;
+import dev.kvorum.api.GrpcCode;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Windows and back-pressure in both directions.
+class FlowControlTest {
+  private static final int WINDOW_BYTES = 64 * 1024;
+
+  private final TestConnection client = new TestConnection();
+
+  @AfterEach
+  void close() {
+    client.close();
+  }
+
+  private static byte[] bytes(int count) {
+    byte[] bytes = new byte[count];
+    new SplittableRandom(count).nextBytes(bytes);
+    return bytes;
+  }
+
+  private List<String> dataFrames() {
+    return client.read().stream().filter(frame -> frame.contains("DATA")).toList();
+  }
+
+  @Test
+  void aResponseWaitsForBothWindowsAndItsTrailersFollowIt() {
+    RecordedCall served = client.call(1);
+    client.data(1, new byte[0], true);
+    served.call.send(Encoded.wrap(bytes(200_000)));
+    served.call.close(GrpcCode.OK, "");
+    client.read();
+    assertThat(client.dataOf(1)).hasSize(65_535);
+    client.windowUpdate(1, 1 << 20);
+    assertThat(client.read()).isEmpty();
+    assertThat(client.memory.usedBytes()).as("the call is still charged").isPositive();
+    client.windowUpdate(0, 1 << 20);
+    assertThat(client.read()).endsWith("1 HEADERS grpc-status=0 END");
+    assertThat(client.dataOf(1)).isEqualTo(message(0, bytes(200_000)));
+    assertThat(served.events).containsExactly("half-close", "closed");
+  }
+
+  @Test
+  void aChangeOfTheInitialWindowAppliesToOpenStreams() {
+    GrpcCall call = client.call(1).call;
+    call.send(Encoded.wrap(bytes(95)));
+    client.setting(Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE, 10);
+    call.send(Encoded.wrap(bytes(95)));
+    client.windowUpdate(1, 90);
+    assertThat(dataFrames()).containsExactly("1 DATA 100");
+    client.setting(Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE, 17);
+    assertThat(dataFrames()).containsExactly("1 DATA 7");
+  }
+
+  @Test
+  void streamsTakeTurnsAndABlockedOneDelaysNoOther() {
+    client.setting(Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE, 0);
+    client.windowUpdate(0, 1 << 20);
+    List<RecordedCall> calls = List.of(client.call(1), client.call(3), client.call(5));
+    client.windowUpdate(3, 1 << 20);
+    client.windowUpdate(5, 1 << 20);
+    calls.forEach(served -> served.call.send(Encoded.wrap(bytes(20_000))));
+    assertThat(dataFrames()).containsExactly("3 DATA 16384", "5 DATA 16384", "3 DATA 3621", "5 DATA 3621");
+  }
+
+  @Test
+  void aCallIsNotReadyWhileTheSocketIsFull() {
+    client.setting(Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE, 1 << 30);
+    client.windowUpdate(0, 1 << 30);
+    RecordedCall served = client.call(1);
+    client.read();
+    client.setReading(false);
+    int sent = 0;
+    for (; served.call.isReady(); sent++) {
+      served.call.send(Encoded.wrap(bytes(1019)));
+    }
+    assertThat(sent).isEqualTo(64);
+    assertThat(client.read()).isEmpty();
+    client.setReading(true);
+    assertThat(client.read().getFirst()).startsWith("1 HEADERS");
+    assertThat(client.dataOf(1)).hasSize(64 * 1024);
+    assertThat(served.events).containsExactly("ready");
+  }
+
+  @Test
+  void aLargeMessageIsCopiedOnlyAsFastAsTheSocketTakesIt() {
+    client.setting(Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE, 1 << 30);
+    client.windowUpdate(0, 1 << 30);
+    client.call(1).call.send(Encoded.wrap(bytes(3_000_000)));
+    client.read();
+    assertThat(client.dataOf(1)).isEqualTo(message(0, bytes(3_000_000)));
+    assertThat(3_000_000 / client.writes).as("bytes per write").isBetween(50_000, 82_000);
+  }
+
+  @Test
+  void theClientsWindowGrowsOnlyByWhatTheCallHasRead() {
+    RecordedCall served = client.call(1);
+    client.data(1, message(0, bytes(WINDOW_BYTES - 5)), false);
+    assertThat(client.read()).isEmpty();
+    served.request(1);
+    assertThat(client.read()).containsExactly("1 WINDOW " + WINDOW_BYTES);
+    assertThat(served.lastMessage).isEqualTo(bytes(WINDOW_BYTES - 5));
+  }
+
+  @Test
+  void dataBeyondTheWindowResetsTheStream() {
+    client.call(1);
+    client.data(1, new byte[WINDOW_BYTES + 1], false);
+    assertThat(client.read()).containsExactly("1 RESET FLOW_CONTROL_ERROR");
+  }
+
+  @Test
+  void unreadDataIsChargedUntilTheBudgetIsFull() {
+    for (int stream = 1; stream < 40; stream += 2) {
+      client.call(stream);
+    }
+    for (int stream = 1; stream < 40; stream += 2) {
+      client.data(stream, new byte[WINDOW_BYTES], false);
+    }
+    assertThat(client.memory.usedBytes()).isBetween(800_000L, (long) TestConnection.BUDGET_BYTES);
+    assertThat(client.read())
+        .contains("39 RESET ENHANCE_YOUR_CALM", "0 WINDOW " + (1 << 20))
+        .doesNotContain("1 RESET ENHANCE_YOUR_CALM");
+  }
+
+  @Test
+  void aLittleUnreadDataIsKeptEvenIfTheBudgetIsFull() {
+    RecordedCall served = client.call(1);
+    client.memory.force(TestConnection.BUDGET_BYTES);
+    client.data(1, message("renew"), false);
+    served.request(1);
+    assertThat(client.read()).isEmpty();
+    assertThat(served.events).containsExactly("renew");
+    client.memory.give(TestConnection.BUDGET_BYTES);
+  }
+}
