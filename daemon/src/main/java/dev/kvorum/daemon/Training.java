@@ -1,5 +1,6 @@
 package dev.kvorum.daemon;
 
+import dev.kvorum.daemon.warmup.WarmUp;
 import dev.kvorum.server.EtcdServer;
 import dev.kvorum.server.config.Arguments;
 import dev.kvorum.server.config.StartRequest;
@@ -58,6 +59,7 @@ final class Training {
     training.liveAlone(
         "second", false, "--warning-unary-request-duration=1ns", "--warning-apply-duration=1ns", "--snapshot-count=10");
     training.liveAmongOthers();
+    training.warmUpWithTls();
     System.exit(0);
   }
 
@@ -90,6 +92,16 @@ final class Training {
           ask(log, true);
         });
     others.forEach(EtcdServer::stop);
+  }
+
+  /// Puts the classes of TLS and of the warm-up into the cache.
+  private void warmUpWithTls() throws IOException, InterruptedException {
+    List<String> flags = new ArrayList<>(flags("secure", ANY_PORT, "secure=" + ANY_PORT, directory.resolve("tls.log")));
+    flags.addAll(List.of("--auto-tls", "--listen-client-urls=https://127.0.0.1:0"));
+    EtcdServer server = start(flags);
+    server.whenReady().join();
+    WarmUp.train(server);
+    server.stop();
   }
 
   private static EtcdServer start(List<String> flags) throws IOException {

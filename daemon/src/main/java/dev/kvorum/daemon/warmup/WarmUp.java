@@ -3,6 +3,7 @@ package dev.kvorum.daemon.warmup;
 import dev.kvorum.member.Member;
 import dev.kvorum.server.EtcdServer;
 import dev.kvorum.server.ThrowAwayCluster;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -24,6 +25,8 @@ public final class WarmUp {
 
   /// The JVM compiles a method with its optimizing compiler after 5,000 to 15,000 calls.
   private static final int REQUESTS = 30_000;
+
+  private static final int TRAINING_STEPS = 500;
 
   /// The throw-away cluster needs about half of this.
   private static final long FREE_HEAP_BYTES_MIN = 64 << 20;
@@ -53,6 +56,16 @@ public final class WarmUp {
     warmUp.member.standBy(timeoutNanos, () -> warmUp.standingBy.complete(null), () -> warmUp.mayServe.complete(null));
     Thread.ofPlatform().daemon().name("warm-up").start(warmUp::run);
     return warmUp.mayServe;
+  }
+
+  /// Sends a part of the workload on the calling thread, for the training of the start-up cache.
+  public static void train(EtcdServer model) throws IOException, InterruptedException {
+    try (ThrowAwayCluster cluster = ThrowAwayCluster.like(model);
+        Workload workload = new Workload(cluster)) {
+      for (int step = 0; step < TRAINING_STEPS; step++) {
+        workload.step();
+      }
+    }
   }
 
   private void run() {
