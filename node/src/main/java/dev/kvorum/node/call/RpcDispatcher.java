@@ -8,6 +8,7 @@ import dev.kvorum.member.RpcTable;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.rpc.Rpc;
 import dev.kvorum.node.call.RpcMethod.Type;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -110,7 +111,9 @@ public final class RpcDispatcher implements CallHandler {
     return REJECTED;
   }
 
-  private EtcdException unknown(String fullName) {
+  /// @param received one character for each byte of the request's path, which is UTF-8
+  private EtcdException unknown(String received) {
+    String fullName = new String(received.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     int slash = fullName.lastIndexOf('/');
     String service = slash < 0 ? fullName : fullName.substring(0, slash);
     return routes.values().stream().anyMatch(route -> route.method().service().equals(service))
