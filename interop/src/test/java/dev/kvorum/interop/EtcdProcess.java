@@ -72,6 +72,12 @@ final class EtcdProcess implements AutoCloseable {
     awaitReady();
   }
 
+  /// Sends SIGTERM, waits for the end of the process, and returns its exit status.
+  int terminate() throws InterruptedException {
+    process.destroy();
+    return process.waitFor();
+  }
+
   private Process launch() throws IOException {
     Files.deleteIfExists(log);
     return new ProcessBuilder(commandLine).redirectErrorStream(true).redirectOutput(log.toFile()).start();
