@@ -20,11 +20,6 @@
       <artifactId>proxy</artifactId>
     </dependency>
     <dependency>
-      <!-- the health check of the training's clients -->
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-services</artifactId>
-    </dependency>
-    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
