@@ -31,6 +31,11 @@ public interface Disk {
 
   boolean isDirectory(Path path);
 
+  /// A number that changes whenever `file` is written or replaced, by any process. 0 when this disk cannot tell.
+  default long changeStamp(Path file) throws IOException {
+    return 0;
+  }
+
   /// Names (not paths) in `directory`, in byte order, without `.` and `..`.
   List<String> list(Path directory) throws IOException;
 

@@ -17,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /// The machine's file system.
 public final class RealDisk implements Disk {
@@ -59,6 +61,14 @@ public final class RealDisk implements Disk {
   @Override
   public boolean isDirectory(Path path) {
     return Files.isDirectory(path);
+  }
+
+  /// From the inode number and the inode's change time, which no program can set.
+  @Override
+  public long changeStamp(Path file) throws IOException {
+    long inode = (Long) Files.getAttribute(file, "unix:ino");
+    FileTime changed = (FileTime) Files.getAttribute(file, "unix:ctime");
+    return changed.to(TimeUnit.NANOSECONDS) ^ Long.reverse(inode);
   }
 
   @Override

@@ -395,6 +395,7 @@ final class Replica {
     boolean applied = applyLoop.awaitStopped(timeoutNanos);
     if (applied && !halted.get()) {
       flushBackend();
+      upkeep.stampIndexFile();
     }
     backendLoop.stop();
     boolean written = backendLoop.awaitStopped(timeoutNanos);

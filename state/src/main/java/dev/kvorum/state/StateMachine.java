@@ -8,6 +8,7 @@ import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BucketName;
 import dev.kvorum.state.backend.MetaKey;
 import dev.kvorum.state.backend.UnappliableException;
+import dev.kvorum.state.keys.IndexFile;
 import dev.kvorum.state.keys.KvStore;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.lease.Lease;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class StateMachine implements AutoCloseable {
   private final StateOptions options;
   private final Executor helpers;
+  private final @Nullable IndexFile indexFile;
   private volatile Loaded loaded;
 
   /// What one file holds, and what changes it.
@@ -58,7 +60,8 @@ public final class StateMachine implements AutoCloseable {
     }
   }
 
-  private StateMachine(StateOptions options, Executor helpers, Loaded loaded) {
+  private StateMachine(StateOptions options, Executor helpers, @Nullable IndexFile indexFile, Loaded loaded) {
+    this.indexFile = indexFile;
     this.options = options;
     this.helpers = helpers;
     this.loaded = loaded;
@@ -71,7 +74,13 @@ public final class StateMachine implements AutoCloseable {
   /// @throws dev.kvorum.bolt.FileLockedException when another process has it open
   /// @param helpers who may take part in reading a large file; it is fine if nobody does
   public static StateMachine open(Disk disk, Path file, StateOptions options, Executor helpers) throws IOException {
-    return new StateMachine(options, helpers, load(disk, file, options, helpers));
+    return open(disk, file, options, helpers, null);
+  }
+
+  /// The same, but takes the key index from `indexFile` if that file exists and fits the db.
+  public static StateMachine open(
+      Disk disk, Path file, StateOptions options, Executor helpers, @Nullable IndexFile indexFile) throws IOException {
+    return new StateMachine(options, helpers, indexFile, load(disk, file, options, helpers, indexFile));
   }
 
   /// The same, reading alone.
@@ -81,7 +90,7 @@ public final class StateMachine implements AutoCloseable {
 
   /// As [#open], for another file under the same options: what a leader sent to replace everything there is. Any thread.
   public StateMachine openReceived(Disk disk, Path file) throws IOException {
-    return open(disk, file, options, helpers);
+    return open(disk, file, options, helpers, indexFile);
   }
 
   /// Becomes what `received` is, which must not be used any more. What is here is let go: views that readers hold stay
@@ -92,7 +101,8 @@ public final class StateMachine implements AutoCloseable {
     before.close();
   }
 
-  private static Loaded load(Disk disk, Path file, StateOptions options, Executor helpers) throws IOException {
+  private static Loaded load(
+      Disk disk, Path file, StateOptions options, Executor helpers, @Nullable IndexFile indexFile) throws IOException {
     Backend backend = Backend.open(disk, file, options.bolt(), options.failpoints());
     try {
       Schema schema = Schema.load(backend);
@@ -101,7 +111,7 @@ public final class StateMachine implements AutoCloseable {
       Alarms alarms = Alarms.load(backend);
       Membership membership = Membership.load(backend);
       Leases leases = Leases.load(backend, options.leaseTtlMinSeconds());
-      KvStore keys = KvStore.open(backend, leases, options.changesHeldMax(), helpers);
+      KvStore keys = KvStore.open(backend, leases, options.changesHeldMax(), helpers, indexFile);
       Applier applier = new Applier(backend, keys, leases, alarms, membership, auth, options);
       return new Loaded(backend, keys, leases, alarms, membership, auth, schema, applier);
     } catch (IOException | RuntimeException e) {

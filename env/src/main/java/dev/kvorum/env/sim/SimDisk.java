@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// A disk in memory that lies as real ones do: it loses power, fails, fills up, slows down and rots, all by seed.
@@ -221,6 +222,17 @@ public final class SimDisk implements Disk {
     byte[] bytes = new byte[Math.toIntExact(content.size)];
     content.read(0, bytes, 0, bytes.length);
     return bytes;
+  }
+
+  /// From the file's bytes, because this disk has no clock.
+  @Override
+  public long changeStamp(Path path) throws IOException {
+    Content content = file(path).live;
+    byte[] bytes = new byte[Math.toIntExact(Math.min(content.size, content.storedEnd()))];
+    content.read(0, bytes, 0, bytes.length);
+    CRC32C checksum = new CRC32C();
+    checksum.update(bytes);
+    return (bytes.length + 1L) << Integer.SIZE | checksum.getValue();
   }
 
   /// Puts a file here, with its directories, all of it durable at once: how a test starts. No operation, no faults.

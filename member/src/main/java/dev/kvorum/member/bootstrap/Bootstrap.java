@@ -20,6 +20,7 @@ import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.StateOptions;
 import dev.kvorum.state.backend.BackendCommit;
 import dev.kvorum.state.backend.BackendSize;
+import dev.kvorum.state.keys.IndexFile;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.wal.SnapStore;
@@ -130,7 +131,9 @@ public record Bootstrap(
 
   private static StateMachine open(World world, MemberConfig config) throws IOException {
     long begun = world.clock().nanos();
-    StateMachine machine = StateMachine.open(world.disk(), config.dbFile(), options(world, config), world.loops().workers());
+    IndexFile indexFile = new IndexFile(world.disk(), config.indexFile());
+    StateMachine machine =
+        StateMachine.open(world.disk(), config.dbFile(), options(world, config), world.loops().workers(), indexFile);
     LOG.atInfo()
         .addKeyValue("path", config.dbFile().toString())
         .addKeyValue("took", Duration.ofNanos(world.clock().nanos() - begun))

@@ -69,6 +69,11 @@ public record MemberConfig(
     return snapDir().resolve("db");
   }
 
+  /// Not in [#snapDir], where etcd warns of every file that it does not know.
+  public Path indexFile() {
+    return memberDir().resolve("key-index");
+  }
+
   /// How long a request may wait: 5 s and two election timeouts.
   public long requestTimeoutNanos() {
     return REQUEST_NANOS + 2 * raft.electionNanos();

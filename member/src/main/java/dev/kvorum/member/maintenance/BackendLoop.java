@@ -215,6 +215,11 @@ public final class BackendLoop {
     loop.execute(() -> opened.accept(backend.openSnapshot()));
   }
 
+  /// Whether `owner` is the backend in use and the member is not stopping. On this loop.
+  boolean isWriting(Backend owner) {
+    return !stopped && backend == owner;
+  }
+
   /// Runs on this loop after everything it was given before.
   void execute(Runnable task) {
     loop.execute(task);

@@ -24,6 +24,7 @@ public final class CompactionJob {
   private final BackendCommits commits;
   private final StateMemory memory;
   private final Meters meters;
+  private final Runnable finished;
   private final JobWaiters waiters = new JobWaiters();
   private Phase phase = Phase.IDLE;
   private long begunNanos;
@@ -38,6 +39,7 @@ public final class CompactionJob {
     DELETING_REVISIONS
   }
 
+  /// @param finished runs after each compaction, before the next one begins
   CompactionJob(
       Clock clock,
       MemberConfig config,
@@ -46,7 +48,9 @@ public final class CompactionJob {
       BackendLoop backendLoop,
       BackendCommits commits,
       StateMemory memory,
-      Meters meters) {
+      Meters meters,
+      Runnable finished) {
+    this.finished = finished;
     this.clock = clock;
     this.config = config;
     this.machine = machine;
@@ -124,6 +128,7 @@ public final class CompactionJob {
                   if (compaction.isFinished()) {
                     phase = Phase.IDLE;
                     tellFinished(compaction, clock.nanos() - begunNanos);
+                    finished.run();
                     proceed();
                   } else {
                     applyLoop.loop().schedule(config.compaction().pauseNanos(), () -> deleteMore(compaction));

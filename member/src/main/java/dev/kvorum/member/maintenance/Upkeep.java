@@ -42,6 +42,7 @@ public final class Upkeep {
   private final CompactionJob compaction;
   private final DefragmentationJob defragmentation;
   private final SnapshotJob snapshots;
+  private final IndexFileJob indexFile;
   private final LogRoom logRoom;
   private boolean wasLogHeld;
   /// What a leader's database holds, on its way from the backend loop.
@@ -80,8 +81,10 @@ public final class Upkeep {
     this.raftLog = raftLog;
     this.memory = new StateMemory(machine, budget);
     this.commits = new BackendCommits(config.backend(), machine, applyLoop, backendLoop, this::committed);
+    this.indexFile = new IndexFileJob(world, config, machine, applyLoop.loop(), backendLoop);
     this.compaction =
-        new CompactionJob(world.clock(), config, machine, applyLoop, backendLoop, commits, memory, meters);
+        new CompactionJob(
+            world.clock(), config, machine, applyLoop, backendLoop, commits, memory, meters, indexFile::proceed);
     this.defragmentation =
         new DefragmentationJob(
             world.clock(), config.dbFile(), machine, applyLoop, backendLoop, commits, compaction::proceed, meters);
@@ -99,6 +102,7 @@ public final class Upkeep {
   }
 
   public void start() {
+    applyLoop.loop().execute(indexFile::proceed);
     applyLoop.loop().execute(compaction::resume);
     applyLoop.loop().execute(commits::start);
   }
@@ -151,6 +155,7 @@ public final class Upkeep {
 
   private void committed() {
     memory.look();
+    indexFile.proceed();
     compaction.proceed();
   }
 
@@ -180,11 +185,18 @@ public final class Upkeep {
   public void replaced(long index) {
     arriving = null;
     compaction.replaced();
+    indexFile.replaced();
     snapshots.replaced(index);
     logRoom.reset(index);
     memory.replaced();
     backendLoop.onDisk("remove older databases of the leader", () -> snapStore.releaseDatabasesBefore(index));
     compaction.proceed();
+  }
+
+  /// Lets the next start use the index file without verifying it. Call it at a clean stop, once the apply loop has
+  /// ended and the backend loop has been given the last batch.
+  public void stampIndexFile() {
+    indexFile.stamp();
   }
 
   /// Refuses who waits, and lets go of what was committed, or came from the leader, too late to be installed. Once both
@@ -194,6 +206,7 @@ public final class Upkeep {
     defragmentation.end(stopped);
     compaction.end(stopped);
     commits.end();
+    indexFile.abandon();
     StateMachine late = arriving;
     if (late != null) {
       late.close();

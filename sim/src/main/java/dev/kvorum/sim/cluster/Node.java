@@ -498,7 +498,8 @@ public final class Node {
             backend ->
                 backend.withQuotaBytes(scenario.extras().quotaBytes())
                     .withCommitNanos(scenario.backendBatchNanos())
-                    .withCommitOperations(scenario.backendBatchOperations()))
+                    .withCommitOperations(scenario.backendBatchOperations())
+                    .withIndexFile(scenario.sizes().indexFile()))
         .withCompaction(compaction -> compaction.withBatchRevisions(scenario.compactionBatchLimit()))
         .withLeases(leases -> leases.withCheckpoint(scenario.extras().leaseCheckpoint()))
         .withRequests(requests -> requests.withProgressNanos(scenario.progressNotifyNanos()))

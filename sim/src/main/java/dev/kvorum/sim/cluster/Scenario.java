@@ -1,6 +1,7 @@
 package dev.kvorum.sim.cluster;
 
 import dev.kvorum.member.config.BatchSizes;
+import dev.kvorum.member.config.IndexFileOptions;
 import dev.kvorum.raft.RaftConfig;
 import dev.kvorum.sim.net.Weather;
 import dev.kvorum.sim.world.LatentDisk;
@@ -54,6 +55,13 @@ public record Scenario(
     private static final WalOptions LOG = new WalOptions(4 << 20, 1 << 20, false);
 
     static final Sizes DEFAULT = new Sizes(RaftConfig.Limits.ETCD, LOG, BatchSizes.DEFAULT);
+
+    /// With small batches, a few changes lead to an index file, which is written in several steps.
+    IndexFileOptions indexFile() {
+      return batches.equals(BatchSizes.DEFAULT)
+          ? IndexFileOptions.DEFAULT
+          : new IndexFileOptions(batches.prunedEntries(), 250_000_000L * batches.indexLeaves(), 64);
+    }
 
     private static Sizes draw(SplittableRandom random, boolean small) {
       RaftConfig.Limits limits =

@@ -201,6 +201,11 @@ public final class LatentDisk implements Disk {
   }
 
   @Override
+  public long changeStamp(Path file) throws IOException {
+    return disk.changeStamp(file);
+  }
+
+  @Override
   public boolean isDirectory(Path path) {
     return disk.isDirectory(path);
   }

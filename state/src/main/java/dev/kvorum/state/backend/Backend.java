@@ -262,6 +262,11 @@ public final class Backend implements AutoCloseable {
     return bolt.bolt().openReaders();
   }
 
+  /// The ID of bolt's last committed transaction.
+  public long lastTransaction() {
+    return bolt.bolt().stats().txid();
+  }
+
   public Path file() {
     return file;
   }

@@ -59,6 +59,11 @@ public final class Compaction {
     return finished;
   }
 
+  /// Whether the index may have lost a revision to this compaction.
+  boolean hasBegun() {
+    return nextKey == null || nextKey.length > 0;
+  }
+
   boolean isIndexDone() {
     return nextKey == null;
   }

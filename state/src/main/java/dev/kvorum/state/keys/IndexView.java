@@ -97,7 +97,7 @@ final class IndexView {
   }
 
   /// All entries of an interval in key order, deleted ones included. One thread's; it makes no objects on the way.
-  static final class Walk {
+  static final class Walk implements KeyIndexLoader.Source {
     private static final int DEPTH_MAX = 16;
 
     private final byte @Nullable [] end;
@@ -134,7 +134,8 @@ final class IndexView {
     }
 
     /// Moves on. @return false at the end; else the following may be asked about the key stood on
-    boolean next() {
+    @Override
+    public boolean next() {
       Leaf current = leaf;
       while (current != null) {
         if (++slot < stop) {
@@ -172,7 +173,8 @@ final class IndexView {
     }
 
     /// A copy.
-    byte[] key() {
+    @Override
+    public byte[] key() {
       return leaf().key(slot);
     }
 
@@ -180,7 +182,8 @@ final class IndexView {
       return leaf().isLive(slot);
     }
 
-    KeyEntry entry() {
+    @Override
+    public KeyEntry entry() {
       return leaf().entry(slot);
     }
 

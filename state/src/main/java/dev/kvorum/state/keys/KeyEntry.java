@@ -45,6 +45,17 @@ record KeyEntry(
         : new KeyEntry(main, sub, created, version, null, 0, lease);
   }
 
+  /// `old` with one more revision that was read while the index is rebuilt.
+  ///
+  /// @param old null for a key seen for the first time
+  static KeyEntry restored(
+      @Nullable KeyEntry old, long main, int sub, long created, long version, boolean tombstone, int lease) {
+    if (old == null) {
+      return restored(main, sub, created, version, tombstone, lease);
+    }
+    return tombstone ? old.restoredTombstone(main, sub) : old.put(main, sub, lease);
+  }
+
   boolean isLive() {
     return version >= 0;
   }

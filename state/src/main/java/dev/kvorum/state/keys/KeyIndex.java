@@ -1,6 +1,7 @@
 package dev.kvorum.state.keys;
 
 import dev.kvorum.env.Invariant;
+import java.io.IOException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,7 @@ public final class KeyIndex {
   public KeyIndex() {}
 
   /// One with these keys, taken in order.
-  static KeyIndex of(KeyIndexLoader.Source source) {
+  static KeyIndex of(KeyIndexLoader.Source source) throws IOException {
     KeyIndex index = new KeyIndex();
     KeyIndexLoader loader = new KeyIndexLoader(index.batch, index.layouts);
     while (source.next()) {
@@ -99,14 +100,7 @@ public final class KeyIndex {
 
   /// Adds a revision read from the file; they come in order of revision.
   void restore(byte[] key, long main, int sub, long created, long version, boolean tombstone, int lease) {
-    edit(
-        key,
-        old -> {
-          if (old == null) {
-            return KeyEntry.restored(main, sub, created, version, tombstone, lease);
-          }
-          return tombstone ? old.restoredTombstone(main, sub) : old.put(main, sub, lease);
-        });
+    edit(key, old -> KeyEntry.restored(old, main, sub, created, version, tombstone, lease));
   }
 
   @FunctionalInterface

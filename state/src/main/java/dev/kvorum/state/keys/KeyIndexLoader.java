@@ -1,5 +1,6 @@
 package dev.kvorum.state.keys;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +10,7 @@ final class KeyIndexLoader {
   /// Keys in order, each once, with what is known of them.
   interface Source {
     /// Moves on. @return false at the end
-    boolean next();
+    boolean next() throws IOException;
 
     byte[] key();
 

@@ -39,19 +39,23 @@ public final class KvStore implements AutoCloseable {
   private final Backend backend;
   private final LeaseBinding leases;
   private final KeyIndex index;
+  private final IndexOrigin indexOrigin;
   private final int changesHeldMax;
   private final ArrayDeque<Compaction> compactions = new ArrayDeque<>();
   private List<KvHash> hashes = List.of();
   private long currentRevision;
   private long compactRevision;
+  private long changeCount;
   private @Nullable KvTxn open;
   private volatile @Nullable KvView view;
 
-  private KvStore(Backend backend, LeaseBinding leases, int changesHeldMax, Restore restored) {
+  private KvStore(Backend backend, LeaseBinding leases, int changesHeldMax, Restore.Result restored) {
     this.backend = backend;
     this.leases = leases;
     this.changesHeldMax = changesHeldMax;
     this.index = restored.index();
+    this.indexOrigin = restored.origin();
+    this.changeCount = indexOrigin.recordsIndexed();
     long scheduled = restored.scheduledCompactRevision();
     this.compactRevision = restored.finishedCompactRevision();
     this.currentRevision =
@@ -70,7 +74,14 @@ public final class KvStore implements AutoCloseable {
   /// @param helpers who may take part in reading the file; it is fine if nobody does
   public static KvStore open(Backend backend, LeaseBinding leases, int changesHeldMax, Executor helpers)
       throws IOException {
-    Restore restored = Restore.from(backend, leases, helpers);
+    return open(backend, leases, changesHeldMax, helpers, null);
+  }
+
+  /// The same, but takes the index from `indexFile` if that file exists and fits the db.
+  public static KvStore open(
+      Backend backend, LeaseBinding leases, int changesHeldMax, Executor helpers, @Nullable IndexFile indexFile)
+      throws IOException {
+    Restore.Result restored = Restore.from(backend, leases, helpers, indexFile);
     KvStore store = new KvStore(backend, leases, changesHeldMax, restored);
     store.attachLeases();
     return store;
@@ -112,7 +123,8 @@ public final class KvStore implements AutoCloseable {
     return txn;
   }
 
-  void ended(long revision) {
+  void ended(long revision, int changes) {
+    changeCount += changes;
     open = null;
     currentRevision = revision;
   }
@@ -180,6 +192,28 @@ public final class KvStore implements AutoCloseable {
   /// Keys in the index, deleted but not yet compacted ones included.
   public int keyCount() {
     return index.keyCount();
+  }
+
+  public IndexOrigin indexOrigin() {
+    return indexOrigin;
+  }
+
+  /// Puts and deletions that were not in the index file when the store was opened, and all since.
+  public long changeCount() {
+    return changeCount;
+  }
+
+  /// A writer of the index as it is now.
+  ///
+  /// @return null during a compaction, when the db has revisions that the index has dropped
+  public @Nullable IndexFileWriter saveIndex(IndexFile file) {
+    Invariant.check(open == null, "the index is saved inside a transaction");
+    Compaction next = compactions.peek();
+    if (next != null && next.hasBegun()) {
+      return null;
+    }
+    long compacted = next == null ? compactRevision : next.previousRevision();
+    return new IndexFileWriter(file, index.view(), leases.idsBySlot(), currentRevision, compacted);
   }
 
   /// Installs a commit of the backend loop ([Backend#committed]) and publishes.

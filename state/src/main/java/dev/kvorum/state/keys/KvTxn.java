@@ -270,7 +270,7 @@ public final class KvTxn {
     for (DeletedRange deleted : deletedRanges) {
       deleted.ended(store.index().view());
     }
-    store.ended(revision());
+    store.ended(revision(), changes);
     Changes all =
         events != null
             ? Changes.held(puts, events)

@@ -1,5 +1,7 @@
 package dev.kvorum.state.keys;
 
+import java.util.function.IntToLongFunction;
+
 /// Who knows which leases there are, and which keys hang on each. Kept by the lease part, told by the key store; on the
 /// apply loop.
 ///
@@ -8,6 +10,9 @@ package dev.kvorum.state.keys;
 public interface LeaseBinding {
   /// The slot of `lease`; 0 for none (0), and for one that does not exist. Any thread, while a store is being opened.
   int slotOf(long lease);
+
+  /// The ID of the lease in each slot that is taken now. The result does not change, and any thread may use it.
+  IntToLongFunction idsBySlot();
 
   /// @param slot of a lease that exists, on which `key` does not hang
   void attach(int slot, byte[] key);
@@ -21,6 +26,11 @@ public interface LeaseBinding {
         @Override
         public int slotOf(long lease) {
           return 0;
+        }
+
+        @Override
+        public IntToLongFunction idsBySlot() {
+          return slot -> 0;
         }
 
         @Override

@@ -3,58 +3,135 @@ package dev.kvorum.state.keys;
 import dev.kvorum.bolt.Dividers;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
+import dev.kvorum.env.Disk;
+import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.Parts;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BucketName;
 import dev.kvorum.state.backend.MetaKey;
 import dev.kvorum.state.backend.RevisionKey;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
-/// What a store's memory is rebuilt from: one walk over every revision in the file, shared by all who find time.
+/// Rebuilds a store's key index: from the [IndexFile] as far as that goes, and from the records of the db after that.
 ///
-/// The file is cut into runs of revisions, by its own pages. Each run makes an index of its own; these are then merged in
-/// order of keys into one, a key's revisions in order of runs. So the outcome depends on the file alone, whoever read
-/// what and when.
+/// The db is cut into runs of revisions, by its own pages, and helpers read the runs in parallel. Each run makes an
+/// index of its own. These are then merged in order of keys, a key's revisions in order of runs, with the index file
+/// first. The result depends only on the db: not on who read what, and not on whether an index file was used.
 ///
 /// Source: backend-schema §3.1.
-///
-/// @param lastRevision 0 when the file has no revision
-/// @param finishedCompactRevision -1 when nothing was ever compacted
-/// @param scheduledCompactRevision -1 when none was; above the finished one when a compaction was interrupted
-record Restore(
-    KeyIndex index,
-    long lastRevision,
-    long finishedCompactRevision,
-    long scheduledCompactRevision) {
-
+final class Restore {
   /// More runs could be read by more workers, but merging them, which one does alone, takes longer with each.
   private static final int RUNS_MAX = 4;
 
-  /// @param leases there are
-  /// @param helpers who may take part in the walk
-  static Restore from(Backend backend, LeaseBinding leases, Executor helpers) throws IOException {
-    List<byte[]> dividers = Dividers.of(backend.read().keys(), RUNS_MAX);
-    RevisionRun[] runs = new RevisionRun[dividers.size() + 1];
-    for (int i = 0; i < runs.length; i++) {
-      byte[] from = i == 0 ? new byte[0] : dividers.get(i - 1);
-      runs[i] = new RevisionRun(backend, leases, from, i == runs.length - 1 ? null : dividers.get(i));
+  private final Backend backend;
+  private final LeaseBinding leases;
+  private final Executor helpers;
+  private final List<byte[]> dividers;
+  private final long finished;
+  private final long scheduled;
+
+  /// @param lastRevision 0 when the db has no revision
+  /// @param finishedCompactRevision -1 when nothing was ever compacted
+  /// @param scheduledCompactRevision -1 when none was; above the finished one when a compaction was interrupted
+  record Result(
+      KeyIndex index,
+      long lastRevision,
+      long finishedCompactRevision,
+      long scheduledCompactRevision,
+      IndexOrigin origin) {}
+
+  private Restore(Backend backend, LeaseBinding leases, Executor helpers) throws IOException {
+    this.backend = backend;
+    this.leases = leases;
+    this.helpers = helpers;
+    this.dividers = Dividers.of(backend.read().keys(), RUNS_MAX);
+    this.finished = compactRevision(backend, MetaKey.FINISHED_COMPACT_REV);
+    this.scheduled = compactRevision(backend, MetaKey.SCHEDULED_COMPACT_REV);
+  }
+
+  /// @param helpers who may take part in reading the db
+  /// @param indexFile null to read only the db
+  static Result from(Backend backend, LeaseBinding leases, Executor helpers, @Nullable IndexFile indexFile)
+      throws IOException {
+    Restore restore = new Restore(backend, leases, helpers);
+    if (indexFile == null || !indexFile.disk().exists(indexFile.path())) {
+      return restore.scan(IndexOrigin.Kind.NO_FILE, "");
     }
-    Parts.run(helpers, runs.length - 1, runs.length, number -> runs[number].read());
-    for (int i = 0; i + 1 < runs.length; i++) {
-      runs[i].requireFollowedBy(runs[i + 1]);
+    try (DiskFile file = indexFile.disk().open(indexFile.path(), Disk.OpenMode.READ)) {
+      IndexFile.Header header = IndexFile.Header.read(file);
+      return restore.load(file, header, indexFile.isStamped(file, header, backend));
+    } catch (IOException e) {
+      // If the db is what is damaged, the scan fails too.
+      return restore.scan(IndexOrigin.Kind.REJECTED_FILE, String.valueOf(e.getMessage()));
     }
-    KeyIndex index = runs.length == 1 ? runs[0].index() : KeyIndex.of(new RunMerge(runs));
+  }
+
+  private Result scan(IndexOrigin.Kind kind, String rejection) throws IOException {
+    List<RevisionRun> runs = runs(new byte[0], null, false);
+    read(runs);
+    KeyIndex index = runs.size() == 1 ? runs.getFirst().index() : KeyIndex.of(new RunMerge(null, runs));
+    return new Result(index, last(runs), finished, scheduled, new IndexOrigin(kind, null, records(runs), rejection));
+  }
+
+  private Result load(DiskFile file, IndexFile.Header header, boolean hasStamp) throws IOException {
+    boolean isCompacted = finished != header.compactRevision() || scheduled > finished;
+    boolean isStamped = hasStamp && !isCompacted;
+    byte[] firstUnsaved = RevisionKey.encode(header.revision() + 1, 0);
+    List<RevisionRun> saved = isStamped ? List.of() : runs(new byte[0], firstUnsaved, true);
+    List<RevisionRun> unsaved = runs(firstUnsaved, null, false);
+    List<RevisionRun> all = new ArrayList<>(saved);
+    all.addAll(unsaved);
+    read(all);
+    RecordDigest digest = isStamped ? null : RecordDigest.join(saved.stream().map(RevisionRun::digest).toList());
+    IndexFileReader reader = new IndexFileReader(file, header, leases, digest, isCompacted);
+    KeyIndex index = KeyIndex.of(new RunMerge(reader, unsaved));
+    IndexOrigin.Kind kind = isStamped ? IndexOrigin.Kind.STAMPED_FILE : IndexOrigin.Kind.VERIFIED_FILE;
+    IndexOrigin origin = new IndexOrigin(kind, isCompacted ? null : header, records(unsaved), "");
+    return new Result(index, Math.max(reader.lastRevision(), last(unsaved)), finished, scheduled, origin);
+  }
+
+  /// @param to null for the end of the db
+  /// @param digests whether the runs make digests instead of indexes
+  private List<RevisionRun> runs(byte[] from, byte @Nullable [] to, boolean digests) {
+    List<RevisionRun> runs = new ArrayList<>();
+    byte[] start = from;
+    for (byte[] divider : dividers) {
+      if (Arrays.compareUnsigned(divider, from) > 0 && (to == null || Arrays.compareUnsigned(divider, to) < 0)) {
+        runs.add(new RevisionRun(backend, leases, start, divider, digests));
+        start = divider;
+      }
+    }
+    runs.add(new RevisionRun(backend, leases, start, to, digests));
+    return runs;
+  }
+
+  private void read(List<RevisionRun> runs) throws IOException {
+    // The newest first: a run that makes an index takes longer than one that makes a digest.
+    Parts.run(helpers, runs.size() - 1, runs.size(), number -> runs.get(runs.size() - 1 - number).read());
+    for (int i = 0; i + 1 < runs.size(); i++) {
+      runs.get(i).requireFollowedBy(runs.get(i + 1));
+    }
+  }
+
+  private static long last(List<RevisionRun> runs) {
     long last = 0;
     for (RevisionRun run : runs) {
       last = Math.max(last, run.last());
     }
-    return new Restore(
-        index,
-        last,
-        compactRevision(backend, MetaKey.FINISHED_COMPACT_REV),
-        compactRevision(backend, MetaKey.SCHEDULED_COMPACT_REV));
+    return last;
+  }
+
+  private static long records(List<RevisionRun> runs) {
+    long records = 0;
+    for (RevisionRun run : runs) {
+      records += run.records();
+    }
+    return records;
   }
 
   private static long compactRevision(Backend backend, Bytes name) throws CorruptionException {

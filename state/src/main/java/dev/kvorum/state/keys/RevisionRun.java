@@ -8,16 +8,20 @@ import dev.kvorum.state.backend.RevisionKey;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Some of the file's revisions, one behind another, read into an index of their own. One thread's at a time.
+/// Some of the file's revisions, one behind another, read into an index or a digest of their own. One thread's at
+/// a time.
 final class RevisionRun {
   private final Backend backend;
   private final byte[] from;
   private final byte @Nullable [] to;
   private final LeaseBinding leases;
   private final KeyIndex index = new KeyIndex();
+  private final RecordDigest digest = new RecordDigest();
+  private final boolean digests;
 
   private final byte[] key = new byte[RevisionKey.TOMBSTONE_SIZE];
   private byte[] record = new byte[4096];
+  private long records;
   private long last;
   private int lastSub = -1;
 
@@ -28,7 +32,9 @@ final class RevisionRun {
   /// @param leases there are
   /// @param from where it begins, as the `key` bucket spells revisions
   /// @param to where the next begins; null for the last
-  RevisionRun(Backend backend, LeaseBinding leases, byte[] from, byte @Nullable [] to) {
+  /// @param digests whether it fills [#digest] instead of [#index]
+  RevisionRun(Backend backend, LeaseBinding leases, byte[] from, byte @Nullable [] to, boolean digests) {
+    this.digests = digests;
     this.backend = backend;
     this.leases = leases;
     this.from = from;
@@ -93,8 +99,12 @@ final class RevisionRun {
 
   private void restore(boolean tombstone, StoredKv kv) {
     int lease = tombstone ? 0 : leases.slotOf(kv.lease());
-    index.restore(
-        kv.keyArray(), last, RevisionKey.sub(key), kv.createRevision(), kv.version(), tombstone, lease);
+    records++;
+    if (digests) {
+      digest.add(last, lastSub, tombstone, kv, lease);
+    } else {
+      index.restore(kv.keyArray(), last, lastSub, kv.createRevision(), kv.version(), tombstone, lease);
+    }
   }
 
   private CorruptionException corrupt(String what) {
@@ -103,6 +113,14 @@ final class RevisionRun {
 
   KeyIndex index() {
     return index;
+  }
+
+  RecordDigest digest() {
+    return digest;
+  }
+
+  long records() {
+    return records;
   }
 
   /// The main of its last revision; 0 when it has none.

@@ -2,12 +2,15 @@ package dev.kvorum.state.keys;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Invariant;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of several runs in order, each once, with its revisions of all runs.
 final class RunMerge implements KeyIndexLoader.Source {
-  private final IndexView.Walk[] walks;
+  private final KeyIndexLoader.Source[] walks;
 
   /// The key each run stands on; null past its end.
   private final byte @Nullable [][] heads;
@@ -15,22 +18,29 @@ final class RunMerge implements KeyIndexLoader.Source {
   private byte[] key = new byte[0];
   private @Nullable KeyEntry entry;
 
-  /// @param runs in order of revision, at most 32
-  RunMerge(RevisionRun[] runs) {
-    walks = new IndexView.Walk[runs.length];
-    heads = new byte[runs.length][];
-    for (int i = 0; i < runs.length; i++) {
-      walks[i] = runs[i].index().peek().walk(KeyRange.from(Bytes.EMPTY));
+  /// @param saved the revisions before those of the runs; null for none
+  /// @param runs in order of revision, at most 31
+  RunMerge(KeyIndexLoader.@Nullable Source saved, List<RevisionRun> runs) throws IOException {
+    List<KeyIndexLoader.Source> all = new ArrayList<>();
+    if (saved != null) {
+      all.add(saved);
+    }
+    for (RevisionRun run : runs) {
+      all.add(run.index().peek().walk(KeyRange.from(Bytes.EMPTY)));
+    }
+    walks = all.toArray(new KeyIndexLoader.Source[0]);
+    heads = new byte[walks.length][];
+    for (int i = 0; i < walks.length; i++) {
       advance(i);
     }
   }
 
-  private void advance(int run) {
+  private void advance(int run) throws IOException {
     heads[run] = walks[run].next() ? walks[run].key() : null;
   }
 
   @Override
-  public boolean next() {
+  public boolean next() throws IOException {
     byte[] least = null;
     int holders = 0;
     for (int run = 0; run < heads.length; run++) {

@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Which leases exist, with which TTL, and which keys hang on them: the part of leasing that all members agree on.
@@ -172,6 +173,13 @@ public final class Leases implements LeaseBinding, Judgement.Attached {
   public int slotOf(long id) {
     Lease lease = id == 0 ? null : leases.get(id);
     return lease == null ? 0 : lease.slot();
+  }
+
+  @Override
+  public IntToLongFunction idsBySlot() {
+    long[] ids = new long[slots.length()];
+    leases.forEach(lease -> ids[lease.slot()] = lease.id());
+    return slot -> ids[slot];
   }
 
   @Override

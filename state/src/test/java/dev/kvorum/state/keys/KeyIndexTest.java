@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -107,14 +108,14 @@ class KeyIndexTest {
 
   /// A tree loaded in bulk says what the one it was read from says, and goes on from there.
   @SeededTest
-  void aLoadedIndexIsLikeOneThatGrew(long seed) {
+  void aLoadedIndexIsLikeOneThatGrew(long seed) throws IOException {
     Random random = new Random(seed);
     for (int keys : new int[] {0, 1, 28, 29, 1000, 5000}) {
       KeyIndex grown = new KeyIndex();
       for (int i = 0; i < keys; i++) {
         grown.put(key(random, keys, 1 + random.nextInt(6)).array(), i + 2, 0, 0);
       }
-      KeyIndex loaded = KeyIndex.of(sourceOf(grown.view().walk(KeyRange.from(Bytes.EMPTY))));
+      KeyIndex loaded = KeyIndex.of(grown.view().walk(KeyRange.from(Bytes.EMPTY)));
       loaded.checkInvariants();
       assertThat(loaded.keyCount()).as("seed " + seed).isEqualTo(grown.keyCount());
       IndexView.Walk walk = loaded.view().walk(KeyRange.from(Bytes.EMPTY));
@@ -130,25 +131,6 @@ class KeyIndexTest {
       }
       loaded.checkInvariants();
     }
-  }
-
-  private static KeyIndexLoader.Source sourceOf(IndexView.Walk walk) {
-    return new KeyIndexLoader.Source() {
-      @Override
-      public boolean next() {
-        return walk.next();
-      }
-
-      @Override
-      public byte[] key() {
-        return walk.key();
-      }
-
-      @Override
-      public KeyEntry entry() {
-        return walk.entry();
-      }
-    };
   }
 
   /// A million keys of a usual shape must not cost more than their ends and a few numbers.

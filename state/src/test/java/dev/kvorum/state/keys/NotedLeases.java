@@ -6,6 +6,7 @@ import dev.kvorum.env.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.IntToLongFunction;
 
 /// Every lease there can be, its id being its slot, and who hangs on it: once as the store has it, and once plainly.
 final class NotedLeases implements LeaseBinding {
@@ -16,6 +17,11 @@ final class NotedLeases implements LeaseBinding {
   @Override
   public int slotOf(long lease) {
     return (int) lease;
+  }
+
+  @Override
+  public IntToLongFunction idsBySlot() {
+    return slot -> slot;
   }
 
   @Override

@@ -44,8 +44,8 @@ class RestoreTest {
     }
     try (Backend backend = Backend.open(new RealDisk(), file, StoreRig.UNSYNCED)) {
       assertThat(Dividers.of(backend.read().keys(), 8)).hasSize(7);
-      Restore alone = Restore.from(backend, new NotedLeases(), nobody -> {});
-      Restore together = Restore.from(backend, new NotedLeases(), new ThreadLoops(4).workers());
+      Restore.Result alone = Restore.from(backend, new NotedLeases(), nobody -> {}, null);
+      Restore.Result together = Restore.from(backend, new NotedLeases(), new ThreadLoops(4).workers(), null);
       assertThat(described(alone.index())).isEqualTo(written);
       assertThat(described(together.index())).isEqualTo(written);
       checkLeases(alone.index(), backend);
@@ -63,10 +63,10 @@ class RestoreTest {
       write(rig);
     }
     try (Backend backend = Backend.open(new RealDisk(), file, StoreRig.UNSYNCED)) {
-      RevisionRun first = new RevisionRun(backend, LeaseBinding.NONE, new byte[0], RevisionKey.encode(100, 0));
+      RevisionRun first = new RevisionRun(backend, LeaseBinding.NONE, new byte[0], RevisionKey.encode(100, 0), false);
       RevisionRun second =
-          new RevisionRun(backend, LeaseBinding.NONE, RevisionKey.encode(100, 0), RevisionKey.encode(200, 0));
-      RevisionRun late = new RevisionRun(backend, LeaseBinding.NONE, RevisionKey.encode(102, 0), null);
+          new RevisionRun(backend, LeaseBinding.NONE, RevisionKey.encode(100, 0), RevisionKey.encode(200, 0), false);
+      RevisionRun late = new RevisionRun(backend, LeaseBinding.NONE, RevisionKey.encode(102, 0), null, false);
       for (RevisionRun run : List.of(first, second, late)) {
         run.read();
       }

@@ -1,0 +1,111 @@
+package dev.kvorum.member;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
+import dev.kvorum.api.mvccpb.KeyValue;
+import dev.kvorum.env.RealDisk;
+import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.config.IndexFileOptions;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.state.StateMachine;
+import dev.kvorum.state.StateOptions;
+import dev.kvorum.state.keys.IndexFile;
+import dev.kvorum.state.keys.IndexOrigin;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class IndexFileJobTest {
+  @TempDir Path directory;
+
+  /// A file after two changes, and no second one for an hour.
+  private MemberConfig config() {
+    IndexFileOptions options = new IndexFileOptions(2, TimeUnit.HOURS.toNanos(1), 1);
+    return LiveMember.config(directory).withBackend(backend -> backend.withCommitOperations(1).withIndexFile(options));
+  }
+
+  private void awaitFile() {
+    LiveMember.awaitThat("an index file", () -> Files.exists(config().indexFile()));
+  }
+
+  private IndexOrigin origin() throws IOException {
+    IndexFile file = new IndexFile(new RealDisk(), config().indexFile());
+    try (StateMachine machine =
+        StateMachine.open(new RealDisk(), config().dbFile(), StateOptions.defaults(), nobody -> {}, file)) {
+      return machine.keys().indexOrigin();
+    }
+  }
+
+  @Test
+  void aRestartUsesTheStampedFileAndKeysKeepTheirLeases() throws Exception {
+    try (LiveMember live = LiveMember.start(config(), new RealDisk())) {
+      live.grant(9, 600); // after the restart the leases have each other's slots
+      live.grant(7, 600);
+      live.put("a", "value", 9);
+      live.put("b", "value", 7);
+      awaitFile();
+      live.put("c", "value");
+      live.put("d", "value");
+    }
+    IndexOrigin origin = origin();
+    assertThat(origin.kind()).isEqualTo(IndexOrigin.Kind.STAMPED_FILE);
+    assertThat(requireNonNull(origin.header()).keyCount()).as("keys of the only file within the pause").isEqualTo(2);
+    try (LiveMember live = LiveMember.start(config(), new RealDisk())) {
+      LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(9).build();
+      LiveMember.await(
+          LiveMember.call(reply -> live.member.leases().revoke(revoke, Caller.LOCAL, reply)));
+      assertThat(live.all().getKvsList())
+          .extracting(KeyValue::getKey)
+          .containsExactly(LiveMember.bytes("b"), LiveMember.bytes("c"), LiveMember.bytes("d"));
+    }
+  }
+
+  @Test
+  void aFileFromBeforeACompactionIsNotStamped() throws Exception {
+    try (LiveMember live = LiveMember.start(config(), new RealDisk())) {
+      live.put("a", "value");
+      live.put("a", "again");
+      awaitFile();
+      live.compact(3, true);
+    }
+    assertThat(origin().kind()).isEqualTo(IndexOrigin.Kind.VERIFIED_FILE);
+  }
+
+  @Test
+  void aDamagedFileIsWrittenAgain() throws Exception {
+    Files.createDirectories(config().memberDir());
+    Path file = Files.writeString(config().indexFile(), "damaged");
+    try (LiveMember _ = LiveMember.start(config(), new RealDisk())) {
+      LiveMember.awaitThat("a new index file", () -> file.toFile().length() != "damaged".length());
+    }
+    assertThat(origin().kind()).isEqualTo(IndexOrigin.Kind.STAMPED_FILE);
+  }
+
+  @Test
+  void aFailureToWriteTheFileDoesNotStopTheMember() throws Exception {
+    TestDisk disk = new TestDisk();
+    CountDownLatch failed = new CountDownLatch(1);
+    disk.failSyncs(
+        path -> {
+          boolean isIndex = path.endsWith("key-index.tmp");
+          if (isIndex) {
+            failed.countDown();
+          }
+          return isIndex;
+        });
+    try (LiveMember live = LiveMember.start(config(), disk)) {
+      live.put("a", "value");
+      live.put("b", "value");
+      assertThat(failed.await(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
+      live.compact(live.put("c", "value"), true);
+      assertThat(live.halts).isEmpty();
+    }
+    assertThat(new RealDisk().list(config().memberDir())).containsExactly("snap", "wal");
+  }
+}
