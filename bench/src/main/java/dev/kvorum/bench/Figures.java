@@ -45,6 +45,11 @@ final class Figures {
             : String.format("  refused %s, unanswered %d: %s", tally.refusedByStatus(), tally.unanswered(), tally.firstError()));
   }
 
+  /// Puts that were refused or not answered, during all pieces of work.
+  long failedPuts() {
+    return during.values().stream().mapToLong(work -> work.puts().refused() + work.puts().unanswered()).sum();
+  }
+
   /// Both tables in markdown: medians of the rounds, and the median of the ratios taken round by round.
   static String tables(List<Figures> ours, List<Figures> other) {
     StringBuilder out = new StringBuilder();

@@ -11,7 +11,6 @@ final class LaggardRound {
   private static final int PUT_KEYS = 10_000;
   private static final int PUT_VALUE_BYTES = 256;
   private static final int FILL_SECONDS_MAX = 900;
-  private static final long ANSWERS_MILLIS_MAX = 30_000;
 
   /// Within half a minute of the filling members remove gigabytes of log: until that is over, no cluster is idle.
   private static final long SETTLE_MILLIS = 45_000;
@@ -26,10 +25,6 @@ final class LaggardRound {
     this.figures = figures;
   }
 
-  private interface Work {
-    void run() throws IOException, InterruptedException;
-  }
-
   void run() throws IOException, InterruptedException {
     cluster.start();
     ServerProcess follower = cluster.follower();
@@ -40,8 +35,8 @@ final class LaggardRound {
     try (SteadyPuts puts =
         new SteadyPuts(cluster.port(), CONNS, options.rate(), put, random -> random.nextInt(PUT_KEYS))) {
       Thread.sleep(SETTLE_MILLIS);
-      double idle = during(puts, "nothing", 0, () -> Thread.sleep(options.seconds() * 1_000L));
-      during(puts, "a follower's return", idle, () -> bringBack(follower));
+      double idle = puts.during(figures, cluster, "nothing", 0, () -> Thread.sleep(options.seconds() * 1_000L));
+      puts.during(figures, cluster, "a follower's return", idle, () -> bringBack(follower));
       figures.add("the follower's file", "MB", follower.dbBytes() / 1e6);
       figures.add("the follower's memory, at its highest", "MB", follower.peakResidentBytes() / 1e6);
       figures.add("the leader's memory, at its highest", "MB", cluster.leader().peakResidentBytes() / 1e6);
@@ -68,25 +63,5 @@ final class LaggardRound {
           put.setKey(index);
           return put;
         });
-  }
-
-  /// Their p99 in milliseconds. `idle` is the p99 without work, 0 where that is being measured.
-  private double during(SteadyPuts puts, String name, double idle, Work work) throws IOException, InterruptedException {
-    double cpu = cluster.leaderCpuSeconds();
-    Tally tally = puts.count();
-    long begun = System.nanoTime();
-    work.run();
-    double seconds = (System.nanoTime() - begun) / 1e9;
-    cpu = cluster.leaderCpuSeconds() - cpu;
-    puts.count();
-    for (long waited = 0; tally.unanswered() > 0 && waited < ANSWERS_MILLIS_MAX; waited += 10) {
-      Thread.sleep(10);
-    }
-    if (!puts.failure().isEmpty()) {
-      throw new IOException("the puts ended: " + puts.failure());
-    }
-    double p99 = tally.millisAt(99);
-    figures.add(name, new Figures.During(seconds, cpu, tally, idle == 0 ? 1 : p99 / idle));
-    return p99;
   }
 }

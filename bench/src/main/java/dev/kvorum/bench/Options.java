@@ -39,6 +39,7 @@ record Options(
   static final String USAGE =
       """
       usage: bench/run ROW[,ROW...]|steady|crowd|cold|million|heartbeat|laggard|list-storm [options]
+             bench/run pauses|restart|large-values [options]
 
       rows: put, txn, range, range-many, watch, lease-keepalive, mixed; all
 
@@ -119,6 +120,30 @@ record Options(
         --rate N           puts per second, all putters together (default 500)
         --seconds N        duration per server (default 600)
         --backoff N        milliseconds a refused client waits (default 100)
+
+      pauses: a cluster with many keys under puts and compactions; fails at an election or a long GC pause
+
+        --keys N           number of keys (default 10000000)
+        --value-size N     bytes per value (default 256)
+        --leases N         leases, each with one key (default: a hundredth of the keys)
+        --members N        of the cluster (default 3)
+        --rate N           puts per second (default 2000)
+        --seconds N        of puts and compactions (default 600)
+        --rounds N         runs per cluster, in turns (default 1)
+
+      restart: one member with many keys starts after a clean stop and after a kill
+
+        --idle N           seconds between the load and the first stop (default 150)
+        --keys N, --value-size N, --leases N, --rounds N    as for pauses
+
+      large-values: puts during a load, a compaction, a defragmentation and a follower's return, in little memory
+
+        --keys N           number of keys (default 3000000)
+        --value-size N     bytes per value (default 10000)
+        --memory N         megabytes for each member (default 4096)
+        --load-rate N      megabytes of values per second during the load (default 20)
+        --rate N           small puts per second (default 500)
+        --members N, --rounds N    as for pauses
 
       all of them:
 

@@ -36,16 +36,19 @@ final class ServerProcess implements Server {
 
   private static final int STOP_SECONDS_MAX = 120;
   private static final long QUOTA_BYTES = 16L << 30;
+  private static final long LARGE_QUOTA_BYTES = 1L << 40;
 
   private final String label;
-  private final Path binary;
+  private Path binary;
   private final Path directory;
   private final int clientPort;
   private final int peerPort;
-  private final @Nullable Ceiling ceiling;
+  private @Nullable Ceiling ceiling;
   private final Protection protection;
   private Endpoint endpoint;
   private boolean hasUsers;
+  private boolean isLarge;
+  private String jvmOptions = "";
   private String founders;
   private @Nullable Path certificates;
   private @Nullable Process process;
@@ -122,6 +125,26 @@ final class ServerProcess implements Server {
     this.certificates = certificates;
   }
 
+  /// From the next start on: a quota that is never reached, and hours to become healthy.
+  void allowLargeStore() {
+    isLarge = true;
+  }
+
+  /// From the next start on. [#close] removes the ceiling.
+  void limitMemory(Ceiling limit) {
+    ceiling = limit;
+  }
+
+  /// From the next start on, for a server that is ours.
+  void addJvmOption(String option) {
+    jvmOptions += " " + option;
+  }
+
+  /// From the next start on, another server runs on the same data.
+  void useProgram(Path program) {
+    binary = program;
+  }
+
   /// Deleted by [#close].
   Path directory() {
     return directory;
@@ -183,7 +206,7 @@ final class ServerProcess implements Server {
             "--listen-peer-urls=" + peer,
             "--initial-advertise-peer-urls=" + peer,
             "--initial-cluster=" + founders,
-            "--quota-backend-bytes=" + QUOTA_BYTES));
+            "--quota-backend-bytes=" + (isLarge ? LARGE_QUOTA_BYTES : QUOTA_BYTES)));
     if (protection.tls()) {
       commandLine.add("--auto-tls");
     }
@@ -200,6 +223,9 @@ final class ServerProcess implements Server {
     if (ceiling != null) {
       builder.environment().putAll(ceiling.environment());
     }
+    if (!jvmOptions.isEmpty()) {
+      builder.environment().merge("KVORUM_JAVA_OPTS", jvmOptions, String::concat);
+    }
     builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
     launchedNanos = System.nanoTime();
     process = builder.start();
@@ -211,12 +237,13 @@ final class ServerProcess implements Server {
 
   private void await(BooleanSupplier isReady) throws IOException, InterruptedException {
     long begun = launchedNanos;
+    int secondsMax = isLarge ? LargeStore.WORK_SECONDS_MAX : READY_SECONDS_MAX;
     while (!isReady.getAsBoolean()) {
       if (!isAlive()) {
         throw new IOException(label + " exited with " + exitStatus() + " while starting:\n" + logTail());
       }
-      if (System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(READY_SECONDS_MAX)) {
-        throw new IOException(label + " was not ready within " + READY_SECONDS_MAX + " s:\n" + logTail());
+      if (System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(secondsMax)) {
+        throw new IOException(label + " was not ready within " + secondsMax + " s:\n" + logTail());
       }
       Thread.sleep(2);
     }
@@ -257,6 +284,14 @@ final class ServerProcess implements Server {
   public void restart() throws IOException, InterruptedException {
     stop();
     start();
+  }
+
+  /// SIGKILL.
+  void kill() throws InterruptedException {
+    if (process != null) {
+      process.destroyForcibly().waitFor();
+      process = null;
+    }
   }
 
   /// SIGTERM, and SIGKILL if that does not end it.

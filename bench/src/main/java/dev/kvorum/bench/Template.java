@@ -46,6 +46,20 @@ final class Template {
     this.stampAt = stamps.length == 0 ? -1 : stamps[0];
   }
 
+  private Template(String path, MessageLite request) {
+    this.path = path;
+    this.keys = Keys.PLAIN;
+    this.frame = framed(request.toByteArray());
+    this.keysAt = new int[0];
+    this.endsAt = new int[0];
+    this.stampAt = -1;
+  }
+
+  /// A request that is sent as it is.
+  static Template fixed(String path, MessageLite request) {
+    return new Template(path, request);
+  }
+
   static Template put(int valueBytes) {
     return put(Keys.PLAIN, valueBytes);
   }

@@ -1,0 +1,115 @@
+package dev.kvorum.bench;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.kvorum.api.etcdserverpb.CompactionRequest;
+import dev.kvorum.api.etcdserverpb.DefragmentRequest;
+import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
+import dev.kvorum.api.etcdserverpb.PutRequest;
+import dev.kvorum.api.etcdserverpb.RangeRequest;
+import dev.kvorum.api.etcdserverpb.RangeResponse;
+import dev.kvorum.api.etcdserverpb.RequestOp;
+import dev.kvorum.api.etcdserverpb.StatusRequest;
+import dev.kvorum.api.etcdserverpb.StatusResponse;
+import dev.kvorum.api.etcdserverpb.TxnRequest;
+import java.io.IOException;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/// The requests that fill and maintain the store of a [Large] row. They all go to one member.
+final class LargeStore {
+  static final Keys KEYS = Keys.REGISTRY;
+
+  /// For one piece of work, such as the load or a defragmentation.
+  static final int WORK_SECONDS_MAX = 4 * 3_600;
+
+  private static final int TXN_PUTS_MAX = 100;
+  private static final int TXN_BYTES_MAX = 100_000;
+  private static final long LEASE_SECONDS = 1_000_000;
+
+  private final Large.Options options;
+  private final ServerProcess server;
+  private final ByteString value;
+
+  LargeStore(Large.Options options, ServerProcess server) {
+    this.options = options;
+    this.server = server;
+    byte[] bytes = new byte[options.valueBytes()];
+    new Random(1).nextBytes(bytes);
+    this.value = UnsafeByteOperations.unsafeWrap(bytes);
+  }
+
+  /// Grants the leases, then puts every key. Each lease gets one key.
+  void load() throws IOException {
+    Batch.run(server.endpoint(), 10, 20, options.leases(), WORK_SECONDS_MAX, LargeStore::grant);
+    put(options.keys(), 1);
+    RangeRequest all =
+        RangeRequest.newBuilder().setKey(KEYS.first()).setRangeEnd(KEYS.end()).setCountOnly(true).build();
+    long count = RangeResponse.parseFrom(call(Template.RANGE, all)).getCount();
+    if (count != options.keys()) {
+      throw new IOException("the store has " + count + " keys instead of " + options.keys());
+    }
+  }
+
+  private static Template grant(int index) {
+    LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setID(index + 1L).setTTL(LEASE_SECONDS).build();
+    return Template.fixed("/etcdserverpb.Lease/LeaseGrant", request);
+  }
+
+  /// Puts the keys number 0, `stride`, 2 × `stride` and so on, `count` in all, many in each transaction.
+  void put(int count, int stride) throws IOException {
+    int each = Math.clamp(TXN_BYTES_MAX / options.valueBytes(), 1, TXN_PUTS_MAX);
+    int rate = options.loadMegabytesPerSecond();
+    long nanosEach = rate == 0 ? 0 : 1_000L * each * options.valueBytes() / rate;
+    long[] dueNanos = {System.nanoTime()};
+    Batch.run(
+        server.endpoint(),
+        4,
+        2,
+        Math.ceilDiv(count, each),
+        WORK_SECONDS_MAX,
+        index -> {
+          dueNanos[0] = Math.max(dueNanos[0] + nanosEach, System.nanoTime()); // no burst after a stall
+          LockSupport.parkNanos(dueNanos[0] - System.nanoTime());
+          return txn(index * each, Math.min(count, (index + 1) * each), stride);
+        });
+  }
+
+  private Template txn(int from, int to, int stride) {
+    int keysPerLease = options.leases() == 0 ? 1 : options.keys() / options.leases();
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    for (int key = from * stride; key < to * stride; key += stride) {
+      boolean isLeased = key % keysPerLease == 0 && key / keysPerLease < options.leases();
+      PutRequest.Builder put = PutRequest.newBuilder().setKey(KEYS.key(key)).setValue(value);
+      txn.addSuccess(RequestOp.newBuilder().setRequestPut(put.setLease(isLeased ? key / keysPerLease + 1 : 0)));
+    }
+    return Template.fixed(Template.TXN, txn.build());
+  }
+
+  /// Compacts at the current revision, and returns when this member has finished.
+  void compact() throws IOException {
+    long revision = status().getHeader().getRevision();
+    call("/etcdserverpb.KV/Compact", CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
+  }
+
+  void defragment() throws IOException {
+    call("/etcdserverpb.Maintenance/Defragment", DefragmentRequest.getDefaultInstance());
+  }
+
+  /// Each election raises it.
+  long term() throws IOException {
+    return status().getRaftTerm();
+  }
+
+  private StatusResponse status() throws IOException {
+    return StatusResponse.parseFrom(call("/etcdserverpb.Maintenance/Status", StatusRequest.getDefaultInstance()));
+  }
+
+  private byte[] call(String path, MessageLite request) throws IOException {
+    try (LoadLoop loop = new LoadLoop(server.port())) {
+      return loop.call(loop.connect(), path, request.toByteArray(), TimeUnit.SECONDS.toNanos(WORK_SECONDS_MAX));
+    }
+  }
+}
