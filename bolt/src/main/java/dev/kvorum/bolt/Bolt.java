@@ -212,6 +212,11 @@ public final class Bolt implements AutoCloseable {
     return options;
   }
 
+  /// Another file has taken this one's name: see [DiskFile#markDeleted]. Any thread.
+  public void markDeleted() {
+    file.markDeleted();
+  }
+
   /// Rolls back an open write transaction and lets the file go. Open readers stay valid until they close, except
   /// their [SnapshotReader]s.
   @Override

@@ -60,6 +60,10 @@ public interface DiskFile extends AutoCloseable {
   /// @return false when another holder excludes it
   boolean tryRecordLock() throws IOException;
 
+  /// Says that the file has lost its name. The last close of such a file, or of a mapping, frees its cached pages and
+  /// its blocks, which takes seconds for many gigabytes. From now on neither close has to wait for that.
+  default void markDeleted() {}
+
   @Override
   void close() throws IOException;
 

@@ -1,5 +1,6 @@
 package dev.kvorum.env;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -156,11 +157,13 @@ public final class RealDisk implements Disk {
   private static final class RealFile implements DiskFile {
     private static final int NO_DESCRIPTOR = -1;
     private static final int ZEROS_BYTES = 1 << 20;
+    private static final long BACKGROUND_CLOSE_BYTES_MIN = 64 << 20;
 
     private final Path path;
     private final FileChannel channel;
     private final boolean writable;
     private int descriptor = NO_DESCRIPTOR;
+    private volatile boolean closesInBackground;
 
     RealFile(Path path, FileChannel channel, boolean writable) {
       this.path = path;
@@ -234,7 +237,16 @@ public final class RealDisk implements Disk {
     @Override
     public Mapping map(long length) throws IOException {
       Arena scope = Arena.ofShared();
-      return new RealMapping(Posix.map(descriptor(), length, path, scope), scope, new SeenPages());
+      return new RealMapping(this, Posix.map(descriptor(), length, path, scope), scope, new SeenPages());
+    }
+
+    @Override
+    public void markDeleted() {
+      try {
+        closesInBackground = channel.size() >= BACKGROUND_CLOSE_BYTES_MIN;
+      } catch (IOException e) {
+        closesInBackground = false;
+      }
     }
 
     @Override
@@ -256,6 +268,14 @@ public final class RealDisk implements Disk {
 
     @Override
     public void close() throws IOException {
+      if (closesInBackground) {
+        closeInBackground(this::closeNow);
+      } else {
+        closeNow();
+      }
+    }
+
+    private synchronized void closeNow() throws IOException {
       if (descriptor != NO_DESCRIPTOR) {
         Posix.close(descriptor);
         descriptor = NO_DESCRIPTOR;
@@ -264,7 +284,20 @@ public final class RealDisk implements Disk {
     }
   }
 
-  private record RealMapping(MemorySegment segment, Arena scope, SeenPages seen) implements DiskFile.Mapping {
+  private static void closeInBackground(Closeable deleted) {
+    Runnable close =
+        () -> {
+          try {
+            deleted.close();
+          } catch (IOException e) {
+            // The file is deleted, so no data depends on the close.
+          }
+        };
+    Thread.ofPlatform().name("close-deleted-file").daemon().start(close);
+  }
+
+  private record RealMapping(RealFile file, MemorySegment segment, Arena scope, SeenPages seen)
+      implements DiskFile.Mapping {
     @Override
     public boolean isAtHand(long from, long length) {
       long now = System.nanoTime();
@@ -287,7 +320,11 @@ public final class RealDisk implements Disk {
 
     @Override
     public void close() {
-      scope.close();
+      if (file.closesInBackground) {
+        closeInBackground(scope::close);
+      } else {
+        scope.close();
+      }
     }
   }
 }

@@ -98,6 +98,7 @@ public final class StateMachine implements AutoCloseable {
   public void become(StateMachine received) throws IOException {
     Loaded before = loaded;
     loaded = received.loaded;
+    before.backend().markDeleted();
     before.close();
   }
 

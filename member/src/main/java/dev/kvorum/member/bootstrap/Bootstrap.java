@@ -61,6 +61,9 @@ public record Bootstrap(
   private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
   private static final Logger RAFT_LOG = LoggerFactory.getLogger("raft");
 
+  /// Some ARM kernels give a process only 512 GiB of address space, and a defragmentation maps two files.
+  private static final long MAPPED_QUOTA_BYTES_MAX = 48L << 30;
+
   /// @param firstStart asked when there is no log, or one that holds nothing
   public static Bootstrap run(World world, MemberConfig config, FirstStart firstStart) throws IOException {
     Disk disk = world.disk();
@@ -173,9 +176,16 @@ public record Bootstrap(
             config.raft().electionTicks(), TimeUnit.NANOSECONDS.toMillis(config.raft().tickNanos())),
         config.cluster().learnersMax(),
         config.leases().persistCheckpoints(),
-        config.log().wal().unsafeNoSync() ? BoltOptions.defaults().withNoSync(true) : BoltOptions.defaults(),
+        BoltOptions.defaults().withNoSync(config.log().wal().unsafeNoSync()).withInitialMapBytes(mapBytes(config)),
         world.failpoints(),
         config.batches().changesHeld());
+  }
+
+  /// Twice the quota, which costs only address space. A file that outgrows its mapping is mapped again, and the apply
+  /// loop waits while the kernel removes the old mapping.
+  private static long mapBytes(MemberConfig config) {
+    long quotaBytes = Math.clamp(config.backend().quotaBytes(), 0, MAPPED_QUOTA_BYTES_MAX);
+    return Math.max(BoltOptions.defaults().initialMapBytes(), 2 * quotaBytes);
   }
 
   // ---- A first start ----

@@ -8,12 +8,11 @@ import java.util.function.LongSupplier;
 final class LogRoom {
   /// How finely bytes are told apart.
   private static final int PARTS = 16;
-  /// How much more is kept for somebody who is being brought up to date.
-  private static final int HELD_TIMES = 4;
 
   private final long entriesMax;
   private final long pruneEvery;
   private final LongSupplier bytesMax;
+  private final LongSupplier heldBytesMax;
   private final ArrayDeque<Mark> marks = new ArrayDeque<>();
   private long total;
   private long prunedAt;
@@ -24,7 +23,9 @@ final class LogRoom {
 
   /// @param pruneEvery so many entries applied, or sooner if they are large
   /// @param bytesMax may change
-  LogRoom(long entriesMax, long pruneEvery, LongSupplier bytesMax, long startIndex) {
+  /// @param heldBytesMax the limit instead, while a member is being sent a snapshot
+  LogRoom(long entriesMax, long pruneEvery, LongSupplier bytesMax, LongSupplier heldBytesMax, long startIndex) {
+    this.heldBytesMax = heldBytesMax;
     this.entriesMax = entriesMax;
     this.pruneEvery = pruneEvery;
     this.bytesMax = bytesMax;
@@ -53,7 +54,7 @@ final class LogRoom {
     prunedAt = index;
     totalAtPrune = total;
     long to = held ? 0 : Math.max(0, index - entriesMax);
-    long most = held ? HELD_TIMES * bytesMax.getAsLong() : bytesMax.getAsLong();
+    long most = held ? heldBytesMax.getAsLong() : bytesMax.getAsLong();
     while (!marks.isEmpty() && total - marks.peek().total() >= most) {
       to = Math.max(to, marks.poll().index());
     }

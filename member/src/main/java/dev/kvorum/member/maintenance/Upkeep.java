@@ -98,6 +98,7 @@ public final class Upkeep {
             // etcd prunes with each snapshot, and does not skip one because the one before is still being saved
             Math.min(config.batches().prunedEntries() - 1, config.log().snapshotEntries()) + 1,
             () -> Math.min(LOG_BYTES_MAX, budget.partBytes() / 4),
+            budget::partBytes, // a db of many gigabytes takes minutes to send
             snapshotIndex);
   }
 

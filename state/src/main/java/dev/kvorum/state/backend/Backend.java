@@ -262,6 +262,11 @@ public final class Backend implements AutoCloseable {
     return bolt.bolt().openReaders();
   }
 
+  /// Another file has taken this one's name, so no loop has to wait while the kernel frees this one.
+  public void markDeleted() {
+    bolt.bolt().markDeleted();
+  }
+
   /// The ID of bolt's last committed transaction.
   public long lastTransaction() {
     return bolt.bolt().stats().txid();
@@ -380,6 +385,7 @@ public final class Backend implements AutoCloseable {
 
   /// Goes over to another file, which now bears the name of the old one.
   void swap(BoltFile fresh) throws IOException {
+    markDeleted();
     BoltFile old = bolt;
     bolt = fresh;
     old.release();

@@ -13,6 +13,9 @@ import dev.kvorum.env.CorruptionException;
 ///
 /// Owned by the backend loop. Source: backend-schema §3.2, §9.
 public final class RevisionSweep {
+  /// A step ends early after so many bytes of records. Commits wait for the step, and the WAL for the step's sync.
+  private static final long STEP_BYTES_MAX = 4 << 20;
+
   private final long rev;
   private final RevisionHasher hasher;
   private final byte[] next = RevisionKey.encode(0, 0);
@@ -26,22 +29,25 @@ public final class RevisionSweep {
     this.hasher = new RevisionHasher(previousRev, rev);
   }
 
-  /// @return whether the step examined a full batch of `scanMax` revisions
+  /// @return whether the step examined a full batch of `scanMax` revisions, or of its bytes
   boolean step(WriteTx tx, KeepCheck keep, int scanMax) throws CorruptionException {
     Bucket keys = BatchWriter.bucket(tx, BucketName.KEY);
     keys.fillPercent(BatchWriter.ASCENDING_FILL);
     Cursor cursor = keys.cursor();
     int scanned = 0;
+    long bytes = 0;
+    boolean isFull = false;
     long deletedBefore = deleted;
-    for (boolean more = cursor.seek(next); more && scanned < scanMax; more = cursor.next()) {
+    for (boolean more = cursor.seek(next); more && !isFull; more = cursor.next()) {
       int length = readKey(cursor, tx);
       long main = RevisionKey.main(key);
       if (main > rev) {
         break;
       }
-      scanned++;
       int sub = RevisionKey.sub(key);
       byte[] record = cursor.value();
+      bytes += record.length;
+      isFull = ++scanned == scanMax || bytes >= STEP_BYTES_MAX;
       boolean kept = keep.isKept(record, main, sub);
       hasher.add(key, length, record, keep, kept);
       RevisionKey.write(next, main, sub + 1);
@@ -50,10 +56,10 @@ public final class RevisionSweep {
         deleted++;
       }
     }
-    if (scanned < scanMax && deleted == deletedBefore) {
+    if (!isFull && deleted == deletedBefore) {
       finish(tx);
     }
-    return scanned == scanMax;
+    return isFull;
   }
 
   private int readKey(Cursor cursor, WriteTx tx) throws CorruptionException {
