@@ -15,7 +15,6 @@
   <suppress files="bolt/.*/CorruptionTest[.]java" checks="ArrayTypeStyle"/>
   <suppress files="bolt/.*/CorruptionTest[.]java" checks="LineLength"/>
   <suppress files="bolt/.*/Salvage[.]java" checks="LineLength"/>
-  <suppress files="daemon/.*/OldGeneration[.]java" checks="LineLength"/>
   <suppress files="daemon/.*/Signals[.]java" checks="LineLength"/>
   <suppress files="env/.*/Loop[.]java" checks="LineLength"/>
   <suppress files="env/.*/Posix[.]java" checks="LineLength"/>

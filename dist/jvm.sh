@@ -82,6 +82,7 @@ buffers="-Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=8 -Dio.g
 server_options="$jvm_options -XX:+UseCompactObjectHeaders
   -Dslf4j.provider=dev.kvorum.daemon.log.LogProvider -Dslf4j.internal.verbosity=ERROR
   -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled $buffers"
+# For the training. G1 and the serial collector share the cache, and set_heap chooses between them.
 collector=-XX:+UseSerialGC
 
 # For what mostly lives a tenth of a second, in which compiling costs more than it gains.
@@ -168,18 +169,30 @@ set_heap() {
   # no start-up cache, and is collected for longer. What a member keeps in its heap, a billion keys, fits.
   [ "$heap_kib" -le 32505856 ] || heap_kib=32505856
   direct_kib=$((heap_kib / 4))
-  young_kib=$((heap_kib / 4))
-  [ "$young_kib" -le 98304 ] || young_kib=98304
   code_kib=$((memory_kib / 8))
   [ "$code_kib" -le 98304 ] || code_kib=98304
   heap_options="-Xmx${heap_kib}k -XX:MaxDirectMemorySize=${direct_kib}k -XX:ReservedCodeCacheSize=${code_kib}k
     -Dkvorum.memory.limit=$((memory_kib * 1024))"
-  # A young generation of fixed size in which nearly all of a request's garbage dies. Another collector has its own ways.
   case ${KVORUM_JAVA_OPTS:-} in
-    *-XX:+Use*GC*) collector= ;;
-    *)
-      heap_options="$heap_options -Xmn${young_kib}k -XX:SurvivorRatio=4 -Xms$((young_kib * 5 / 4))k
-        -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30"
-      ;;
+    *-XX:+Use*GC*) collector= ;; # the user's own, without our options for it
+    *) set_collector ;;
   esac
+}
+
+# Chooses the collector and its options for heap_kib. docs/adr/0008 has the reasons.
+set_collector() {
+  young_kib=$((heap_kib / 4))
+  [ "$young_kib" -le 49152 ] || young_kib=49152
+  if [ "$memory_kib" -lt 393216 ]; then
+    # Too few regions for G1, and little enough data for a full collection.
+    collector="-XX:+UseSerialGC -Xmn${young_kib}k -XX:SurvivorRatio=4 -Xms$((young_kib * 5 / 4))k
+      -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30"
+    return
+  fi
+  # The heap grows a region at a time, and HeapTrimmer starts the concurrent cycles that shrink it again.
+  collector="-XX:+UseG1GC -XX:MaxGCPauseMillis=40 -XX:G1MixedGCCountTarget=64 -XX:G1HeapRegionSize=4m -XX:MaxNewSize=${young_kib}k
+    -Xms$((young_kib * 3 / 2))k -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=50
+    -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:G1PeriodicGCInterval=300000
+    -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:GCTimeRatio=3
+    -XX:+ExplicitGCInvokesConcurrent -Dkvorum.heap.trim=true"
 }

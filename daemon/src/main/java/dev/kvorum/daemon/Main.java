@@ -132,7 +132,7 @@ public final class Main {
       return new Ending(1);
     }
     signals.started();
-    OldGeneration.keepSmall();
+    HeapTrimmer.start();
     Descriptors.watch();
     // a member alone in its cluster may wait for ready forever: a signal must reach it then, too
     CompletableFuture<Object> end = CompletableFuture.anyOf(signals.came(), server.whenRemoved());
