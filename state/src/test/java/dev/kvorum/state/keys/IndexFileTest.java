@@ -61,7 +61,8 @@ class IndexFileTest {
             rig.commit();
             isDbBehindFile = false;
           } else if (choice == 8 && rig.store.currentRevision() > rig.store.compactRevision()) {
-            rig.store.compact(1 + random.nextLong(Math.max(0, rig.store.compactRevision()), rig.store.currentRevision()));
+            long compacted = Math.max(0, rig.store.compactRevision());
+            rig.store.compact(1 + random.nextLong(compacted, rig.store.currentRevision()));
           } else if (choice < 14) {
             rig.stepCompaction(1 + random.nextInt(3), 1 + random.nextInt(100));
           } else {
