@@ -113,7 +113,7 @@ class GrpcJavaTest {
       }
       BlockingClientCall<WatchRequest, WatchResponse> watch = watch(channel, "stop");
       assertThat(etcd.terminate()).isEqualTo(143);
-      assertStatus(watch::read, Status.Code.UNAVAILABLE, "");
+      assertStatus(watch::read, Status.Code.UNAVAILABLE, ""); // etcd gives INTERNAL over TLS: it sends no status
     } finally {
       channel.shutdownNow();
     }
