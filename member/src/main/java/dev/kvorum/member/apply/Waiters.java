@@ -5,13 +5,11 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Clock;
 import java.util.Iterator;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// Proposers, parked under their request ids until their entry is applied or their time is up. Any thread.
 public final class Waiters {
   private final ConcurrentHashMap<Long, Parked> parked = new ConcurrentHashMap<>();
-  private final AtomicInteger count = new AtomicInteger();
   private final Clock clock;
   private final long timeoutNanos;
 
@@ -24,17 +22,12 @@ public final class Waiters {
 
   public void park(long id, Waiter waiter) {
     parked.put(id, new Parked(waiter, clock.nanos() + timeoutNanos));
-    count.incrementAndGet();
   }
 
   /// @return null when nobody waits under `id`, or no longer
   public @Nullable Waiter take(long id) {
     Parked found = parked.remove(id);
-    if (found == null) {
-      return null;
-    }
-    count.decrementAndGet();
-    return found.waiter();
+    return found == null ? null : found.waiter();
   }
 
   public boolean isParked(long id) {
@@ -42,7 +35,7 @@ public final class Waiters {
   }
 
   public int count() {
-    return count.get();
+    return parked.size();
   }
 
   /// Why somebody who has waited since `sinceNanos` was not answered in time.

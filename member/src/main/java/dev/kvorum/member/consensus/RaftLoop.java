@@ -88,6 +88,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final Queue<Long> appending = new ArrayDeque<>(); // since when, for each append that is not durable yet
   private List<ProposedEntry> proposed = new ArrayList<>();
   private final Queue<ProposedChange> proposedChanges = new ArrayDeque<>();
+  private boolean unflushed;
   private boolean resigning;
   private boolean soleVoter;
   private final AtomicInteger received = new AtomicInteger();
@@ -459,7 +460,8 @@ public final class RaftLoop implements ApplyLoop.Source {
     if (!node.isLeader()) {
       world.failpoints().reach(Failpoint.RAFT_BEFORE_FOLLOWER_SEND);
     }
-    links.send(message);
+    links.enqueue(message);
+    unflushed = true;
     if (message instanceof Message.Heartbeat) {
       heartbeats.sent(message.to());
     }
@@ -522,7 +524,16 @@ public final class RaftLoop implements ApplyLoop.Source {
         world.failpoints().reach(Failpoint.RAFT_BEFORE_LEADER_SEND); // also without peers
       }
       handle(node.ready());
+      flush();
       world.failpoints().reach(Failpoint.RAFT_BEFORE_ADVANCE);
+    }
+    flush();
+  }
+
+  private void flush() {
+    if (unflushed) {
+      unflushed = false;
+      links.flush();
     }
   }
 

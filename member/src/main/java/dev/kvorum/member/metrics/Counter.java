@@ -17,7 +17,9 @@ public final class Counter implements Metric {
 
   /// @param amount at least 0
   public void add(long amount) {
-    count.add(amount);
+    if (amount != 0) {
+      count.add(amount);
+    }
   }
 
   /// From now on the value is asked for at each scrape, on the scraper's thread, instead of counted here.

@@ -49,12 +49,12 @@ public final class MetricFamily<M extends Metric> {
 
   /// The series with these label values, made on first use. In a full family it is one that no page shows.
   public M labels(String... values) {
-    Invariant.check(values.length == labelNames.size(), () -> name + " takes " + labelNames);
-    List<String> key = Arrays.asList(values.clone());
-    M known = series.get(key);
+    M known = series.get(Arrays.asList(values));
     if (known != null) {
       return known;
     }
+    Invariant.check(values.length == labelNames.size(), () -> name + " takes " + labelNames);
+    List<String> key = Arrays.asList(values.clone());
     return series.size() < SERIES_MAX ? series.computeIfAbsent(key, absent -> maker.get()) : maker.get();
   }
 

@@ -31,6 +31,14 @@ public interface PeerLinks {
   /// dropped and [PeerService#unreachable] called.
   void send(Message message);
 
+  /// Like [#send], but the message may wait for [#flush], so that several messages share one write.
+  default void enqueue(Message message) {
+    send(message);
+  }
+
+  /// Sends the messages that [#enqueue] has held back.
+  default void flush() {}
+
   /// Sends a snapshot with the whole database, and closes `database`. How it went is told to
   /// [PeerService#snapshotSent]. A transfer into a silent connection may never be reported: the caller cancels it.
   SnapshotTransfer sendSnapshot(Message.InstallSnapshot message, BackendSnapshot database);

@@ -6,6 +6,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
@@ -13,12 +15,16 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import java.nio.channels.SocketChannel;
 import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the answer to one request, as long as somebody reads it.
@@ -31,8 +37,10 @@ final class AnswerStream implements HttpStream {
   private final Map<String, String> headers = new LinkedHashMap<>();
   private boolean persistent;
   private boolean begun;
-  private boolean ended;
-  private int unread;
+  private volatile boolean ended;
+  /// Writes that the socket has not taken yet.
+  private final AtomicInteger unread = new AtomicInteger();
+  private @Nullable DirectOutput direct;
   private @Nullable Runnable whenWritable;
 
   /// Hears that the whole answer has left.
@@ -118,6 +126,7 @@ final class AnswerStream implements HttpStream {
       piece.release();
       return;
     }
+    writeRestOfDirect();
     if (piece.readableBytes() > LargePiece.PART_BYTES) {
       LargePiece.write(channel, piece, headers.containsKey("Transfer-Encoding"), this::watch);
     } else if (piece.isReadable()) {
@@ -127,12 +136,38 @@ final class AnswerStream implements HttpStream {
     }
   }
 
+  /// Only for chunks, and only if no handler such as TLS stands between the HTTP layer and the socket.
+  @Override
+  public @Nullable DirectOutput direct() {
+    ChannelHandlerContext afterChunks = channel.pipeline().context(HttpServerCodec.class);
+    if (direct == null
+        && !headOnly
+        && afterChunks != null
+        && headers.containsKey("Transfer-Encoding")
+        && channel.pipeline().first() instanceof HttpBooking
+        && channel.unsafe() instanceof AbstractNioChannel.NioUnsafe nio
+        && nio.ch() instanceof SocketChannel socket) {
+      Consumer<ByteBuf> writeFramed =
+          bytes -> {
+            watch(afterChunks.write(bytes));
+            flush();
+          };
+      direct = new DirectOutput(socket, channel.eventLoop(), () -> !ended && unread.get() == 0, writeFramed);
+    }
+    return direct;
+  }
+
+  private void writeRestOfDirect() {
+    if (direct != null) {
+      direct.writeRest();
+    }
+  }
+
   private void watch(ChannelFuture written) {
-    unread++;
+    unread.incrementAndGet();
     written.addListener(
         left -> {
-          unread--;
-          if (unread == 0) {
+          if (unread.decrementAndGet() == 0) {
             stall.end();
           } else if (stall.isWaiting()) {
             stall.begin();
@@ -143,7 +178,7 @@ final class AnswerStream implements HttpStream {
   @Override
   public void flush() {
     channel.flush();
-    if (unread > 0 && !stall.isWaiting()) {
+    if (unread.get() > 0 && !stall.isWaiting()) {
       stall.begin();
     }
   }
@@ -178,6 +213,7 @@ final class AnswerStream implements HttpStream {
     }
     ended = true;
     whenWritable = null;
+    writeRestOfDirect();
     ChannelFuture last = channel.write(LastHttpContent.EMPTY_LAST_CONTENT);
     watch(last);
     flush();

@@ -1,6 +1,7 @@
 package dev.kvorum.server.http;
 
 import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.Nullable;
 
 /// An answer under way. On the connection's loop. Once the client has gone, nothing here does anything.
 public interface HttpStream {
@@ -23,4 +24,9 @@ public interface HttpStream {
 
   /// The answer will never be whole: the connection is closed, so that nobody takes it for complete.
   void cut();
+
+  /// A way to write chunks from other threads; null if the connection has none.
+  default @Nullable DirectOutput direct() {
+    return null;
+  }
 }

@@ -1,16 +1,19 @@
 package dev.kvorum.server.peer;
 
 import dev.kvorum.member.metrics.Counter;
+import dev.kvorum.server.http.DirectOutput;
 import dev.kvorum.server.http.HttpStream;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /// A stream that another member has asked this one for, and what waits to be written to it.
 ///
-/// Messages come from the raft loop; the rest is owned by the connection's loop. What gathers while a turn of that loop
-/// lasts is sent together.
+/// Messages come from the raft loop. The raft loop writes a few small messages itself if the connection has a
+/// [DirectOutput]. The connection's loop writes all others, and sends together what gathers during one of its turns.
 final class AttachedStream {
   private static final int MESSAGES_MAX = 4096;
   private static final long BYTES_MAX = 32 << 20;
@@ -18,7 +21,13 @@ final class AttachedStream {
   /// How much is encoded before it is looked whether the connection takes more.
   private static final int BATCH_BYTES = 64 << 10;
 
+  /// The most that the raft loop writes itself.
+  private static final int DIRECT_BYTES_MAX = 16 << 10;
+
   private final HttpStream stream;
+  private final @Nullable DirectOutput direct;
+  /// Guards `encoder`, `pieces` and all writes. The raft loop never waits for it.
+  private final ReentrantLock writing = new ReentrantLock();
   private final Executor home;
   private final StreamEncoder encoder;
   private final Pieces pieces = new Pieces(ByteBufAllocator.DEFAULT);
@@ -26,35 +35,74 @@ final class AttachedStream {
   private final Runnable onLoss;
   private final Backlog waiting = new Backlog(MESSAGES_MAX, BYTES_MAX);
   private final AtomicBoolean woken = new AtomicBoolean();
-  private boolean closed;
+  private volatile boolean closed;
 
+  /// Made on the connection's loop.
+  ///
   /// @param home the connection's loop
   /// @param sentBytes to count in
   /// @param onLoss hears on that loop that messages may have been lost with the stream
   AttachedStream(StreamEncoder encoder, HttpStream stream, Executor home, Counter sentBytes, Runnable onLoss) {
     this.encoder = encoder;
     this.stream = stream;
+    this.direct = stream.direct();
     this.home = home;
     this.sentBytes = sentBytes;
     this.onLoss = onLoss;
   }
 
-  /// Any thread. @return false when there is no room
+  /// Queues a message until [#flush]. On the raft loop. @return false when there is no room
   boolean offer(Outgoing message) {
-    if (!waiting.add(message)) {
+    boolean taken = waiting.add(message);
+    if (closed) {
+      flush(); // the link flushes only its present streams, and the message must be released
+    }
+    return taken;
+  }
+
+  /// Sends what is queued. On the raft loop.
+  void flush() {
+    if (!waiting.isEmpty() && !sendDirectly() && woken.compareAndSet(false, true)) {
+      onLoop(this::send);
+    }
+  }
+
+  private boolean sendDirectly() {
+    if (direct == null || waiting.bytes() > DIRECT_BYTES_MAX || !writing.tryLock()) {
       return false;
     }
-    if (woken.compareAndSet(false, true)) {
-      onLoop(this::send);
+    try {
+      if (closed || !direct.isReady()) {
+        return false;
+      }
+      encodeSome();
+      byte[] bytes = pieces.takeBytes();
+      if (bytes.length > 0) { // else the connection's loop was quicker
+        sentBytes.add(bytes.length);
+        direct.write(bytes);
+      }
+    } catch (RejectedExecutionException stopped) {
+      waiting.clear();
+    } finally {
+      writing.unlock();
     }
     return true;
   }
 
   private void onLoop(Runnable task) {
     try {
-      home.execute(task);
+      home.execute(() -> locked(task));
     } catch (RejectedExecutionException stopped) {
       waiting.clear();
+    }
+  }
+
+  private void locked(Runnable task) {
+    writing.lock();
+    try {
+      task.run();
+    } finally {
+      writing.unlock();
     }
   }
 
@@ -71,7 +119,7 @@ final class AttachedStream {
     if (waiting.isEmpty()) {
       stream.flush();
     } else {
-      stream.whenWritable(this::send);
+      stream.whenWritable(() -> locked(this::send));
     }
   }
 

@@ -48,6 +48,10 @@ final class Backlog {
     message.release();
   }
 
+  long bytes() {
+    return bytes.get();
+  }
+
   boolean isEmpty() {
     return messages.isEmpty();
   }

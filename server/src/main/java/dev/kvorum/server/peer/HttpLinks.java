@@ -199,13 +199,26 @@ public final class HttpLinks implements PeerLinks {
 
   @Override
   public void send(Message message) {
+    enqueue(message);
+    flush();
+  }
+
+  @Override
+  public void flush() {
+    for (PeerLink link : links.values()) {
+      link.flush();
+    }
+  }
+
+  @Override
+  public void enqueue(Message message) {
     if (!(message instanceof Message.Append)) {
       entries.forget();
     }
     PeerLink link = links.get(message.to());
     Stranger stranger = link == null ? strangers.get(message.to()) : null;
     if (link != null) {
-      link.send(message, entries);
+      link.enqueue(message, entries);
     } else if (stranger == null || !stranger.pipeline().offer(message)) {
       local().unreachable(message.to());
     }

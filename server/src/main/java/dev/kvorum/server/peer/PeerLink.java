@@ -103,8 +103,8 @@ final class PeerLink {
 
   // ---- Messages out
 
-  /// On the raft loop.
-  void send(Message message, EncodedEntries entries) {
+  /// Queues a message until [#flush]. On the raft loop.
+  void enqueue(Message message, EncodedEntries entries) {
     if (!offer(message, entries)) {
       local.metrics().peerSentFailures.labels(hexId()).increment();
       LOG.atWarn()
@@ -115,6 +115,18 @@ final class PeerLink {
           .addKeyValue("remote-peer-active", status.isActive())
           .log("dropped internal Raft message since sending buffer is full");
       local.unreachable(remote);
+    }
+  }
+
+  /// On the raft loop.
+  void flush() {
+    flush(appendsOut.get());
+    flush(messagesOut.get());
+  }
+
+  private static void flush(@Nullable AttachedStream stream) {
+    if (stream != null) {
+      stream.flush();
     }
   }
 

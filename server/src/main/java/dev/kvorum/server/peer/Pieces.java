@@ -44,6 +44,24 @@ final class Pieces {
     }
   }
 
+  /// Copies what there is, and forgets it.
+  byte[] takeBytes() {
+    int size = 0;
+    for (ByteBuf piece : pieces) {
+      size += piece.readableBytes();
+    }
+    byte[] bytes = new byte[size];
+    int at = 0;
+    for (ByteBuf piece : pieces) {
+      int length = piece.readableBytes();
+      piece.readBytes(bytes, at, length).release();
+      at += length;
+    }
+    pieces.clear();
+    gathering = null;
+    return bytes;
+  }
+
   /// Hands over what there is, and forgets it.
   ///
   /// @return how many bytes that was

@@ -39,6 +39,7 @@ public final class SimLinks implements PeerLinks {
   private final List<Message> pending = new ArrayList<>();
   /// Of databases that came whole, and of which the member has not been told.
   private final List<Message> heldBack = new ArrayList<>();
+  private final List<Message> unflushed = new ArrayList<>();
   private @Nullable PeerService local;
   private long self;
   private boolean stopped;
@@ -96,6 +97,17 @@ public final class SimLinks implements PeerLinks {
     for (long delay : arrivals) {
       scheduler.after(delay, () -> deliver(message));
     }
+  }
+
+  @Override
+  public void enqueue(Message message) {
+    unflushed.add(message);
+  }
+
+  @Override
+  public void flush() {
+    unflushed.forEach(this::send);
+    unflushed.clear();
   }
 
   private void deliver(Message message) {

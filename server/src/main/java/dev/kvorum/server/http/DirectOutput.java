@@ -1,0 +1,73 @@
+package dev.kvorum.server.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Writes chunks of an [HttpStream] to a socket without TLS from any thread, which saves waking the connection's loop.
+///
+/// The socket does not block. What it does not take at once is left to the connection's loop, which writes that rest
+/// before anything else. The caller must hold one lock for these methods and for all writes to the stream.
+public final class DirectOutput {
+  private final WritableByteChannel socket;
+  private final Executor loop;
+  private final BooleanSupplier loopHasWrittenAll;
+  private final Consumer<ByteBuf> writeOnLoop;
+  private volatile @Nullable ByteBuffer rest;
+
+  /// @param loopHasWrittenAll whether the stream is open and the socket has taken all that the loop wrote; any thread
+  /// @param writeOnLoop writes and flushes bytes that have their framing already
+  DirectOutput(
+      WritableByteChannel socket, Executor loop, BooleanSupplier loopHasWrittenAll, Consumer<ByteBuf> writeOnLoop) {
+    this.socket = socket;
+    this.loop = loop;
+    this.loopHasWrittenAll = loopHasWrittenAll;
+    this.writeOnLoop = writeOnLoop;
+  }
+
+  /// Whether no earlier bytes wait for the socket.
+  public boolean isReady() {
+    return rest == null && loopHasWrittenAll.getAsBoolean();
+  }
+
+  /// Writes one chunk. Only directly after [#isReady] has returned true.
+  ///
+  /// @param data not empty, because an empty chunk ends the stream
+  public void write(byte[] data) {
+    byte[] size = Integer.toHexString(data.length).getBytes(StandardCharsets.US_ASCII);
+    ByteBuffer chunk = ByteBuffer.allocate(size.length + data.length + 4);
+    chunk.put(size).put((byte) '\r').put((byte) '\n').put(data).put((byte) '\r').put((byte) '\n').flip();
+    if (!writeWhole(chunk)) {
+      rest = chunk;
+      loop.execute(this::writeRest);
+    }
+  }
+
+  private boolean writeWhole(ByteBuffer chunk) {
+    try {
+      socket.write(chunk);
+      return !chunk.hasRemaining();
+    } catch (IOException broken) {
+      return false; // the loop meets the same error, and closes the connection
+    }
+  }
+
+  /// On the connection's loop, before each of its own writes. `rest` is cleared last, so [#isReady] stays false
+  /// throughout.
+  void writeRest() {
+    ByteBuffer bytes = rest;
+    if (bytes != null && bytes.hasRemaining()) {
+      ByteBuf unwritten = Unpooled.wrappedBuffer(bytes.slice());
+      bytes.position(bytes.limit()); // the flush may call this method again
+      writeOnLoop.accept(unwritten);
+      rest = null;
+    }
+  }
+}
