@@ -54,6 +54,7 @@
     <!-- the version that grpc-netty asks for -->
     <netty.version>4.2.17.Final</netty.version>
     <grpc.codegen.version>1.83.0</grpc.codegen.version>
+    <conscrypt.version>2.9.0</conscrypt.version>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <exempt>-</exempt>
@@ -233,6 +234,11 @@
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
         <version>3.2</version>
+      </dependency>
+      <dependency>
+        <groupId>org.conscrypt</groupId>
+        <artifactId>conscrypt-openjdk-uber</artifactId>
+        <version>${conscrypt.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

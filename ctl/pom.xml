@@ -27,6 +27,12 @@
       <artifactId>client</artifactId>
     </dependency>
     <dependency>
+      <!-- NativeTls loads its classes by name -->
+      <groupId>org.conscrypt</groupId>
+      <artifactId>conscrypt-openjdk-uber</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <!-- whom the tests talk to -->
       <groupId>dev.kvorum</groupId>
       <artifactId>server</artifactId>

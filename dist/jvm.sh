@@ -85,10 +85,15 @@ server_options="$jvm_options -XX:+UseCompactObjectHeaders
 # For the training. G1 and the serial collector share the cache, and set_heap chooses between them.
 collector=-XX:+UseSerialGC
 
-# For what mostly lives a tenth of a second, in which compiling costs more than it gains.
-tool_options="$jvm_options -XX:+UseSerialGC -XX:CompileThresholdScaling=10"
-# What waits for servers need never be compiled well; hashing a database does.
-etcdctl_options="$tool_options -XX:TieredStopAtLevel=1"
+# For what mostly lives a tenth of a second, in which compiling costs more than it gains. Nor does it pay to generate
+# code for reflective calls.
+tool_options="$jvm_options -XX:+UseSerialGC -XX:CompileThresholdScaling=10 -Djdk.reflect.useNativeAccessorOnly=true"
+# What waits for servers need never be compiled well; hashing a database does. Profiles from the training would only
+# start compilations that come too late.
+etcdctl_options="$tool_options -XX:TieredStopAtLevel=1 -XX:-AOTRecordTraining -XX:-AOTReplayTraining"
+# The library for TLS is in lib. Another Java may have a security policy, which only its own TLS obeys.
+[ -n "${KVORUM_JAVA_HOME:-}" ] || etcdctl_options="$etcdctl_options -Dkvorum.tls.native=true"
+native_libraries=-Djava.library.path=$home/lib
 # SIGHUP, SIGINT, SIGQUIT and SIGTERM kill the process, which a calling shell can tell from an exit status.
 default_signals="-Xrs -XX:+DisableAttachMechanism"
 etcdutl_options="$tool_options $default_signals"

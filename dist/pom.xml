@@ -60,6 +60,14 @@
                     <exclude>META-INF/*.RSA</exclude>
                   </excludes>
                 </filter>
+                <filter>
+                  <!-- Conscrypt would copy its native library to /tmp at every start. dist/pack puts it into lib. -->
+                  <artifact>org.conscrypt:*</artifact>
+                  <includes>
+                    <include>org/conscrypt/**/*.class</include>
+                    <include>org/conscrypt/conscrypt.properties</include>
+                  </includes>
+                </filter>
               </filters>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
@@ -94,6 +102,7 @@
                 <!-- unless that is the JDK that the toolchain would be -->
                 <MAVEN_JAVA_HOME>${java.home}</MAVEN_JAVA_HOME>
                 <KVORUM_ARCHIVE>${kvorum.archive}</KVORUM_ARCHIVE>
+                <CONSCRYPT_JAR>${settings.localRepository}/org/conscrypt/conscrypt-openjdk-uber/${conscrypt.version}/conscrypt-openjdk-uber-${conscrypt.version}.jar</CONSCRYPT_JAR>
               </environmentVariables>
             </configuration>
           </execution>

@@ -67,10 +67,18 @@ func TestScriptsCanCallTheToolsAThousandTimes(t *testing.T) {
 		{"version"},
 		{"help"},
 	}
+	names := []string{"put", "get", "version", "help", "lock"}
+	commands = append(commands, []string{"lock", "name", "--endpoints=" + server.Endpoint(), "true"})
+	for _, kind := range []string{"P-256", "RSA"} {
+		ca := newIdentity(t, kind, nil)
+		proxy := startTLSProxy(t, server, ca, newIdentity(t, kind, ca), nil)
+		put := []string{"put", "key", "value", "--endpoints=https://" + proxy.address}
+		names, commands = append(names, "put, TLS "+kind), append(commands, append(put, newIdentity(t, kind, ca).flags(ca)...))
+	}
 	costOf(t, nil, append([]string{ours}, commands[0]...)...) // a checkout may have to be built
-	table := fmt.Sprintf("median of %d  | %-26s | etcd's own\n", runs, "ours")
-	for _, command := range commands {
-		row := fmt.Sprintf("%-13s", command[0])
+	table := fmt.Sprintf("median of %-4d | %-26s | etcd's own\n", runs, "ours")
+	for i, command := range commands {
+		row := fmt.Sprintf("%-14s", names[i])
 		for _, tool := range []string{ours, harness.Tool("etcdctl")} {
 			c := medianCost(t, runs, nil, append([]string{tool}, command...)...)
 			row += fmt.Sprintf(" | %4d ms %4d ms CPU %3d MB",

@@ -5,6 +5,7 @@ import dev.kvorum.api.GrpcCode;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The key of one lease in a [LockQueue], from its creation to its deletion.
@@ -108,8 +109,10 @@ final class Place {
   }
 
   private TxnResult ask(Txn join) {
+    // Duration.dividedBy would initialize BigDecimal, which takes a new JVM 25 ms
+    Duration quarter = Duration.ofNanos(TimeUnit.NANOSECONDS.convert(keys.patience()) / 4);
     try {
-      return keys.onlyOnce().within(keys.patience().dividedBy(4)).run(join);
+      return keys.onlyOnce().within(quarter).run(join);
     } catch (RequestException e) {
       mayReappear = true; // by this attempt or by one of the next
       return keys.run(join);

@@ -1,7 +1,6 @@
 package dev.kvorum.ctl;
 
 import dev.kvorum.api.net.NameCache;
-import dev.kvorum.api.tls.CertificateParser;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.ToolException;
@@ -60,7 +59,7 @@ final class ConnectionFlags {
     if (!isWanted && certificate == null && key == null && authorities == null && !Endpoints.requireTls(endpoints)) {
       return null;
     }
-    CertificateParser.install();
+    NativeTls.install();
     return checked(new Tls(authorities, certificate, key, verifies));
   }
 

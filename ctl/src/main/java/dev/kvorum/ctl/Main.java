@@ -14,7 +14,8 @@ public final class Main {
 
   public static void main(String[] words) {
     Interruption.killsThisProcess();
-    System.exit(program().run(NativeText.words(words), Terminal.ofProcess()));
+    // System.exit would first look for a logger, which opens the jar
+    Runtime.getRuntime().halt(program().run(NativeText.words(words), Terminal.ofProcess()));
   }
 
   static Program program() {

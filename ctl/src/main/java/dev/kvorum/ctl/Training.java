@@ -6,7 +6,8 @@ import dev.kvorum.cli.Rehearsal;
 final class Training {
   private Training() {}
 
-  public static void main(String... words) {
+  public static void main(String... words) throws ClassNotFoundException {
+    Class.forName("dev.kvorum.client.rpc.Huffman"); // for the headers of etcd's servers; the training has none
     Interruption.killsThisProcess();
     System.exit(Rehearsal.of(Main.program(), words));
   }

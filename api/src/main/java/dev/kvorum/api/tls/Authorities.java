@@ -2,6 +2,7 @@ package dev.kvorum.api.tls;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.security.Provider;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -75,13 +76,19 @@ public final class Authorities {
 
   /// @throws CertificateException in Go's words when nobody vouches for it, now and for a client
   public void checkClient(List<X509Certificate> chain) throws CertificateException {
-    check(chain, ChainSearch.CLIENT);
+    check(chain, ChainSearch.CLIENT, null);
   }
 
   /// @param host that was dialled
   /// @throws CertificateException in Go's words when nobody vouches for it, now and as a server, or for another host
   public void checkServer(List<X509Certificate> chain, @Nullable String host) throws CertificateException {
-    check(chain, ChainSearch.SERVER);
+    checkServer(chain, host, null);
+  }
+
+  /// @param provider verifies the signatures whose algorithms it has; null for the JDK's providers
+  public void checkServer(List<X509Certificate> chain, @Nullable String host, @Nullable Provider provider)
+      throws CertificateException {
+    check(chain, ChainSearch.SERVER, provider);
     String name = host == null ? "" : host;
     SubjectNames names = SubjectNames.of(chain.get(0));
     if (names.isEmpty() && !SubjectNames.isAddress(name) && name.equals(SubjectNames.commonName(chain.get(0)))) {
@@ -94,7 +101,8 @@ public final class Authorities {
     }
   }
 
-  private void check(List<X509Certificate> shown, ByteBuffer usage) throws CertificateException {
+  private void check(List<X509Certificate> shown, ByteBuffer usage, @Nullable Provider provider)
+      throws CertificateException {
     String objection;
     try {
       List<ChainLink> links = new ArrayList<>();
@@ -105,7 +113,7 @@ public final class Authorities {
       ChainLink leaf = links.remove(0);
       objection = leaf.objection(now);
       if (objection == null) {
-        objection = new ChainSearch(this, links, usage, now).objection(leaf);
+        objection = new ChainSearch(this, links, usage, now, provider).objection(leaf);
       }
     } catch (IOException e) {
       throw new CertificateException("tls: failed to parse certificate: x509: " + e.getMessage(), e);

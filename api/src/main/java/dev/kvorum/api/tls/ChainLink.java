@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
+import java.security.Provider;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
 import java.security.spec.PSSParameterSpec;
@@ -91,7 +92,9 @@ record ChainLink(X509Certificate certificate, CertificateFields fields) {
   }
 
   /// Checks that `issuer` may sign certificates, and has signed this one.
-  @Nullable String signatureObjection(ChainLink issuer) throws IOException {
+  ///
+  /// @param preferred verifies the signature if it has the algorithm; null for the JDK's providers
+  @Nullable String signatureObjection(ChainLink issuer, @Nullable Provider preferred) throws IOException {
     // only version 3 can say whether a certificate is a CA
     boolean isLeaf = issuer.certificate.getVersion() >= 3 && issuer.certificate.getBasicConstraints() < 0;
     if (isLeaf || !issuer.maySignCertificates()) {
@@ -104,7 +107,11 @@ record ChainLink(X509Certificate certificate, CertificateFields fields) {
       if (issuer.certificate.getPublicKey() instanceof RSAKey key && key.getModulus().bitLength() > RSA_BITS_MAX) {
         return "cannot verify signature: the RSA key is too large";
       }
-      certificate.verify(issuer.certificate.getPublicKey());
+      if (preferred != null && preferred.getService("Signature", certificate.getSigAlgName()) != null) {
+        certificate.verify(issuer.certificate.getPublicKey(), preferred);
+      } else {
+        certificate.verify(issuer.certificate.getPublicKey());
+      }
       return null;
     } catch (GeneralSecurityException e) {
       return "signature verification failure";

@@ -2,6 +2,7 @@ package dev.kvorum.api.tls;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.security.Provider;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ final class ChainSearch {
   private final List<ChainLink> intermediates;
   private final ByteBuffer usage;
   private final Instant now;
+  private final @Nullable Provider provider;
 
   /// From the leaf upwards, as far as the search has come.
   private final List<ChainLink> chain = new ArrayList<>();
@@ -36,11 +38,14 @@ final class ChainSearch {
   private String failure = UNKNOWN;
 
   /// @param usage [#SERVER] or [#CLIENT]
-  ChainSearch(Authorities roots, List<ChainLink> intermediates, ByteBuffer usage, Instant now) {
+  /// @param provider see [ChainLink#signatureObjection]
+  ChainSearch(
+      Authorities roots, List<ChainLink> intermediates, ByteBuffer usage, Instant now, @Nullable Provider provider) {
     this.roots = roots;
     this.intermediates = intermediates;
     this.usage = usage;
     this.now = now;
+    this.provider = provider;
   }
 
   /// Call it once.
@@ -79,7 +84,7 @@ final class ChainSearch {
     if (chain.stream().anyMatch(issuer::isSameEntity)) {
       return false;
     }
-    String unsigned = chain.get(chain.size() - 1).signatureObjection(issuer);
+    String unsigned = chain.get(chain.size() - 1).signatureObjection(issuer, provider);
     if (unsigned != null) {
       if (failure.equals(UNKNOWN)) {
         String name = SubjectNames.commonName(issuer.certificate());

@@ -6,13 +6,17 @@ import java.security.cert.X509Certificate;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /// Why a handshake failed, in the words of Go, which operators of etcd search for.
 public final class TlsFailure {
-  private static final String ALERT = "Received fatal alert: ";
+  /// An alert from the other side, as the JDK or BoringSSL reports it.
+  private static final Pattern ALERT =
+      Pattern.compile("(?:Received fatal alert: |OPENSSL_internal:(?:SSLV3|TLSV1)_ALERT_)(\\w+)");
 
   /// What the JDK calls alerts, where more than the underscores differ.
   private static final Map<String, String> ALERTS =
@@ -75,9 +79,9 @@ public final class TlsFailure {
     if (cause instanceof RefusedCertificate) {
       return Stream.of(text);
     }
-    int alert = text.indexOf(ALERT);
-    if (alert >= 0) {
-      String name = text.substring(alert + ALERT.length()).toLowerCase(Locale.ROOT);
+    Matcher alert = ALERT.matcher(text);
+    if (alert.find()) {
+      String name = alert.group(1).toLowerCase(Locale.ROOT);
       return Stream.of("remote error: tls: " + ALERTS.getOrDefault(name, name.replace('_', ' ')));
     }
     return WORDS.entrySet().stream().filter(known -> text.contains(known.getKey())).map(Map.Entry::getValue);

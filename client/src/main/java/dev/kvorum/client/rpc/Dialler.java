@@ -13,6 +13,7 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Makes connections, directly or through the proxy in `HTTPS_PROXY`. By default it waits [#PATIENCE_MILLIS] for
@@ -42,6 +43,14 @@ final class Dialler {
           case OPTIONAL -> tls;
           case TLS -> tls == null ? Tls.USUAL : tls;
         };
+    Line line = attempt(endpoint, used, variables, millis, true);
+    return line != null ? line : Objects.requireNonNull(attempt(endpoint, used, variables, millis, false));
+  }
+
+  /// Returns null if the handshake of a [TlsLibrary] has failed.
+  private static @Nullable Line attempt(
+      Endpoint endpoint, @Nullable Tls tls, Map<String, String> variables, int millis, boolean triesLibrary)
+      throws IOException {
     Socket socket;
     try {
       socket = endpoint.path() == null ? connect(endpoint, variables, millis) : connect(endpoint.path());
@@ -49,9 +58,14 @@ final class Dialler {
       throw new IOException(FAILED + e.getMessage(), e.getCause());
     }
     try {
-      return used == null
-          ? new Line(socket.getInputStream(), socket.getOutputStream(), false, socket)
-          : used.secure(socket, endpoint.host());
+      Line line =
+          tls == null
+              ? new Line(socket.getInputStream(), socket.getOutputStream(), false, socket)
+              : tls.secure(socket, endpoint.host(), triesLibrary);
+      if (line == null) {
+        socket.close();
+      }
+      return line;
     } catch (IOException | RuntimeException e) {
       socket.close();
       throw e;

@@ -9,9 +9,16 @@ import dev.kvorum.api.tls.TlsFailure;
 import dev.kvorum.api.tls.Verifier;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.Provider;
+import java.util.List;
+import java.util.Objects;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -33,66 +40,118 @@ public record Tls(
   public static final Tls USUAL = new Tls(null, null, null, true);
 
   private static final int PATIENCE_MILLIS = 10_000;
+  private static final String FAILED = "transport: authentication handshake failed: ";
+
+  private static volatile @Nullable TlsLibrary library;
+
+  /// The content of the files.
+  ///
+  /// @param roots null to take any server for the right one
+  private record Material(@Nullable Identity identity, @Nullable Authorities roots) {}
+
+  /// Makes all connections try `preferred` first. The setting is process-wide, so only Kvorum's own programs may call
+  /// this method, and not the client library.
+  public static void prefer(TlsLibrary preferred) {
+    library = preferred;
+  }
 
   /// Tries the files out.
   ///
   /// @throws IOException in the words of etcd's client when one cannot be used
   public void check() throws IOException {
-    context().getProtocol();
+    read();
   }
 
-  private SSLContext context() throws IOException {
-    KeyManager[] shown = null;
+  private Material read() throws IOException {
+    Identity identity = null;
     if (certificate != null || key != null) {
       if (certificate == null || key == null) {
         throw new IOException(
             "KeyFile and CertFile must both be present[key: " + textOf(key) + ", cert: " + textOf(certificate) + "]");
       }
-      shown = new KeyManager[] {new ShownIdentity(Identity.of(PemFiles.read(certificate), PemFiles.read(key)))};
+      identity = Identity.of(PemFiles.read(certificate), PemFiles.read(key));
     }
-    Verifier.Rule rule = (chain, host) -> {};
-    if (verifies) {
-      rule = (authorities == null ? Authorities.ofSystem() : Authorities.of(PemFiles.read(authorities)))::checkServer;
+    if (!verifies) {
+      return new Material(identity, null);
     }
-    try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(shown, new TrustManager[] {new Verifier(rule)}, null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IOException("tls: " + e.getMessage(), e);
-    }
+    return new Material(
+        identity, authorities == null ? Authorities.ofSystem() : Authorities.of(PemFiles.read(authorities)));
   }
 
   private static String textOf(@Nullable Path file) {
     return file == null ? "" : file.toString();
   }
 
-  /// Shakes hands with the server at the other end of `plain`. @param host what its certificate must speak for
-  Line secure(Socket plain, String host) throws IOException {
-    SSLContext context;
+  /// Shakes hands with the server at the other end of `plain`.
+  ///
+  /// @param host what its certificate must speak for
+  /// @param triesLibrary false to use the JDK in any case
+  /// @return null if the handshake of a [TlsLibrary] has failed, which leaves `plain` unusable
+  @Nullable Line secure(Socket plain, String host, boolean triesLibrary) throws IOException {
+    Material material;
     try {
       if (host.isEmpty() && verifies) {
         throw new IOException("tls: either ServerName or InsecureSkipVerify must be specified in the tls.Config");
       }
-      context = context();
+      material = read();
     } catch (IOException e) {
-      throw new IOException("transport: authentication handshake failed: " + e.getMessage(), e);
+      throw new IOException(FAILED + e.getMessage(), e);
+    }
+    TlsLibrary preferred = library;
+    Provider provider = null;
+    if (preferred != null) {
+      PrivateKey secret = material.identity == null ? null : material.identity.key();
+      provider = triesLibrary ? preferred.provider(secret, serverName(host)) : null;
+      if (provider == null) {
+        preferred.prepareJdk();
+      }
     }
     try {
-      String peer = host.isEmpty() ? "localhost" : host; // without a name the JDK would look one up
-      Socket below = new TlsTransport(plain);
-      SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(below, peer, plain.getPort(), true);
-      SSLParameters parameters = socket.getSSLParameters();
-      parameters.setProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
-      parameters.setApplicationProtocols(new String[] {"h2"});
-      parameters.setServerNames(ServerName.of(host));
-      socket.setSSLParameters(parameters);
-      plain.setSoTimeout(PATIENCE_MILLIS);
-      socket.startHandshake();
-      plain.setSoTimeout(0);
-      return new Line(socket.getInputStream(), socket.getOutputStream(), true, plain);
-    } catch (IOException | IllegalArgumentException e) {
-      throw new IOException("transport: authentication handshake failed: " + TlsFailure.textOf(e), e);
+      return shakeHands(plain, host, context(material, host, provider), provider == null);
+    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+      if (preferred != null && provider != null && !(e instanceof SocketTimeoutException)) {
+        preferred.handshakeFailed();
+        return null;
+      }
+      throw new IOException(FAILED + TlsFailure.textOf(e), e);
     }
+  }
+
+  private static @Nullable String serverName(String host) {
+    List<SNIServerName> names = ServerName.of(host);
+    return names.isEmpty() ? null : ((SNIHostName) names.get(0)).getAsciiName();
+  }
+
+  /// @param provider null for the JDK's
+  private static SSLContext context(Material material, String host, @Nullable Provider provider)
+      throws GeneralSecurityException {
+    Authorities roots = material.roots;
+    Verifier.Rule rule =
+        roots == null ? (chain, peer) -> {} : (chain, peer) -> roots.checkServer(chain, host, provider);
+    KeyManager[] shown =
+        material.identity == null ? new KeyManager[0] : new KeyManager[] {new ShownIdentity(material.identity)};
+    SSLContext context = provider == null ? SSLContext.getInstance("TLS") : SSLContext.getInstance("TLS", provider);
+    context.init(shown, new TrustManager[] {new Verifier(rule)}, null);
+    return context;
+  }
+
+  private static Line shakeHands(Socket plain, String host, SSLContext context, boolean isJdk) throws IOException {
+    // Without a peer, the JDK would look a name up. A library would send the peer as the server name.
+    String peer = host.isEmpty() ? "localhost" : host;
+    if (!isJdk) {
+      peer = Objects.requireNonNullElse(serverName(host), "");
+    }
+    Socket below = new TlsTransport(plain);
+    SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(below, peer, plain.getPort(), true);
+    SSLParameters parameters = socket.getSSLParameters();
+    // In TLS 1.2, implementations differ in the cipher suites and signature algorithms that they accept.
+    parameters.setProtocols(isJdk ? new String[] {"TLSv1.3", "TLSv1.2"} : new String[] {"TLSv1.3"});
+    parameters.setApplicationProtocols(new String[] {"h2"});
+    parameters.setServerNames(ServerName.of(host));
+    socket.setSSLParameters(parameters);
+    plain.setSoTimeout(PATIENCE_MILLIS);
+    socket.startHandshake();
+    plain.setSoTimeout(0);
+    return new Line(socket.getInputStream(), socket.getOutputStream(), true, plain);
   }
 }
