@@ -102,7 +102,7 @@ etcdutl_options="$tool_options $default_signals"
 jar_time=200001010000
 keep_jar_time() {
   if [ "$home/lib/$1" -nt "$jar" ] || [ "$home/lib/$1" -ot "$jar" ]; then
-    TZ=UTC0 touch -t "$jar_time" "$jar" "$home"/lib/*.aot 2>/dev/null
+    TZ=UTC0 touch -t "$jar_time" "$home"/lib/*.jar "$home"/lib/*.aot 2>/dev/null
   fi
 }
 
