@@ -9,6 +9,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.SslHandler;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -40,13 +42,23 @@ final class ProtocolSelector extends ByteToMessageDecoder {
     ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
     int count = Math.min(in.readableBytes(), preface.readableBytes());
     if (!ByteBufUtil.equals(in, in.readerIndex(), preface, 0, count)) {
-      http1.accept(context.pipeline());
-      context.pipeline().remove(this);
+      if (hasNegotiatedHttp2(context.pipeline())) {
+        in.skipBytes(in.readableBytes());
+        context.close();
+      } else {
+        http1.accept(context.pipeline());
+        context.pipeline().remove(this);
+      }
     } else if (count == preface.readableBytes()) {
       in.skipBytes(count);
       http2.accept(context.pipeline());
       context.pipeline().remove(this);
     }
+  }
+
+  private static boolean hasNegotiatedHttp2(ChannelPipeline pipeline) {
+    SslHandler tls = pipeline.get(SslHandler.class);
+    return tls != null && ApplicationProtocolNames.HTTP_2.equals(tls.applicationProtocol());
   }
 
   @Override
