@@ -75,7 +75,7 @@ jvm_options="-Xlog:disable -Xlog:all=off -XX:-PrintWarnings -XX:+DisplayVMOutput
   --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
   -Dfile.encoding=UTF-8 -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8"
 
-# One pool of network buffers, with the 2 MiB chunks of gRPC's own: a second kind would have to be compiled, too.
+# One pool of network buffers, with chunks of 2 MiB. The gRPC client of `etcd grpc-proxy` uses it too.
 buffers="-Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=8 -Dio.grpc.netty.useCustomAllocator=false"
 
 # What the start-up cache of the server is tied to: a JVM with others ignores it.

@@ -2,7 +2,6 @@ package dev.kvorum.server.tls;
 
 import dev.kvorum.api.tls.RefusedCertificate;
 import dev.kvorum.api.tls.SubjectNames;
-import dev.kvorum.server.net.Patience;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -21,7 +20,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// Nothing is spent on it before its first byte has come. Then the handshake, then whatever is to be known of the
 /// client; what it says meanwhile is kept for who serves it.
 final class Admission extends ChannelInboundHandlerAdapter {
-  /// As etcd.
-  private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(10);
-
   /// With which each handshake begins.
   private static final byte HANDSHAKE_RECORD = 22;
 
@@ -43,7 +38,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
   private final TlsEntrance entrance;
   private final Channel connection;
   private final Runnable serve;
-  private final Patience patience;
+  private final HandshakeDeadline deadline;
   private final List<Object> kept = new ArrayList<>();
   private @Nullable SslHandler handshake;
   private Runnable closed = () -> {};
@@ -55,13 +50,12 @@ final class Admission extends ChannelInboundHandlerAdapter {
     this.entrance = entrance;
     this.connection = connection;
     this.serve = serve;
-    this.patience =
-        new Patience(connection.eventLoop(), HANDSHAKE_NANOS, () -> refuse(new IOException("tls: i/o timeout")));
+    this.deadline = new HandshakeDeadline(connection.eventLoop(), () -> refuse(new IOException("tls: i/o timeout")));
   }
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
-    patience.begin();
+    deadline.start();
   }
 
   @Override
@@ -76,7 +70,8 @@ final class Admission extends ChannelInboundHandlerAdapter {
       if (bytes.getByte(bytes.readerIndex()) == HANDSHAKE_RECORD) {
         serverName = ClientHello.serverName(bytes);
         connection.config().setAutoRead(false);
-        Executor thread = entrance.handshakes().next();
+        closed = entrance.handshakes().opened(connection);
+        Executor thread = deadline.excluding(entrance.handshakes().next());
         thread.execute(() -> prepare(thread));
       } else if (entrance.options().plainToo()) {
         letIn(context);
@@ -115,7 +110,6 @@ final class Admission extends ChannelInboundHandlerAdapter {
       return;
     }
     handshake = prepared;
-    closed = entrance.handshakes().opened(connection);
     prepared.setHandshakeTimeoutMillis(0); // the time runs already
     connection.pipeline().addFirst(prepared);
     List<Object> heard = List.copyOf(kept);
@@ -162,7 +156,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
       letIn(context);
       return;
     }
-    patience.begin();
+    deadline.start();
     connection.config().setAutoRead(false);
     address.lookUp(refusal -> connection.eventLoop().execute(() -> decide(context, shown, refusal)));
   }
@@ -210,7 +204,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
 
   private void finish() {
     over = true;
-    patience.stop();
+    deadline.stop();
     closed.run();
   }
 
