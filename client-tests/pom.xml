@@ -9,8 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>client-tests</artifactId>
-  <description>The tests of the client that need a server, which itself depends on the client. Tests only. The fakes
-    that both modules use are symbolic links to the client's.</description>
+  <description>The tests of the client that need a server, which itself depends on the client. Tests only.</description>
   <dependencies>
     <dependency>
       <groupId>dev.kvorum</groupId>
@@ -32,4 +31,25 @@
       <artifactId>testing</artifactId>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- a build without tests makes no jar of the client's tests -->
+      <id>with-tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.kvorum</groupId>
+          <artifactId>client</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -79,7 +79,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- the tests of proxy start servers with TestServer -->
+        <!-- the tests of proxy and daemon start servers with TestServer -->
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>

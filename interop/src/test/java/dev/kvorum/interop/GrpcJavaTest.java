@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
@@ -42,13 +43,13 @@ import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -209,7 +210,7 @@ class GrpcJavaTest {
 
   private static void checkKeepalivePings(ManagedChannel channel) throws Exception {
     BlockingClientCall<WatchRequest, WatchResponse> watch = watch(channel, "pings");
-    Thread.sleep(Duration.ofSeconds(35));
+    assertThatThrownBy(() -> watch.read(35, SECONDS)).isInstanceOf(TimeoutException.class);
     putAndRead(KVGrpc.newBlockingStub(channel), "pings/1", bytes("value"));
     assertEvent(watch, Event.EventType.PUT);
   }

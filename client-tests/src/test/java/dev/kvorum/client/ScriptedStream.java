@@ -1,1 +1,0 @@
-../../../../../../../client/src/test/java/dev/kvorum/client/ScriptedStream.java
