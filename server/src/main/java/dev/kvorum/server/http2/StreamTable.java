@@ -85,7 +85,7 @@ final class StreamTable {
     highestResetId = Math.max(highestResetId, Math.min(id, lastId));
   }
 
-  /// Whether the server may have reset this closed stream. Its frames are then ignored, because the client may have sent
+  /// Whether the server may have reset this closed stream. Its frames are then ignored: the client may have sent
   /// them before it knew.
   boolean mayHaveReset(int id) {
     return id <= highestResetId;
