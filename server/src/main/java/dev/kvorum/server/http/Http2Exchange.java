@@ -33,6 +33,7 @@ final class Http2Exchange implements HttpExchange, StreamListener {
   private final Channel channel;
   private final Http2Stream stream;
   private final HttpRequest request;
+  private final RequestCharge charge;
   private final Patience bodyTimeout;
   private final RequestBody body;
   private final Http2Response response;
@@ -46,10 +47,12 @@ final class Http2Exchange implements HttpExchange, StreamListener {
   private boolean discardsBody;
   private boolean closed;
 
-  Http2Exchange(Channel channel, Http2Stream stream, HttpRequest request, HttpDeadlines deadlines) {
+  Http2Exchange(
+      Channel channel, Http2Stream stream, HttpRequest request, RequestCharge charge, HttpDeadlines deadlines) {
     this.channel = channel;
     this.stream = stream;
     this.request = request;
+    this.charge = charge;
     this.bodyTimeout = new Patience(channel.eventLoop(), deadlines.silenceNanos(), this::stopWaitingForBody);
     this.body = new RequestBody(this::wantPiece, bodyTimeout);
     boolean headOnly = request.method().equals(HttpMethod.HEAD);
@@ -109,10 +112,12 @@ final class Http2Exchange implements HttpExchange, StreamListener {
 
   @Override
   public void answer(HttpAnswer whole) {
-    if (channel.eventLoop().inEventLoop()) {
+    if (!channel.eventLoop().inEventLoop()) {
+      channel.eventLoop().execute(() -> answer(whole));
+    } else if (!closed && charge.addResponse(whole.body().length)) {
       response.sendWhole(whole);
     } else {
-      channel.eventLoop().execute(() -> response.sendWhole(whole));
+      stream.reset(Http2Error.ENHANCE_YOUR_CALM);
     }
   }
 

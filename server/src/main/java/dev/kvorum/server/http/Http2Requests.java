@@ -14,12 +14,7 @@ import io.netty.handler.codec.http2.Http2Error;
 import java.util.concurrent.TimeUnit;
 
 /// Passes the plain HTTP requests of one HTTP/2 connection to an [HttpHandler].
-///
-/// One small request at a time is free of charge, so health checks are answered however full the memory budget is.
-/// Other requests are charged, and are refused if the budget has no room.
 final class Http2Requests implements StreamHandler {
-  private static final int REQUEST_BYTES = 16 * 1024;
-
   /// A handler may go on working after its request was reset, so the rate of resets is limited (CVE-2023-44487).
   private static final int RESETS_PER_PERIOD_MAX = 200;
 
@@ -46,14 +41,14 @@ final class Http2Requests implements StreamHandler {
       stream.reset(Http2Error.PROTOCOL_ERROR);
       return StreamListener.NONE;
     }
-    int chargedBytes = Math.max(REQUEST_BYTES, headers.sizeBytes()) - (openRequests == 0 ? REQUEST_BYTES : 0);
-    if (chargedBytes > 0 && !front.memory().tryTake(chargedBytes)) {
+    RequestCharge charge = new RequestCharge(front.memory(), openRequests == 0);
+    if (!charge.addRequest(headers.sizeBytes())) {
       stream.reset(Http2Error.REFUSED_STREAM);
       return StreamListener.NONE;
     }
     openRequests++;
-    Http2Exchange exchange = new Http2Exchange(connection.channel(), stream, request, front.deadlines());
-    exchange.whenOver(() -> closed(stream, chargedBytes));
+    Http2Exchange exchange = new Http2Exchange(connection.channel(), stream, request, charge, front.deadlines());
+    exchange.whenOver(() -> closed(stream, charge));
     exchange.start(front.handler());
     return exchange;
   }
@@ -67,9 +62,9 @@ final class Http2Requests implements StreamHandler {
     return request;
   }
 
-  private void closed(Http2Stream stream, int chargedBytes) {
+  private void closed(Http2Stream stream, RequestCharge charge) {
     openRequests--;
-    front.memory().give(chargedBytes);
+    charge.release();
     if (stream.wasResetByClient() && !stream.isResponseComplete()) {
       countReset();
     }

@@ -122,6 +122,16 @@ class HttpBesideGrpcTest {
   }
 
   @Test
+  void responsesThatTheClientDoesNotReadAreChargedExceptForOne() {
+    HttpAnswer page = HttpAnswer.of(200, "a/b", new byte[400_000]);
+    for (int stream = 1; stream <= 7; stream += 2) {
+      client.http(stream, "GET", true).answer(page);
+    }
+    assertThat(client.read()).filteredOn(frame -> frame.contains("RESET")).containsExactly("7 RESET ENHANCE_YOUR_CALM");
+    assertThat(client.memory.usedBytes()).isEqualTo(800_000);
+  }
+
+  @Test
   void aLongHeaderBlockContinuesInFurtherFrames() {
     String location = "/" + "x".repeat(40_000);
     client.http(1, "GET", true).answer(HttpAnswer.redirect(location, false));
