@@ -4,8 +4,8 @@ import dev.kvorum.member.call.MemoryBudget;
 
 /// What one plain HTTP request on an HTTP/2 connection holds of the memory budget.
 ///
-/// One request of a connection is *exempt*, like the one request of an HTTP/1.1 connection. So health checks and metrics
-/// are answered however full the budget is.
+/// One request of a connection is *exempt*, like the one request of an HTTP/1.1 connection. So health checks and
+/// metrics are answered however full the budget is.
 final class RequestCharge {
   /// The fixed charge, which covers ordinary headers and a small response.
   private static final int REQUEST_BYTES = 16 * 1024;
