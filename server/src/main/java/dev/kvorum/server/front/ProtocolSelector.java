@@ -11,6 +11,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslHandler;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -42,7 +43,7 @@ final class ProtocolSelector extends ByteToMessageDecoder {
     ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
     int count = Math.min(in.readableBytes(), preface.readableBytes());
     if (!ByteBufUtil.equals(in, in.readerIndex(), preface, 0, count)) {
-      if (hasNegotiatedHttp2(context.pipeline())) {
+      if (cannotBeHttp1(context.pipeline(), in)) {
         in.skipBytes(in.readableBytes());
         context.close();
       } else {
@@ -56,9 +57,16 @@ final class ProtocolSelector extends ByteToMessageDecoder {
     }
   }
 
-  private static boolean hasNegotiatedHttp2(ChannelPipeline pipeline) {
+  /// Such a connection is closed without a response, as in etcd. With TLS, ALPN decides. Without TLS, the first line
+  /// decides, if it has arrived completely.
+  private static boolean cannotBeHttp1(ChannelPipeline pipeline, ByteBuf in) {
     SslHandler tls = pipeline.get(SslHandler.class);
-    return tls != null && ApplicationProtocolNames.HTTP_2.equals(tls.applicationProtocol());
+    if (tls != null) {
+      return ApplicationProtocolNames.HTTP_2.equals(tls.applicationProtocol());
+    }
+    int lineBytes = Math.max(0, in.bytesBefore((byte) '\n'));
+    String line = in.toString(in.readerIndex(), lineBytes, StandardCharsets.ISO_8859_1);
+    return !line.isBlank() && !line.contains("HTTP/");
   }
 
   @Override
