@@ -138,7 +138,7 @@ func TestAStartThatCannotGoOnEnds(t *testing.T) {
 		t.Skip("needs Kvorum as the server under test: etcd has no classes")
 	}
 	classes := t.TempDir()
-	spoilt := filepath.Join(classes, "dev", "kvorum", "server", "grpc", "GrpcFront.class")
+	spoilt := filepath.Join(classes, "dev", "kvorum", "server", "front", "Front.class")
 	if err := os.MkdirAll(filepath.Dir(spoilt), 0o755); err != nil {
 		t.Fatal(err)
 	}
