@@ -17,32 +17,32 @@
   </licenses>
 
   <modules>
-    <module>testing</module>
-    <module>env</module>
-    <module>protos</module>
-    <module>api</module>
-    <module>raft</module>
-    <module>bolt</module>
-    <module>wal</module>
-    <module>state</module>
-    <module>member</module>
-    <module>sim</module>
-    <module>config</module>
-    <module>node</module>
-    <module>server</module>
-    <module>proxy</module>
-    <module>daemon</module>
-    <module>client</module>
-    <module>client-tests</module>
-    <module>cli</module>
-    <module>ctl</module>
-    <module>utl</module>
+    <module>tests/testing</module>
+    <module>core/env</module>
+    <module>core/protos</module>
+    <module>core/api</module>
+    <module>core/raft</module>
+    <module>core/bolt</module>
+    <module>core/wal</module>
+    <module>core/state</module>
+    <module>core/member</module>
+    <module>tests/sim</module>
+    <module>server/config</module>
+    <module>server/node</module>
+    <module>server/server</module>
+    <module>server/proxy</module>
+    <module>server/daemon</module>
+    <module>libraries/client</module>
+    <module>tests/client-tests</module>
+    <module>tools/cli</module>
+    <module>tools/ctl</module>
+    <module>tools/utl</module>
     <module>dist</module>
     <module>interop/beside</module>
     <module>interop/dependent</module>
     <module>interop</module>
     <module>bench</module>
-    <module>fuzz</module>
+    <module>tests/fuzz</module>
   </modules>
 
   <properties>
@@ -494,7 +494,7 @@
                   <sourceDirectories>
                     <sourceDirectory>${project.basedir}</sourceDirectory>
                   </sourceDirectories>
-                  <includes>*/src/*/java/**/*.java</includes>
+                  <includes>*/src/*/java/**/*.java,*/*/src/*/java/**/*.java</includes>
                   <includeResources>false</includeResources>
                   <includeTestResources>false</includeTestResources>
                   <consoleOutput>true</consoleOutput>

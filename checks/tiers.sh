@@ -18,7 +18,7 @@ step() {
   mkdir -p "$step_reports"
   touch "$step_reports/started"
   "$@" || status=$?
-  find . -maxdepth 4 -path './*/target/*-reports/TEST-*.xml' -newer "$step_reports/started" \
+  find . -maxdepth 5 -path './*/target/*-reports/TEST-*.xml' -newer "$step_reports/started" \
     -exec cp -t "$step_reports" {} +
   if ((status != 0)) && ! grep -qsE '<(failure|error)[ >]' "$step_reports"/TEST-*.xml; then
     failure="<failure message='exit status $status'/>"
@@ -61,6 +61,6 @@ finish() {
   printf '%s\n' "${step_times[@]}" "total: $SECONDS s"
   jdk=$(bin/find-jdk) || exit
   # compiled here, because the step that failed may be the build
-  "$jdk/bin/javac" -d "$reports/.classes" testing/src/main/java/dev/kvorum/testing/Report.java || exit
+  "$jdk/bin/javac" -d "$reports/.classes" tests/testing/src/main/java/dev/kvorum/testing/Report.java || exit
   exec "$jdk/bin/java" -cp "$reports/.classes" dev.kvorum.testing.Report 0 "$reports" "$reports/tests.tsv"
 }

@@ -16,11 +16,8 @@ say() {
 # The modules that the program is made of, each with a space before it. Others only test or measure.
 modules() (
   cd "$root" || exit
-  for module in */src/main; do
-    case $module in
-      bench/* | fuzz/* | interop/* | sim/* | testing/*) ;;
-      *) printf ' %s' "${module%/src/main}" ;;
-    esac
+  for module in core/*/src/main server/*/src/main libraries/*/src/main tools/*/src/main; do
+    [ ! -d "$module" ] || printf ' %s' "${module%/src/main}"
   done
 )
 

@@ -34,7 +34,7 @@ func TestTheClientsOfGoPythonAndNodeWork(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(libraries, "installed")); err != nil {
 		t.Skip("the libraries are not installed: run interop/install-clients")
 	}
-	protos := filepath.Join(harness.Root(), "protos", "src", "main", "protobuf")
+	protos := filepath.Join(harness.Root(), "core", "protos", "src", "main", "protobuf")
 	env := append(os.Environ(), "PROTOS="+protos, "no_grpc_proxy=127.0.0.1", "NODE_PATH="+libraries+"/node_modules",
 		"PYTHONPATH="+libraries+"/python:"+protos)
 

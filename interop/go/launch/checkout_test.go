@@ -45,12 +45,12 @@ func newCheckout(t *testing.T) checkout {
 	built, err := filepath.EvalSymlinks(filepath.Join(harness.Root(), "dist", "target", "kvorum"))
 	must(t, err)
 	sh(t, `
-mkdir -p "$2/env/src/main" "$2/tools"
+mkdir -p "$2/core/env/src/main" "$2/tools"
 cd "$1"
 cp -R pom.xml bin "$2"
 find dist -name target -prune -o -type f -print | xargs cp --parents -t "$2"
-cp env/pom.xml "$2/env"
-echo first >"$2/env/src/main/Source.java"`, harness.Root(), dir)
+cp core/env/pom.xml "$2/core/env"
+echo first >"$2/core/env/src/main/Source.java"`, harness.Root(), dir)
 	must(t, os.WriteFile(filepath.Join(dir, "tools", "mvn"), fmt.Appendf(nil, maven, built), 0o755))
 	return checkout{t, dir, []string{"PATH=" + filepath.Join(dir, "tools") + ":" + os.Getenv("PATH")}}
 }
@@ -107,7 +107,7 @@ func await(t *testing.T, what string, isSo func() bool) {
 
 func TestACheckoutIsBuiltOnceAndAgainWhenItsSourcesHaveChanged(t *testing.T) {
 	c := newCheckout(t)
-	const source = "env/src/main/Source.java"
+	const source = "core/env/src/main/Source.java"
 	o := c.run("bin/etcd", "--version")
 	if !strings.HasPrefix(o.Stdout, "etcd Version: ") {
 		t.Errorf("--version says %q", o.Stdout)
@@ -201,7 +201,7 @@ func TestAMemberServesOnWhileItsBuildIsReplaced(t *testing.T) {
 	}
 	first := runsFrom()
 
-	c.write("env/src/main/Source.java", "second\n")
+	c.write("core/env/src/main/Source.java", "second\n")
 	c.run("bin/etcd", "--version")
 	must(t, os.RemoveAll(c.path("dist/target"))) // as mvn clean does
 	if o := c.run("bin/bolt", "--help"); o.Stderr != "" {

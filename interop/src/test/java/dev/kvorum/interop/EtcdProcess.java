@@ -1,6 +1,7 @@
 package dev.kvorum.interop;
 
 import dev.kvorum.testing.Ports;
+import dev.kvorum.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package dev.kvorum.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.testing.Repository;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

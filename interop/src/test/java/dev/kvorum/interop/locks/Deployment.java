@@ -2,8 +2,8 @@ package dev.kvorum.interop.locks;
 
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.Settings;
-import dev.kvorum.interop.Repository;
 import dev.kvorum.testing.Ports;
+import dev.kvorum.testing.Repository;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

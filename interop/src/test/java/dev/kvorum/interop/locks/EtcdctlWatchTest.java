@@ -3,9 +3,9 @@ package dev.kvorum.interop.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.client.Etcd;
-import dev.kvorum.interop.Repository;
 import dev.kvorum.interop.locks.Deployment.Route;
 import dev.kvorum.testing.LongTier;
+import dev.kvorum.testing.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.kvorum.interop.trial;
 
-import dev.kvorum.interop.Repository;
 import dev.kvorum.interop.trial.Options.Kind;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.LongTier;
+import dev.kvorum.testing.Repository;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
 import java.nio.file.Path;

@@ -1,0 +1,359 @@
+package dev.kvorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.env.Failpoint;
+import dev.kvorum.testing.Repository;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The repository checked by itself: module edges, the world rule, links between documents, names.
+class TidyTest {
+  private static final Path ROOT = Repository.root();
+
+  /// Which of our modules each module may use, beyond itself: the table of ARCHITECTURE.md.
+  private static final Map<String, Set<String>> EDGES =
+      Map.ofEntries(
+          Map.entry("testing", Set.of()),
+          Map.entry("env", Set.of()),
+          Map.entry("cli", Set.of("env")),
+          Map.entry("protos", Set.of()),
+          Map.entry("api", Set.of()),
+          Map.entry("raft", Set.of("env")),
+          Map.entry("bolt", Set.of("env")),
+          Map.entry("wal", Set.of("env", "api", "raft")),
+          Map.entry("state", Set.of("env", "api", "protos", "bolt")),
+          Map.entry("member", Set.of("env", "api", "protos", "raft", "bolt", "wal", "state")),
+          Map.entry("sim", coreAnd()),
+          Map.entry("config", Set.of("env", "api")),
+          Map.entry("node", coreAnd()),
+          Map.entry("server", coreAnd("config", "node", "client")),
+          Map.entry("proxy", coreAnd("config", "node", "server")),
+          Map.entry("daemon", coreAnd("config", "node", "client", "server", "proxy")),
+          Map.entry("client", Set.of("api")),
+          Map.entry("client-tests", Set.of()),
+          Map.entry("ctl", Set.of("env", "cli", "api", "client")),
+          Map.entry("utl", coreAnd("cli", "config")),
+          Map.entry("dist", Set.of("ctl", "utl", "daemon")),
+          Map.entry("interop", Set.of("env", "api", "protos", "state", "sim", "client")),
+          Map.entry("interop/beside", Set.of("client")),
+          Map.entry("bench", Set.of("api", "protos")),
+          Map.entry("fuzz", Set.of("env", "api", "protos", "raft", "bolt", "wal", "state")));
+
+  /// What tests may use beside: our own bytes are held against the generated classes, and the client and its
+  /// tools against a server in their process.
+  private static final Map<String, Set<String>> EDGES_OF_TESTS =
+      Map.of(
+          "api", Set.of("protos"),
+          "wal", Set.of("protos"),
+          "client-tests", Set.of("client", "server"),
+          "ctl", Set.of("server"),
+          "fuzz", Set.of("member", "node", "server"));
+
+  /// Modules that reach the world through `env` alone.
+  private static final List<String> PURE = List.of("raft", "bolt", "wal", "state", "member");
+
+  private static final List<Pattern> WORLD =
+      Stream.of(
+              "^import (static )?(javax?\\.net\\.(?!URI)|java\\.nio\\.channels|io\\.(netty|grpc))\\b",
+              "^import (static )?java\\.(io\\.(File(?!Not)|RandomAccess)|nio\\.file\\.(?!Path;|\\w+Exception;))",
+              "^import (static )?(java\\.util\\.logging|ch\\.qos)\\b",
+              "^import (static )?java\\.util\\.(Timer|concurrent\\.(locks|ForkJoin|Scheduled|Thread|Execut(ors|orS)))",
+              "System\\.(nanoTime|currentTimeMillis|getProperty|getenv)",
+              "Instant\\.now",
+              "ThreadLocalRandom",
+              "new (Secure)?Random\\(",
+              "Math\\.random",
+              "new Thread\\(",
+              "Thread\\.(start|ofVirtual|sleep)",
+              "Executors\\.",
+              "ForkJoinPool",
+              "new Timer\\(",
+              "FileChannel\\.open",
+              "RandomAccessFile",
+              "Files\\.(?!lines)",
+              "new Socket|ServerSocket|SocketChannel",
+              "\\bSet\\.of\\(",
+              "\\bMap\\.of\\(",
+              "\\bsynchronized\\b",
+              "ReentrantLock|ReadWriteLock")
+          .map(Pattern::compile)
+          .toList();
+
+  /// `member`, the modules below it, and `others`.
+  private static Set<String> coreAnd(String... others) {
+    Set<String> modules = new TreeSet<>(List.of("env", "api", "protos", "raft", "bolt", "wal", "state", "member"));
+    modules.addAll(List.of(others));
+    return modules;
+  }
+
+  @Test
+  void modulesUseOnlyWhatTheyMay() throws IOException {
+    Pattern use = Pattern.compile("dev\\.kvorum\\.(" + String.join("|", EDGES.keySet()) + ")\\b(\\.\\w+pb\\b)?");
+    List<String> crossings = new ArrayList<>();
+    for (Map.Entry<String, Set<String>> module : EDGES.entrySet()) {
+      for (Path file : sources(module.getKey(), "main")) {
+        for (String line : Files.readAllLines(file)) {
+          // the package of the module `config` has the name under which it was released
+          Matcher matcher = use.matcher(line.replace("dev.kvorum.server.config", "dev.kvorum.config"));
+          while (matcher.find()) {
+            String used = matcher.group(2) == null ? matcher.group(1) : "protos";
+            if (!used.equals(module.getKey()) && !module.getValue().contains(used)) {
+              crossings.add(ROOT.relativize(file) + ": " + line.strip());
+            }
+          }
+        }
+      }
+    }
+    assertThat(crossings).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "env", "api", "cli", "raft", "bolt", "wal", "state", "member", "config", "node", "server", "proxy", "daemon",
+        "client", "ctl", "utl"
+      })
+  void thePackagesOfAShippedModuleHaveNoCycle(String module) throws IOException {
+    Pattern use = Pattern.compile("(dev\\.kvorum(?:\\.[a-z][a-z0-9]*)+)\\.[A-Z]");
+    Map<String, Set<String>> uses = new TreeMap<>();
+    for (Path file : sources(module, "main")) {
+      Path top = Repository.module(module).resolve("src/main/java");
+      String own = top.relativize(file.getParent()).toString().replace('/', '.');
+      Set<String> used = uses.computeIfAbsent(own, none -> new TreeSet<>());
+      use.matcher(Files.readString(file)).results().forEach(match -> used.add(match.group(1)));
+      used.remove(own);
+    }
+    assertThat(uses).isNotEmpty();
+    while (uses.values().removeIf(used -> used.stream().noneMatch(uses::containsKey))) {
+      // a package that uses none of the remaining packages is on no cycle
+    }
+    assertThat(uses).isEmpty();
+  }
+
+  @Test
+  void nodeAndConfigUseNoSocketsNetworkLibrariesOrLogBackend() throws IOException {
+    assertThat(
+            linesOf(
+                List.of("node", "config"),
+                "\\b(io\\.(netty|grpc)|ch\\.qos|java\\.net\\.http|javax\\.net|com\\.sun\\.net)\\."
+                    + "|\\bjava\\.(net|nio\\.channels)\\.(Server|Datagram|Multicast|Asynchronous\\w*)?"
+                    + "(Socket(Channel)?|DatagramChannel)\\b"
+                    + "|\\bdev\\.kvorum\\.api\\.\\w+pb\\.\\w+Grpc\\b"))
+        .isEmpty();
+  }
+
+  /// Several nodes share a JVM, and a node is discarded after use.
+  @Test
+  void nodeHasNoStaticVariables() throws IOException {
+    assertThat(linesOf(List.of("node"), "^\\s+(\\w+ )?static (?!final )[^(){]*[=;]")).isEmpty();
+  }
+
+  /// The lines of the modules' main code, without comments, in which `regex` is found.
+  private static List<String> linesOf(List<String> modules, String regex) throws IOException {
+    Pattern pattern = Pattern.compile(regex);
+    List<String> found = new ArrayList<>();
+    for (String module : modules) {
+      for (Path file : sources(module, "main")) {
+        for (String line : Files.readAllLines(file)) {
+          if (pattern.matcher(line.replaceFirst("//.*", "")).find()) {
+            found.add(ROOT.relativize(file) + ": " + line.strip());
+          }
+        }
+      }
+    }
+    return found;
+  }
+
+  @Test
+  void pomsDeclareNoOtherEdges() throws IOException {
+    Pattern dependency =
+        Pattern.compile("<groupId>dev\\.kvorum</groupId>\\s*<artifactId>(\\w+)</artifactId>(?!\\s*<version>)");
+    for (Map.Entry<String, Set<String>> module : EDGES.entrySet()) {
+      String pom = Files.readString(Repository.module(module.getKey()).resolve("pom.xml"));
+      Set<String> declared = new TreeSet<>();
+      Matcher matcher = dependency.matcher(pom);
+      while (matcher.find()) {
+        declared.add(matcher.group(1));
+      }
+      Set<String> allowed = new TreeSet<>(module.getValue());
+      allowed.add("testing");
+      allowed.addAll(EDGES_OF_TESTS.getOrDefault(module.getKey(), Set.of()));
+      assertThat(allowed).as(module.getKey() + "/pom.xml").containsAll(declared);
+    }
+  }
+
+  @Test
+  void nothingBelowServerReachesTheWorldExceptThroughEnv() throws IOException {
+    List<String> breaches = new ArrayList<>();
+    for (String module : PURE) {
+      for (Path file : sources(module, "main")) {
+        int number = 0;
+        for (String line : Files.readAllLines(file)) {
+          number++;
+          if (reachesTheWorld(line)) {
+            breaches.add(ROOT.relativize(file) + ":" + number + ": " + line.strip());
+          }
+        }
+      }
+    }
+    assertThat(breaches).isEmpty();
+  }
+
+  @Test
+  void importsOfTheWorldAreFound() {
+    assertThat(
+            List.of(
+                "import java.io.File;",
+                "import java.io.FileInputStream;",
+                "import java.net.Socket;",
+                "import static java.nio.file.Files.newInputStream;",
+                "import java.nio.channels.FileChannel;",
+                "import java.util.concurrent.locks.Lock;",
+                "import java.util.concurrent.ScheduledExecutorService;",
+                "import java.util.logging.Logger;",
+                "import io.netty.channel.Channel;"))
+        .allMatch(TidyTest::reachesTheWorld);
+    assertThat(
+            List.of(
+                "import java.io.FileNotFoundException;",
+                "import java.net.URI;",
+                "import java.nio.file.NoSuchFileException;",
+                "import java.nio.file.Path;",
+                "import java.util.concurrent.CompletableFuture;"))
+        .noneMatch(TidyTest::reachesTheWorld);
+  }
+
+  private static boolean reachesTheWorld(String line) {
+    String code = line.replaceFirst("//.*", "");
+    return WORLD.stream().anyMatch(forbidden -> forbidden.matcher(code).find());
+  }
+
+  /// Harnesses plant by name: a name that no code comes to would look like a defect that does no harm.
+  @Test
+  void eachFailpointIsReachedSomewhere() throws IOException {
+    StringBuilder code = new StringBuilder();
+    for (String module : EDGES.keySet()) {
+      for (Path file : sources(module, "main")) {
+        code.append(Files.readString(file));
+      }
+    }
+    assertThat(Failpoint.values()).allSatisfy(failpoint -> assertThat(code).contains("Failpoint." + failpoint.name()));
+  }
+
+  @Test
+  void testsNeitherSleepNorHide() throws IOException {
+    Pattern forbidden = Pattern.compile("Thread\\." + "sleep|TimeUnit\\.\\w+\\.sleep|@" + "Disabled");
+    List<String> found = new ArrayList<>();
+    for (String module : EDGES.keySet()) {
+      for (Path file : sources(module, "test")) {
+        if (forbidden.matcher(Files.readString(file)).find()) {
+          found.add(ROOT.relativize(file).toString());
+        }
+      }
+    }
+    assertThat(found).isEmpty();
+  }
+
+  @Test
+  void linksBetweenDocumentsLeadSomewhere() throws IOException {
+    Pattern link = Pattern.compile("\\]\\((?!https?:|#|mailto:)([^)#\\s]+)(#[^)]*)?\\)");
+    List<String> dead = new ArrayList<>();
+    try (Stream<Path> walk = Files.walk(ROOT)) {
+      for (Path document : (Iterable<Path>) walk.filter(TidyTest::isOurDocument)::iterator) {
+        Matcher matcher = link.matcher(Files.readString(document));
+        while (matcher.find()) {
+          if (!Files.exists(document.resolveSibling(matcher.group(1)))) {
+            dead.add(ROOT.relativize(document) + " -> " + matcher.group(1));
+          }
+        }
+      }
+    }
+    assertThat(dead).isEmpty();
+  }
+
+  /// `docs/BUGS.md` names them as `module/Class.method` and `interop/go/package.Test`.
+  @Test
+  void testsNamedAsProofExist() throws IOException {
+    Map<String, String> code = new HashMap<>();
+    for (String module : EDGES.keySet()) {
+      for (Path file : sources(module, "test")) {
+        code.merge(module + "/" + withoutEnding(file), Files.readString(file), String::concat);
+      }
+    }
+    try (Stream<Path> walk = Files.walk(ROOT.resolve("interop/go"))) {
+      for (Path file : (Iterable<Path>) walk.filter(path -> path.toString().endsWith("_test.go"))::iterator) {
+        code.merge(ROOT.relativize(file.getParent()).toString(), Files.readString(file), String::concat);
+      }
+    }
+    Matcher named =
+        Pattern.compile("`([\\w/-]+/\\w+)\\.(\\w+)`").matcher(Files.readString(ROOT.resolve("docs/BUGS.md")));
+    Set<String> missing = new TreeSet<>();
+    while (named.find()) {
+      if (!code.getOrDefault(named.group(1), "").contains(" " + named.group(2) + "(")) {
+        missing.add(named.group());
+      }
+    }
+    assertThat(missing).containsOnly("`module/Class.method`", "`interop/go/package.Test`");
+  }
+
+  @Test
+  void namesSayWhatThingsAre() throws IOException {
+    Pattern weak = Pattern.compile(".*(Impl|Manager|Helpers?|Utils?|Base)\\.java");
+    List<String> found = new ArrayList<>();
+    for (String module : EDGES.keySet()) {
+      for (Path file : sources(module, "main")) {
+        if (weak.matcher(file.getFileName().toString()).matches()) {
+          found.add(ROOT.relativize(file).toString());
+        }
+      }
+    }
+    assertThat(found).isEmpty();
+  }
+
+  @Test
+  void everyPackageHasAPage() throws IOException {
+    Set<Path> without = new TreeSet<>();
+    for (String module : EDGES.keySet()) {
+      for (Path file : sources(module, "main")) {
+        if (!Files.exists(file.resolveSibling("package-info.java"))) {
+          without.add(ROOT.relativize(file.getParent()));
+        }
+      }
+    }
+    assertThat(without).isEmpty();
+  }
+
+  private static String withoutEnding(Path file) {
+    return file.getFileName().toString().replaceFirst("\\..*", "");
+  }
+
+  private static boolean isOurDocument(Path path) {
+    String relative = ROOT.relativize(path).toString();
+    return relative.endsWith(".md") && !relative.contains("target") && !relative.startsWith(".git");
+  }
+
+  private static List<Path> sources(String module, String kind) throws IOException {
+    Path root = Repository.module(module).resolve("src").resolve(kind).resolve("java");
+    if (!Files.isDirectory(root)) {
+      return List.of();
+    }
+    try (Stream<Path> walk = Files.walk(root)) {
+      return walk.filter(path -> path.toString().endsWith(".java")).sorted().toList();
+    }
+  }
+}
