@@ -41,6 +41,11 @@
       <artifactId>gson</artifactId>
     </dependency>
     <dependency>
+      <!-- Gson asks for another version, and our dependencyManagement does not apply in a project that uses the server -->
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-exporter-otlp</artifactId>
       <exclusions>

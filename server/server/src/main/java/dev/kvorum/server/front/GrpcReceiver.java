@@ -81,6 +81,12 @@ final class GrpcReceiver implements StreamListener {
     }
   }
 
+  /// A client whose own timer is a little late would report a reset as `CANCELLED`.
+  @Override
+  public void onDeadline() {
+    call.close(GrpcCode.DEADLINE_EXCEEDED, "context deadline exceeded");
+  }
+
   @Override
   public void onClosed() {
     call.account().close();

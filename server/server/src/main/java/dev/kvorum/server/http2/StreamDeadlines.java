@@ -61,6 +61,7 @@ final class StreamDeadlines {
     for (Http2Stream stream : openStreams.get()) {
       long leftNanos = stream.hasDeadline ? stream.deadlineNanos - now : Long.MAX_VALUE;
       if (leftNanos <= 0) {
+        stream.listener().onDeadline();
         stream.reset(Http2Error.CANCEL);
       } else {
         nextNanos = Math.min(nextNanos, leftNanos);

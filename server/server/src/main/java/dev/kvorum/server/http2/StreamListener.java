@@ -32,6 +32,9 @@ public interface StreamListener {
   /// [Http2Stream#isWritable] has become true again.
   void onWritable();
 
+  /// The deadline has passed. The stream is reset, unless the listener can end its response at once.
+  default void onDeadline() {}
+
   /// The last event, reported exactly once: the stream is complete, was reset, or has lost its connection.
   void onClosed();
 }

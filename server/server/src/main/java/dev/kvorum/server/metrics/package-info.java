@@ -1,7 +1,4 @@
-/// The metrics page, and what only a process with sockets can count.
-///
-/// Starting points: [MetricsPage] (the text that Prometheus reads), [GrpcMetrics] (calls), [ProcessMetrics] (this
-/// process and its JVM). What a member counts is declared in [dev.kvorum.member.metrics.EtcdMetrics].
+/// The metrics of the process and its JVM. A member's metrics are in [dev.kvorum.member.metrics.EtcdMetrics].
 @NullMarked
 package dev.kvorum.server.metrics;
 

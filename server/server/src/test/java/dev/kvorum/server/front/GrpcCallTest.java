@@ -163,7 +163,7 @@ class GrpcCallTest {
   }
 
   @Test
-  void aStreamIsCancelledAtItsDeadline() {
+  void aCallEndsAtItsDeadline() {
     client.call(1, "grpc-timeout", "1H");
     client.call(3, "grpc-timeout", "2S");
     client.call(5, "grpc-timeout", "500m");
@@ -171,12 +171,12 @@ class GrpcCallTest {
     client.advance(Duration.ofMillis(499));
     assertThat(client.read()).isEmpty();
     client.advance(Duration.ofMillis(1));
-    assertThat(client.read()).containsExactly("5 RESET CANCEL");
+    assertThat(client.read()).singleElement().asString().startsWith("5 ").contains("grpc-status=4 ").endsWith("END");
     client.reset(3);
     client.advance(Duration.ofMinutes(59));
     assertThat(client.read()).isEmpty();
     client.advance(Duration.ofMinutes(1));
-    assertThat(client.read()).containsExactly("1 RESET CANCEL");
+    assertThat(client.read()).singleElement().asString().startsWith("1 ").contains("grpc-status=4 ").endsWith("END");
   }
 
   @ParameterizedTest
