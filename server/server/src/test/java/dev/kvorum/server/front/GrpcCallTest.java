@@ -164,6 +164,8 @@ class GrpcCallTest {
 
   @Test
   void aCallEndsAtItsDeadline() {
+    String expired =
+        " HEADERS :status=200 content-type=application/grpc grpc-status=4 grpc-message=context deadline exceeded END";
     client.call(1, "grpc-timeout", "1H");
     client.call(3, "grpc-timeout", "2S");
     client.call(5, "grpc-timeout", "500m");
@@ -171,12 +173,12 @@ class GrpcCallTest {
     client.advance(Duration.ofMillis(499));
     assertThat(client.read()).isEmpty();
     client.advance(Duration.ofMillis(1));
-    assertThat(client.read()).singleElement().asString().startsWith("5 ").contains("grpc-status=4 ").endsWith("END");
+    assertThat(client.read()).containsExactly(5 + expired, "5 RESET NO_ERROR");
     client.reset(3);
     client.advance(Duration.ofMinutes(59));
     assertThat(client.read()).isEmpty();
     client.advance(Duration.ofMinutes(1));
-    assertThat(client.read()).singleElement().asString().startsWith("1 ").contains("grpc-status=4 ").endsWith("END");
+    assertThat(client.read()).containsExactly(1 + expired, "1 RESET NO_ERROR");
   }
 
   @ParameterizedTest
