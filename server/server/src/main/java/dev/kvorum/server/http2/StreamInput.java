@@ -79,13 +79,13 @@ final class StreamInput {
   private void keep(ByteBuf data) {
     if (unread.writableBytes() < data.readableBytes()) {
       int capacity = Math.min(windowBytesMax, 2 * unread.readableBytes() + data.readableBytes());
+      ByteBuf kept = unread;
+      releaseUnread(); // first, or both buffers together could exceed the free window
       if (!budget.tryTake(capacity)) {
         stream.reset(Http2Error.ENHANCE_YOUR_CALM); // gRPC clients report RESOURCE_EXHAUSTED
         return;
       }
-      ByteBuf larger = Unpooled.wrappedBuffer(new byte[capacity]).clear().writeBytes(unread);
-      releaseUnread();
-      unread = larger;
+      unread = Unpooled.wrappedBuffer(new byte[capacity]).clear().writeBytes(kept);
     }
     unread.writeBytes(data);
   }

@@ -142,4 +142,19 @@ class FlowControlTest {
     assertThat(served.events).containsExactly("renew");
     client.memory.give(TestConnection.BUDGET_BYTES);
   }
+
+  @Test
+  void aWholeWindowOfUnreadDataIsKeptEvenIfTheBudgetIsFull() {
+    RecordedCall served = client.call(1);
+    byte[] request = message(0, bytes(1019));
+    client.memory.force(TestConnection.BUDGET_BYTES);
+    for (int sent = 0; sent < WINDOW_BYTES; sent += request.length) {
+      client.data(1, request, false);
+    }
+    served.request(64);
+    List<String> frames = client.read();
+    client.memory.give(TestConnection.BUDGET_BYTES);
+    assertThat(frames).containsExactly("1 WINDOW " + WINDOW_BYTES);
+    assertThat(served.events).hasSize(64).containsOnly("1019 bytes");
+  }
 }
