@@ -39,6 +39,9 @@ final class Training {
   /// Clients have nothing to say; their libraries would log every frame.
   private static final String SILENT = "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider";
 
+  /// Given by name, because loading the class would put the classes of grpc-java that it uses into the cache.
+  private static final String CLIENTS_CLASS = "dev.kvorum.daemon.TrainingClients";
+
   private static final int MEMBERS = 3;
   private static final long START_MILLIS_MAX = 60_000;
   private static final long CLIENTS_SECONDS_MAX = 400;
@@ -165,7 +168,7 @@ final class Training {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow", SILENT, "-cp", System.getProperty("java.class.path"),
-                TrainingClients.class.getName(), port, Boolean.toString(busy))
+                CLIENTS_CLASS, port, Boolean.toString(busy))
             .inheritIO()
             .start();
     if (!clients.waitFor(CLIENTS_SECONDS_MAX, TimeUnit.SECONDS)) {

@@ -1,5 +1,6 @@
 package dev.kvorum.server.http;
 
+import dev.kvorum.env.Borrower;
 import dev.kvorum.server.http2.HeaderBlock;
 import dev.kvorum.server.http2.Http2Stream;
 import dev.kvorum.server.http2.StreamListener;
@@ -112,7 +113,7 @@ final class Http2Exchange implements HttpExchange, StreamListener {
 
   @Override
   public void answer(HttpAnswer whole) {
-    if (!channel.eventLoop().inEventLoop()) {
+    if (!channel.eventLoop().inEventLoop() || Borrower.isBorrowing()) {
       channel.eventLoop().execute(() -> answer(whole));
     } else if (!closed && charge.addResponse(whole.body().length)) {
       response.sendWhole(whole);
