@@ -235,6 +235,10 @@ public final class RawNode {
     return raft.isLeader();
   }
 
+  public boolean isTransferringLeadership() {
+    return raft.transfers.transferee() != 0;
+  }
+
   public SoftState softState() {
     return raft.softState();
   }

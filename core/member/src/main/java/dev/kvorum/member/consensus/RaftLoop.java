@@ -78,6 +78,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final TimeoutCause timeoutCause;
   private final Heartbeats heartbeats;
   private final ConfChangeFence fence;
+  private final ForwardedProposals forwarded;
   private final Standby standby;
   private final Vacancy vacancy;
   private final LeaderAbsence leaderAbsence;
@@ -147,6 +148,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     this.status = RaftStatus.of(node, soleVoter);
     this.loop =
         world.loops().loop("raft", INBOX_MAX, this::afterBatch, failure -> halt.because("raft loop", failure));
+    this.forwarded = new ForwardedProposals(node, config.raft().electionTicks());
     this.standby = new Standby(node, links, world.clock());
     this.vacancy = new Vacancy(node, config.raft(), loop, standby);
     this.readIndex = new ReadIndex(world.clock(), config, this, applyLoop, ids, around.meters());
@@ -311,8 +313,8 @@ public final class RaftLoop implements ApplyLoop.Source {
     if (isStreamed && world.failpoints().reach(Failpoint.RAFT_DROP_HEARTBEAT) != null) {
       return; // despite its name, etcd's failpoint drops every message that a stream brings
     }
-    if (message instanceof Message.Propose) {
-      loop.offerShort(() -> node.step(message));
+    if (message instanceof Message.Propose proposal) {
+      loop.offerShort(() -> forwarded.receive(proposal));
     } else if (received.incrementAndGet() <= RECEIVED_MAX) {
       loop.executeShort(
           () -> {
@@ -473,6 +475,7 @@ public final class RaftLoop implements ApplyLoop.Source {
         () -> {
           tick();
           standby.check();
+          forwarded.tick();
           leaderAbsence.tick(node.lead());
           readIndex.tick(isLogStalled());
           waiters.refuseLate(timeoutCause);
@@ -514,6 +517,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     if (!started) {
       return;
     }
+    forwarded.release();
     proposeAll();
     if (soleVoter && node.state() == RaftState.FOLLOWER && node.applied() == node.committed()) {
       node.campaign(); // alone there is nobody to wait for
