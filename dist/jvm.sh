@@ -78,8 +78,12 @@ jvm_options="-Xlog:disable -Xlog:all=off -XX:-PrintWarnings -XX:+DisplayVMOutput
 # One pool of network buffers, with chunks of 2 MiB. The gRPC client of `etcd grpc-proxy` uses it too.
 buffers="-Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=8 -Dio.grpc.netty.useCustomAllocator=false"
 
+# With less inlining, the optimizing compiler needs less than half the time after a start. It frees its memory in
+# pieces that the C library keeps unless it is told to trim.
+compiler="-XX:FreqInlineSize=100 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=8 -XX:TrimNativeHeapInterval=10000"
+
 # What the start-up cache of the server is tied to: a JVM with others ignores it.
-server_options="$jvm_options -XX:+UseCompactObjectHeaders
+server_options="$jvm_options -XX:+UseCompactObjectHeaders $compiler
   -Dslf4j.provider=dev.kvorum.daemon.log.LogProvider -Dslf4j.internal.verbosity=ERROR
   -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled $buffers"
 # For the training. G1 and the serial collector share the cache, and set_heap chooses between them.
