@@ -140,7 +140,7 @@ final class ThreadLoop implements Loop, Runnable {
   public void run() {
     Borrower borrower = Borrower.register(turns -> {}); // the turns are run below
     try {
-      acquire(); // not before there is work: whoever made this loop may still be making the rest of its owner
+      acquire(); // waits for the first task, because the object that owns this loop may still be under construction
       while (borrowedFailure == null && !(stopping && inbox.isEmpty())) {
         runWaiting();
         runDueTimers();
