@@ -85,7 +85,7 @@ public final class SimLoop implements Loop {
 
   private void live() {
     try {
-      acquire(); // whoever made this loop may still be making the rest of its owner
+      acquire(); // the object that owns this loop may still be under construction
       while (borrowedFailure == null && !(stopping && inbox.isEmpty())) {
         turn();
         owner = null;
