@@ -344,7 +344,8 @@ class TidyTest {
 
   private static boolean isOurDocument(Path path) {
     String relative = ROOT.relativize(path).toString();
-    return relative.endsWith(".md") && !relative.contains("target") && !relative.startsWith(".git");
+    boolean isGenerated = relative.contains("target") || relative.startsWith("build/");
+    return relative.endsWith(".md") && !isGenerated && !relative.startsWith(".git");
   }
 
   private static List<Path> sources(String module, String kind) throws IOException {
