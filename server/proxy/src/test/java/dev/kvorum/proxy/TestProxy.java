@@ -16,7 +16,7 @@ import java.util.Map;
 public final class TestProxy {
   private TestProxy() {}
 
-  /// Starts a proxy in front of `server`, and behind somebody who is not there.
+  /// Starts a proxy with two endpoints: a port on which nothing listens, and then `server`.
   ///
   /// @param flags more of them
   public static GrpcProxy start(EtcdServer server, EventLoops loops, String... flags) throws Exception {

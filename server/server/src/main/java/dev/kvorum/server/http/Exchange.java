@@ -1,6 +1,6 @@
 package dev.kvorum.server.http;
 
-import dev.kvorum.env.Borrower;
+import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.tls.ClientCertificate;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -74,7 +74,7 @@ final class Exchange implements HttpExchange {
 
   @Override
   public void answer(HttpAnswer whole) {
-    if (channel.eventLoop().inEventLoop() && !Borrower.isBorrowing()) {
+    if (EventLoops.isCurrent(channel.eventLoop())) {
       settleBody();
       answer.answer(whole);
     } else {

@@ -1,9 +1,9 @@
 package dev.kvorum.server.http;
 
-import dev.kvorum.env.Borrower;
 import dev.kvorum.server.http2.HeaderBlock;
 import dev.kvorum.server.http2.Http2Stream;
 import dev.kvorum.server.http2.StreamListener;
+import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.net.Patience;
 import dev.kvorum.server.tls.ClientCertificate;
 import io.netty.buffer.ByteBuf;
@@ -113,7 +113,7 @@ final class Http2Exchange implements HttpExchange, StreamListener {
 
   @Override
   public void answer(HttpAnswer whole) {
-    if (!channel.eventLoop().inEventLoop() || Borrower.isBorrowing()) {
+    if (!EventLoops.isCurrent(channel.eventLoop())) {
       channel.eventLoop().execute(() -> answer(whole));
     } else if (!closed && charge.addResponse(whole.body().length)) {
       response.sendWhole(whole);

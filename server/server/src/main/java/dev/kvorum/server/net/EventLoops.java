@@ -6,6 +6,7 @@ import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
@@ -20,6 +21,11 @@ public final class EventLoops extends MultiThreadIoEventLoopGroup {
   /// @param name of its threads, with a number behind it
   public EventLoops(String name, int threads) {
     super(threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
+  }
+
+  /// Whether the caller may do the work of `loop` at once: it is on that thread, and not inside a borrowed turn.
+  public static boolean isCurrent(EventExecutor loop) {
+    return loop.inEventLoop() && !Borrower.isBorrowing();
   }
 
   /// Each thread may borrow a member's idle loops. Netty runs the borrowed turns after it has read from all ready

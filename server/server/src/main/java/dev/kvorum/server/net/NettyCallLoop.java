@@ -1,6 +1,5 @@
 package dev.kvorum.server.net;
 
-import dev.kvorum.env.Borrower;
 import dev.kvorum.env.Cancellable;
 import dev.kvorum.node.call.CallLoop;
 import io.netty.util.concurrent.EventExecutor;
@@ -17,7 +16,7 @@ public record NettyCallLoop(EventExecutor loop) implements CallLoop {
   /// False while the thread has borrowed a member's loop: the work of a call must not run inside that loop's turn.
   @Override
   public boolean isCurrent() {
-    return loop.inEventLoop() && !Borrower.isBorrowing();
+    return EventLoops.isCurrent(loop);
   }
 
   @Override
