@@ -1,5 +1,6 @@
 package dev.kvorum.server.net;
 
+import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
@@ -9,9 +10,8 @@ public final class RemoteAddress {
   private RemoteAddress() {}
 
   public static String text(@Nullable SocketAddress remote) {
-    if (remote instanceof InetSocketAddress address && address.getAddress() != null) {
-      String host = address.getAddress().getHostAddress();
-      return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+    if (remote instanceof InetSocketAddress address) {
+      return NetUtil.toSocketAddressString(address);
     }
     return remote == null ? "No remote client info." : remote.toString();
   }

@@ -3,12 +3,10 @@ package dev.kvorum.server.tls;
 import dev.kvorum.api.tls.SubjectNames;
 import dev.kvorum.api.tls.TlsFailure;
 import dev.kvorum.server.net.Entrance;
+import dev.kvorum.server.net.RemoteAddress;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.NetUtil;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -58,7 +56,7 @@ final class TlsEntrance implements Entrance {
   void refused(Channel connection, String serverName, Throwable why) {
     LoggingEventBuilder line =
         LOG.atLevel(TlsFailure.isEnd(why) ? Level.DEBUG : Level.WARN)
-            .addKeyValue("remote-addr", textOf(connection.remoteAddress()))
+            .addKeyValue("remote-addr", RemoteAddress.text(connection.remoteAddress()))
             .addKeyValue("server-name", serverName);
     X509Certificate shown = TlsFailure.refused(why);
     if (shown != null) {
@@ -70,9 +68,5 @@ final class TlsEntrance implements Entrance {
     }
     line.addKeyValue("error", TlsFailure.textOf(why))
         .log("rejected connection on " + options.endpoint() + " endpoint");
-  }
-
-  private static String textOf(SocketAddress address) {
-    return address instanceof InetSocketAddress known ? NetUtil.toSocketAddressString(known) : String.valueOf(address);
   }
 }
