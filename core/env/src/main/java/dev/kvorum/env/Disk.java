@@ -36,6 +36,12 @@ public interface Disk {
     return 0;
   }
 
+  /// The space that this process may still use on the file system of `directory`. A disk that sets no limit returns
+  /// `Long.MAX_VALUE`.
+  default long freeBytes(Path directory) {
+    return Long.MAX_VALUE;
+  }
+
   /// Names (not paths) in `directory`, in byte order, without `.` and `..`.
   List<String> list(Path directory) throws IOException;
 

@@ -73,6 +73,11 @@ public final class RealDisk implements Disk {
   }
 
   @Override
+  public long freeBytes(Path directory) {
+    return directory.toFile().getUsableSpace();
+  }
+
+  @Override
   public List<String> list(Path directory) throws IOException {
     List<String> names = new ArrayList<>();
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {

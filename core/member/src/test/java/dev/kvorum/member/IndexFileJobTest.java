@@ -88,6 +88,29 @@ class IndexFileJobTest {
   }
 
   @Test
+  void anUnfinishedFileIsRemovedWhenTheDiskIsNearlyFull() throws Exception {
+    Path unfinished = config().memberDir().resolve("key-index.tmp");
+    TestDisk disk = new TestDisk();
+    CountDownLatch nearlyFull = new CountDownLatch(1);
+    disk.reportFreeBytes(
+        () -> {
+          if (!Files.exists(unfinished)) {
+            return Long.MAX_VALUE;
+          }
+          nearlyFull.countDown();
+          return 100 << 20;
+        });
+    try (LiveMember live = LiveMember.start(config(), disk)) {
+      live.put("a", "value");
+      live.put("b", "value");
+      assertThat(nearlyFull.await(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
+      LiveMember.awaitThat("the unfinished file is removed", () -> !Files.exists(unfinished));
+      assertThat(config().indexFile()).doesNotExist();
+      assertThat(live.halts).isEmpty();
+    }
+  }
+
+  @Test
   void aFailureToWriteTheFileDoesNotStopTheMember() throws Exception {
     TestDisk disk = new TestDisk();
     CountDownLatch failed = new CountDownLatch(1);

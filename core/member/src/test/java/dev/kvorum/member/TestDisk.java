@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -21,6 +22,11 @@ final class TestDisk implements Disk {
   private final Disk real = new RealDisk();
   private final ReadWriteLock change = new ReentrantReadWriteLock();
   private volatile Predicate<Path> syncFails = path -> false;
+  private volatile LongSupplier freeBytes = () -> Long.MAX_VALUE;
+
+  void reportFreeBytes(LongSupplier bytes) {
+    freeBytes = bytes;
+  }
 
   /// From now on a sync of a file that `which` holds of fails.
   void failSyncs(Predicate<Path> which) {
@@ -102,6 +108,11 @@ final class TestDisk implements Disk {
   @Override
   public boolean isDirectory(Path path) {
     return real.isDirectory(path);
+  }
+
+  @Override
+  public long freeBytes(Path directory) {
+    return freeBytes.getAsLong();
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.kvorum.state.keys.IndexFileWriter;
 import dev.kvorum.state.keys.IndexOrigin;
 import dev.kvorum.state.keys.KvStore;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,11 @@ final class IndexFileJob {
   /// The pause after a large file limits the average rate of writing to 1 MB/s.
   private static final long PAUSE_NANOS_PER_BYTE = 1_000;
 
+  /// The file leaves this much space to the WAL and the db, because a member stops when either of them cannot grow.
+  private static final long FREE_BYTES_MIN = 256 << 20;
+
   private final Clock clock;
+  private final Path directory;
   private final IndexFileOptions options;
   private final boolean syncs;
   private final IndexFile file;
@@ -67,6 +72,7 @@ final class IndexFileJob {
 
   IndexFileJob(World world, MemberConfig config, StateMachine machine, Loop applyLoop, BackendLoop backendLoop) {
     this.clock = world.clock();
+    this.directory = config.memberDir();
     this.options = config.backend().indexFile();
     this.syncs = !config.log().wal().unsafeNoSync();
     this.file = new IndexFile(world.disk(), config.indexFile());
@@ -127,6 +133,9 @@ final class IndexFileJob {
       return;
     }
     try {
+      if (file.disk().freeBytes(directory) < FREE_BYTES_MIN) {
+        throw new IOException("the disk has less than " + (FREE_BYTES_MIN >> 20) + " MiB of free space");
+      }
       long stepBegun = clock.nanos();
       IndexFile.Header header = writer.step(options.stepBytes(), syncs);
       if (header == null) {
