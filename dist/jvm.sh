@@ -200,7 +200,7 @@ set_collector() {
   fi
   # The heap grows a region at a time, and HeapTrimmer starts the concurrent cycles that shrink it again.
   collector="-XX:+UseG1GC -XX:MaxGCPauseMillis=40 -XX:G1MixedGCCountTarget=64 -XX:G1HeapRegionSize=4m -XX:MaxNewSize=${young_kib}k
-    -Xms$((young_kib * 3 / 2))k -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=50
+    -XX:InitialHeapSize=72m -XX:MinHeapSize=24m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=50
     -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:G1PeriodicGCInterval=300000
     -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:GCTimeRatio=3
     -XX:+ExplicitGCInvokesConcurrent -Dkvorum.heap.trim=true"
