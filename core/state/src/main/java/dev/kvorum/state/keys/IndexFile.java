@@ -48,13 +48,12 @@ public record IndexFile(Disk disk, Path path) {
       file.readFully(bytes, 0);
       bytes.position(Long.BYTES);
       Header header = new Header(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getInt());
-      boolean isInRange =
-          header.revision >= 0
-              && header.revision < Long.MAX_VALUE
-              && header.bodyBytes >= 0
-              && header.bodyBytes <= file.size();
+      boolean isInRange = header.revision >= 0 && header.revision < Long.MAX_VALUE && header.bodyBytes >= 0;
       if (!header.encode().equals(bytes.rewind()) || !isInRange) {
         throw new CorruptionException(file.path(), 0, "the header is damaged or has another version");
+      }
+      if (header.bodyBytes > file.size()) {
+        throw new CorruptionException(file.path(), file.size(), "the file is truncated");
       }
       return header;
     }

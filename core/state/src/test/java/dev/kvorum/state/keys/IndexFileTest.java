@@ -253,6 +253,13 @@ class IndexFileTest {
     }
   }
 
+  @Test
+  void aFileWithoutItsBodyIsReportedAsTruncated() throws IOException {
+    stopCleanly();
+    Files.write(file().path(), Arrays.copyOf(Files.readAllBytes(file().path()), IndexFile.BODY_AT));
+    assertThat(open(file()).rejection()).contains("the file is truncated");
+  }
+
   @SeededTest
   void aPowerFailureLeavesNoFileOrAWholeOne(long seed) throws IOException {
     SimDisk disk = SimDisk.recording();
