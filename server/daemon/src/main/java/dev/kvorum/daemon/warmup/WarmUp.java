@@ -118,6 +118,6 @@ public final class WarmUp {
         .addKeyValue("requests", sent)
         .addKeyValue("complete", !isIncomplete())
         .addKeyValue("took", Duration.ofNanos(System.nanoTime() - startNanos))
-        .log("warmed up");
+        .log(isIncomplete() ? "interrupted the warm-up to serve clients" : "warmed up");
   }
 }
