@@ -1,6 +1,7 @@
 package dev.kvorum.server;
 
 import dev.kvorum.env.FailureReason;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -14,14 +15,9 @@ final class FailureText {
 
   /// `listen tcp 127.0.0.1:2380: bind: address already in use`.
   static IOException cannotListen(SocketAddress address, Exception failure) {
-    String where = address instanceof InetSocketAddress port ? "tcp " + textOf(port) : "unix " + address;
+    String where =
+        address instanceof InetSocketAddress port ? "tcp " + NetUtil.toSocketAddressString(port) : "unix " + address;
     return new IOException("listen " + where + ": bind: " + bindReason(failure), failure);
-  }
-
-  /// `127.0.0.1:2379`, `[::1]:2379`.
-  static String textOf(InetSocketAddress address) {
-    String host = address.isUnresolved() ? address.getHostString() : address.getAddress().getHostAddress();
-    return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
   }
 
   private static String bindReason(Throwable failure) {

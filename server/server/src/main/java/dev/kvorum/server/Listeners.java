@@ -10,6 +10,7 @@ import dev.kvorum.server.net.Entrance;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.net.Listener;
 import io.netty.channel.ChannelPipeline;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -39,7 +40,7 @@ final class Listeners {
   private record Door(Listener listener, List<GoUrl> urls) {
     /// For the log: the port, or the file of a unix socket.
     String name() {
-      return listener.isPort() ? FailureText.textOf(listener.address()) : urls.getFirst().address();
+      return listener.isPort() ? NetUtil.toSocketAddressString(listener.address()) : urls.getFirst().address();
     }
   }
 
