@@ -102,7 +102,7 @@ class EtcdServerTest {
     CountDownLatch holding = new CountDownLatch(1);
     CountDownLatch refused = new CountDownLatch(1);
     Request.Put some = Request.Put.of(Bytes.utf8("k"), Bytes.EMPTY);
-    server.member().kv().put(some, Caller.LOCAL, reply(() -> holdUp(holding, refused), () -> {}));
+    holdApplyLoop(server, holding, refused);
     assertThat(holding.await(30, TimeUnit.SECONDS)).isTrue();
     server.member().kv().put(some, Caller.LOCAL, reply(() -> {}, refused::countDown));
     long before = server.member().memory().usedBytes();
@@ -135,8 +135,7 @@ class EtcdServerTest {
     EtcdServer first = TestServer.start(config());
     CountDownLatch holding = new CountDownLatch(1);
     CountDownLatch released = new CountDownLatch(1);
-    Request.Put some = Request.Put.of(Bytes.utf8("k"), Bytes.EMPTY);
-    first.member().kv().put(some, Caller.LOCAL, reply(() -> holdUp(holding, released), () -> {}));
+    holdApplyLoop(first, holding, released);
     holding.await();
     Thread stopping = Thread.ofPlatform().start(first::stop);
     assertThat(stopping.join(Duration.ofSeconds(2))).as("has given up").isFalse();
@@ -145,7 +144,13 @@ class EtcdServerTest {
     TestServer.start(config()).stop();
   }
 
-  /// On the apply loop: until it is released, nothing more is applied.
+  /// Nothing more is applied until the release. The request is about a range of keys, because such a request is applied
+  /// on the apply loop's own thread. A put could hold the thread of another loop, which has borrowed the apply loop.
+  private static void holdApplyLoop(EtcdServer server, CountDownLatch holding, CountDownLatch released) {
+    Request.DeleteRange range = Request.DeleteRange.of(Bytes.utf8("x"), Bytes.utf8("y"));
+    server.member().kv().deleteRange(range, Caller.LOCAL, reply(() -> holdUp(holding, released), () -> {}));
+  }
+
   private static void holdUp(CountDownLatch holding, CountDownLatch released) {
     holding.countDown();
     try {
