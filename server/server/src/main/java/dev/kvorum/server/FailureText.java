@@ -1,10 +1,9 @@
 package dev.kvorum.server;
 
 import dev.kvorum.env.FailureReason;
-import io.netty.util.NetUtil;
+import dev.kvorum.server.net.NetworkAddress;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.channels.UnresolvedAddressException;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +14,7 @@ final class FailureText {
 
   /// `listen tcp 127.0.0.1:2380: bind: address already in use`.
   static IOException cannotListen(SocketAddress address, Exception failure) {
-    String where =
-        address instanceof InetSocketAddress port ? "tcp " + NetUtil.toSocketAddressString(port) : "unix " + address;
-    return new IOException("listen " + where + ": bind: " + bindReason(failure), failure);
+    return new IOException("listen " + NetworkAddress.text(address) + ": bind: " + bindReason(failure), failure);
   }
 
   private static String bindReason(Throwable failure) {

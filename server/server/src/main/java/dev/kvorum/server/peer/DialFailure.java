@@ -2,11 +2,10 @@ package dev.kvorum.server.peer;
 
 import dev.kvorum.api.net.HttpProxy;
 import dev.kvorum.server.config.GoUrl;
+import dev.kvorum.server.net.NetworkAddress;
 import io.netty.channel.ConnectTimeoutException;
-import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +22,7 @@ final class DialFailure {
           case ConnectException _ -> "connect: " + withoutAddress(why);
           default -> withoutAddress(why);
         };
-    String where =
-        address instanceof InetSocketAddress port ? "tcp " + NetUtil.toSocketAddressString(port) : "unix " + address;
-    return new IOException("dial " + where + ": " + reason, why);
+    return new IOException("dial " + NetworkAddress.text(address) + ": " + reason, why);
   }
 
   /// Whether nobody listens at an address whose machine answers.
