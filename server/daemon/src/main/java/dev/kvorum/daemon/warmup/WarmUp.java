@@ -113,11 +113,12 @@ public final class WarmUp {
             });
     Thread.ofPlatform().daemon().group(new ThreadGroup(THREAD_GROUP)).name("warm-up-client").start(task);
     task.get();
+    boolean complete = !isIncomplete();
     LOG.atInfo()
         .addKeyValue("when", when)
         .addKeyValue("requests", sent)
-        .addKeyValue("complete", !isIncomplete())
+        .addKeyValue("complete", complete)
         .addKeyValue("took", Duration.ofNanos(System.nanoTime() - startNanos))
-        .log(isIncomplete() ? "interrupted the warm-up to serve clients" : "warmed up");
+        .log(complete ? "warmed up" : "interrupted the warm-up to serve clients");
   }
 }
