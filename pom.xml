@@ -33,6 +33,8 @@
     <module>server/proxy</module>
     <module>server/daemon</module>
     <module>libraries/client</module>
+    <module>libraries/embed</module>
+    <module>libraries/junit</module>
     <module>tests/client-tests</module>
     <module>tools/cli</module>
     <module>tools/ctl</module>
@@ -172,6 +174,16 @@
       <dependency>
         <groupId>dev.kvorum</groupId>
         <artifactId>client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>embed</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>junit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
