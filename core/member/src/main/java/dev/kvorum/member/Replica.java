@@ -268,16 +268,18 @@ final class Replica {
     @Override
     public void handle(Effect effect) {
       switch (effect) {
-        case Effect.RaiseNoSpace _ -> raiseNoSpace(() -> {});
-        case Effect.CompactionScheduled _ -> upkeep.compactionScheduled();
-        case Effect.LeaseGranted _, Effect.LeaseRevoked _, Effect.LeaseCheckpointed _ -> leaseKeeper.handle(effect);
+        case Effect.RaiseNoSpace ignored -> raiseNoSpace(() -> {});
+        case Effect.CompactionScheduled ignored -> upkeep.compactionScheduled();
+        case Effect.LeaseGranted ignored -> leaseKeeper.handle(effect);
+        case Effect.LeaseRevoked ignored -> leaseKeeper.handle(effect);
+        case Effect.LeaseCheckpointed ignored -> leaseKeeper.handle(effect);
         case Effect.AuthChanged changed -> {
           AuthLog.tell(changed.change(), changed.view());
           rightsChanged(changed.view());
         }
         case Effect.SignedIn signedIn -> tokens.add(signedIn.user(), signedIn.token());
         case Effect.SignedOut signedOut -> tokens.removeAllOf(signedOut.user());
-        case Effect.AlarmsChanged _ -> state.publishAlarms();
+        case Effect.AlarmsChanged ignored -> state.publishAlarms();
         case Effect.MembershipChanged changed -> {
           membershipLog.changed(state.membership(), changed.change());
           roster.changed(changed.view());

@@ -178,19 +178,26 @@ public final class Applier {
     if (!alarms.anyRaised()) {
       return null;
     }
+    EtcdError ifCorrupt = alarms.isRaised(AlarmType.CORRUPT) ? EtcdError.CORRUPT : null;
+    if (ifCorrupt == null && alarms.isRaised(AlarmType.NOSPACE) && RequestCost.of(request) > 0) {
+      return EtcdError.NO_SPACE;
+    }
     return switch (request) {
-      case Request.Put _, Request.Txn _, Request.LeaseGrant _ -> {
-        if (alarms.isRaised(AlarmType.CORRUPT)) {
-          yield EtcdError.CORRUPT;
-        }
-        yield alarms.isRaised(AlarmType.NOSPACE) && RequestCost.of(request) > 0 ? EtcdError.NO_SPACE : null;
-      }
-      case Request.Range _, Request.DeleteRange _, Request.Compact _, Request.LeaseRevoke _ ->
-        alarms.isRaised(AlarmType.CORRUPT) ? EtcdError.CORRUPT : null;
-      case Request.LeaseCheckpoint _, Request.Alarm _ -> null;
-      case Request.ClusterVersionSet _, Request.MemberAttributesSet _ -> null;
-      case Request.DowngradeInfoSet _, Request.DowngradeVersionTest _, Request.LegacyV2 _ -> null;
-      case AuthRequest _ -> null;
+      case Request.Put ignored -> ifCorrupt;
+      case Request.Txn ignored -> ifCorrupt;
+      case Request.LeaseGrant ignored -> ifCorrupt;
+      case Request.Range ignored -> ifCorrupt;
+      case Request.DeleteRange ignored -> ifCorrupt;
+      case Request.Compact ignored -> ifCorrupt;
+      case Request.LeaseRevoke ignored -> ifCorrupt;
+      case Request.LeaseCheckpoint ignored -> null;
+      case Request.Alarm ignored -> null;
+      case Request.ClusterVersionSet ignored -> null;
+      case Request.MemberAttributesSet ignored -> null;
+      case Request.DowngradeInfoSet ignored -> null;
+      case Request.DowngradeVersionTest ignored -> null;
+      case Request.LegacyV2 ignored -> null;
+      case AuthRequest ignored -> null;
     };
   }
 
@@ -217,11 +224,11 @@ public final class Applier {
       case Request.ClusterVersionSet set -> setClusterVersion(set);
       case Request.MemberAttributesSet set -> setAttributes(set);
       case Request.DowngradeInfoSet set -> setDowngradeInfo(set);
-      case Request.DowngradeVersionTest _ ->
+      case Request.DowngradeVersionTest ignored ->
           new ApplyOutcome(
               new Result.Answered(new Response.Done(keys.currentRevision())), keys.currentRevision(), Changes.NONE,
               needs(appliedIndex(), request));
-      case Request.LegacyV2 _ -> done();
+      case Request.LegacyV2 ignored -> done();
       case AuthRequest about -> authApplier.apply(about, keys.currentRevision());
     };
   }

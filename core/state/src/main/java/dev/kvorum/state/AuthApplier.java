@@ -52,11 +52,11 @@ final class AuthApplier {
 
   private Response answer(AuthRequest.Question question, long revision) {
     return switch (question) {
-      case AuthRequest.Status _ ->
+      case AuthRequest.Status ignored ->
           new Response.AuthStatus(revision, store.view().isEnabled(), store.view().revision());
       case AuthRequest.UserGet get -> new Response.Names(revision, store.user(get.name()).roles());
-      case AuthRequest.UserList _ -> new Response.Names(revision, store.userNames());
-      case AuthRequest.RoleList _ -> new Response.Names(revision, store.roleNames());
+      case AuthRequest.UserList ignored -> new Response.Names(revision, store.userNames());
+      case AuthRequest.RoleList ignored -> new Response.Names(revision, store.roleNames());
       case AuthRequest.RoleGet get -> new Response.Permissions(revision, store.permissions(get.role()));
     };
   }

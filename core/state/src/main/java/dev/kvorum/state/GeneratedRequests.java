@@ -59,17 +59,20 @@ final class GeneratedRequests {
         out.getDowngradeInfoSetBuilder().setEnabled(set.enabled()).setVer(set.version());
       case Request.DowngradeVersionTest test -> out.getDowngradeVersionTestBuilder().setVer(test.version());
       case AuthRequest auth -> setAuth(out, auth);
-      case Request.Range _, Request.Put _, Request.DeleteRange _, Request.Txn _, Request.LegacyV2 _ ->
-        throw Invariant.unreachable("encoded by hand");
+      case Request.Range ignored -> throw Invariant.unreachable("encoded by hand");
+      case Request.Put ignored -> throw Invariant.unreachable("encoded by hand");
+      case Request.DeleteRange ignored -> throw Invariant.unreachable("encoded by hand");
+      case Request.Txn ignored -> throw Invariant.unreachable("encoded by hand");
+      case Request.LegacyV2 ignored -> throw Invariant.unreachable("encoded by hand");
     }
     return out.build();
   }
 
   private static void setAuth(InternalRaftRequest.Builder out, AuthRequest request) {
     switch (request) {
-      case AuthRequest.Enable _ -> out.setAuthEnable(AuthEnableRequest.getDefaultInstance());
-      case AuthRequest.Disable _ -> out.setAuthDisable(AuthDisableRequest.getDefaultInstance());
-      case AuthRequest.Status _ -> out.setAuthStatus(AuthStatusRequest.getDefaultInstance());
+      case AuthRequest.Enable ignored -> out.setAuthEnable(AuthEnableRequest.getDefaultInstance());
+      case AuthRequest.Disable ignored -> out.setAuthDisable(AuthDisableRequest.getDefaultInstance());
+      case AuthRequest.Status ignored -> out.setAuthStatus(AuthStatusRequest.getDefaultInstance());
       case AuthRequest.Authenticate a ->
         out.getAuthenticateBuilder().setName(a.name()).setPassword(a.password()).setSimpleToken(a.simpleToken());
       case AuthRequest.UserAdd a -> {
@@ -88,8 +91,8 @@ final class GeneratedRequests {
             .setHashedPassword(a.hashedPassword());
       case AuthRequest.UserGrantRole a -> out.getAuthUserGrantRoleBuilder().setUser(a.user()).setRole(a.role());
       case AuthRequest.UserRevokeRole a -> out.getAuthUserRevokeRoleBuilder().setName(a.name()).setRole(a.role());
-      case AuthRequest.UserList _ -> out.setAuthUserList(AuthUserListRequest.getDefaultInstance());
-      case AuthRequest.RoleList _ -> out.setAuthRoleList(AuthRoleListRequest.getDefaultInstance());
+      case AuthRequest.UserList ignored -> out.setAuthUserList(AuthUserListRequest.getDefaultInstance());
+      case AuthRequest.RoleList ignored -> out.setAuthRoleList(AuthRoleListRequest.getDefaultInstance());
       case AuthRequest.RoleAdd a -> out.getAuthRoleAddBuilder().setName(a.name());
       case AuthRequest.RoleDelete a -> out.getAuthRoleDeleteBuilder().setRole(a.role());
       case AuthRequest.RoleGet a -> out.getAuthRoleGetBuilder().setRole(a.role());

@@ -229,7 +229,7 @@ final class KvRequestCodec {
         write(out, txn);
         out.close(mark);
       }
-      case Request.Unset _ -> {}
+      case Request.Unset ignored -> {}
     }
   }
 

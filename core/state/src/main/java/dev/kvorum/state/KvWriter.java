@@ -116,7 +116,8 @@ final class KvWriter {
         case Request.Range range -> reads.checkRevision(range.revision());
         case Request.Put put -> checkPut(put);
         case Request.Txn nested -> check(nested, walk);
-        case Request.DeleteRange _, Request.Unset _ -> {}
+        case Request.DeleteRange ignored -> {}
+        case Request.Unset ignored -> {}
       }
     }
   }
@@ -131,7 +132,7 @@ final class KvWriter {
         case Request.Put put -> doPut(put, put.readsPrevious() ? previous(put) : null);
         case Request.DeleteRange delete -> deleteRange(delete);
         case Request.Txn nested -> execute(nested, walk);
-        case Request.Unset _ -> Response.Nothing.INSTANCE;
+        case Request.Unset ignored -> Response.Nothing.INSTANCE;
       });
     }
     return new Response.Txn(txn.revision(), succeeded, responses);

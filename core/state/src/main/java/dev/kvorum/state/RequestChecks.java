@@ -87,7 +87,7 @@ public final class RequestChecks {
         case Request.Put put -> put(put);
         case Request.DeleteRange delete -> deleteRange(delete);
         case Request.Txn txn -> txnShape(txn, nestedBudget);
-        case Request.Unset _ -> EtcdError.KEY_NOT_FOUND;
+        case Request.Unset ignored -> EtcdError.KEY_NOT_FOUND;
       };
       if (error != null) {
         return error;

@@ -20,12 +20,19 @@ public final class RequestCost {
     return switch (request) {
       case Request.Put put -> ofPut(put);
       case Request.Txn txn -> ofTxn(txn);
-      case Request.LeaseGrant _ -> LEASE_BYTES;
-      case Request.Range _, Request.DeleteRange _, Request.Compact _ -> 0;
-      case Request.LeaseRevoke _, Request.LeaseCheckpoint _, Request.Alarm _ -> 0;
-      case Request.ClusterVersionSet _, Request.MemberAttributesSet _ -> 0;
-      case Request.DowngradeInfoSet _, Request.DowngradeVersionTest _, Request.LegacyV2 _ -> 0;
-      case AuthRequest _ -> 0;
+      case Request.LeaseGrant ignored -> LEASE_BYTES;
+      case Request.Range ignored -> 0;
+      case Request.DeleteRange ignored -> 0;
+      case Request.Compact ignored -> 0;
+      case Request.LeaseRevoke ignored -> 0;
+      case Request.LeaseCheckpoint ignored -> 0;
+      case Request.Alarm ignored -> 0;
+      case Request.ClusterVersionSet ignored -> 0;
+      case Request.MemberAttributesSet ignored -> 0;
+      case Request.DowngradeInfoSet ignored -> 0;
+      case Request.DowngradeVersionTest ignored -> 0;
+      case Request.LegacyV2 ignored -> 0;
+      case AuthRequest ignored -> 0;
     };
   }
 
@@ -43,7 +50,9 @@ public final class RequestCost {
       sum += switch (op) {
         case Request.Put put -> ofPut(put);
         case Request.Txn txn -> ofTxn(txn);
-        case Request.Range _, Request.DeleteRange _, Request.Unset _ -> 0;
+        case Request.Range ignored -> 0;
+        case Request.DeleteRange ignored -> 0;
+        case Request.Unset ignored -> 0;
       };
     }
     return sum;

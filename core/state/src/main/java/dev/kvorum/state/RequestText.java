@@ -32,31 +32,34 @@ public final class RequestText {
   public static String of(RequestHeader header, Request request) {
     RequestText out = new RequestText();
     String id = "ID:" + Long.toUnsignedString(header.id());
-    switch (request) {
-      case Request.Put _, Request.Txn _, Request.LeaseGrant _, Request.LeaseRevoke _ ->
-          out.group("header:<" + id + "> " + nameOf(request) + ":<", () -> out.body(request), ">");
-      default -> out.group("header:{" + id + "} " + nameOf(request) + ":{", () -> out.body(request), "}");
+    if (request instanceof Request.Put
+        || request instanceof Request.Txn
+        || request instanceof Request.LeaseGrant
+        || request instanceof Request.LeaseRevoke) {
+      out.group("header:<" + id + "> " + nameOf(request) + ":<", () -> out.body(request), ">");
+    } else {
+      out.group("header:{" + id + "} " + nameOf(request) + ":{", () -> out.body(request), "}");
     }
     return out.finish();
   }
 
   private static String nameOf(Request request) {
     return switch (request) {
-      case Request.Range _ -> "range";
-      case Request.Put _ -> "put";
-      case Request.DeleteRange _ -> "delete_range";
-      case Request.Txn _ -> "txn";
-      case Request.Compact _ -> "compaction";
-      case Request.LeaseGrant _ -> "lease_grant";
-      case Request.LeaseRevoke _ -> "lease_revoke";
-      case Request.LeaseCheckpoint _ -> "lease_checkpoint";
-      case Request.Alarm _ -> "alarm";
-      case Request.ClusterVersionSet _ -> "cluster_version_set";
-      case Request.MemberAttributesSet _ -> "cluster_member_attr_set";
-      case Request.DowngradeInfoSet _ -> "downgrade_info_set";
-      case Request.DowngradeVersionTest _ -> "downgrade_version_test";
-      case Request.LegacyV2 _ -> "v2";
-      case AuthRequest _ -> "auth";
+      case Request.Range ignored -> "range";
+      case Request.Put ignored -> "put";
+      case Request.DeleteRange ignored -> "delete_range";
+      case Request.Txn ignored -> "txn";
+      case Request.Compact ignored -> "compaction";
+      case Request.LeaseGrant ignored -> "lease_grant";
+      case Request.LeaseRevoke ignored -> "lease_revoke";
+      case Request.LeaseCheckpoint ignored -> "lease_checkpoint";
+      case Request.Alarm ignored -> "alarm";
+      case Request.ClusterVersionSet ignored -> "cluster_version_set";
+      case Request.MemberAttributesSet ignored -> "cluster_member_attr_set";
+      case Request.DowngradeInfoSet ignored -> "downgrade_info_set";
+      case Request.DowngradeVersionTest ignored -> "downgrade_version_test";
+      case Request.LegacyV2 ignored -> "v2";
+      case AuthRequest ignored -> "auth";
     };
   }
 
@@ -164,7 +167,7 @@ public final class RequestText {
       case Request.Range range -> group("request_range:{", () -> body(range), "}");
       case Request.DeleteRange delete -> group("request_delete_range:{", () -> body((Request) delete), "}");
       case Request.Txn txn -> group("request_txn:<", () -> body(txn), ">");
-      case Request.Unset _ -> {}
+      case Request.Unset ignored -> {}
     }
   }
 

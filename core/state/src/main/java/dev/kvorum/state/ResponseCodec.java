@@ -42,7 +42,10 @@ public final class ResponseCodec {
       case Response.SignedIn signedIn -> out.text(2, signedIn.token());
       case Response.Names names -> names.names().forEach(name -> out.splice(2, Bytes.utf8(name).array()));
       case Response.Permissions role -> role.permissions().forEach(permission -> permission(out, permission));
-      case Response.Compact _, Response.LeaseRevoke _, Response.LeaseCheckpoint _, Response.Done _ -> {}
+      case Response.Compact ignored -> {}
+      case Response.LeaseRevoke ignored -> {}
+      case Response.LeaseCheckpoint ignored -> {}
+      case Response.Done ignored -> {}
     }
     return out.finish();
   }
@@ -109,7 +112,7 @@ public final class ResponseCodec {
         body(out, txn);
         out.close(mark);
       }
-      case Response.Nothing _ -> {}
+      case Response.Nothing ignored -> {}
     }
   }
 

@@ -35,7 +35,9 @@ final class TxnVanishing {
       boolean keeps = switch (op) {
         case Request.Put put -> put.ignoreValue() || put.ignoreLease();
         case Request.Txn nested -> keepsAnything(nested);
-        case Request.Range _, Request.DeleteRange _, Request.Unset _ -> false;
+        case Request.Range ignored -> false;
+        case Request.DeleteRange ignored -> false;
+        case Request.Unset ignored -> false;
       };
       if (keeps) {
         return true;
@@ -62,7 +64,8 @@ final class TxnVanishing {
           deleted.addAll(otherwise.deleted);
           yield nestedFound;
         }
-        case Request.Range _, Request.Unset _ -> false;
+        case Request.Range ignored -> false;
+        case Request.Unset ignored -> false;
       };
       if (found) {
         return true;

@@ -126,20 +126,20 @@ public final class RequestTimes {
   /// etcd's name of the operation, as its metrics spell it.
   public static String nameOf(Request request) {
     return switch (request) {
-      case Request.Put _ -> "Put";
-      case Request.Txn _ -> "Txn";
-      case Request.DeleteRange _ -> "DeleteRange";
-      case Request.Range _ -> "Range";
-      case Request.Compact _ -> "Compaction";
-      case Request.LeaseGrant _ -> "LeaseGrant";
-      case Request.LeaseRevoke _ -> "LeaseRevoke";
-      case Request.LeaseCheckpoint _ -> "LeaseCheckpoint";
-      case Request.Alarm _ -> "Alarm";
-      case Request.ClusterVersionSet _ -> "ClusterVersionSet";
-      case Request.MemberAttributesSet _ -> "ClusterMemberAttrSet";
-      case Request.DowngradeInfoSet _ -> "DowngradeInfoSet";
-      case Request.DowngradeVersionTest _ -> "DowngradeVersionTest";
-      case Request.LegacyV2 _ -> "LegacyV2";
+      case Request.Put ignored -> "Put";
+      case Request.Txn ignored -> "Txn";
+      case Request.DeleteRange ignored -> "DeleteRange";
+      case Request.Range ignored -> "Range";
+      case Request.Compact ignored -> "Compaction";
+      case Request.LeaseGrant ignored -> "LeaseGrant";
+      case Request.LeaseRevoke ignored -> "LeaseRevoke";
+      case Request.LeaseCheckpoint ignored -> "LeaseCheckpoint";
+      case Request.Alarm ignored -> "Alarm";
+      case Request.ClusterVersionSet ignored -> "ClusterVersionSet";
+      case Request.MemberAttributesSet ignored -> "ClusterMemberAttrSet";
+      case Request.DowngradeInfoSet ignored -> "DowngradeInfoSet";
+      case Request.DowngradeVersionTest ignored -> "DowngradeVersionTest";
+      case Request.LegacyV2 ignored -> "LegacyV2";
       case AuthRequest auth -> "Auth" + auth.getClass().getSimpleName();
     };
   }

@@ -73,7 +73,7 @@ final class ShortApply implements ShortTask {
     return switch (request) {
       case Request.Txn txn -> isShortTxn(txn, view);
       case Request.Op op -> isShortOp(op, view);
-      case Request.LeaseGrant _ -> true;
+      case Request.LeaseGrant ignored -> true;
       default -> false;
     };
   }
@@ -108,7 +108,8 @@ final class ShortApply implements ShortTask {
               && (!put.readsPrevious() || view.isAtHand(KeyRange.single(put.key()), 0));
       case Request.DeleteRange delete -> isShortAccess(delete.keys(), delete.prevKv(), view);
       case Request.Range range -> range.revision() == 0 && isShortAccess(range.keys(), true, view);
-      case Request.Txn _, Request.Unset _ -> false;
+      case Request.Txn ignored -> false;
+      case Request.Unset ignored -> false;
     };
   }
 

@@ -19,8 +19,8 @@ public final class AuthLog {
   public static void tell(AuthRequest.Change change, AuthView now) {
     LoggingEventBuilder line = LOG.atInfo();
     switch (change) {
-      case AuthRequest.Enable _ -> line.log("enabled authentication");
-      case AuthRequest.Disable _ -> line.log("disabled authentication");
+      case AuthRequest.Enable ignored -> line.log("enabled authentication");
+      case AuthRequest.Disable ignored -> line.log("disabled authentication");
       case AuthRequest.UserAdd add -> line.addKeyValue("user-name", add.name()).log("added a user");
       case AuthRequest.UserDelete delete -> line.addKeyValue("user-name", delete.name()).log("deleted a user");
       case AuthRequest.UserChangePassword password ->

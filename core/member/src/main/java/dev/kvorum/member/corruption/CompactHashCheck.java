@@ -58,11 +58,11 @@ record CompactHashCheck(long leader, KvHash found) {
   /// Why an answer cannot be compared; empty when it can.
   private String incomparable(PeerHash other) {
     return switch (other) {
-      case PeerHash.Untold _ -> "no response";
-      case PeerHash.Told(_, KeyHash hash) when hash.compactRevision() != found.compactRevision() ->
+      case PeerHash.Untold ignored -> "no response";
+      case PeerHash.Told(var ignored, KeyHash hash) when hash.compactRevision() != found.compactRevision() ->
           "the peer's CompactRevision %d doesn't match leader's CompactRevision %d"
               .formatted(hash.compactRevision(), found.compactRevision());
-      case PeerHash.Told _ -> "";
+      case PeerHash.Told ignored -> "";
     };
   }
 

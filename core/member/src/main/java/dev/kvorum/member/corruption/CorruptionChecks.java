@@ -159,8 +159,8 @@ public final class CorruptionChecks {
             return;
           }
           switch (new CompactHashCheck(cluster.memberId(), hash).judge(others)) {
-            case CompactHashCheck.Verdict.Open _ -> compareCompaction(unchecked, at + 1, ended);
-            case CompactHashCheck.Verdict.Equal _ -> {
+            case CompactHashCheck.Verdict.Open ignored -> compareCompaction(unchecked, at + 1, ended);
+            case CompactHashCheck.Verdict.Equal ignored -> {
               checkedRevision = hash.revision();
               endCompactions(at + 1, ended);
             }

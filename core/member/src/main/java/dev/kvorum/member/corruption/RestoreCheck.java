@@ -164,7 +164,7 @@ public final class RestoreCheck {
         () ->
             links.ask(
                 other.id(), (peer, reply) -> peer.hashKv(Caller.LOCAL, revision, reply), hashTimeoutNanos, hashed);
-    Reply<Boolean> upToDate = Reply.on(loop, _ -> askForHash.run(), refused);
+    Reply<Boolean> upToDate = Reply.on(loop, ignored -> askForHash.run(), refused);
     links.ask(other.id(), (peer, reply) -> peer.isDowngrading(Caller.LOCAL, reply), timeoutNanos, upToDate);
   }
 

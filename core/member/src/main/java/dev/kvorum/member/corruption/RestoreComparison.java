@@ -21,7 +21,7 @@ record RestoreComparison(KeyHash own, long laterRevision, long laterCompactRevis
 
   Result with(PeerHash other) {
     return switch (other) {
-      case PeerHash.Told(_, KeyHash hash) -> with(hash);
+      case PeerHash.Told(var ignored, KeyHash hash) -> with(hash);
       case PeerHash.Untold untold -> {
         EtcdError error = untold.why().error();
         boolean ahead = error == EtcdError.FUTURE_REV;

@@ -35,7 +35,7 @@ final class AnswerSize {
             case Request.DeleteRange delete -> delete.prevKv();
             case Request.Put put -> put.prevKv();
             case Request.Txn txn -> anyLarge(txn.success()) || anyLarge(txn.failure());
-            case Request.Unset _ -> false;
+            case Request.Unset ignored -> false;
           };
       if (large) {
         return true;
@@ -85,7 +85,7 @@ final class AnswerSize {
                 put.prevKv() ? whole(view, KeyRange.single(put.key()), RangeOptions.LATEST) : 0;
             case Request.DeleteRange delete -> of(view, delete);
             case Request.Txn txn -> of(view, txn);
-            case Request.Unset _ -> 0;
+            case Request.Unset ignored -> 0;
           };
     }
     return sum;

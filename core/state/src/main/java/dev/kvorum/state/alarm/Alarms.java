@@ -29,7 +29,7 @@ public final class Alarms {
   public static Alarms load(Backend backend) throws IOException {
     Alarms alarms = new Alarms();
     List<Bytes> keys = new ArrayList<>();
-    backend.forEach(BucketName.ALARM, (key, _) -> keys.add(key));
+    backend.forEach(BucketName.ALARM, (key, ignored) -> keys.add(key));
     for (Bytes key : keys) {
       alarms.raised.add(decode(key));
     }

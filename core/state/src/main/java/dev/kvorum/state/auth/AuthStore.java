@@ -67,7 +67,7 @@ public final class AuthStore {
 
   private static List<Bytes> records(Backend backend, BucketName bucket) throws IOException {
     List<Bytes> records = new ArrayList<>();
-    backend.forEach(bucket, (_, record) -> records.add(record));
+    backend.forEach(bucket, (ignored, record) -> records.add(record));
     return records;
   }
 
@@ -117,8 +117,8 @@ public final class AuthStore {
   /// @throws EtcdException when it is refused, with nothing done
   public void apply(WriteBatch batch, AuthRequest.Change change) {
     switch (change) {
-      case AuthRequest.Enable _ -> enable(batch);
-      case AuthRequest.Disable _ -> disable(batch);
+      case AuthRequest.Enable ignored -> enable(batch);
+      case AuthRequest.Disable ignored -> disable(batch);
       case AuthRequest.UserAdd add -> add(batch, add);
       case AuthRequest.UserDelete delete -> delete(batch, delete);
       case AuthRequest.UserChangePassword password -> changePassword(batch, password);

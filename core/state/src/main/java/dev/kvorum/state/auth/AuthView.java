@@ -49,7 +49,7 @@ public final class AuthView {
       return known;
     }
     User user = users.get(name);
-    return user == null ? null : rights.computeIfAbsent(name, _ -> rightsOf(user));
+    return user == null ? null : rights.computeIfAbsent(name, ignored -> rightsOf(user));
   }
 
   private Rights rightsOf(User user) {

@@ -56,14 +56,23 @@ public final class Judgement {
       case Request.DeleteRange delete -> deleting(delete);
       case Request.Txn txn -> changing(txn);
       case Request.LeaseRevoke revoke -> writingKeysOf(revoke.id());
-      case AuthRequest.Change _, AuthRequest.UserList _, AuthRequest.RoleList _ -> ruling();
+      case AuthRequest.Change ignored -> ruling();
+      case AuthRequest.UserList ignored -> ruling();
+      case AuthRequest.RoleList ignored -> ruling();
       case AuthRequest.UserGet get -> get.name().equals(who.user()) ? null : ruling();
       case AuthRequest.RoleGet get -> has(get.role()) ? null : ruling();
-      case AuthRequest.Status _, AuthRequest.Authenticate _ -> null;
+      case AuthRequest.Status ignored -> null;
+      case AuthRequest.Authenticate ignored -> null;
       // Who may ask for these is settled before they are proposed.
-      case Request.Compact _, Request.LeaseGrant _, Request.LeaseCheckpoint _, Request.Alarm _ -> null;
-      case Request.ClusterVersionSet _, Request.MemberAttributesSet _, Request.DowngradeInfoSet _ -> null;
-      case Request.DowngradeVersionTest _, Request.LegacyV2 _ -> null;
+      case Request.Compact ignored -> null;
+      case Request.LeaseGrant ignored -> null;
+      case Request.LeaseCheckpoint ignored -> null;
+      case Request.Alarm ignored -> null;
+      case Request.ClusterVersionSet ignored -> null;
+      case Request.MemberAttributesSet ignored -> null;
+      case Request.DowngradeInfoSet ignored -> null;
+      case Request.DowngradeVersionTest ignored -> null;
+      case Request.LegacyV2 ignored -> null;
     };
   }
 
@@ -167,7 +176,7 @@ public final class Judgement {
         case Request.Put put -> putting(put);
         case Request.DeleteRange delete -> deleting(delete);
         case Request.Txn txn -> changing(txn);
-        case Request.Unset _ -> null;
+        case Request.Unset ignored -> null;
       };
       if (refusal != null) {
         return refusal;

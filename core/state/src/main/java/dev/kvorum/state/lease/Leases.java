@@ -63,7 +63,7 @@ public final class Leases implements LeaseBinding, Judgement.Attached {
   public static Leases load(Backend backend, long ttlMinSeconds) throws IOException {
     Leases leases = new Leases(ttlMinSeconds);
     List<Bytes> records = new ArrayList<>();
-    backend.forEach(BucketName.LEASE, (_, value) -> records.add(value));
+    backend.forEach(BucketName.LEASE, (ignored, value) -> records.add(value));
     for (Bytes record : records) {
       leases.restore(record);
     }

@@ -119,7 +119,7 @@ final class JsonReader {
     if (value instanceof Literal(String digits)) {
       try {
         return Long.parseUnsignedLong(digits);
-      } catch (NumberFormatException _) {
+      } catch (NumberFormatException e) {
         // Reported below like any other value of the wrong kind.
       }
     }
@@ -215,7 +215,7 @@ final class JsonReader {
           char unit = (char) Integer.parseInt(text, position, position + 4, 16);
           position += 4;
           yield unit;
-        } catch (NumberFormatException _) {
+        } catch (NumberFormatException e) {
           throw malformed("an escape is not hexadecimal");
         }
       }

@@ -64,7 +64,7 @@ public final class MemberIds {
   private static MessageDigest sha1() {
     try {
       return MessageDigest.getInstance("SHA-1");
-    } catch (NoSuchAlgorithmException _) {
+    } catch (NoSuchAlgorithmException e) {
       throw Invariant.unreachable("every JDK has SHA-1");
     }
   }

@@ -47,7 +47,7 @@ public final class Membership {
           id, new ClusterMember(id, stored.peerUrls(), stored.isLearner(), stored.name(), stored.clientUrls()));
     }
     List<Bytes> removedKeys = new ArrayList<>();
-    backend.forEach(BucketName.MEMBERS_REMOVED, (key, _) -> removedKeys.add(key));
+    backend.forEach(BucketName.MEMBERS_REMOVED, (key, ignored) -> removedKeys.add(key));
     for (Bytes key : removedKeys) {
       membership.removed.add(id(key));
     }

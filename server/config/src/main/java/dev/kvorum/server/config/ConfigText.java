@@ -78,10 +78,10 @@ final class ConfigText {
     int first = at(bytes, 0) << 8 | at(bytes, 1);
     int second = at(bytes, 2) << 8 | at(bytes, 3);
     if (bytes.length >= 4 && first == 0 && (second == 0xfeff || (second > 0 && second < 0x100))) {
-      return StandardCharsets.UTF_32BE;
+      return Charset.forName("UTF-32BE");
     }
     if (bytes.length >= 4 && second == 0 && (first == 0xfffe || (first & 0xff) == 0)) {
-      return StandardCharsets.UTF_32LE;
+      return Charset.forName("UTF-32LE");
     }
     if (first == 0xfeff || (bytes.length >= 2 && first > 0 && first < 0x100)) {
       return StandardCharsets.UTF_16BE;

@@ -102,9 +102,9 @@ public final class AuditLog implements Witness {
 
   private static Map<String, Object> result(Object request, Encoded answer) {
     return switch (request) {
-      case Request.Txn _ -> Map.of("succeeded", EncodedFields.number(answer, TELLING_FIELD) != 0);
-      case Request.DeleteRange _ -> Map.of("deleted", EncodedFields.number(answer, TELLING_FIELD));
-      case LeaseGrantRequest _ ->
+      case Request.Txn ignored -> Map.of("succeeded", EncodedFields.number(answer, TELLING_FIELD) != 0);
+      case Request.DeleteRange ignored -> Map.of("deleted", EncodedFields.number(answer, TELLING_FIELD));
+      case LeaseGrantRequest ignored ->
           Map.of("lease", Long.toHexString(EncodedFields.number(answer, TELLING_FIELD)));
       default -> Map.of();
     };

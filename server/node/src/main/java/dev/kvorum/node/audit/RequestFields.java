@@ -58,12 +58,19 @@ final class RequestFields {
   /// here does.
   static boolean isDeed(Object request) {
     return switch (request) {
-      case Request.Range _, AuthRequest.Question _ -> false;
+      case Request.Range ignored -> false;
+      case AuthRequest.Question ignored -> false;
       case Request.Txn txn -> !txn.readOnly();
       case AlarmRequest alarm -> alarm.getAction() != AlarmAction.GET;
       case DowngradeRequest downgrade -> downgrade.getAction() != DowngradeAction.VALIDATE;
-      case LeaseKeepAliveRequest _, LeaseTimeToLiveRequest _, LeaseLeasesRequest _ -> false;
-      case MemberListRequest _, StatusRequest _, HashRequest _, HashKVRequest _, WatchCreateRequest _ -> false;
+      case LeaseKeepAliveRequest ignored -> false;
+      case LeaseTimeToLiveRequest ignored -> false;
+      case LeaseLeasesRequest ignored -> false;
+      case MemberListRequest ignored -> false;
+      case StatusRequest ignored -> false;
+      case HashRequest ignored -> false;
+      case HashKVRequest ignored -> false;
+      case WatchCreateRequest ignored -> false;
       default -> true;
     };
   }
@@ -138,7 +145,7 @@ final class RequestFields {
         to.put("success", ops(txn.success()));
         to.put("failure", ops(txn.failure()));
       }
-      case Request.Unset _ -> {}
+      case Request.Unset ignored -> {}
     }
   }
 
@@ -181,11 +188,11 @@ final class RequestFields {
 
   private static String nameOf(Request.Op op) {
     return switch (op) {
-      case Request.Range _ -> "range";
-      case Request.Put _ -> "put";
-      case Request.DeleteRange _ -> "delete_range";
-      case Request.Txn _ -> "txn";
-      case Request.Unset _ -> "none";
+      case Request.Range ignored -> "range";
+      case Request.Put ignored -> "put";
+      case Request.DeleteRange ignored -> "delete_range";
+      case Request.Txn ignored -> "txn";
+      case Request.Unset ignored -> "none";
     };
   }
 
@@ -250,8 +257,11 @@ final class RequestFields {
         to.put("role", revoke.role());
         range(to, revoke.key(), revoke.rangeEnd());
       }
-      case AuthRequest.Enable _, AuthRequest.Disable _, AuthRequest.Status _ -> {}
-      case AuthRequest.UserList _, AuthRequest.RoleList _ -> {}
+      case AuthRequest.Enable ignored -> {}
+      case AuthRequest.Disable ignored -> {}
+      case AuthRequest.Status ignored -> {}
+      case AuthRequest.UserList ignored -> {}
+      case AuthRequest.RoleList ignored -> {}
     }
   }
 

@@ -80,16 +80,16 @@ record RequestStats(Clock clock, long slowNanos) {
 
   private static Counts counts(Started started, @Nullable Encoded answer, int answerBytes) {
     return switch (started.request()) {
-      case Request.Range _ ->
+      case Request.Range ignored ->
           new Counts(0, started.size(), number(answer, RangeResponse.COUNT_FIELD_NUMBER), answerBytes);
-      case Request.Put _ -> new Counts(1, started.size(), 0, answerBytes);
-      case Request.DeleteRange _ ->
+      case Request.Put ignored -> new Counts(1, started.size(), 0, answerBytes);
+      case Request.DeleteRange ignored ->
           new Counts(0, started.size(), number(answer, DeleteRangeResponse.DELETED_FIELD_NUMBER), answerBytes);
       case Request.Txn txn when answer != null -> {
         boolean succeeded = number(answer, TxnResponse.SUCCEEDED_FIELD_NUMBER) != 0;
         yield new Counts((succeeded ? txn.success() : txn.failure()).size(), started.size(), 0, answerBytes);
       }
-      case Request.Txn _ -> new Counts(0, 0, 0, 0);
+      case Request.Txn ignored -> new Counts(0, 0, 0, 0);
       default -> Counts.NONE;
     };
   }

@@ -89,10 +89,10 @@ public final class FailpointServer implements Failpoints {
       return null;
     }
     switch (terms.next(RandomGenerator.getDefault())) {
-      case Terms.Action.Nothing _ -> {}
-      case Terms.Action.Panic _ -> panicAfterAnswer();
+      case Terms.Action.Nothing ignored -> {}
+      case Terms.Action.Panic ignored -> panicAfterAnswer();
       case Terms.Action.Sleep sleep -> rest(sleep.nanos());
-      case Terms.Action.Print _ -> print.accept(point.etcdName());
+      case Terms.Action.Print ignored -> print.accept(point.etcdName());
       case Terms.Action.Fail fail -> {
         return fail.text();
       }

@@ -49,7 +49,7 @@ public final class ProxyRoute {
     }
     Runnable late = () -> opened.tryFailure(new IOException("i/o timeout"));
     Future<?> deadline = connection.eventLoop().schedule(late, TUNNEL_SECONDS, TimeUnit.SECONDS);
-    return opened.addListener(_ -> deadline.cancel(false));
+    return opened.addListener(ignored -> deadline.cancel(false));
   }
 
   private static final class AbsoluteUrls extends ChannelOutboundHandlerAdapter {

@@ -61,7 +61,7 @@ public final class TcpDial {
       loop.schedule(() -> begin(index + 1), Addresses.FALLBACK_DELAY_MILLIS, TimeUnit.MILLISECONDS);
     }
     connecting.addListener(
-        _ -> {
+        ignored -> {
           if (loop.inEventLoop()) {
             ended(connecting);
           } else { // Netty reports on another thread that it could not open a socket

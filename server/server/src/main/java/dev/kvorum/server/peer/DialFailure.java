@@ -18,8 +18,8 @@ final class DialFailure {
   static IOException of(SocketAddress address, Throwable why) {
     String reason =
         switch (why) {
-          case ConnectTimeoutException _ -> "i/o timeout";
-          case ConnectException _ -> "connect: " + withoutAddress(why);
+          case ConnectTimeoutException ignored -> "i/o timeout";
+          case ConnectException ignored -> "connect: " + withoutAddress(why);
           default -> withoutAddress(why);
         };
     return new IOException("dial " + NetworkAddress.text(address) + ": " + reason, why);
