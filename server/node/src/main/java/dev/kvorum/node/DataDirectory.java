@@ -1,13 +1,12 @@
 package dev.kvorum.node;
 
+import dev.kvorum.env.Disk;
 import dev.kvorum.env.FailureReason;
-import dev.kvorum.env.RealDisk;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /// The directory everything is kept in, as it is found at start.
 ///
 /// @param initialized true when a member has lived there
-public record DataDirectory(Path path, boolean initialized) {
+public record DataDirectory(Disk disk, Path path, boolean initialized) {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
   private static final Set<PosixFilePermission> PRIVATE =
       EnumSet.of(
@@ -29,24 +28,23 @@ public record DataDirectory(Path path, boolean initialized) {
   /// Looks at the directory and says what it is.
   ///
   /// @throws IOException when it is there and cannot be listed
-  public static DataDirectory inspect(Path path) throws IOException {
-    boolean initialized = holdsMember(path);
+  public static DataDirectory inspect(Disk disk, Path path) throws IOException {
+    boolean initialized = holdsMember(disk, path);
     LOG.atInfo()
         .addKeyValue("data-dir", path.toString())
         .addKeyValue("dir-type", initialized ? "member" : "empty")
         .log(initialized ? "server has already been initialized" : "Initialize and start etcd server");
-    return new DataDirectory(path, initialized);
+    return new DataDirectory(disk, path, initialized);
   }
 
-  private static boolean holdsMember(Path path) throws IOException {
-    if (!Files.exists(path)) {
+  private static boolean holdsMember(Disk disk, Path path) throws IOException {
+    if (!disk.exists(path)) {
       return false;
     }
     List<String> strange = new ArrayList<>();
     boolean member = false;
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
-      for (Path entry : entries) {
-        String name = entry.getFileName().toString();
+    try {
+      for (String name : disk.list(path)) {
         if (name.equals("member")) {
           member = true;
         } else if (!name.equals("fixtures")) {
@@ -75,7 +73,7 @@ public record DataDirectory(Path path, boolean initialized) {
   ///
   /// @throws IOException in etcd's words when that cannot be
   public void makeWritable() throws IOException {
-    if (Files.exists(path)) {
+    if (disk.exists(path)) {
       try {
         warnOfPermissions(path);
       } catch (IOException e) {
@@ -83,7 +81,7 @@ public record DataDirectory(Path path, boolean initialized) {
       }
     } else {
       try {
-        new RealDisk().createDirectories(path);
+        disk.createDirectories(path);
       } catch (IOException e) {
         throw cannotUse("mkdir " + path, e);
       }
@@ -96,19 +94,22 @@ public record DataDirectory(Path path, boolean initialized) {
     return new IOException("cannot access data directory: " + doing + ": " + FailureReason.of(failure), failure);
   }
 
-  private static void touch(Path file) throws IOException {
-    Set<PosixFilePermission> ours = EnumSet.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
-    Set<StandardOpenOption> options = EnumSet.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+  private void touch(Path file) throws IOException {
     try {
-      Files.newByteChannel(file, options, PosixFilePermissions.asFileAttribute(ours)).close();
-      Files.delete(file);
+      disk.open(file, Disk.OpenMode.CREATE).close();
+      disk.delete(file);
     } catch (IOException e) {
       throw cannotUse("open " + file, e);
     }
   }
 
   private static void warnOfPermissions(Path path) throws IOException {
-    Set<PosixFilePermission> found = Files.getPosixFilePermissions(path);
+    Set<PosixFilePermission> found;
+    try {
+      found = Files.getPosixFilePermissions(path);
+    } catch (UnsupportedOperationException | NoSuchFileException noPermissions) {
+      return; // a file system that is not POSIX, or a disk in memory
+    }
     if (!found.equals(PRIVATE)) {
       LOG.atWarn()
           .addKeyValue(

@@ -62,8 +62,7 @@ public final class Node implements AutoCloseable {
     describeMember();
   }
 
-  /// Opens the data directory and starts the member. Waits while another process uses the directory. A failed start
-  /// leaves nothing running.
+  /// Opens the data directory and starts the member. A failed start leaves nothing running.
   ///
   /// @param firstStart asked how the member enters its cluster, if the directory is empty
   /// @throws IOException with etcd's text, if the settings or the data cannot be used
@@ -79,10 +78,8 @@ public final class Node implements AutoCloseable {
               environment.world(), environment.memory(), environment.links(), credentials(settings.auth(), environment),
               observer, observer, RaftTap.NONE, audit == null ? Witness.NONE : audit);
       member =
-          Succession.whenFree(
-              environment.world().disk(),
-              settings.member().dbFile(),
-              () -> Member.start(around, settings.member(), firstStart));
+          DataDirectoryLock.whenFree(
+              environment.world().disk(), settings, () -> Member.start(around, settings.member(), firstStart));
       return new Node(settings, environment, audit, observer, member);
     } catch (IOException | RuntimeException e) {
       end(member, environment.tracer(), audit);

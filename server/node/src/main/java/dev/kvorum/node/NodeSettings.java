@@ -11,8 +11,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param audit null for no audit log
 /// @param extensiveMetrics whether each RPC has a latency histogram
+/// @param waitsForLock whether the start waits for a data directory that is in use, as etcd does, or fails at once
 public record NodeSettings(
-    MemberConfig member, Auth auth, @Nullable Audit audit, RpcDispatcher.Limits calls, boolean extensiveMetrics) {
+    MemberConfig member,
+    Auth auth,
+    @Nullable Audit audit,
+    RpcDispatcher.Limits calls,
+    boolean extensiveMetrics,
+    boolean waitsForLock) {
   /// How long a large response waits for a client that does not read.
   public static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -30,6 +36,15 @@ public record NodeSettings(
   /// `member`, and etcd's defaults for the rest.
   public static NodeSettings of(MemberConfig member) {
     RpcDispatcher.Limits calls = new RpcDispatcher.Limits(member.requests().bytesMax(), SLOW_CALL_NANOS, STALL_NANOS);
-    return new NodeSettings(member, Auth.DEFAULT, null, calls, false);
+    return new NodeSettings(member, Auth.DEFAULT, null, calls, false, true);
+  }
+
+  public NodeSettings withMember(MemberConfig changed) {
+    return new NodeSettings(changed, auth, audit, calls, extensiveMetrics, waitsForLock);
+  }
+
+  /// A data directory that is in use makes the start fail with an `IOException` that names the directory.
+  public NodeSettings withoutLockWait() {
+    return new NodeSettings(member, auth, audit, calls, extensiveMetrics, false);
   }
 }

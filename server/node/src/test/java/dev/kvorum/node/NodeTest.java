@@ -9,12 +9,14 @@ import com.google.protobuf.Message;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
+import dev.kvorum.env.Disk;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.Loop;
 import dev.kvorum.env.Loops;
 import dev.kvorum.env.RealDisk;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.ThreadLoops;
+import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.EtcdMetrics;
@@ -95,22 +97,50 @@ class NodeTest {
     }
   }
 
+  private NodeEnvironment onMachineDisk() {
+    return new NodeEnvironment(
+        RealWorld.create(new RealDisk(), loops, Failpoints.NONE), new MemoryBudget(1 << 20), loops.workers(),
+        new EtcdMetrics(), PeerLinks.toNobody(), CallTracer.NONE, (what, cause) -> failures.add(cause));
+  }
+
+  @Test
+  void withoutLockWaitADirectoryInUseIsAnErrorThatNamesIt(@TempDir Path directory) throws Exception {
+    MemberConfig member = InMemoryNode.fitted(MemberConfig.of("m", directory));
+    NodeSettings settings = NodeSettings.of(member).withoutLockWait();
+    try (Node first = Node.start(settings, onMachineDisk(), FirstStart.founding(member))) {
+      first.whenReady().get(30, TimeUnit.SECONDS);
+      assertThatIOException()
+          .isThrownBy(() -> Node.start(settings, onMachineDisk(), FirstStart.founding(member)))
+          .withMessage("data directory " + directory + " is in use by another member or program");
+      call(first, "etcdserverpb.KV/Put", PUT);
+    }
+    assertNoThreadIsLeft();
+  }
+
+  @Test
+  void aDataDirectoryInMemoryIsNotCreatedOnTheMachine(@TempDir Path parent) throws Exception {
+    Disk disk = InMemoryNode.newDisk();
+    Path path = parent.resolve("data");
+    DataDirectory.inspect(disk, path).makeWritable();
+    disk.createDirectories(path.resolve("member"));
+    DataDirectory found = DataDirectory.inspect(disk, path);
+    found.makeWritable();
+    assertThat(found.initialized()).isTrue();
+    assertThat(path).doesNotExist();
+  }
+
   @Test
   void aFailedStartLeavesNoThread(@TempDir Path directory) throws Exception {
     NodeSettings defaults = NodeSettings.of(MemberConfig.of("m", directory.resolve("data")));
     NodeSettings.Audit audit = new NodeSettings.Audit(directory.resolve("audit.log"), Rotation.DEFAULT);
-    NodeSettings settings = new NodeSettings(defaults.member(), defaults.auth(), audit, defaults.calls(), false);
-    NodeEnvironment environment =
-        new NodeEnvironment(
-            RealWorld.create(new RealDisk(), loops, Failpoints.NONE), new MemoryBudget(1 << 20),
-            loops.workers(), new EtcdMetrics(),
-            PeerLinks.toNobody(), CallTracer.NONE, (what, cause) -> failures.add(cause));
+    NodeSettings settings =
+        new NodeSettings(defaults.member(), defaults.auth(), audit, defaults.calls(), false, true);
     assertThatIOException()
         .isThrownBy(
             () ->
                 Node.start(
                     settings,
-                    environment,
+                    onMachineDisk(),
                     () -> {
                       throw new IOException("no cluster");
                     }))

@@ -112,7 +112,7 @@ public final class EtcdServer {
   private static EtcdServer start(
       ServerConfig config, Listeners listeners, OnHalt onHalt, SharedResources shared, long stallNanos)
       throws IOException {
-    DataDirectory directory = DataDirectory.inspect(config.dataDir());
+    DataDirectory directory = DataDirectory.inspect(shared.disk(), config.dataDir());
     LOG.atInfo().addKeyValue("listen-peer-urls", GoUrl.texts(config.listeners().peer()))
         .log("configuring peer listeners");
     LOG.atInfo().addKeyValue("listen-client-urls", GoUrl.texts(config.listeners().client()))

@@ -18,15 +18,19 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/// What of the configuration is the member's business, in its words.
+/// Converts a server's configuration to the settings of its node. It loads no class of Netty.
 public final class MemberSettings {
   private static final long MEGABYTE = 1024 * 1024;
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private MemberSettings() {}
 
-  /// @param stallNanos how long a large response waits for a client that does not read
   /// @throws IOException when the audit log's path is not valid
+  public static NodeSettings ofNode(ServerConfig config) throws IOException {
+    return ofNode(config, NodeSettings.STALL_NANOS);
+  }
+
+  /// @param stallNanos how long a large response waits for a client that does not read
   static NodeSettings ofNode(ServerConfig config, long stallNanos) throws IOException {
     ServerConfig.Auth auth = config.auth();
     ServerConfig.Audit audit = config.audit();
@@ -35,7 +39,8 @@ public final class MemberSettings {
         new NodeSettings.Auth(auth.token(), TimeUnit.SECONDS.toNanos(auth.tokenTtlSeconds()), auth.bcryptCost()),
         audit.path().isEmpty() ? null : new NodeSettings.Audit(auditFile(audit), rotation(audit.rotation())),
         new RpcDispatcher.Limits(requestBytesMax(config), config.limits().warningUnaryRequestNanos(), stallNanos),
-        config.monitoring().extensive());
+        config.monitoring().extensive(),
+        true);
   }
 
   static int requestBytesMax(ServerConfig config) {

@@ -16,7 +16,7 @@ import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.RealDisk;
 import dev.kvorum.node.DataDirectory;
-import dev.kvorum.node.Succession;
+import dev.kvorum.node.DataDirectoryLock;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
@@ -94,7 +94,7 @@ class DirectoryUseTest {
 
   /// Runs `during` once a server has said that it waits.
   private void whileOneWaits(CheckedRunnable during) throws Exception {
-    CompletableFuture<ILoggingEvent> waits = told(Succession.class, "db file is flocked by another process");
+    CompletableFuture<ILoggingEvent> waits = told(DataDirectoryLock.class, "db file is flocked by another process");
     CompletableFuture<EtcdServer> second = startBeside();
     try {
       waits.get(30, TimeUnit.SECONDS);

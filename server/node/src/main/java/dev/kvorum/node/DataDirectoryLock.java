@@ -10,29 +10,29 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Whoever starts on a directory in use, by a server or by a tool, waits for its end and takes over, as etcd does.
+/// Starts a member only when no other server or tool uses its data directory.
 ///
-/// Nothing is read or tidied before: what lies there may be half of something that another process is about to finish.
-public final class Succession {
-  private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
+/// Nothing is read or cleaned up earlier, because the other user may be in the middle of changing the files.
+public final class DataDirectoryLock {
+  private static final Logger LOG = LoggerFactory.getLogger(DataDirectoryLock.class);
 
   /// As bbolt.
   private static final long RETRY_MILLIS = 50;
 
-  private Succession() {}
+  private DataDirectoryLock() {}
 
-  /// What needs the directory for itself.
   @FunctionalInterface
   interface Start<T> {
     T start() throws IOException;
   }
 
-  /// @param database what its user holds locked
-  static <T> T whenFree(Disk disk, Path database, Start<T> successor) throws IOException {
+  /// @throws IOException if the directory is in use and `settings` do not allow waiting
+  static <T> T whenFree(Disk disk, NodeSettings settings, Start<T> member) throws IOException {
+    Path database = settings.member().dbFile();
     for (boolean told = false; ; told = true) {
       if (isFree(disk, database)) {
         try {
-          return successor.start();
+          return member.start();
         } catch (FileLockedException anotherWaitedToo) {
           // and was faster
         } catch (WalException e) {
@@ -40,6 +40,10 @@ public final class Succession {
             throw e;
           }
         }
+      }
+      if (!settings.waitsForLock()) {
+        throw new IOException(
+            "data directory " + settings.member().dataDir() + " is in use by another member or program");
       }
       if (!told) {
         LOG.atWarn().addKeyValue("path", database.toString())
