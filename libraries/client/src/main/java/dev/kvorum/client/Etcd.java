@@ -43,11 +43,12 @@ public final class Etcd implements AutoCloseable {
   ///
   /// @param patience for each request with all its repeats
   public static Etcd over(Calls calls, Duration patience) {
-    return over(calls, Timer.REAL, patience);
+    return over(calls, Scheduler.REAL, patience);
   }
 
-  static Etcd over(Calls calls, Timer timer, Duration patience) {
-    return new Etcd(new Requests(calls, timer, patience));
+  /// The same with another clock and other threads.
+  public static Etcd over(Calls calls, Scheduler scheduler, Duration patience) {
+    return new Etcd(new Requests(calls, scheduler, patience));
   }
 
   public Keys keys() {

@@ -35,6 +35,10 @@ public final class Keys {
     return new Keys(requests.onlyOnce());
   }
 
+  Scheduler scheduler() {
+    return requests.scheduler();
+  }
+
   Duration patience() {
     return requests.patience();
   }
@@ -74,7 +78,7 @@ public final class Keys {
   /// Does what is asked. The answer fails with a [RequestException], as [#run] does; its callbacks run on a
   /// small pool of the client, which does no other work.
   public <R extends Result> CompletableFuture<R> submit(Operation<R> operation) {
-    return ask(operation).whenCompleteAsync((answer, failure) -> {}, Threads.RESULTS);
+    return ask(operation).whenCompleteAsync((answer, failure) -> {}, scheduler().results());
   }
 
   /// Like [#submit], for callbacks of the client itself, which must not block.

@@ -91,7 +91,7 @@ public final class Lease implements AutoCloseable {
 
   /// The time until doubt begins.
   private long sureNanos() {
-    return ttlNanos - ttlNanos / MARGIN_DIVISOR - (requests.timer().nanos() - renewedNanos);
+    return ttlNanos - ttlNanos / MARGIN_DIVISOR - (requests.scheduler().nanos() - renewedNanos);
   }
 
   /// Tells `listener` how sure the lease is: now, and whenever that changes. From [Hold#LOST] it does not come back.
@@ -104,7 +104,8 @@ public final class Lease implements AutoCloseable {
           @Override
           public void run() {
             Hold news = told;
-            calls = calls.thenRunAsync(() -> listener.accept(news), Threads::run).exceptionally(Lease::report);
+            calls =
+                calls.thenRunAsync(() -> listener.accept(news), requests.scheduler()::run).exceptionally(Lease::report);
           }
         };
     synchronized (lock) {
@@ -166,7 +167,7 @@ public final class Lease implements AutoCloseable {
   /// Does something after a while, if the lease still stands then.
   void later(Duration after, Runnable task) {
     requests
-        .timer()
+        .scheduler()
         .after(
             after.toNanos(),
             () -> {
@@ -213,9 +214,9 @@ public final class Lease implements AutoCloseable {
   /// Sets out to renew the lease in time, and to doubt it if that comes to nothing.
   private void plan() {
     synchronized (lock) {
-      long sinceNanos = requests.timer().nanos() - renewedNanos;
-      requests.timer().afterNonBlocking(Math.max(0, ttlNanos / 3 - sinceNanos), this::renew);
-      requests.timer().afterNonBlocking(Math.max(0, sureNanos()), this::hold);
+      long sinceNanos = requests.scheduler().nanos() - renewedNanos;
+      requests.scheduler().afterNonBlocking(Math.max(0, ttlNanos / 3 - sinceNanos), this::renew);
+      requests.scheduler().afterNonBlocking(Math.max(0, sureNanos()), this::hold);
     }
   }
 
@@ -223,7 +224,7 @@ public final class Lease implements AutoCloseable {
     if (requests.isClosed().get()) {
       abandon();
     }
-    long askedNanos = requests.timer().nanos();
+    long askedNanos = requests.scheduler().nanos();
     long tryNanos;
     synchronized (lock) {
       if (told == Hold.LOST) {
@@ -250,7 +251,7 @@ public final class Lease implements AutoCloseable {
       become(Hold.LOST);
     } else {
       long pauseNanos = Math.min(PAUSE_NANOS_MAX, Math.max(PAUSE_NANOS_MIN, ttl().toNanos() / 40));
-      requests.timer().afterNonBlocking(pauseNanos, this::renew);
+      requests.scheduler().afterNonBlocking(pauseNanos, this::renew);
     }
   }
 

@@ -25,7 +25,7 @@ public final class Leases {
   ///
   /// @param ttl how long it outlives this client, in whole seconds; the cluster may give more
   public Lease keep(Duration ttl) {
-    long askedNanos = requests.timer().nanos();
+    long askedNanos = requests.scheduler().nanos();
     Granted granted = grant(ttl);
     return new Lease(requests, granted.id(), granted.ttl().toNanos(), askedNanos);
   }
@@ -34,7 +34,7 @@ public final class Leases {
   ///
   /// @throws LeaseLostException when it does not
   public Lease keep(long id) {
-    long askedNanos = requests.timer().nanos();
+    long askedNanos = requests.scheduler().nanos();
     return new Lease(requests, id, renew(id).toNanos(), askedNanos);
   }
 

@@ -16,6 +16,8 @@ final class LostFutures {
   private static final long HELPER_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long SPIN_NANOS = 100_000;
 
+  private final Scheduler scheduler;
+
   // guarded by this
 
   private final List<CompletableFuture<Void>> futures = new ArrayList<>();
@@ -23,9 +25,13 @@ final class LostFutures {
   /// After the loss, the number of futures that no thread has taken yet.
   private int remaining;
 
+  LostFutures(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
   /// A new future. After [#completeAll], it is done.
   CompletableFuture<Void> add() {
-    CompletableFuture<Void> future = Threads.future();
+    CompletableFuture<Void> future = Threads.future(scheduler::run);
     synchronized (this) {
       if (!isLost) {
         futures.add(future);
@@ -41,7 +47,7 @@ final class LostFutures {
     isLost = true;
     remaining = futures.size();
     if (remaining > 0) {
-      Threads.run(this::completeRemaining);
+      scheduler.run(this::completeRemaining);
     }
   }
 
@@ -49,14 +55,14 @@ final class LostFutures {
   /// thread, the next run of this method takes over.
   private void completeRemaining() {
     if (hasRemaining()) {
-      Threads.runAfter(HELPER_DELAY_NANOS, this::completeRemaining);
+      scheduler.after(HELPER_DELAY_NANOS, this::completeRemaining);
     }
     for (CompletableFuture<Void> next = takeNewest(); next != null; next = takeNewest()) {
       CompletableFuture<Void> future = next;
       if (future.getNumberOfDependents() == 0) {
         future.complete(null);
       } else {
-        Threads.run(() -> future.complete(null));
+        scheduler.run(() -> future.complete(null));
       }
     }
   }

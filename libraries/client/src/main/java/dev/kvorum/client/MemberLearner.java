@@ -12,7 +12,7 @@ record MemberLearner(Requests requests, Cluster cluster, List<String> given) {
   private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   void begin() {
-    requests.timer().after(0, this::learn);
+    requests.scheduler().after(0, this::learn);
   }
 
   private void learn() {
@@ -30,6 +30,6 @@ record MemberLearner(Requests requests, Cluster cluster, List<String> given) {
     } catch (RequestException e) {
       // next time
     }
-    requests.timer().after(PAUSE_NANOS, this::learn);
+    requests.scheduler().after(PAUSE_NANOS, this::learn);
   }
 }

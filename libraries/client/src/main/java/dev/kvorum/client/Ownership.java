@@ -23,7 +23,7 @@ final class Ownership {
   private final Bytes key;
   private final long createRevision;
   private final Runnable leaseObserver = this::lose;
-  private final LostFutures futures = new LostFutures();
+  private final LostFutures futures;
 
   // all that follows is guarded by this, which is never held while the lease or the watches are called
 
@@ -37,6 +37,7 @@ final class Ownership {
     this.queue = queue;
     this.key = queue.keyOf(lease.id());
     this.createRevision = createRevision;
+    this.futures = new LostFutures(keys.scheduler());
   }
 
   /// @param revision at which the key was the first of its queue
@@ -52,7 +53,7 @@ final class Ownership {
 
   private void watchFrom(long revision) {
     WatchRequest deletion = WatchRequest.of(KeyRange.of(key)).onlyDeletes().fromRevision(revision);
-    Watch started = watches.start(deletion, () -> Threads.runNonBlocking(this::watchChanged));
+    Watch started = watches.start(deletion, () -> keys.scheduler().runNonBlocking(this::watchChanged));
     synchronized (this) {
       watch = started;
     }
@@ -133,7 +134,7 @@ final class Ownership {
     }
     isLost = true;
     futures.completeAll();
-    Threads.runNonBlocking(this::stopObserving);
+    keys.scheduler().runNonBlocking(this::stopObserving);
   }
 
   private void stopObserving() {

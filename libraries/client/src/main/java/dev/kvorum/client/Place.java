@@ -72,7 +72,7 @@ final class Place {
     } finally {
       if (place.ownership == null) {
         place.isLeft = true;
-        Threads.run(place::releaseInBackground);
+        keys.scheduler().run(place::releaseInBackground);
       }
     }
   }

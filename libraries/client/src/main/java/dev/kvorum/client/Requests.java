@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -22,26 +23,26 @@ import org.jspecify.annotations.Nullable;
 /// @param repeatsWrites whether its user takes it that a write may be done twice
 /// @param isClosed once the client is, for whatever goes on by itself
 record Requests(
-    Calls calls, Timer timer, Duration patience, boolean repeatsWrites, AtomicBoolean isClosed) {
+    Calls calls, Scheduler scheduler, Duration patience, boolean repeatsWrites, AtomicBoolean isClosed) {
   static final String CLOSED = "the client is closed";
 
   private static final long TRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
   private static final int TRIES = 4;
 
-  Requests(Calls calls, Timer timer, Duration patience) {
-    this(calls, timer, patience, false, new AtomicBoolean());
+  Requests(Calls calls, Scheduler scheduler, Duration patience) {
+    this(calls, scheduler, patience, false, new AtomicBoolean());
   }
 
   Requests within(Duration limit) {
-    return new Requests(calls, timer, limit, repeatsWrites, isClosed);
+    return new Requests(calls, scheduler, limit, repeatsWrites, isClosed);
   }
 
   Requests repeatingWrites() {
-    return new Requests(calls, timer, patience, true, isClosed);
+    return new Requests(calls, scheduler, patience, true, isClosed);
   }
 
   Requests onlyOnce() {
-    return new Requests(calls, timer, patience, false, isClosed);
+    return new Requests(calls, scheduler, patience, false, isClosed);
   }
 
   /// @return fails with a [RequestException]
@@ -60,16 +61,23 @@ record Requests(
     }
     CompletableFuture<R> answer = ask(request);
     try {
-      return answer.get();
+      return scheduler.await(answer);
     } catch (ExecutionException e) {
       throw asOfHere(e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       answer.cancel(false);
-      String message = "interrupted while waiting for an answer";
-      throw request.effect() == Request.Effect.READ ? new NotDoneException(GrpcCode.CANCELED, message, e)
-          : new UnknownOutcomeException(GrpcCode.CANCELED, message, e);
+      throw unanswered(request, GrpcCode.CANCELED, "interrupted while waiting for an answer", e);
+    } catch (TimeoutException e) {
+      answer.cancel(false);
+      throw unanswered(request, GrpcCode.DEADLINE_EXCEEDED, String.valueOf(e.getMessage()), e);
     }
+  }
+
+  private static RequestException unanswered(Request<?> request, GrpcCode code, String message, Exception cause) {
+    return request.effect() == Request.Effect.READ
+        ? new NotDoneException(code, message, cause)
+        : new UnknownOutcomeException(code, message, cause);
   }
 
   /// For methods that declare [InterruptedException]: reports a request that an interrupt has ended in that way.
@@ -117,7 +125,7 @@ record Requests(
   private final class Asking<R> {
     private final Request<R> request;
     private final CompletableFuture<R> answer = new CompletableFuture<>();
-    private final long deadlineNanos = timer.nanos() + patience.toNanos();
+    private final long deadlineNanos = scheduler.nanos() + patience.toNanos();
     private int tries;
     /// Whether an earlier try may have been done.
     private boolean mayBeDone;
@@ -130,7 +138,7 @@ record Requests(
       if (answer.isDone()) {
         return;
       }
-      long leftNanos = Math.max(1, deadlineNanos - timer.nanos());
+      long leftNanos = Math.max(1, deadlineNanos - scheduler.nanos());
       long tryNanos = request.effect() == Request.Effect.ONCE ? leftNanos
           : Math.min(leftNanos, Math.max(TRY_NANOS_MIN, patience.toNanos() / TRIES));
       tries++;
@@ -179,8 +187,8 @@ record Requests(
       boolean again =
           verdict == Verdict.NOT_NOW || verdict == Verdict.LOST && request.effect() != Request.Effect.ONCE;
       long pauseNanos = Backoff.nanos(tries);
-      if (again && timer.nanos() + pauseNanos < deadlineNanos) {
-        timer.afterNonBlocking(pauseNanos, this::ask);
+      if (again && scheduler.nanos() + pauseNanos < deadlineNanos) {
+        scheduler.afterNonBlocking(pauseNanos, this::ask);
       } else {
         answer.completeExceptionally(
             Verdict.exception(failure, request.effect() == Request.Effect.READ, mayBeDone));

@@ -41,7 +41,7 @@ final class Threads {
   }
 
   /// A thread that takes neither thread locals nor a priority from the application's thread that creates it.
-  static Thread daemon(String name, Runnable task) {
+  private static Thread daemon(String name, Runnable task) {
     Thread thread = new Thread(null, task, name, 0, false);
     thread.setDaemon(true);
     thread.setPriority(Thread.NORM_PRIORITY);
@@ -68,17 +68,17 @@ final class Threads {
     TIMER.schedule(() -> runNonBlocking(task), delayNanos, TimeUnit.NANOSECONDS);
   }
 
-  /// A future whose asynchronous stages use [#run] by default, instead of the common pool.
-  static <T> CompletableFuture<T> future() {
+  /// A future whose asynchronous stages use `executor` by default, instead of the common pool.
+  static <T> CompletableFuture<T> future(Executor executor) {
     return new CompletableFuture<>() {
       @Override
       public Executor defaultExecutor() {
-        return TASKS;
+        return executor;
       }
 
       @Override
       public <U> CompletableFuture<U> newIncompleteFuture() {
-        return future();
+        return future(executor);
       }
     };
   }

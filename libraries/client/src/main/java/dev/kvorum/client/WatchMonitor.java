@@ -42,7 +42,7 @@ final class WatchMonitor {
   void start() {
     if (!isScheduled) {
       isScheduled = true;
-      requests.timer().after(TICK_NANOS, () -> watches.locked(this::tick));
+      requests.scheduler().after(TICK_NANOS, () -> watches.locked(this::tick));
     }
   }
 

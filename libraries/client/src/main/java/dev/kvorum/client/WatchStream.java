@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /// One Watch RPC and the watches that are registered on it. Guarded by the lock of [Watches].
 ///
@@ -47,6 +48,7 @@ final class WatchStream {
   }
 
   private final CallStream call;
+  private final Executor sender;
   private final Set<Watch> urgent = new LinkedHashSet<>();
   private final Set<Watch> queued = new LinkedHashSet<>();
   /// By the client's ID.
@@ -63,8 +65,9 @@ final class WatchStream {
   private boolean keepsIds;
   private long revision;
 
-  WatchStream(CallStream call) {
+  WatchStream(CallStream call, Executor sender) {
     this.call = call;
+    this.sender = sender;
   }
 
   void add(Watch watch) {
@@ -202,7 +205,7 @@ final class WatchStream {
                 // the reader gets the same failure, and opens the next stream
               }
             },
-            Threads::run);
+            sender);
   }
 
   void close() {

@@ -15,7 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.locks.Condition;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -30,16 +30,17 @@ final class Watches implements AutoCloseable {
 
   private final Calls calls;
   private final Keys keys;
+  private final Scheduler scheduler;
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private final ReentrantLock lock = new ReentrantLock();
 
   // all that follows is guarded by the lock
 
   private final WatchVerifier verifier;
   private final WatchMonitor monitor;
-  private final Condition wanted = lock.newCondition();
   private final Set<Watch> open = new LinkedHashSet<>();
   private @Nullable WatchStream stream;
-  private @Nullable Thread reader;
+  private boolean isReading;
   private volatile boolean isClosed;
   /// Why the last stream ended; null once a stream has had a response.
   private volatile @Nullable String streamFailure;
@@ -47,6 +48,7 @@ final class Watches implements AutoCloseable {
   Watches(Requests requests) {
     this.calls = requests.calls();
     this.keys = new Keys(requests);
+    this.scheduler = requests.scheduler();
     this.verifier = new WatchVerifier(this, keys);
     this.monitor = new WatchMonitor(this, verifier, requests);
   }
@@ -117,13 +119,12 @@ final class Watches implements AutoCloseable {
       return;
     }
     open.add(watch);
-    if (reader == null) {
-      reader = Threads.daemon("etcd-watches", this::read);
-      reader.start();
+    if (!isReading) {
+      isReading = true;
+      scheduler.run(this::read);
     }
     register(watch);
     monitor.start();
-    wanted.signal();
   }
 
   /// Creates the watch on the server. Without a stream, that is done when the next stream begins.
@@ -156,13 +157,13 @@ final class Watches implements AutoCloseable {
     return connectionFailure == null ? streamFailure : connectionFailure;
   }
 
-  /// From stream to stream, as long as the client is open.
+  /// From stream to stream, as long as a watch is open.
   private void read() {
     int failures = 0;
-    while (awaitWork(failures)) {
+    while (awaitNextStream(failures)) {
       long begunNanos = System.nanoTime();
       try (CallStream call = calls.open(METHOD, OPTIONS)) {
-        locked(() -> begin(new WatchStream(call)));
+        locked(() -> begin(new WatchStream(call, scheduler::run)));
         for (byte[] message = call.next(); message != null; message = call.next()) {
           streamFailure = null;
           WatchAnswer answer = WatchAnswer.decode(message);
@@ -182,24 +183,23 @@ final class Watches implements AutoCloseable {
     }
   }
 
-  /// Waits until somebody watches, and for a while after streams that did not last.
-  private boolean awaitWork(int failures) {
-    lock.lock();
+  /// Pauses after streams that did not last. @return false if no watch is left, and the reader ends
+  private boolean awaitNextStream(int failures) {
+    locked(() -> stream = null);
     try {
-      stream = null;
-      long pauseNanos = failures > 0 ? Backoff.nanos(failures) : 0;
-      while (pauseNanos > 0 && !isClosed) {
-        pauseNanos = wanted.awaitNanos(pauseNanos);
-      }
-      while (open.isEmpty() && !isClosed) {
-        wanted.await();
+      if (failures > 0) {
+        scheduler.pause(Backoff.nanos(failures), closed);
       }
     } catch (InterruptedException e) {
-      // only close() ends this thread
+      // only close() ends the reader
+    }
+    lock.lock();
+    try {
+      isReading = !open.isEmpty();
+      return isReading;
     } finally {
       lock.unlock();
     }
-    return !isClosed;
   }
 
   private void begin(WatchStream next) {
@@ -301,8 +301,8 @@ final class Watches implements AutoCloseable {
           isClosed = true;
           reconnect();
           forgetAll(new NotDoneException(GrpcCode.CANCELED, Requests.CLOSED));
-          wanted.signalAll();
         });
+    closed.complete(null);
   }
 
   private void forgetAll(RequestException reason) {

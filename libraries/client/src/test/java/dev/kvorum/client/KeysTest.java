@@ -107,7 +107,7 @@ class KeysTest {
   }
 
   /// For calls that wait: time leaps to whatever is due next.
-  private static final class LeapingTimer implements Timer {
+  private static final class LeapingTimer implements Scheduler {
     private long nowNanos;
 
     @Override

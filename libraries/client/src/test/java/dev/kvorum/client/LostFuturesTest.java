@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LostFuturesTest {
-  private final LostFutures futures = new LostFutures();
+  private final LostFutures futures = new LostFutures(Scheduler.REAL);
 
   @Test
   void aCallerThatEndsItsFutureAffectsNoOther() throws Exception {

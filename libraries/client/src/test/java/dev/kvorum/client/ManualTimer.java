@@ -6,7 +6,7 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /// Time that goes by when a test says so. Tasks run on the test's thread; any may add some.
-final class ManualTimer implements Timer {
+final class ManualTimer implements Scheduler {
   private record Task(long nanos, long number, Runnable work) {}
 
   private final PriorityQueue<Task> tasks =

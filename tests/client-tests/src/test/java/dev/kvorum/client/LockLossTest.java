@@ -46,7 +46,7 @@ class LockLossTest {
     return etcd.leases().keep(TTL);
   }
 
-  private static Etcd clientOn(Timer timer) {
+  private static Etcd clientOn(Scheduler timer) {
     return Etcd.over(new Cluster(ClusterSettings.of(List.of(cluster.endpoints()))), timer, Duration.ofSeconds(30));
   }
 
@@ -94,7 +94,7 @@ class LockLossTest {
       second.lost().thenRunAsync(blocking);
       lease.onChange(hold -> blocking.run());
       lease.onChange(hold -> blocking.run());
-      Timer.REAL.after(0, blocking);
+      Scheduler.REAL.after(0, blocking);
       synchronized (lease) {
         etcd.leases().revoke(lease.id());
         told.await();

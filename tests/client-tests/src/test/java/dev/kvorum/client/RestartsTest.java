@@ -116,7 +116,7 @@ class RestartsTest {
   }
 
   /// Real time. While it hurries, each reading adds [#STEP], so that a request with that timeout ends at once.
-  private static final class HurriedTimer implements Timer {
+  private static final class HurriedTimer implements Scheduler {
     static final Duration STEP = Duration.ofSeconds(60);
 
     volatile boolean hurries;

@@ -6,7 +6,8 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// Which failed calls are made again: calls that no server has processed, and calls whose repetition changes nothing.
-final class RetryRules {
+/// It is public only for the embedded server, and is not meant for applications.
+public final class RetryRules {
   /// How often a call is made at most.
   static final int ATTEMPTS_MAX = 100;
 
@@ -43,7 +44,7 @@ final class RetryRules {
   }
 
   /// Whether a call was refused for its token alone, so that a new one may help.
-  static boolean blamesToken(String text) {
+  public static boolean blamesToken(String text) {
     return text.endsWith(EtcdError.INVALID_AUTH_TOKEN.message())
         || text.endsWith(EtcdError.AUTH_OLD_REVISION.message())
         || text.endsWith(EtcdError.USER_EMPTY.message());
