@@ -1,5 +1,6 @@
 package dev.kvorum.server;
 
+import dev.kvorum.env.Disk;
 import dev.kvorum.env.Posix;
 import dev.kvorum.env.World;
 import dev.kvorum.member.Member;
@@ -12,27 +13,14 @@ import dev.kvorum.node.Node;
 import dev.kvorum.node.NodeEnvironment;
 import dev.kvorum.node.NodeSettings;
 import dev.kvorum.node.call.CallTracer;
-import dev.kvorum.node.call.RpcDispatcher;
-import dev.kvorum.node.metrics.MetricsPage;
 import dev.kvorum.server.cluster.ClusterEntry;
 import dev.kvorum.server.cluster.PeerHttpApi;
 import dev.kvorum.server.cluster.PeerPort;
-import dev.kvorum.server.config.FeatureGates.Gate;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ServerConfig;
-import dev.kvorum.server.config.ServerConfig.Limits;
-import dev.kvorum.server.debug.DebugPages;
-import dev.kvorum.server.front.Front;
-import dev.kvorum.server.front.GrpcLimits;
-import dev.kvorum.server.gateway.Gateway;
 import dev.kvorum.server.http.CleanPaths;
-import dev.kvorum.server.http.Cors;
-import dev.kvorum.server.http.HostWhitelist;
 import dev.kvorum.server.http.HttpDeadlines;
 import dev.kvorum.server.http.HttpFront;
-import dev.kvorum.server.http.HttpHandler;
-import dev.kvorum.server.http.HttpRoutes;
-import dev.kvorum.server.metrics.ProcessMetrics;
 import dev.kvorum.server.peer.Dialling;
 import dev.kvorum.server.peer.HttpLinks;
 import dev.kvorum.server.peer.LinkSettings;
@@ -40,6 +28,8 @@ import dev.kvorum.server.tls.MemberTls;
 import dev.kvorum.server.tracing.Tracing;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -64,9 +54,7 @@ public final class EtcdServer {
   private final MemberTls tls;
   private final Node node;
   private final Member member;
-  private final HttpFront http;
-  private final HttpFront clientHttp;
-  private final Front front;
+  private final ClientServices clients;
 
   /// Hears that a running server cannot go on. Called once, on a loop of the member.
   @FunctionalInterface
@@ -74,19 +62,13 @@ public final class EtcdServer {
     void halted(String what, Throwable cause);
   }
 
-  EtcdServer(ServerConfig config, Listeners listeners, MemberTls tls, Node node, SharedResources shared) {
+  EtcdServer(ServerConfig config, Listeners listeners, MemberTls tls, Node node, ServerEnvironment environment) {
     this.config = config;
     this.listeners = listeners;
     this.tls = tls;
     this.node = node;
     this.member = node.member();
-    HttpRoutes pages =
-        new HttpRoutes(
-            member, () -> new HttpRoutes.MetricsText(MetricsPage.CONTENT_TYPE, node.metricsPage()),
-            shared.loops().workers(), node.metrics(), DebugPages.ofMember(member, config.monitoring().pprof()));
-    this.http = httpFront(pages);
-    this.clientHttp = config.listeners().grpcGateway() ? httpFront(gateway(node.calls(), pages)) : http;
-    this.front = new Front(node.calls()::start, grpcLimits(), member.memory());
+    this.clients = new ClientServices(config, node, environment.world().loops().workers());
   }
 
   /// Starts a member. It elects a leader, or finds one, by itself.
@@ -99,39 +81,75 @@ public final class EtcdServer {
   /// @param stallNanos how long a large answer waits for a client that does not read
   static EtcdServer start(ServerConfig config, OnHalt onHalt, SharedResources shared, long stallNanos)
       throws IOException {
+    ProcessSetup setup =
+        () -> {
+          shared.memory().log();
+          if (config.backend().lockMemory()) {
+            Posix.lockMemory();
+          }
+        };
+    return start(config, MemberSettings.ofNode(config, stallNanos), shared.environment(), onHalt, setup);
+  }
+
+  /// Starts a member that uses only `environment`, and changes nothing else in the process. A failed start leaves no
+  /// port bound.
+  ///
+  /// @param settings usually [MemberSettings#ofNode] of `config`
+  /// @throws IllegalArgumentException if `config` has a setting for the whole process
+  public static EtcdServer start(
+      ServerConfig config, NodeSettings settings, ServerEnvironment environment, OnHalt onHalt) throws IOException {
+    if (config.backend().lockMemory()) {
+      throw new IllegalArgumentException("memory-mlock locks the whole process; an embedded member cannot use it");
+    }
+    return start(config, settings, environment, onHalt, () -> {});
+  }
+
+  /// The steps of a start that concern the whole process.
+  @FunctionalInterface
+  private interface ProcessSetup {
+    void run() throws IOException;
+  }
+
+  private static EtcdServer start(
+      ServerConfig config, NodeSettings settings, ServerEnvironment environment, OnHalt onHalt, ProcessSetup setup)
+      throws IOException {
     // said before anything else: what follows may read, or wait, for long
-    Listeners listeners = new Listeners(config.listeners(), shared.connections(), shared.peers());
+    Listeners listeners = new Listeners(config.listeners(), environment.connections(), environment.peers());
     try {
-      return start(config, listeners, onHalt, shared, stallNanos);
+      prepareDirectory(config, environment.world().disk());
+      setup.run();
+      return start(config, settings, listeners, onHalt, environment);
     } catch (IOException | RuntimeException e) {
       listeners.end();
       throw e;
     }
   }
 
-  private static EtcdServer start(
-      ServerConfig config, Listeners listeners, OnHalt onHalt, SharedResources shared, long stallNanos)
-      throws IOException {
-    DataDirectory directory = DataDirectory.inspect(shared.disk(), config.dataDir());
+  private static void prepareDirectory(ServerConfig config, Disk disk) throws IOException {
+    DataDirectory directory = DataDirectory.inspect(disk, config.dataDir());
     LOG.atInfo().addKeyValue("listen-peer-urls", GoUrl.texts(config.listeners().peer()))
         .log("configuring peer listeners");
     LOG.atInfo().addKeyValue("listen-client-urls", GoUrl.texts(config.listeners().client()))
         .log("configuring client listeners");
     StartReport.log(config, directory.initialized());
-    shared.memory().log();
     directory.makeWritable();
-    if (config.backend().lockMemory()) {
-      Posix.lockMemory();
+    boolean autoTls = config.security().peer().auto() || config.security().client().auto();
+    if (autoTls && !Files.isDirectory(config.dataDir())) {
+      throw new IOException("auto TLS needs a data directory on disk for its certificates");
     }
-    NodeSettings settings = MemberSettings.ofNode(config, stallNanos);
-    MemberTls tls = new MemberTls(config, shared.handshakes());
+  }
+
+  private static EtcdServer start(
+      ServerConfig config, NodeSettings settings, Listeners listeners, OnHalt onHalt, ServerEnvironment environment)
+      throws IOException {
+    MemberTls tls = new MemberTls(config, environment.handshakes());
     long timeoutNanos = settings.member().requestTimeoutNanos();
     Node node =
         startNode(
-            config, settings, listeners, tls, onHalt, shared,
-            dialling -> new ClusterEntry(config, shared.peers().next(), dialling, timeoutNanos));
+            config, settings, listeners, tls, onHalt, environment,
+            dialling -> new ClusterEntry(config, environment.peers().next(), dialling, timeoutNanos));
     try {
-      EtcdServer server = new EtcdServer(config, listeners, tls, node, shared);
+      EtcdServer server = new EtcdServer(config, listeners, tls, node, environment);
       StartReport.logQuota(config.backend());
       server.describe();
       server.serveMetrics();
@@ -149,36 +167,32 @@ public final class EtcdServer {
       Listeners listeners,
       MemberTls tls,
       OnHalt onHalt,
-      SharedResources shared,
+      ServerEnvironment environment,
       Function<Dialling, FirstStart> firstStart)
       throws IOException {
     EtcdMetrics metrics = new EtcdMetrics();
-    World world = shared.world();
+    World world = environment.world();
     Dialling dialling = new Dialling(tls.dialling(), Dialling.localAddress(config));
     HttpLinks links =
         new HttpLinks(
             world,
-            shared.budget(),
-            shared.peers(),
+            environment.budget(),
+            environment.peers(),
             linkSettings(config, settings.member(), dialling),
             PeerHttpApi::new,
             metrics);
     PeerPort port = new PeerPort(links.handler());
-    servePeers(config, listeners, tls, port, shared.budget());
+    servePeers(config, listeners, tls, port, environment.budget());
     CallTracer tracer = config.tracing().enabled() ? Tracing.start(config.tracing()) : CallTracer.NONE;
-    NodeEnvironment environment =
-        new NodeEnvironment(world, shared.budget(), shared.hashing(), metrics, links, tracer, onHalt::halted);
-    Node node = Node.start(settings, environment, firstStart.apply(dialling));
+    NodeEnvironment around =
+        new NodeEnvironment(world, environment.budget(), environment.hashing(), metrics, links, tracer, onHalt::halted);
+    Node node = Node.start(settings, around, firstStart.apply(dialling));
     port.open(node.member().peers());
     return node;
   }
 
   private void describe() {
-    EtcdMetrics metrics = node.metrics();
-    for (Gate gate : Gate.values()) {
-      metrics.featureEnabled.labels(gate.name(), gate.stage()).set(config.gates().isOn(gate));
-    }
-    ProcessMetrics.addTo(metrics.registry());
+    ClientServices.addServerMetrics(config, node);
     LOG.atInfo()
         .addKeyValue("local-member-id", Long.toHexString(member.memberId()))
         .addKeyValue("initial-advertise-peer-urls", GoUrl.texts(config.listeners().advertisePeer()))
@@ -208,18 +222,8 @@ public final class EtcdServer {
         dialling);
   }
 
-  private HttpFront httpFront(HttpHandler pages) {
-    HttpHandler guarded =
-        new HostWhitelist(config.security().hostWhitelist(), new Cors(config.security().cors(), new CleanPaths(pages)));
-    return new HttpFront(guarded, member.memory(), HttpDeadlines.OF_CLIENTS);
-  }
-
-  private HttpHandler gateway(RpcDispatcher calls, HttpHandler others) {
-    return new Gateway(calls, () -> !member.admission().isOpen(), others);
-  }
-
   private void serveMetrics() {
-    listeners.metrics().serve(tls::http, pipeline -> front.serveHttp(pipeline, http));
+    listeners.metrics().serve(tls::http, clients::servePages);
     for (GoUrl url : config.listeners().metrics()) {
       LOG.atInfo().addKeyValue("address", url.text()).log("serving metrics");
     }
@@ -240,29 +244,27 @@ public final class EtcdServer {
   ///
   /// @throws IOException if clients cannot be served
   public void serveClients() throws IOException {
-    boolean split = !config.listeners().clientHttp().isEmpty();
-    listeners.clients()
-        .serve(
-            urls -> tls.clients(urls, !split),
-            split ? front::serveGrpc : pipeline -> front.serveGrpcAndHttp(pipeline, clientHttp));
-    listeners.clientHttp().serve(tls::http, pipeline -> front.serveHttp(pipeline, clientHttp));
-    listeners.clients().log(split ? "grpc" : "grpc+http");
-    listeners.clientHttp().log("http");
+    acceptClients();
   }
 
-  private GrpcLimits grpcLimits() {
-    Limits limits = config.limits();
-    return new GrpcLimits(
-        node.calls().requestBytesMax(),
-        limits.maxConcurrentStreams(),
-        limits.keepaliveMinTimeNanos(),
-        limits.keepaliveIntervalNanos(),
-        limits.keepaliveTimeoutNanos());
+  /// [#serveClients] without the checked exception, which is declared for existing callers.
+  public void acceptClients() {
+    boolean split = !config.listeners().clientHttp().isEmpty();
+    listeners.clients()
+        .serve(urls -> tls.clients(urls, !split), split ? clients::serveGrpc : clients::serveGrpcAndHttp);
+    listeners.clientHttp().serve(tls::http, clients::serveHttp);
+    listeners.clients().log(split ? "grpc" : "grpc+http");
+    listeners.clientHttp().log("http");
   }
 
   /// Where clients are served, in the order of `--listen-client-urls`.
   public List<InetSocketAddress> clientAddresses() {
     return listeners.clients().addresses();
+  }
+
+  /// The same as URLs. An address with both `http` and `https` has two.
+  public List<URI> clientUrls() {
+    return listeners.clients().urls();
   }
 
   public Node node() {
@@ -319,12 +321,12 @@ public final class EtcdServer {
     listeners.clients().refuse();
     listeners.clientHttp().refuse();
     listeners.metrics().refuse();
-    front.stop();
+    clients.stop();
     node.calls().endStreams();
-    front.awaitClosed(CONNECTIONS_GRACE_NANOS);
+    clients.awaitClosed(CONNECTIONS_GRACE_NANOS);
     listeners.clients().connections().cutAll();
     listeners.metrics().connections().cutAll();
-    front.awaitClosed(CONNECTIONS_GRACE_NANOS);
+    clients.awaitClosed(CONNECTIONS_GRACE_NANOS);
   }
 
   private void closingLine(String message) {

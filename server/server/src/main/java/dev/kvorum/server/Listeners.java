@@ -14,6 +14,7 @@ import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.net.URI;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -70,6 +71,17 @@ final class Listeners {
     /// Of its ports; unix sockets are not among them.
     List<InetSocketAddress> addresses() {
       return doors.stream().map(Door::listener).filter(Listener::isPort).map(Listener::address).toList();
+    }
+
+    /// Of its ports, with the numbers that were bound.
+    List<URI> urls() {
+      List<URI> urls = new ArrayList<>();
+      for (Door door : doors) {
+        if (door.listener.isPort()) {
+          door.urls.forEach(url -> urls.add(URI.create((url.isSecure() ? "https://" : "http://") + door.name())));
+        }
+      }
+      return urls;
     }
 
     /// All of them, for the log.

@@ -6,7 +6,6 @@ import dev.kvorum.env.Loops;
 import dev.kvorum.env.RealDisk;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.ThreadLoops;
-import dev.kvorum.env.World;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.node.InMemoryNode;
 import dev.kvorum.server.failpoint.FailpointServer;
@@ -95,9 +94,10 @@ record SharedResources(
     return pool;
   }
 
-  /// The world of one member.
-  World world() {
-    return RealWorld.create(disk, loops, failpoints);
+  /// The environment of one server.
+  ServerEnvironment environment() {
+    return new ServerEnvironment(
+        RealWorld.create(disk, loops, failpoints), budget, hashing, connections, peers, handshakes);
   }
 
   void endEventLoops() {

@@ -109,8 +109,10 @@ public final class ThrowAwayCluster implements AutoCloseable {
             ? new MemberTls(config, shared.handshakes())
             : new MemberTls(config, shared.handshakes(), identity);
     FirstStart founding = FirstStart.founding(settings.member());
-    Node node = EtcdServer.startNode(config, settings, bound, tls, (what, cause) -> {}, shared, dialling -> founding);
-    return new EtcdServer(config, bound, tls, node, shared);
+    ServerEnvironment environment = shared.environment();
+    Node node =
+        EtcdServer.startNode(config, settings, bound, tls, (what, cause) -> {}, environment, dialling -> founding);
+    return new EtcdServer(config, bound, tls, node, environment);
   }
 
   private void awaitReady(EtcdServer server) throws IOException, InterruptedException {

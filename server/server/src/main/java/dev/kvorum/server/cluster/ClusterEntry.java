@@ -16,6 +16,7 @@ import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -138,10 +139,12 @@ public final class ClusterEntry implements FirstStart {
 
   /// @return what the first says that says anything; null when nobody does
   private static @Nullable RemoteCluster ask(
-      PeerInquiry inquiry, List<GoUrl> urls, long timeoutNanos, boolean isExpected) {
+      PeerInquiry inquiry, List<GoUrl> urls, long timeoutNanos, boolean isExpected) throws InterruptedIOException {
     for (GoUrl url : urls) {
       try {
         return inquiry.ask(url, timeoutNanos, (peer, reply) -> peer.members(Caller.LOCAL, reply));
+      } catch (InterruptedIOException e) {
+        throw e;
       } catch (IOException e) {
         if (isExpected) {
           LOG.atWarn()

@@ -5,6 +5,7 @@ import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.http.HttpHandler;
 import dev.kvorum.server.http.HttpQuery;
+import dev.kvorum.server.net.EventLoops;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -105,7 +106,8 @@ public final class DebugPages implements HttpHandler {
 
   /// On a thread of its own: others are served on the connection's.
   private static void apart(HttpExchange exchange, Page page) {
-    Thread.ofPlatform().daemon().name("debug-page").start(() -> exchange.answer(get(exchange.query(), page)));
+    HttpQuery query = exchange.query();
+    EventLoops.startBlocking(query.home(), "debug-page", () -> exchange.answer(get(query, page)));
   }
 
   /// As `jcmd` would.

@@ -21,6 +21,7 @@ public final class ProcessMetrics {
   private static final long CLOCK_TICKS_PER_SECOND = 100;
   private static final double MILLIS_PER_SECOND = 1_000;
   private static final Path PROC = Path.of("/proc/self");
+  private static final String CPU_SECONDS = "process_cpu_seconds_total";
   private static final String UNLIMITED = "unlimited";
   private static final double UNLIMITED_BYTES = 1.8446744073709552e19;
 
@@ -30,7 +31,11 @@ public final class ProcessMetrics {
     this.registry = registry;
   }
 
+  /// Does nothing if `registry` has these metrics already.
   public static void addTo(MetricsRegistry registry) {
+    if (registry.families().stream().anyMatch(family -> family.name().equals(CPU_SECONDS))) {
+      return;
+    }
     ProcessMetrics metrics = new ProcessMetrics(registry);
     metrics.process();
     metrics.files();
@@ -53,14 +58,14 @@ public final class ProcessMetrics {
     return count;
   }
 
-  /// Descriptors this process may have open.
+  /// Descriptors this process may have open; 0 on other systems than Linux.
   public static long maxFiles() {
     return (long) limit("Max open files", Long.MAX_VALUE);
   }
 
   private void process() {
     registry
-        .counter("process_cpu_seconds_total", "Seconds of CPU used, by user and system.")
+        .counter(CPU_SECONDS, "Seconds of CPU used, by user and system.")
         .readFrom(() -> (stat(13) + stat(14)) / CLOCK_TICKS_PER_SECOND);
     gauge("process_virtual_memory_bytes", "Bytes of address space.", () -> stat(22));
     gauge("process_virtual_memory_max_bytes", "Bytes of address space allowed.",

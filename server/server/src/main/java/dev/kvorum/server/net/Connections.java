@@ -31,8 +31,11 @@ public final class Connections {
     this.openMax = openMax;
   }
 
-  /// @param descriptorsMax how many files and sockets the process may have open
+  /// @param descriptorsMax how many files and sockets the process may have open; 0 if the system does not tell
   public static Connections within(long descriptorsMax) {
+    if (descriptorsMax == 0) {
+      return unlimited();
+    }
     return new Connections((int) Math.clamp(descriptorsMax - DESCRIPTORS_KEPT, 1, Integer.MAX_VALUE));
   }
 
@@ -78,6 +81,13 @@ public final class Connections {
   public void cutAll() {
     ended = true;
     open.forEach(Connections::cut);
+  }
+
+  /// Closes those that are open now. Not on an event loop.
+  public void cutOpenAndWait() {
+    List<Channel> all = List.copyOf(open);
+    all.forEach(Connections::cut);
+    all.forEach(connection -> connection.closeFuture().awaitUninterruptibly());
   }
 
   /// Closes it at once. No handler of its pipeline can delay that.

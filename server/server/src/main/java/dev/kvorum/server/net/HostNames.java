@@ -34,17 +34,16 @@ public final class HostNames {
   private Promise<InetAddress[]> lookUp(String host) {
     Promise<InetAddress[]> answer = loop.newPromise();
     answer.addListener(done -> underway.remove(host));
-    Thread.ofPlatform()
-        .daemon()
-        .name("lookup-" + host)
-        .start(
-            () -> {
-              try {
-                answer.setSuccess(NameCache.addressesOf(host));
-              } catch (UnknownHostException | RuntimeException e) {
-                answer.setFailure(e);
-              }
-            });
+    EventLoops.startBlocking(
+        loop,
+        "lookup",
+        () -> {
+          try {
+            answer.setSuccess(NameCache.addressesOf(host));
+          } catch (UnknownHostException | RuntimeException e) {
+            answer.setFailure(e);
+          }
+        });
     return answer;
   }
 }

@@ -35,6 +35,8 @@ public final class Listener {
             .group(loops)
             .channel(isPort ? NioServerSocketChannel.class : NioServerDomainSocketChannel.class)
             .option(ChannelOption.AUTO_READ, false)
+            .option(ChannelOption.ALLOCATOR, loops.allocator())
+            .childOption(ChannelOption.ALLOCATOR, loops.allocator())
             .childHandler(
                 new ChannelInitializer<>() {
                   @Override

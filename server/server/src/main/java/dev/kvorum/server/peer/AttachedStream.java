@@ -3,7 +3,7 @@ package dev.kvorum.server.peer;
 import dev.kvorum.member.metrics.Counter;
 import dev.kvorum.server.http.DirectOutput;
 import dev.kvorum.server.http.HttpStream;
-import io.netty.buffer.ByteBufAllocator;
+import dev.kvorum.server.net.EventLoops;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,7 +30,7 @@ final class AttachedStream {
   private final ReentrantLock writing = new ReentrantLock();
   private final Executor home;
   private final StreamEncoder encoder;
-  private final Pieces pieces = new Pieces(ByteBufAllocator.DEFAULT);
+  private final Pieces pieces;
   private final Counter sentBytes;
   private final Runnable onLoss;
   private final Backlog waiting = new Backlog(MESSAGES_MAX, BYTES_MAX);
@@ -47,6 +47,7 @@ final class AttachedStream {
     this.stream = stream;
     this.direct = stream.direct();
     this.home = home;
+    this.pieces = new Pieces(EventLoops.allocatorOf(home));
     this.sentBytes = sentBytes;
     this.onLoss = onLoss;
   }

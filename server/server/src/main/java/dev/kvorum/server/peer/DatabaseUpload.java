@@ -5,10 +5,10 @@ import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.peer.SnapshotTransfer;
 import dev.kvorum.raft.Message;
 import dev.kvorum.server.http.HttpStream;
+import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.state.membership.MemberIds;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -117,7 +117,7 @@ final class DatabaseUpload implements SnapshotTransfer {
   private void send(HttpStream body) {
     long slowSeconds = Math.max(SLOW_SECONDS_MIN, sizeBytes / FAIR_BYTES_A_SECOND);
     warnings = client.loop().scheduleAtFixedRate(this::warnSlow, slowSeconds, slowSeconds, TimeUnit.SECONDS);
-    Pieces head = new Pieces(ByteBufAllocator.DEFAULT);
+    Pieces head = new Pieces(EventLoops.allocatorOf(client.loop()));
     MessageStreamCodec.encode(message, head);
     head.writeTo(body);
     sendNext(body);
@@ -170,7 +170,7 @@ final class DatabaseUpload implements SnapshotTransfer {
 
   /// On a worker. @return empty at the end of the file
   private ByteBuf read() {
-    ByteBuf piece = ByteBufAllocator.DEFAULT.directBuffer(PIECE_BYTES);
+    ByteBuf piece = EventLoops.allocatorOf(client.loop()).directBuffer(PIECE_BYTES);
     try {
       int length = database.read(piece.nioBuffer(0, PIECE_BYTES));
       return piece.writerIndex(Math.max(0, length));

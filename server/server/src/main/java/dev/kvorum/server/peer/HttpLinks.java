@@ -14,12 +14,11 @@ import dev.kvorum.raft.Message;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpHandler;
+import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.state.membership.MembershipView;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -43,13 +42,13 @@ public final class HttpLinks implements PeerLinks {
 
   private final World world;
   private final MemoryBudget memory;
-  private final EventLoopGroup loops;
+  private final EventLoops loops;
   private final LinkSettings settings;
   private final PeerApis apis;
   private final EtcdMetrics metrics;
   private final Map<Long, PeerLink> links = new ConcurrentHashMap<>();
   private final Map<Long, Stranger> strangers = new ConcurrentHashMap<>();
-  private final EncodedEntries entries = new EncodedEntries(ByteBufAllocator.DEFAULT);
+  private final EncodedEntries entries;
   private volatile @Nullable LocalEnd local;
 
   /// @param memory where messages that are posted are booked while they come
@@ -58,13 +57,14 @@ public final class HttpLinks implements PeerLinks {
   public HttpLinks(
       World world,
       MemoryBudget memory,
-      EventLoopGroup loops,
+      EventLoops loops,
       LinkSettings settings,
       PeerApis apis,
       EtcdMetrics metrics) {
     this.world = world;
     this.memory = memory;
     this.loops = loops;
+    this.entries = new EncodedEntries(loops.allocator());
     this.settings = settings;
     this.apis = apis;
     this.metrics = metrics;

@@ -7,6 +7,7 @@ import dev.kvorum.server.config.GoPath;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ValueException;
 import dev.kvorum.server.http.HttpStream;
+import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.net.HostNames;
 import dev.kvorum.server.net.ProxyRoute;
 import dev.kvorum.server.net.TcpDial;
@@ -299,6 +300,7 @@ public final class PeerClient implements AutoCloseable {
           .group(loop)
           .channel(isPort ? NioSocketChannel.class : NioDomainSocketChannel.class)
           .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Math.clamp(millis, 1, Integer.MAX_VALUE))
+          .option(ChannelOption.ALLOCATOR, EventLoops.allocatorOf(loop))
           .handler(new Wiring())
           .connect(address, isPort && dialling.from() != null ? new InetSocketAddress(dialling.from(), 0) : null);
     }

@@ -2,6 +2,7 @@ package dev.kvorum.server.tls;
 
 import dev.kvorum.api.tls.RefusedCertificate;
 import dev.kvorum.api.tls.SubjectNames;
+import dev.kvorum.server.net.Connections;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -44,6 +45,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
   private Runnable closed = () -> {};
   private String serverName = "";
   private boolean begun;
+  private volatile boolean shaken;
   private boolean over;
 
   Admission(TlsEntrance entrance, Channel connection, Runnable serve) {
@@ -98,10 +100,20 @@ final class Admission extends ChannelInboundHandlerAdapter {
       return;
     }
     try {
-      SslHandler prepared = entrance.handler(connection, thread);
+      SslHandler prepared = entrance.handler(connection, step -> runStep(thread, step));
       connection.eventLoop().execute(() -> shake(prepared));
     } catch (IOException | RuntimeException e) {
       connection.eventLoop().execute(() -> refuse(e));
+    }
+  }
+
+  /// The JDK has no steps to run after the handshake, unless the client begins another. Go refuses that renegotiation,
+  /// which costs the server more than the client.
+  private void runStep(Executor thread, Runnable step) {
+    if (shaken) {
+      connection.eventLoop().execute(() -> Connections.cut(connection));
+    } else {
+      thread.execute(step);
     }
   }
 
@@ -123,6 +135,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof SslHandshakeCompletionEvent done) {
       if (done.isSuccess()) {
+        shaken = true;
         identify(context);
       } else {
         refuse(done.cause());
@@ -158,7 +171,8 @@ final class Admission extends ChannelInboundHandlerAdapter {
     }
     deadline.start();
     connection.config().setAutoRead(false);
-    address.lookUp(refusal -> connection.eventLoop().execute(() -> decide(context, shown, refusal)));
+    Executor loop = connection.eventLoop();
+    address.lookUp(loop, refusal -> loop.execute(() -> decide(context, shown, refusal)));
   }
 
   private void decide(ChannelHandlerContext context, X509Certificate shown, @Nullable CertificateException refusal) {

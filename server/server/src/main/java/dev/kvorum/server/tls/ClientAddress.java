@@ -5,6 +5,7 @@ import dev.kvorum.api.net.HostsFile;
 import dev.kvorum.api.net.NameCache;
 import dev.kvorum.api.tls.SubjectNames;
 import dev.kvorum.env.PtrRecords;
+import dev.kvorum.server.net.EventLoops;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -12,6 +13,7 @@ import java.security.cert.CertificateException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,16 +30,14 @@ record ClientAddress(SubjectNames names, String address) {
 
   /// Asks name servers, which may take long, on a thread of its own.
   ///
+  /// @param loop the event loop that must not wait
   /// @param answer gets null when the address belongs to one of the names, else the reason for a refusal
-  void lookUp(Consumer<@Nullable CertificateException> answer) {
+  void lookUp(Executor loop, Consumer<@Nullable CertificateException> answer) {
     if (names.hosts().isEmpty()) {
       answer.accept(refusal());
       return;
     }
-    Thread.ofPlatform()
-        .daemon()
-        .name("lookup-" + address)
-        .start(() -> answer.accept(isAtAddress() ? null : refusal()));
+    EventLoops.startBlocking(loop, "lookup", () -> answer.accept(isAtAddress() ? null : refusal()));
   }
 
   private CertificateException refusal() {

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The work of all handshakes of the process, on threads of its own: a flood of them slows only handshakes.
+/// The work of all handshakes of some servers, on threads of its own: a flood of them slows only handshakes.
 ///
 /// The newest goes first: in a flood the others are late already, or belong to it. Clients who say no more are in
 /// nobody's way; when there are too many, the oldest is cut off.
@@ -44,12 +45,21 @@ public final class Handshakes {
 
   /// @param openMax handshakes that may be under way; each takes some ten kilobytes
   public Handshakes(int threads, int openMax) {
+    this(threads, openMax, new DefaultThreadFactory("handshakes", true));
+  }
+
+  public Handshakes(int threads, int openMax, ThreadFactory factory) {
     this.openMax = openMax;
     this.threads =
         new ThreadPoolExecutor(
             threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new PriorityBlockingQueue<>(OPEN_USUALLY, NEWEST_FIRST),
-            new DefaultThreadFactory("handshakes", true));
+            factory, new ThreadPoolExecutor.DiscardPolicy());
     this.threads.allowCoreThreadTimeOut(true);
+  }
+
+  /// Ends the threads without waiting for that. Steps that have not begun are discarded.
+  public void end() {
+    threads.shutdownNow();
   }
 
   /// For all that there is to be done in a new handshake, step by step.

@@ -13,6 +13,8 @@ public final class ProcessTls {
   public static void configure() {
     // The JDK ends a handshake whose server name has an underscore. A port has one certificate, and needs no name.
     System.setProperty("jdk.tls.server.disableExtensions", "server_name");
+    // The JDK then answers a renegotiation with an alert, as Go does. Otherwise Admission closes the connection.
+    System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
     ownsProcess = true;
   }
 

@@ -63,7 +63,7 @@ record SelfSigned(Path certificate, Path key) {
     Path home = directory.toAbsolutePath();
     SelfSigned files = new SelfSigned(home.resolve("cert.pem"), home.resolve("key.pem"));
     if (!Files.exists(files.certificate) || !Files.exists(files.key)) {
-      Files.createDirectories(home, only("rwx------"));
+      Files.createDirectories(home, only(home, "rwx------"));
       files.make(hosts, YEAR.multipliedBy(years));
     }
     return files;
@@ -89,13 +89,16 @@ record SelfSigned(Path certificate, Path key) {
   private void writeSecret(byte[] secret) throws IOException {
     Files.deleteIfExists(key);
     Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-    try (SeekableByteChannel file = Files.newByteChannel(key, options, only("rw-------"))) {
+    try (SeekableByteChannel file = Files.newByteChannel(key, options, only(key, "rw-------"))) {
       file.write(ByteBuffer.wrap(secret));
     }
   }
 
-  private static FileAttribute<?> only(String permissions) {
-    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+  /// Empty where the file system has no POSIX permissions.
+  private static FileAttribute<?>[] only(Path path, String permissions) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix")
+        ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))}
+        : new FileAttribute<?>[0];
   }
 
   // ---- RFC 5280 ----

@@ -20,11 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /// What a port shows to those who connect, and asks of them.
 final class ServerTls {
-  static {
-    // as in Go: no client may have its handshake repeated, which costs us more than it
-    System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
-  }
-
   private final TlsFiles files;
   private final ClientRules rules;
   private final Protocols protocols;

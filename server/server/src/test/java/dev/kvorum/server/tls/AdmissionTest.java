@@ -1,6 +1,7 @@
 package dev.kvorum.server.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.kvorum.api.tls.Identity;
 import dev.kvorum.api.tls.Pem;
@@ -15,10 +16,12 @@ import dev.kvorum.server.tls.TlsEntrance.Options;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -73,18 +76,23 @@ class AdmissionTest {
     pipeline.writeAndFlush(Unpooled.copiedBuffer(name + "\n", StandardCharsets.UTF_8));
   }
 
-  /// @return how it is greeted, empty when it is not let in
-  private String visit(Issued shown) throws Exception {
+  private SSLSocket connect(Issued shown) throws Exception {
     Identity identity =
         Identity.of(
             Pem.encode(Pem.CERTIFICATE, shown.certificate()),
             Pem.encode("PRIVATE KEY", shown.keys().getPrivate().getEncoded()));
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(new KeyManager[] {new ShownIdentity(identity)}, authority.trustManagers(), null);
-    try (SSLSocket socket =
+    SSLSocket socket =
         (SSLSocket)
-            context.getSocketFactory().createSocket(listener.address().getAddress(), listener.address().getPort())) {
-      socket.setSoTimeout(20_000);
+            context.getSocketFactory().createSocket(listener.address().getAddress(), listener.address().getPort());
+    socket.setSoTimeout(20_000);
+    return socket;
+  }
+
+  /// @return how it is greeted, empty when it is not let in
+  private String visit(Issued shown) throws Exception {
+    try (SSLSocket socket = connect(shown)) {
       return new String(socket.getInputStream().readNBytes(6), StandardCharsets.UTF_8);
     } catch (IOException refused) {
       return "";
@@ -94,6 +102,18 @@ class AdmissionTest {
   @Test
   void whoIsServedIsKnownByTheCommonNameThatHeHasProven() throws Exception {
     assertThat(visit(authority.issue("alice"))).isEqualTo("alice\n");
+  }
+
+  @Test
+  void aRenegotiationEndsTheConnection() throws Exception {
+    try (SSLSocket socket = connect(authority.issue("alice"))) {
+      socket.setEnabledProtocols(new String[] {"TLSv1.2"});
+      assertThat(socket.getInputStream().readNBytes(6)).asString().isEqualTo("alice\n");
+      socket.startHandshake(); // it only sends the hello
+      assertThatIOException()
+          .isThrownBy(() -> new DataInputStream(socket.getInputStream()).readByte())
+          .isNotInstanceOf(SocketTimeoutException.class);
+    }
   }
 
   @Test

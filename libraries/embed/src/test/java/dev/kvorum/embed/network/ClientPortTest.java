@@ -1,0 +1,98 @@
+package dev.kvorum.embed.network;
+
+import static dev.kvorum.embed.network.Application.http;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.kvorum.client.Etcd;
+import dev.kvorum.node.InMemoryNode;
+import dev.kvorum.node.Node;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class ClientPortTest {
+  private static final String PUT = "{\"key\":\"YQ==\",\"value\":\"Yg==\"}";
+
+  private final Application application = new Application();
+
+  private Node startNode() throws Exception {
+    Node node = InMemoryNode.start(application.loops, (what, cause) -> application.failures.add(cause));
+    node.whenReady().get(30, TimeUnit.SECONDS);
+    return node;
+  }
+
+  private ClientPort open() throws Exception {
+    return ClientPort.open(Application.config(Path.of("/unused")), application::threads);
+  }
+
+  @Test
+  void grpcAndJsonReachTheSameNode() throws Exception {
+    try (Node node = startNode(); ClientPort port = open()) {
+      port.serve(node, application.loops.workers());
+      assertThat(http(port.url(), "/v3/kv/put", PUT)).startsWith("HTTP/1.1 200");
+      try (Etcd etcd = Etcd.connect(port.url().toString())) {
+        assertThat(etcd.keys().get("a").orElseThrow().text()).isEqualTo("b");
+      }
+    }
+  }
+
+  @Test
+  void thePagesAreServedAndCloseLeavesNothing() throws Exception {
+    try (Node node = startNode(); ClientPort port = open()) {
+      port.serve(node, application.loops.workers());
+      assertThat(http(port.url(), "/health", "")).contains("\"health\":\"true\"");
+      assertThat(http(port.url(), "/version", "")).contains("\"etcdserver\":\"3.7");
+      assertThat(http(port.url(), "/metrics", "")).contains("\netcd_server_has_leader 1\n", "\nprocess_open_fds ");
+    }
+    application.assertNothingIsLeft();
+  }
+
+  @Test
+  void thePortIsKeptAndRefusesWhileItsNodeRestarts() throws Exception {
+    try (ClientPort port = open()) {
+      assertThatThrownBy(() -> http(port.url(), "/version", "")).isInstanceOf(SocketException.class);
+      try (Node node = startNode(); Socket idle = new Socket(port.url().getHost(), serve(port, node))) {
+        idle.setSoTimeout(30_000);
+        idle.getOutputStream().write("GET /version HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+        assertThat(idle.getInputStream().read()).isEqualTo('H');
+        port.refuse();
+        assertThat(idle.getInputStream().readAllBytes()).as("the rest, up to the end of the stream").isNotEmpty();
+      }
+      assertThatThrownBy(() -> http(port.url(), "/version", "")).isInstanceOf(SocketException.class);
+      assertThatThrownBy(() -> new ServerSocket(port.url().getPort(), 1, InetAddress.getLoopbackAddress()).close())
+          .isInstanceOf(BindException.class);
+      try (Node restarted = startNode()) {
+        serve(port, restarted);
+        port.refuse();
+        serve(port, restarted);
+        assertThat(http(port.url(), "/v3/kv/put", PUT)).startsWith("HTTP/1.1 200");
+      }
+    }
+    application.assertNothingIsLeft();
+  }
+
+  private int serve(ClientPort port, Node node) {
+    port.serve(node, application.loops.workers());
+    return port.url().getPort();
+  }
+
+  @Test
+  void aClosedPortServesNoMore() throws Exception {
+    ClientPort port = open();
+    port.close();
+    port.close();
+    port.refuse();
+    try (Node node = startNode()) {
+      assertThatIllegalStateException().isThrownBy(() -> serve(port, node)).withMessageContaining("is closed");
+    }
+    application.assertNothingIsLeft();
+  }
+}

@@ -1,0 +1,98 @@
+package dev.kvorum.server;
+
+import dev.kvorum.member.Member;
+import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.node.Node;
+import dev.kvorum.node.metrics.MetricsPage;
+import dev.kvorum.server.config.FeatureGates.Gate;
+import dev.kvorum.server.config.ServerConfig;
+import dev.kvorum.server.config.ServerConfig.Limits;
+import dev.kvorum.server.debug.DebugPages;
+import dev.kvorum.server.front.Front;
+import dev.kvorum.server.front.GrpcLimits;
+import dev.kvorum.server.gateway.Gateway;
+import dev.kvorum.server.http.CleanPaths;
+import dev.kvorum.server.http.Cors;
+import dev.kvorum.server.http.HostWhitelist;
+import dev.kvorum.server.http.HttpDeadlines;
+import dev.kvorum.server.http.HttpFront;
+import dev.kvorum.server.http.HttpHandler;
+import dev.kvorum.server.http.HttpRoutes;
+import dev.kvorum.server.metrics.ProcessMetrics;
+import io.netty.channel.ChannelPipeline;
+import java.util.concurrent.Executor;
+
+/// What a node offers to clients on a connection: gRPC, the JSON gateway, and pages such as `/health` and `/metrics`.
+///
+/// The `serve` methods are called on the event loop of a new connection, the others on any thread.
+public final class ClientServices {
+  private final Front front;
+  private final HttpFront pages;
+  private final HttpFront pagesAndGateway;
+
+  /// @param workers the threads that render `/metrics`
+  public ClientServices(ServerConfig config, Node node, Executor workers) {
+    Member member = node.member();
+    HttpRoutes routes =
+        new HttpRoutes(
+            member, () -> new HttpRoutes.MetricsText(MetricsPage.CONTENT_TYPE, node.metricsPage()), workers,
+            node.metrics(), DebugPages.ofMember(member, config.monitoring().pprof()));
+    this.pages = httpFront(config, member, routes);
+    this.pagesAndGateway =
+        config.listeners().grpcGateway()
+            ? httpFront(config, member, new Gateway(node.calls(), () -> !member.admission().isOpen(), routes))
+            : pages;
+    this.front = new Front(node.calls()::start, grpcLimits(config.limits(), node), member.memory());
+  }
+
+  /// Adds the metrics of the feature gates and of the process to those of `node`. A second call changes nothing.
+  public static void addServerMetrics(ServerConfig config, Node node) {
+    EtcdMetrics metrics = node.metrics();
+    for (Gate gate : Gate.values()) {
+      metrics.featureEnabled.labels(gate.name(), gate.stage()).set(config.gates().isOn(gate));
+    }
+    ProcessMetrics.addTo(metrics.registry());
+  }
+
+  private static HttpFront httpFront(ServerConfig config, Member member, HttpHandler pages) {
+    HttpHandler guarded =
+        new HostWhitelist(config.security().hostWhitelist(), new Cors(config.security().cors(), new CleanPaths(pages)));
+    return new HttpFront(guarded, member.memory(), HttpDeadlines.OF_CLIENTS);
+  }
+
+  private static GrpcLimits grpcLimits(Limits limits, Node node) {
+    return new GrpcLimits(
+        node.calls().requestBytesMax(),
+        limits.maxConcurrentStreams(),
+        limits.keepaliveMinTimeNanos(),
+        limits.keepaliveIntervalNanos(),
+        limits.keepaliveTimeoutNanos());
+  }
+
+  public void serveGrpcAndHttp(ChannelPipeline pipeline) {
+    front.serveGrpcAndHttp(pipeline, pagesAndGateway);
+  }
+
+  void serveGrpc(ChannelPipeline pipeline) {
+    front.serveGrpc(pipeline);
+  }
+
+  void serveHttp(ChannelPipeline pipeline) {
+    front.serveHttp(pipeline, pagesAndGateway);
+  }
+
+  /// Serves the pages without the gateway, as a metrics listener does.
+  void servePages(ChannelPipeline pipeline) {
+    front.serveHttp(pipeline, pages);
+  }
+
+  /// See [Front#stop].
+  void stop() {
+    front.stop();
+  }
+
+  /// See [Front#awaitClosed].
+  void awaitClosed(long timeoutNanos) throws InterruptedException {
+    front.awaitClosed(timeoutNanos);
+  }
+}
