@@ -19,6 +19,8 @@
   <modules>
     <module>tests/testing</module>
     <module>core/env</module>
+    <module>core/env-linux</module>
+    <module>tests/sim-disk</module>
     <module>core/protos</module>
     <module>core/api</module>
     <module>core/raft</module>
@@ -104,6 +106,16 @@
       <dependency>
         <groupId>dev.kvorum</groupId>
         <artifactId>env</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>env-linux</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>sim-disk</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -17,9 +17,8 @@
   <suppress files="bolt/.*/Salvage[.]java" checks="LineLength"/>
   <suppress files="daemon/.*/Signals[.]java" checks="LineLength"/>
   <suppress files="env/.*/Loop[.]java" checks="LineLength"/>
-  <suppress files="env/.*/Posix[.]java" checks="LineLength"/>
-  <suppress files="env/.*/RealDisk[.]java" checks="LineLength"/>
-  <suppress files="env/.*/SimDisk[.]java" checks="LineLength"/>
+  <suppress files="env-linux/.*/Posix[.]java" checks="LineLength"/>
+  <suppress files="sim-disk/.*/SimDisk[.]java" checks="LineLength"/>
   <suppress files="fuzz/.*/Campaign[.]java" checks="LineLength"/>
   <suppress files="fuzz/.*/CodecTarget[.]java" checks="LineLength"/>
   <suppress files="interop/.*/JetcdTest[.]java" checks="LineLength"/>

@@ -11,6 +11,8 @@
   </parent>
   <artifactId>bolt</artifactId>
   <properties>
+    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <exempt>BoltBenchmarkBolt|BoltBenchmarkLmdb|BoltBenchmarkTable|BoltTest|Bucket|Checker|CheckerTest|Compaction|Contents|CopyTest|CorruptionTest|FailingDiskTest|FreePagesTest|ListedPagesTest|MetaTest|PageWriter|PowerLossTest|ReaderStressTest|RottenBitsTest|Salvage|SurgeryTest|VersionsTest</exempt>
   </properties>
   <dependencies>
@@ -23,6 +25,16 @@
       <groupId>org.lmdbjava</groupId>
       <artifactId>lmdbjava</artifactId>
       <version>0.9.1</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>env-linux</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>sim-disk</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

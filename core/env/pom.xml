@@ -11,7 +11,8 @@
   </parent>
   <artifactId>env</artifactId>
   <properties>
-    <exempt>SimDiskFaultsTest|SimDiskPowerTest|Survivors</exempt>
+    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
   <dependencies>
     <dependency>

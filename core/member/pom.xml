@@ -11,6 +11,8 @@
   </parent>
   <artifactId>member</artifactId>
   <properties>
+    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <exempt>IntervalTreeTest|LiveLinks|MemberModelTest|RaftLoop|TestDisk|WatchEvent|WatchGuaranteesTest|WatchMemoryTest</exempt>
   </properties>
   <dependencies>
@@ -45,6 +47,11 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>env-linux</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>

@@ -11,6 +11,10 @@
   </parent>
   <artifactId>protos</artifactId>
   <description>etcd's messages and stubs, generated. gRPC is optional: whoever speaks it says so.</description>
+  <properties>
+    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.grpc</groupId>

@@ -11,6 +11,8 @@
   </parent>
   <artifactId>raft</artifactId>
   <properties>
+    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <exempt>FlowControlTest|FollowerBenchmark|Following|LeaderBenchmark|QuorumPlayer|QuorumTest|Raft|RaftBenchmarks|ReplicationRulesTest|SimulatedCluster|SnapshotRulesTest</exempt>
     <jmh.version>1.37</jmh.version>
   </properties>

@@ -11,6 +11,8 @@
   </parent>
   <artifactId>state</artifactId>
   <properties>
+    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <exempt>BackendTest|CompactionTest|ConcurrentReadersTest|IndexView|KeyEntryTest|KeyIndex|KvBenchmark|KvStoreModelTest|KvTxnTest|Lease|LeaseExpiryTest|Leases|RangeTest|ReplayTest|RequestCost|RunMerge|StateMachine</exempt>
   </properties>
   <dependencies>
@@ -29,6 +31,16 @@
     <dependency>
       <groupId>dev.kvorum</groupId>
       <artifactId>bolt</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>env-linux</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>sim-disk</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>

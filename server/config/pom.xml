@@ -12,6 +12,8 @@
   <artifactId>config</artifactId>
   <description>The flags, environment variables and configuration files of etcd, read into typed values.</description>
   <properties>
+    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <exempt>Arguments</exempt>
   </properties>
   <dependencies>

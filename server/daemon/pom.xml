@@ -26,6 +26,10 @@
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>
+      <artifactId>env-linux</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
       <artifactId>testing</artifactId>
     </dependency>
   </dependencies>

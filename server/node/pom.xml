@@ -11,6 +11,10 @@
   </parent>
   <artifactId>node</artifactId>
   <description>A complete member without sockets, and the call through which every transport reaches it.</description>
+  <properties>
+    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.kvorum</groupId>
@@ -23,6 +27,11 @@
     <dependency>
       <groupId>at.favre.lib</groupId>
       <artifactId>bcrypt</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>env-linux</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>

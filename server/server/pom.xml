@@ -11,6 +11,8 @@
   </parent>
   <artifactId>server</artifactId>
   <properties>
+    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <exempt>MemoryCeilingTest</exempt>
   </properties>
   <dependencies>
@@ -74,6 +76,16 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>env-linux</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>sim-disk</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

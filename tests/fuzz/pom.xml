@@ -13,7 +13,7 @@
   <description>Everything that reads files, or the bytes of peers and clients, fuzzed. Tests only.</description>
 
   <properties>
-    <exempt>BoltEdits|CodecTarget|MemoryDisk|StateTargets</exempt>
+    <exempt>BoltEdits|CodecTarget|StateTargets</exempt>
   </properties>
   <dependencies>
     <dependency>

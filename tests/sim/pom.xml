@@ -50,6 +50,10 @@
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>
+      <artifactId>sim-disk</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
       <artifactId>testing</artifactId>
     </dependency>
   </dependencies>

@@ -15,6 +15,10 @@
       <groupId>dev.kvorum</groupId>
       <artifactId>env</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>env-linux</artifactId>
+    </dependency>
   </dependencies>
   <build>
     <plugins>

@@ -1,6 +1,6 @@
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disk;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.linux.LinuxDisk;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.EntryType;
@@ -25,7 +25,7 @@ import java.util.SplittableRandom;
 /// Each prints what the log holds, one thing a line; `write` from memory.
 public final class Logs {
   private static final WalOptions OPTIONS = new WalOptions(64 << 10, 8 << 10, false);
-  private static final Disk DISK = new RealDisk();
+  private static final Disk DISK = new LinuxDisk();
 
   public static void main(String[] arguments) throws IOException {
     Path directory = Path.of(arguments[1]);

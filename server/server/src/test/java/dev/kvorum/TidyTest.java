@@ -30,7 +30,9 @@ class TidyTest {
       Map.ofEntries(
           Map.entry("testing", Set.of()),
           Map.entry("env", Set.of()),
-          Map.entry("cli", Set.of("env")),
+          Map.entry("env-linux", Set.of("env")),
+          Map.entry("sim-disk", Set.of("env")),
+          Map.entry("cli", Set.of("env", "env-linux")),
           Map.entry("protos", Set.of()),
           Map.entry("api", Set.of()),
           Map.entry("raft", Set.of("env")),
@@ -38,16 +40,16 @@ class TidyTest {
           Map.entry("wal", Set.of("env", "api", "raft")),
           Map.entry("state", Set.of("env", "api", "protos", "bolt")),
           Map.entry("member", Set.of("env", "api", "protos", "raft", "bolt", "wal", "state")),
-          Map.entry("sim", coreAnd()),
+          Map.entry("sim", coreAnd("sim-disk")),
           Map.entry("config", Set.of("env", "api")),
           Map.entry("node", coreAnd()),
           Map.entry("server", coreAnd("config", "node", "client")),
           Map.entry("proxy", coreAnd("config", "node", "server")),
-          Map.entry("daemon", coreAnd("config", "node", "client", "server", "proxy")),
+          Map.entry("daemon", coreAnd("env-linux", "config", "node", "client", "server", "proxy")),
           Map.entry("client", Set.of("api")),
           Map.entry("client-tests", Set.of()),
-          Map.entry("ctl", Set.of("env", "cli", "api", "client")),
-          Map.entry("utl", coreAnd("cli", "config")),
+          Map.entry("ctl", Set.of("env", "env-linux", "cli", "api", "client")),
+          Map.entry("utl", coreAnd("env-linux", "cli", "config")),
           Map.entry("dist", Set.of("ctl", "utl", "daemon")),
           Map.entry("interop", Set.of("env", "api", "protos", "state", "sim", "client")),
           Map.entry("interop/beside", Set.of("client")),
@@ -103,13 +105,15 @@ class TidyTest {
 
   @Test
   void modulesUseOnlyWhatTheyMay() throws IOException {
-    Pattern use = Pattern.compile("dev\\.kvorum\\.(" + String.join("|", EDGES.keySet()) + ")\\b(\\.\\w+pb\\b)?");
+    Pattern use =
+        Pattern.compile("dev\\.kvorum\\.(" + String.join("|", EDGES.keySet()) + ")(?![\\w-])(\\.\\w+pb\\b)?");
     List<String> crossings = new ArrayList<>();
     for (Map.Entry<String, Set<String>> module : EDGES.entrySet()) {
       for (Path file : sources(module.getKey(), "main")) {
         for (String line : Files.readAllLines(file)) {
           // the package of the module `config` has the name under which it was released
-          Matcher matcher = use.matcher(line.replace("dev.kvorum.server.config", "dev.kvorum.config"));
+          String named = line.replace("dev.kvorum.server.config", "dev.kvorum.config");
+          Matcher matcher = use.matcher(named.replace(".env.linux", ".env-linux").replace(".simdisk", ".sim-disk"));
           while (matcher.find()) {
             String used = matcher.group(2) == null ? matcher.group(1) : "protos";
             if (!used.equals(module.getKey()) && !module.getValue().contains(used)) {

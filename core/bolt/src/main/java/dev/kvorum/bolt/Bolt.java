@@ -55,7 +55,7 @@ public final class Bolt implements AutoCloseable {
     this.fileBytes = fileBytes;
     this.mapped = map(Math.max(fileBytes, options.initialMapBytes()));
     try {
-      Pages pages = new Pages(mapped.mapping.segment(), pageSize, meta.pageCount(), file.path());
+      Pages pages = new Pages(mapped.mapping, pageSize, meta.pageCount(), file.path());
       if (!options.readOnly()) {
         takeListedPages(pages, meta);
         if (listSpan == 0 || meta.pageCount() < PROVEN_LATER_PAGES_MIN) {
@@ -322,7 +322,7 @@ public final class Bolt implements AutoCloseable {
 
   /// Makes `meta`, which is durable, what readers get from now on.
   Committed publish(Meta meta, PageRuns freed, PageRuns allocated) {
-    Pages pages = new Pages(mapped.mapping.segment(), pageSize, meta.pageCount(), file.path());
+    Pages pages = new Pages(mapped.mapping, pageSize, meta.pageCount(), file.path());
     long pending = pendingPages.size();
     Committed old = newest;
     Committed made = new Committed(meta, pages, mapped, freePages.size(), pending);

@@ -2,8 +2,6 @@ package dev.kvorum.bolt;
 
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Invariant;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +29,7 @@ final class BranchNode extends Node {
       long from = pages.branchKeyAt(element, end);
       int keyLength = pages.branchKeyLength(element);
       node.reserve(keyLength);
-      MemorySegment.copy(pages.map, ValueLayout.JAVA_BYTE, from, node.data, node.dataEnd, keyLength);
+      pages.map.copy(from, node.data, node.dataEnd, keyLength);
       node.dataEnd += keyLength;
       node.insertRow(i, node.dataEnd - keyLength, keyLength, 0, 0);
       node.childIds[i] = pages.child(element);

@@ -4,8 +4,6 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.Invariant;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.TreeMap;
@@ -97,37 +95,12 @@ public final class Bucket {
 
   private byte[] copyValue(long element) {
     byte[] value = new byte[pages.leafValueLength(element)];
-    MemorySegment.copy(pages.map, ValueLayout.JAVA_BYTE, valueAt(element), value, 0, value.length);
+    pages.map.copy(valueAt(element), value, 0, value.length);
     return value;
   }
 
   private long valueAt(long element) {
-    return element + (pages.map.get(Page.LONG, element) >>> 32) + pages.leafKeyLength(element);
-  }
-
-  /// The value of `key` in place: valid while the transaction is open and, in a [WriteTx], until the next change.
-  ///
-  /// @return null when absent, or when a bucket has that name
-  public @Nullable MemorySegment getSegment(byte[] key) throws CorruptionException {
-    checkOpen();
-    long id = rootId;
-    Node node = rootNode;
-    while (node instanceof BranchNode branch) {
-      int i = branch.childIndex(key);
-      id = branch.childId(i);
-      node = branch.childNode(i);
-    }
-    if (node != null) {
-      int i = node.search(key);
-      return i < 0 || node.flags(i) != 0
-          ? null
-          : node.valueSegment(i, pages);
-    }
-    long element = findOnPages(id, key);
-    if (element < 0 || pages.leafFlags(element) != 0) {
-      return null;
-    }
-    return pages.map.asSlice(valueAt(element), pages.leafValueLength(element));
+    return element + (pages.map.getLong(element) >>> 32) + pages.leafKeyLength(element);
   }
 
   /// Whether [#get] of `key` would find all it reads in memory. Of a [ReadTx].
@@ -364,8 +337,8 @@ public final class Bucket {
     if (end - valueAt < Page.BUCKET_BYTES) {
       throw pages.corrupt(valueAt, "bucket header of " + (end - valueAt) + " bytes");
     }
-    long root = pages.map.get(Page.LONG, valueAt);
-    long sequence = pages.map.get(Page.LONG, valueAt + 8);
+    long root = pages.map.getLong(valueAt);
+    long sequence = pages.map.getLong(valueAt + 8);
     if (root != 0) {
       return new Bucket(tx, pages, root, sequence, 0, 0);
     }
@@ -376,7 +349,7 @@ public final class Bucket {
 
   /// Looks at the header of an inline page, as [Pages#at] does for others.
   static void checkInline(Pages pages, long at, long end) throws CorruptionException {
-    long word = at + Page.HEADER_BYTES > end ? 0 : pages.map.get(Page.LONG, at + 8);
+    long word = at + Page.HEADER_BYTES > end ? 0 : pages.map.getLong(at + 8);
     if (Page.flags(word) != Page.LEAF || Pages.element(at, Page.count(word)) > end) {
       throw pages.corrupt(at, "inline page is no leaf");
     }

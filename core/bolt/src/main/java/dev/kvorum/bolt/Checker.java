@@ -1,8 +1,6 @@
 package dev.kvorum.bolt;
 
 import dev.kvorum.env.CorruptionException;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -100,7 +98,7 @@ public final class Checker {
 
   /// @return false when some walk has been here before
   private boolean reachOnce(long id) {
-    long span = 1 + Page.overflow(pages.map.get(Page.LONG, id * pages.pageSize + 8));
+    long span = 1 + Page.overflow(pages.map.getLong(id * pages.pageSize + 8));
     boolean once = true;
     for (long p = id; p < Math.min(id + span, meta.pageCount()); p++) {
       if (!reached.add(p)) {
@@ -112,7 +110,7 @@ public final class Checker {
   }
 
   private boolean isSound(long id) {
-    long word = pages.map.get(Page.LONG, id * pages.pageSize + 8);
+    long word = pages.map.getLong(id * pages.pageSize + 8);
     int flags = Page.flags(word);
     for (long p = id; p < Math.min(id + 1 + Page.overflow(word), meta.pageCount()); p++) {
       if (freed.contains(p)) {
@@ -143,7 +141,7 @@ public final class Checker {
   private void checkBucket(long element, long end, int depth) throws CorruptionException {
     long valueAt = pages.leafKeyAt(element, end) + pages.leafKeyLength(element);
     long valueEnd = valueAt + pages.leafValueLength(element);
-    long root = valueEnd - valueAt < Page.BUCKET_BYTES ? -1 : pages.map.get(Page.LONG, valueAt);
+    long root = valueEnd - valueAt < Page.BUCKET_BYTES ? -1 : pages.map.getLong(valueAt);
     if (root == 0) {
       checkInline(valueAt + Page.BUCKET_BYTES, valueEnd);
     } else {
@@ -219,7 +217,7 @@ public final class Checker {
     long element = Pages.element(at, i);
     long from = isBranch ? pages.branchKeyAt(element, end) : pages.leafKeyAt(element, end);
     byte[] key = new byte[isBranch ? pages.branchKeyLength(element) : pages.leafKeyLength(element)];
-    MemorySegment.copy(pages.map, ValueLayout.JAVA_BYTE, from, key, 0, key.length);
+    pages.map.copy(from, key, 0, key.length);
     return key;
   }
 

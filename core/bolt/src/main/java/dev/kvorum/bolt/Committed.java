@@ -62,7 +62,7 @@ final class Committed {
 
     MappedFile(DiskFile.Mapping mapping) {
       this.mapping = mapping;
-      this.bytes = mapping.segment().byteSize();
+      this.bytes = mapping.size();
     }
 
     void retain() {

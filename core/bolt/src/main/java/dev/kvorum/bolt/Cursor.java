@@ -2,12 +2,11 @@ package dev.kvorum.bolt;
 
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Invariant;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A place in a [Bucket], moved in key order. Moves return whether it now stands on an element; only then may the
@@ -257,7 +256,7 @@ public final class Cursor {
       if (copy.length == 0) {
         copy = new byte[pages.pageSize];
       }
-      MemorySegment.copy(pages.map, ValueLayout.JAVA_BYTE, leafAt, copy, 0, (int) bytes);
+      pages.map.copy(leafAt, copy, 0, (int) bytes);
       copied = true;
     }
   }
@@ -271,7 +270,7 @@ public final class Cursor {
         int at = Page.HEADER_BYTES + index * Page.ELEMENT_BYTES;
         standAt(element, (long) WORD.get(copy, at), (long) WORD.get(copy, at + 8));
       } else {
-        standAt(element, pages.map.get(Page.LONG, element), pages.map.get(Page.LONG, element + 8));
+        standAt(element, pages.map.getLong(element), pages.map.getLong(element + 8));
       }
     } else {
       keyAt = node.keyAt(index);
@@ -326,7 +325,7 @@ public final class Cursor {
     } else if (copied) {
       System.arraycopy(copy, (int) (keyAt - leafAt), target, at, keyLength);
     } else {
-      MemorySegment.copy(pages.map, ValueLayout.JAVA_BYTE, keyAt, target, at, keyLength);
+      pages.map.copy(keyAt, target, at, keyLength);
     }
   }
 
@@ -339,24 +338,24 @@ public final class Cursor {
     } else if (copied) {
       System.arraycopy(copy, (int) (keyAt - leafAt) + keyLength, target, at, valueLength);
     } else {
-      MemorySegment.copy(pages.map, ValueLayout.JAVA_BYTE, keyAt + keyLength, target, at, valueLength);
+      pages.map.copy(keyAt + keyLength, target, at, valueLength);
     }
   }
 
-  /// The key in place: valid while the transaction is open and, in a [WriteTx], until the next change.
-  public MemorySegment keySegment() {
+  /// One byte of the key, read in place.
+  byte keyByte(int at) {
     checkOn();
+    Objects.checkIndex(at, keyLength);
     LeafNode node = leafNode;
-    return node == null
-        ? pages.map.asSlice(keyAt, keyLength)
-        : MemorySegment.ofArray(node.data).asSlice(keyAt, keyLength).asReadOnly();
+    return node == null ? pages.map.getByte(keyAt + at) : node.data[(int) keyAt + at];
   }
 
-  /// The value in place, valid like [#keySegment].
-  public MemorySegment valueSegment() {
+  /// One byte of the value, read in place.
+  byte valueByte(int at) {
     checkOn();
+    Objects.checkIndex(at, valueLength);
     LeafNode node = leafNode;
-    return node == null ? pages.map.asSlice(keyAt + keyLength, valueLength) : node.valueSegment(index, pages);
+    return node == null ? pages.map.getByte(keyAt + keyLength + at) : node.valueByte(index, pages, at);
   }
 
   /// Whether the element is a nested bucket.

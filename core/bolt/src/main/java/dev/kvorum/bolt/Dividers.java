@@ -2,8 +2,6 @@ package dev.kvorum.bolt;
 
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Invariant;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -64,7 +62,7 @@ public final class Dividers {
   private byte[] key(long element, long end) throws CorruptionException {
     long keyAt = pages.branchKeyAt(element, end);
     byte[] key = new byte[pages.branchKeyLength(element)];
-    MemorySegment.copy(pages.map, ValueLayout.JAVA_BYTE, keyAt, key, 0, key.length);
+    pages.map.copy(keyAt, key, 0, key.length);
     return key;
   }
 

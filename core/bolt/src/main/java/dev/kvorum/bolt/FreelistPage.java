@@ -1,7 +1,7 @@
 package dev.kvorum.bolt;
 
 import dev.kvorum.env.CorruptionException;
-import java.lang.foreign.MemorySegment;
+import dev.kvorum.env.DiskFile;
 import java.nio.ByteBuffer;
 
 /// The page that lists free pages, for those who keep one: sorted ids, a count beyond 65,534 in the first of them.
@@ -15,10 +15,10 @@ final class FreelistPage {
 
   /// @return physical pages of the list
   static int read(Pages pages, long id, Reader reader) throws CorruptionException {
-    MemorySegment map = pages.map;
+    DiskFile.Mapping map = pages.map;
     long at = id * pages.pageSize;
-    long word = map.get(Page.LONG, at + 8);
-    if (map.get(Page.LONG, at) != id || Page.flags(word) != Page.FREELIST) {
+    long word = map.getLong(at + 8);
+    if (map.getLong(at) != id || Page.flags(word) != Page.FREELIST) {
       throw pages.corrupt(at, "page " + id + ": invalid freelist page, its type is "
           + Pages.typeName(Page.flags(word)));
     }
@@ -26,14 +26,14 @@ final class FreelistPage {
     long first = at + Page.HEADER_BYTES;
     long count = Page.count(word);
     if (count == Page.COUNT_ELSEWHERE) {
-      count = map.get(Page.LONG, first);
+      count = map.getLong(first);
       first += 8;
     }
     if (span > pages.pageCount - id || count < 0 || count > (at + span * pages.pageSize - first) / 8) {
       throw pages.corrupt(at, "page " + id + ": free pages beyond the end of their list");
     }
     for (long i = 0; i < count; i++) {
-      long free = map.get(Page.LONG, first + i * 8);
+      long free = map.getLong(first + i * 8);
       if (free < 2 || free >= pages.pageCount) {
         throw pages.corrupt(first + i * 8, "free page " + free + " out of bounds: " + pages.pageCount);
       }

@@ -1,7 +1,6 @@
 package dev.kvorum.bolt;
 
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
+import dev.kvorum.env.DiskFile;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -12,8 +11,6 @@ import java.nio.ByteOrder;
 /// than a key of 17 bytes takes.
 final class KeyOrder {
   private static final VarHandle WORD = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-  private static final ValueLayout.OfLong SEGMENT_WORD =
-      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
 
   private KeyOrder() {}
 
@@ -37,18 +34,18 @@ final class KeyOrder {
     return aLength - bLength;
   }
 
-  static int compare(MemorySegment a, long aAt, int aLength, byte[] b) {
+  static int compare(DiskFile.Mapping a, long aAt, int aLength, byte[] b) {
     int shared = Math.min(aLength, b.length);
     int i = 0;
     for (; i + 8 <= shared; i += 8) {
-      long x = a.get(SEGMENT_WORD, aAt + i);
+      long x = Long.reverseBytes(a.getLong(aAt + i));
       long y = (long) WORD.get(b, i);
       if (x != y) {
         return Long.compareUnsigned(x, y);
       }
     }
     for (; i < shared; i++) {
-      int difference = (a.get(ValueLayout.JAVA_BYTE, aAt + i) & 0xff) - (b[i] & 0xff);
+      int difference = (a.getByte(aAt + i) & 0xff) - (b[i] & 0xff);
       if (difference != 0) {
         return difference;
       }
@@ -56,20 +53,19 @@ final class KeyOrder {
     return aLength - b.length;
   }
 
-  /// Of two keys in one segment.
-  static int compare(MemorySegment map, long aAt, int aLength, long bAt, int bLength) {
+  /// Of two keys in one mapping.
+  static int compare(DiskFile.Mapping map, long aAt, int aLength, long bAt, int bLength) {
     int shared = Math.min(aLength, bLength);
     int i = 0;
     for (; i + 8 <= shared; i += 8) {
-      long x = map.get(SEGMENT_WORD, aAt + i);
-      long y = map.get(SEGMENT_WORD, bAt + i);
+      long x = Long.reverseBytes(map.getLong(aAt + i));
+      long y = Long.reverseBytes(map.getLong(bAt + i));
       if (x != y) {
         return Long.compareUnsigned(x, y);
       }
     }
     for (; i < shared; i++) {
-      int difference =
-          (map.get(ValueLayout.JAVA_BYTE, aAt + i) & 0xff) - (map.get(ValueLayout.JAVA_BYTE, bAt + i) & 0xff);
+      int difference = (map.getByte(aAt + i) & 0xff) - (map.getByte(bAt + i) & 0xff);
       if (difference != 0) {
         return difference;
       }

@@ -1,8 +1,6 @@
 package dev.kvorum.bolt;
 
 import dev.kvorum.env.CorruptionException;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +48,7 @@ final class LeafNode extends Node {
   }
 
   private void takePacked(Pages pages, long at, int count, long dataAt, int stored) {
-    MemorySegment.copy(pages.map, ValueLayout.JAVA_BYTE, dataAt, data, 0, stored);
+    pages.map.copy(dataAt, data, 0, stored);
     dataEnd = stored;
     int keyAt = 0;
     for (int i = 0; i < count; i++) {
@@ -71,7 +69,7 @@ final class LeafNode extends Node {
       boolean mapped = staysMapped(pages, element);
       int copied = mapped ? keyLength : keyLength + valueLength;
       int keyAt = dataEnd;
-      MemorySegment.copy(pages.map, ValueLayout.JAVA_BYTE, from, data, keyAt, copied);
+      pages.map.copy(from, data, keyAt, copied);
       dataEnd += copied;
       if (mapped) {
         addMappedAt(from + keyLength);

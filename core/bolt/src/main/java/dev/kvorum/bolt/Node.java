@@ -1,8 +1,6 @@
 package dev.kvorum.bolt;
 
 import dev.kvorum.env.Invariant;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -108,17 +106,14 @@ abstract sealed class Node permits LeafNode, BranchNode {
 
   final void copyValue(int i, Pages pages, byte[] target, int at) {
     if (isMapped(i)) {
-      MemorySegment.copy(pages.map, ValueLayout.JAVA_BYTE, mappedAt(i), target, at, valueLength(i));
+      pages.map.copy(mappedAt(i), target, at, valueLength(i));
     } else {
       System.arraycopy(data, valueAt(i), target, at, valueLength(i));
     }
   }
 
-  /// The value in place, read-only.
-  final MemorySegment valueSegment(int i, Pages pages) {
-    return isMapped(i)
-        ? pages.map.asSlice(mappedAt(i), valueLength(i))
-        : MemorySegment.ofArray(data).asSlice(valueAt(i), valueLength(i)).asReadOnly();
+  final byte valueByte(int i, Pages pages, int at) {
+    return isMapped(i) ? pages.map.getByte(mappedAt(i) + at) : data[valueAt(i) + at];
   }
 
   /// What element `i` adds to the size of a page.

@@ -1,8 +1,5 @@
 package dev.kvorum.bolt;
 
-import java.lang.foreign.ValueLayout;
-import java.nio.ByteOrder;
-
 /// The layout of a page. All numbers are little-endian, as on every platform we meet a bbolt file on.
 ///
 /// ```text
@@ -33,9 +30,6 @@ final class Page {
 
   /// Branches above a leaf, at most: far beyond any honest tree, so that a cycle of pages ends in an error.
   static final int DEPTH_MAX = 64;
-
-  static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-  static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private Page() {}
 

@@ -104,7 +104,7 @@ final class PageWalk {
     if (pages.leafValueLength(element) < Page.BUCKET_BYTES) {
       throw pages.corrupt(element, "bucket header of " + pages.leafValueLength(element) + " bytes");
     }
-    long root = pages.map.get(Page.LONG, valueAt);
+    long root = pages.map.getLong(valueAt);
     if (root != 0) {
       walk(root, depth + 1, NO_KEY, NO_KEY);
     }

@@ -79,7 +79,10 @@ final class PageWriter {
     long position = pour(head, id * pageSize);
     for (int i = from; i < to; i++) {
       position = pour(ByteBuffer.wrap(node.data, node.keyAt(i), node.keyLength(i)), position);
-      position = pour(node.valueSegment(i, pages).asByteBuffer(), position);
+      position =
+          node.isMapped(i)
+              ? pourMapped(pages, node.mappedAt(i), node.valueLength(i), position)
+              : pour(ByteBuffer.wrap(node.data, node.valueAt(i), node.valueLength(i)), position);
     }
     position = pour(ByteBuffer.allocate((int) (end - position - used)), position);
     drain(position);
@@ -97,6 +100,19 @@ final class PageWriter {
       buffer.put(used, bytes, bytes.position(), length);
       bytes.position(bytes.position() + length);
       used += length;
+      if (used == buffer.capacity()) {
+        position = drain(position);
+      }
+    }
+    return position;
+  }
+
+  /// As [#pour], for bytes of the mapping.
+  private long pourMapped(Pages pages, long from, int length, long position) throws IOException {
+    for (int done = 0, count; done < length; done += count) {
+      count = Math.min(length - done, buffer.capacity() - used);
+      pages.map.copy(from + done, buffer, used, count);
+      used += count;
       if (used == buffer.capacity()) {
         position = drain(position);
       }
@@ -192,7 +208,7 @@ final class PageWriter {
       if (i < to && node.isMapped(i)) {
         target.put(at, node.data, node.keyAt(i), node.keyLength(i));
         at += node.keyLength(i);
-        target.put(at, node.valueSegment(i, pages).asByteBuffer(), 0, node.valueLength(i));
+        pages.map.copy(node.mappedAt(i), target, at, node.valueLength(i));
         at += node.valueLength(i);
         i++;
       }

@@ -1,7 +1,7 @@
 package dev.kvorum.bolt;
 
 import dev.kvorum.env.CorruptionException;
-import java.lang.foreign.MemorySegment;
+import dev.kvorum.env.DiskFile;
 import java.nio.file.Path;
 
 /// The mapped pages of one committed state, and the only way to their bytes.
@@ -11,12 +11,12 @@ import java.nio.file.Path;
 /// are loaded anyway. A page is named by `at`, its offset in bytes, once [#at] has looked at its header; an inline
 /// page, which has no id, by where its bucket's value lies.
 final class Pages {
-  final MemorySegment map;
+  final DiskFile.Mapping map;
   final int pageSize;
   final long pageCount;
   final Path file;
 
-  Pages(MemorySegment map, int pageSize, long pageCount, Path file) {
+  Pages(DiskFile.Mapping map, int pageSize, long pageCount, Path file) {
     this.map = map;
     this.pageSize = pageSize;
     this.pageCount = pageCount;
@@ -29,8 +29,8 @@ final class Pages {
       throw new CorruptionException(file, 0, "reference to page " + id + ", out of bounds: " + pageCount);
     }
     long at = id * pageSize;
-    long found = map.get(Page.LONG, at);
-    long word = map.get(Page.LONG, at + 8);
+    long found = map.getLong(at);
+    long word = map.getLong(at + 8);
     if (found != id) {
       throw corrupt(at, "page " + id + " calls itself " + found);
     }
@@ -50,7 +50,7 @@ final class Pages {
       if (flags == Page.BRANCH) {
         throw corrupt(at, "page " + id + ": branch without elements");
       }
-    } else if (map.get(Page.INT, at + Page.HEADER_BYTES + (flags == Page.LEAF ? 4 : 0))
+    } else if (map.getInt(at + Page.HEADER_BYTES + (flags == Page.LEAF ? 4 : 0))
         != elementsEnd - Page.HEADER_BYTES) {
       // all writers put the first key right behind the elements, so a wrong count shows before it hides any
       throw corrupt(at, "page " + id + ": " + Page.count(word) + " elements do not end where keys begin");
@@ -70,21 +70,21 @@ final class Pages {
   }
 
   boolean isBranch(long at) {
-    return Page.flags(map.get(Page.LONG, at + 8)) == Page.BRANCH;
+    return Page.flags(map.getLong(at + 8)) == Page.BRANCH;
   }
 
   int count(long at) {
-    return Page.count(map.get(Page.LONG, at + 8));
+    return Page.count(map.getLong(at + 8));
   }
 
   /// Physical pages of the page at `at`.
   int span(long at) {
-    return 1 + (int) Page.overflow(map.get(Page.LONG, at + 8));
+    return 1 + (int) Page.overflow(map.getLong(at + 8));
   }
 
   /// Where the bytes of the page at `at` end.
   long end(long at) {
-    return at + (1 + Page.overflow(map.get(Page.LONG, at + 8))) * pageSize;
+    return at + (1 + Page.overflow(map.getLong(at + 8))) * pageSize;
   }
 
   static long element(long at, int index) {
@@ -93,7 +93,7 @@ final class Pages {
 
   /// Checks the bounds of a branch element. @return where its key lies
   long branchKeyAt(long element, long end) throws CorruptionException {
-    long word = map.get(Page.LONG, element);
+    long word = map.getLong(element);
     long keyAt = element + (word & 0xFFFFFFFFL);
     long keyLength = word >>> 32;
     if (keyLength > Bucket.KEY_BYTES_MAX || keyAt + keyLength > end) {
@@ -103,17 +103,17 @@ final class Pages {
   }
 
   int branchKeyLength(long element) {
-    return map.get(Page.INT, element + 4);
+    return map.getInt(element + 4);
   }
 
   long child(long element) {
-    return map.get(Page.LONG, element + 8);
+    return map.getLong(element + 8);
   }
 
   /// Checks the bounds of a leaf element. @return where its key lies; its value lies behind
   long leafKeyAt(long element, long end) throws CorruptionException {
-    long word = map.get(Page.LONG, element);
-    if (!isSoundLeafElement(word, map.get(Page.LONG, element + 8), end - element)) {
+    long word = map.getLong(element);
+    if (!isSoundLeafElement(word, map.getLong(element + 8), end - element)) {
       throw unsoundLeafElement(element);
     }
     return element + (word >>> 32);
@@ -136,15 +136,15 @@ final class Pages {
   }
 
   int leafFlags(long element) {
-    return map.get(Page.INT, element);
+    return map.getInt(element);
   }
 
   int leafKeyLength(long element) {
-    return map.get(Page.INT, element + 8);
+    return map.getInt(element + 8);
   }
 
   int leafValueLength(long element) {
-    return map.get(Page.INT, element + 12);
+    return map.getInt(element + 12);
   }
 
   /// The index of `key` in the leaf at `at`, or if absent `-1 - index` of the first element above it.

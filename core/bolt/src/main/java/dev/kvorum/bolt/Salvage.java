@@ -4,8 +4,6 @@ import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -77,7 +75,7 @@ public final class Salvage {
       long present = Math.min(meta.pageCount(), from.size() / meta.pageSize());
       try (DiskFile.Mapping map = from.map(Math.max(1, present * meta.pageSize()));
           Bolt to = Bolt.open(disk, target, optionsFor(meta))) {
-        Pages pages = new Pages(map.segment(), meta.pageSize(), present, source);
+        Pages pages = new Pages(map, meta.pageSize(), present, source);
         Meta older = metas.older();
         if (older != null && !isReadable(pages, meta.root()) && isReadable(pages, older.root())) {
           Salvage salvage = new Salvage(pages, older, to);
@@ -261,10 +259,10 @@ public final class Salvage {
     if (!path.isEmpty() && bucket().get(name) != null) {
       throw pages.corrupt(valueAt, "a bucket under the name of a value, " + hex(name));
     }
-    long root = pages.map.get(Page.LONG, valueAt);
+    long root = pages.map.getLong(valueAt);
     Bucket outer = bucket();
     Bucket inner = outer.createBucketIfAbsent(name);
-    inner.setSequence(pages.map.get(Page.LONG, valueAt + 8));
+    inner.setSequence(pages.map.getLong(valueAt + 8));
     inner.fillPercent(FILL_PERCENT);
     buckets++;
     path.addLast(name);
@@ -279,7 +277,7 @@ public final class Salvage {
   }
 
   private void walkInline(long at, long end, int depth) throws IOException {
-    long word = at + Page.HEADER_BYTES > end ? 0 : pages.map.get(Page.LONG, at + 8);
+    long word = at + Page.HEADER_BYTES > end ? 0 : pages.map.getLong(at + 8);
     if (Page.flags(word) != Page.LEAF || Pages.element(at, Page.count(word)) > end) {
       lose(at, "inline page is no leaf; lost with it: " + extent(null, null));
       return;
@@ -374,7 +372,7 @@ public final class Salvage {
 
   private byte[] bytes(long at, int length) {
     byte[] bytes = new byte[length];
-    MemorySegment.copy(pages.map, ValueLayout.JAVA_BYTE, at, bytes, 0, length);
+    pages.map.copy(at, bytes, 0, length);
     return bytes;
   }
 

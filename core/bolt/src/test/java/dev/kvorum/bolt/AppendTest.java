@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.InvariantViolation;
-import dev.kvorum.env.RealDisk;
 import dev.kvorum.testing.SeededTest;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -53,8 +53,8 @@ class AppendTest {
   void whatIsAppendedIsWhatPutsWouldHaveMade(long seed) throws Exception {
     Random random = new Random(seed);
     for (int round = 0; round < 12; round++) {
-      try (Bolt appended = Bolt.open(new RealDisk(), directory.resolve("appended" + round), FAST);
-          Bolt put = Bolt.open(new RealDisk(), directory.resolve("put" + round), FAST)) {
+      try (Bolt appended = Bolt.open(Disks.ofThisMachine(), directory.resolve("appended" + round), FAST);
+          Bolt put = Bolt.open(Disks.ofThisMachine(), directory.resolve("put" + round), FAST)) {
         int longest = 1 << 1 + random.nextInt(17);
         int from = 0;
         for (int commit = 0; commit < 6; commit++) {
@@ -91,7 +91,7 @@ class AppendTest {
 
   @Test
   void whatIsNotBehindTheLastKeyIsOurMistake() throws Exception {
-    try (Bolt bolt = Bolt.open(new RealDisk(), directory.resolve("db"), FAST)) {
+    try (Bolt bolt = Bolt.open(Disks.ofThisMachine(), directory.resolve("db"), FAST)) {
       try (WriteTx tx = bolt.beginWrite()) {
         tx.createBucket(NAME).appendAtCommit(new Numbers(0, 100, 10));
         tx.commit();

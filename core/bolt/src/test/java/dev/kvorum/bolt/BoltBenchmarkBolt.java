@@ -1,8 +1,6 @@
 package dev.kvorum.bolt;
 
-import dev.kvorum.env.RealDisk;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
+import dev.kvorum.env.Linux;
 import java.nio.file.Path;
 
 /// Ours.
@@ -19,7 +17,7 @@ final class BoltBenchmarkBolt implements BoltBenchmarkStore {
 
   @Override
   public void open(Path file, boolean listed) throws Exception {
-    bolt = Bolt.open(new RealDisk(), file, BoltOptions.defaults().withSyncFreelist(listed));
+    bolt = Bolt.open(Linux.require().disk(), file, BoltOptions.defaults().withSyncFreelist(listed));
   }
 
   @Override
@@ -94,9 +92,6 @@ final class BoltBenchmarkBolt implements BoltBenchmarkStore {
   }
 
   private void look(Cursor cursor) {
-    MemorySegment key = cursor.keySegment();
-    MemorySegment value = cursor.valueSegment();
-    sum += key.get(ValueLayout.JAVA_BYTE, key.byteSize() - 1)
-        + value.get(ValueLayout.JAVA_BYTE, value.byteSize() - 1);
+    sum += cursor.keyByte(cursor.keyLength() - 1) + cursor.valueByte(cursor.valueLength() - 1);
   }
 }

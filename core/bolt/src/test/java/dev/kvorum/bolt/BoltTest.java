@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.env.CorruptionException;
+import dev.kvorum.env.DiskFile;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.InvariantViolation;
-import dev.kvorum.env.RealDisk;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -30,7 +29,7 @@ class BoltTest {
   }
 
   private Bolt open(BoltOptions options) throws Exception {
-    return Bolt.open(new RealDisk(), file, options);
+    return Bolt.open(Disks.ofThisMachine(), file, options);
   }
 
   private static byte[] bytes(String text) {
@@ -336,11 +335,11 @@ class BoltTest {
     assertFilled(old, 0);
     assertThat(recent.bucket(bytes("b")).get(bytes("big39"))).hasSize(1 << 20);
     assertThatThrownBy(bolt::beginRead).isInstanceOf(InvariantViolation.class);
-    MemorySegment inPlace = recent.bucket(bytes("b")).getSegment(number(3));
-    assertThat(inPlace.get(ValueLayout.JAVA_BYTE, 7)).isEqualTo((byte) '0');
+    assertThat(recent.bucket(bytes("b")).get(number(3))[7]).isEqualTo((byte) '0');
+    DiskFile.Mapping mapping = recent.mapping();
     old.close();
     recent.close();
-    assertThatThrownBy(() -> inPlace.get(ValueLayout.JAVA_BYTE, 7)).isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> mapping.getByte(7)).isInstanceOf(IllegalStateException.class);
     try (Bolt again = open(FAST)) {
       assertSound(again);
     }

@@ -3,7 +3,7 @@ package dev.kvorum.bolt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -18,7 +18,7 @@ class CopyTest {
   @TempDir Path directory;
 
   private Bolt open(String name) throws Exception {
-    return Bolt.open(new RealDisk(), directory.resolve(name), FAST);
+    return Bolt.open(Disks.ofThisMachine(), directory.resolve(name), FAST);
   }
 
   private static byte[] bytes(String text) {

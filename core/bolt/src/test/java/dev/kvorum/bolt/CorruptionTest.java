@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.InvariantViolation;
-import dev.kvorum.env.sim.SimDisk;
+import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.testing.SeededTest;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -184,7 +184,7 @@ class CorruptionTest {
       }
     }
     while (steps++ < 10_000 && cursor.previous()) {
-      cursor.valueSegment();
+      cursor.value();
     }
   }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ final class ListedPagesTest {
 
   @TempDir Path directory;
 
-  private final Disk disk = new RealDisk();
+  private final Disk disk = Disks.ofThisMachine();
   private Path file;
   private Meta meta;
 

@@ -2,7 +2,7 @@ package dev.kvorum.bolt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.env.sim.SimDisk;
+import dev.kvorum.simdisk.SimDisk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HexFormat;

@@ -2,8 +2,8 @@ package dev.kvorum.bolt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.env.sim.SimDisk;
-import dev.kvorum.env.sim.Survival;
+import dev.kvorum.simdisk.SimDisk;
+import dev.kvorum.simdisk.Survival;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.kvorum.bolt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ class ReaderStressTest {
   void readersOnOtherThreadsAlwaysSeeOneWholeState() throws Exception {
     BoltOptions options = BoltOptions.defaults().withNoSync(true).withInitialMapBytes(0).withPageSize(1024);
     AtomicBoolean done = new AtomicBoolean();
-    try (Bolt bolt = Bolt.open(new RealDisk(), directory.resolve("db"), options);
+    try (Bolt bolt = Bolt.open(Disks.ofThisMachine(), directory.resolve("db"), options);
         ExecutorService threads = Executors.newFixedThreadPool(3)) {
       write(bolt, 0);
       List<Future<Long>> readers = new ArrayList<>();

@@ -3,7 +3,7 @@ package dev.kvorum.bolt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
 import java.nio.file.Files;
@@ -50,7 +50,7 @@ class VersionsTest {
     }
 
     private void open() throws Exception {
-      bolt = Bolt.open(new RealDisk(), file, options.withSyncFreelist(random.nextBoolean()));
+      bolt = Bolt.open(Disks.ofThisMachine(), file, options.withSyncFreelist(random.nextBoolean()));
       // opening may have committed a list of free pages
       versions.put(bolt.stats().txid(), newest);
     }
@@ -144,7 +144,7 @@ class VersionsTest {
       } else {
         byte[] value = bucket.get(key);
         assertThat(value != null && entry.getValue().equals(Bytes.wrap(value))).isTrue();
-        assertThat(bucket.getSegment(key).byteSize()).isEqualTo(entry.getValue().size());
+        assertThat(bucket.get(key)).hasSize(entry.getValue().size());
       }
     }
     assertThat(cursor.next()).isFalse();

@@ -1,7 +1,6 @@
 package dev.kvorum.env;
 
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
@@ -27,7 +26,13 @@ public interface DiskFile extends AutoCloseable {
   void write(ByteBuffer src, long position) throws IOException;
 
   /// Writes the buffers one behind another, all of each.
-  void write(ByteBuffer[] sources, long position) throws IOException;
+  default void write(ByteBuffer[] sources, long position) throws IOException {
+    for (ByteBuffer source : sources) {
+      int length = source.remaining();
+      write(source, position);
+      position += length;
+    }
+  }
 
   long size() throws IOException;
 
@@ -67,9 +72,33 @@ public interface DiskFile extends AutoCloseable {
   @Override
   void close() throws IOException;
 
-  /// A mapped view. The caller closes it after its last reader is gone; reading later crashes nothing but is an error.
+  /// A mapped view, which any thread may read. The caller closes it after its last reader is gone. It keeps the file
+  /// open and locked until then.
+  ///
+  /// A read throws [IllegalStateException] after the close, and [IndexOutOfBoundsException] outside the view.
   interface Mapping extends AutoCloseable {
-    MemorySegment segment();
+    /// The length of the view in bytes.
+    long size();
+
+    byte getByte(long at);
+
+    /// Little-endian, at any alignment.
+    int getInt(long at);
+
+    /// Little-endian, at any alignment.
+    long getLong(long at);
+
+    void copy(long from, byte[] target, int at, int length);
+
+    /// Leaves the position of `target` as it is.
+    default void copy(long from, ByteBuffer target, int at, int length) {
+      byte[] part = new byte[Math.min(length, 1 << 16)];
+      for (int done = 0, count; done < length; done += count) {
+        count = Math.min(part.length, length - done);
+        copy(from + done, part, 0, count);
+        target.put(at + done, part, 0, count);
+      }
+    }
 
     /// Whether these bytes can be read now without waiting for the disk.
     default boolean isAtHand(long from, long length) {

@@ -194,7 +194,7 @@ public final class NativeText {
 
   /// The path by which the launcher passes a working directory that was removed; null if the directory exists. The
   /// JVM itself then runs in another directory.
-  static @Nullable String removedWorkingDirectory() {
+  public static @Nullable String removedWorkingDirectory() {
     String directory = System.getProperty("user.dir", "");
     return directory.startsWith("/proc/self/fd/") ? directory : null;
   }
@@ -255,7 +255,7 @@ public final class NativeText {
   }
 
   /// What the system calls `path`, without a zero behind it.
-  static byte[] bytes(Path path) {
+  public static byte[] bytes(Path path) {
     String text = path.toString();
     if (isAscii(text) || (IS_UTF_8 && isWhole(text))) {
       return text.getBytes(StandardCharsets.UTF_8);

@@ -8,7 +8,7 @@ public final class RealWorld {
 
   /// @param workerCount threads of [Loops#workers]
   public static World create(int workerCount) {
-    return create(new RealDisk(), new ThreadLoops(workerCount), Failpoints.NONE);
+    return create(Disks.ofThisMachine(), new ThreadLoops(workerCount), Failpoints.NONE);
   }
 
   /// For one of several members that share their workers.

@@ -187,7 +187,7 @@ class BorrowerTest {
 
   @Test
   void noLoopIsBorrowedWhereFailpointsCanBeSet() throws Exception {
-    Loop loop = idleLoop(RealWorld.create(new RealDisk(), new ThreadLoops(1), point -> null).loops(), () -> {});
+    Loop loop = idleLoop(RealWorld.create(Disks.ofThisMachine(), new ThreadLoops(1), point -> null).loops(), () -> {});
     network.execute(() -> loop.executeShort(() -> note("task")));
     expect("task on own");
   }

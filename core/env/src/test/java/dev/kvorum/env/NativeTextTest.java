@@ -30,7 +30,7 @@ class NativeTextTest {
     public static void main(String[] words) throws IOException {
       for (String text : List.of(NativeText.words(words).getFirst(), NativeText.variables().get("PLACE"))) {
         Path found = NativeText.path(text).resolve("found");
-        try (DiskFile file = new RealDisk().open(found, Disk.OpenMode.CREATE)) {
+        try (DiskFile file = Disks.ofThisMachine().open(found, Disk.OpenMode.CREATE)) {
           file.allocate(10); // by a descriptor of its own
         }
         System.out.println(NativeText.printable(text));

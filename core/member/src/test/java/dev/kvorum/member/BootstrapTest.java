@@ -7,7 +7,7 @@ import dev.kvorum.api.etcdserverpb.MemberAddRequest;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disk;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.member.bootstrap.StartupException;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.MemoryBudget;
@@ -50,7 +50,7 @@ class BootstrapTest {
   private static final List<String> URLS = List.of("http://localhost:2380");
 
   @TempDir Path directory;
-  private final Disk disk = new RealDisk();
+  private final Disk disk = Disks.ofThisMachine();
 
   @Test
   void aMissingDbIsBuiltAnewFromAWholeLog() throws Exception {

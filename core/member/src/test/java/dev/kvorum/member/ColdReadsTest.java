@@ -7,7 +7,7 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.MemberConfig;
@@ -85,7 +85,7 @@ class ColdReadsTest {
       }
     }
     MemberConfig config = LiveMember.config(directory);
-    try (LiveMember live = LiveMember.start(config, disk(Disk.class, new RealDisk()))) {
+    try (LiveMember live = LiveMember.start(config, disk(Disk.class, Disks.ofThisMachine()))) {
       KvService kv = live.member.kv();
       Request.Txn guarded =
           new Request.Txn(List.of(Compare.value(A, Compare.Result.EQUAL, Z)), List.of(), List.of(ONE));

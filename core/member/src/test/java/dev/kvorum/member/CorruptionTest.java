@@ -16,7 +16,7 @@ import dev.kvorum.bolt.Bucket;
 import dev.kvorum.bolt.Cursor;
 import dev.kvorum.bolt.WriteTx;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.state.alarm.AlarmMember;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ class CorruptionTest {
 
   /// Another value for the first key of all: the last byte of its record belongs to that.
   private static void corrupt(Path db) throws Exception {
-    try (Bolt bolt = Bolt.open(new RealDisk(), db, BoltOptions.defaults()); WriteTx tx = bolt.beginWrite()) {
+    try (Bolt bolt = Bolt.open(Disks.ofThisMachine(), db, BoltOptions.defaults()); WriteTx tx = bolt.beginWrite()) {
       Bucket keys = Objects.requireNonNull(tx.root().bucket(Bytes.utf8("key").array()));
       Cursor cursor = keys.cursor();
       assertThat(cursor.first()).isTrue();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
 import dev.kvorum.api.mvccpb.KeyValue;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.config.IndexFileOptions;
 import dev.kvorum.member.config.MemberConfig;
@@ -35,16 +35,16 @@ class IndexFileJobTest {
   }
 
   private IndexOrigin origin() throws IOException {
-    IndexFile file = new IndexFile(new RealDisk(), config().indexFile());
+    IndexFile file = new IndexFile(Disks.ofThisMachine(), config().indexFile());
     try (StateMachine machine =
-        StateMachine.open(new RealDisk(), config().dbFile(), StateOptions.defaults(), nobody -> {}, file)) {
+        StateMachine.open(Disks.ofThisMachine(), config().dbFile(), StateOptions.defaults(), nobody -> {}, file)) {
       return machine.keys().indexOrigin();
     }
   }
 
   @Test
   void aRestartUsesTheStampedFileAndKeysKeepTheirLeases() throws Exception {
-    try (LiveMember live = LiveMember.start(config(), new RealDisk())) {
+    try (LiveMember live = LiveMember.start(config(), Disks.ofThisMachine())) {
       live.grant(9, 600); // after the restart the leases have each other's slots
       live.grant(7, 600);
       live.put("a", "value", 9);
@@ -56,7 +56,7 @@ class IndexFileJobTest {
     IndexOrigin origin = origin();
     assertThat(origin.kind()).isEqualTo(IndexOrigin.Kind.STAMPED_FILE);
     assertThat(requireNonNull(origin.header()).keyCount()).as("keys of the only file within the pause").isEqualTo(2);
-    try (LiveMember live = LiveMember.start(config(), new RealDisk())) {
+    try (LiveMember live = LiveMember.start(config(), Disks.ofThisMachine())) {
       LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(9).build();
       LiveMember.await(
           LiveMember.call(reply -> live.member.leases().revoke(revoke, Caller.LOCAL, reply)));
@@ -68,7 +68,7 @@ class IndexFileJobTest {
 
   @Test
   void aFileFromBeforeACompactionIsNotStamped() throws Exception {
-    try (LiveMember live = LiveMember.start(config(), new RealDisk())) {
+    try (LiveMember live = LiveMember.start(config(), Disks.ofThisMachine())) {
       live.put("a", "value");
       live.put("a", "again");
       awaitFile();
@@ -81,7 +81,7 @@ class IndexFileJobTest {
   void aDamagedFileIsWrittenAgain() throws Exception {
     Files.createDirectories(config().memberDir());
     Path file = Files.writeString(config().indexFile(), "damaged");
-    try (LiveMember _ = LiveMember.start(config(), new RealDisk())) {
+    try (LiveMember _ = LiveMember.start(config(), Disks.ofThisMachine())) {
       LiveMember.awaitThat("a new index file", () -> file.toFile().length() != "damaged".length());
     }
     assertThat(origin().kind()).isEqualTo(IndexOrigin.Kind.STAMPED_FILE);
@@ -129,6 +129,6 @@ class IndexFileJobTest {
       live.compact(live.put("c", "value"), true);
       assertThat(live.halts).isEmpty();
     }
-    assertThat(new RealDisk().list(config().memberDir())).containsExactly("snap", "wal");
+    assertThat(Disks.ofThisMachine().list(config().memberDir())).containsExactly("snap", "wal");
   }
 }

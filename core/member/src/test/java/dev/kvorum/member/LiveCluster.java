@@ -2,7 +2,7 @@ package dev.kvorum.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.bootstrap.Origin;
 import dev.kvorum.member.call.MemoryBudget;
@@ -84,7 +84,7 @@ final class LiveCluster implements AutoCloseable {
             .withCluster(cluster -> cluster.withInitial(founders));
     Origin origin = remote == null ? FirstStart.founding(usual).origin() : addition(name, remote);
     return LiveMember.start(
-        changes.apply(usual), new RealDisk(), memory, network.of(origin.memberId()), () -> origin);
+        changes.apply(usual), Disks.ofThisMachine(), memory, network.of(origin.memberId()), () -> origin);
   }
 
   private static Origin addition(String name, RemoteCluster remote) {

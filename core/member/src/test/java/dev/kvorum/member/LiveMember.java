@@ -17,8 +17,8 @@ import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.Disk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.Failpoints;
-import dev.kvorum.env.RealDisk;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.World;
 import dev.kvorum.member.bootstrap.FirstStart;
@@ -59,7 +59,7 @@ final class LiveMember implements AutoCloseable {
   }
 
   static LiveMember start(Path directory) throws Exception {
-    return start(config(directory), new RealDisk());
+    return start(config(directory), Disks.ofThisMachine());
   }
 
   static LiveMember start(Path directory, Clock clock) throws Exception {

@@ -12,7 +12,7 @@ import dev.kvorum.bolt.Bucket;
 import dev.kvorum.bolt.WriteTx;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disk;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.member.bootstrap.StartupException;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Login;
@@ -47,7 +47,7 @@ class LogToReplayTest {
   private static final AuthRequest ADD_ROOT = new AuthRequest.UserAdd("root", "", null, "aGFzaA==");
 
   @TempDir Path directory;
-  private final Disk disk = new RealDisk();
+  private final Disk disk = Disks.ofThisMachine();
 
   @BeforeEach
   void aMemberWroteOneKey() throws Exception {
@@ -160,7 +160,7 @@ class LogToReplayTest {
   }
 
   private static long appendRaw(Path walDir, List<byte[]> all) throws IOException {
-    Disk disk = new RealDisk();
+    Disk disk = Disks.ofThisMachine();
     List<WalSnapshot> marks = WalReading.validSnapshots(disk, walDir);
     Wal.Opened log = Wal.open(disk, walDir, marks.getLast(), WalOptions.DEFAULT);
     try (Wal wal = log.wal()) {

@@ -16,7 +16,7 @@ import dev.kvorum.api.etcdserverpb.SnapshotRequest;
 import dev.kvorum.api.etcdserverpb.SnapshotResponse;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.StreamReply;
@@ -118,7 +118,7 @@ class MaintenanceTest {
             .withLog(log -> log.withSnapshotEntries(50).withCatchupEntries(10))
             .withBackend(backend -> backend.withCommitNanos(1_000_000));
     String large = "x".repeat(1_000_000);
-    try (LiveMember live = LiveMember.start(often, new RealDisk(), new MemoryBudget(1L << 30))) {
+    try (LiveMember live = LiveMember.start(often, Disks.ofThisMachine(), new MemoryBudget(1L << 30))) {
       for (int i = 0; i < 200; i++) {
         live.put("k" + i % 3, large);
       }
@@ -159,7 +159,7 @@ class MaintenanceTest {
     MemberConfig small =
         LiveMember.config(directory)
             .withBackend(backend -> backend.withQuotaBytes(1L << 20).withCommitNanos(1_000_000));
-    try (LiveMember live = LiveMember.start(small, new RealDisk())) {
+    try (LiveMember live = LiveMember.start(small, Disks.ofThisMachine())) {
       EtcdException full = fill(live);
       assertThat(full).hasMessageContaining("etcdserver: mvcc: database space exceeded");
       AlarmRequest get = AlarmRequest.getDefaultInstance();
@@ -186,7 +186,7 @@ class MaintenanceTest {
     MemberConfig small =
         LiveMember.config(directory)
             .withBackend(backend -> backend.withQuotaBytes(1L << 20).withCommitNanos(1_000_000));
-    try (LiveMember live = LiveMember.start(small, new RealDisk())) {
+    try (LiveMember live = LiveMember.start(small, Disks.ofThisMachine())) {
       for (int round = 0; round < 5; round++) {
         fill(live);
         disarm(live);
@@ -244,7 +244,7 @@ class MaintenanceTest {
     // a quick tick would let it campaign again before a slow disk has its first vote
     MemberConfig patient =
         LiveMember.config(directory).withRaft(raft -> raft.withTickNanos(TimeUnit.MILLISECONDS.toNanos(500)));
-    try (LiveMember live = LiveMember.start(patient, new RealDisk())) {
+    try (LiveMember live = LiveMember.start(patient, Disks.ofThisMachine())) {
       live.put("k", "v");
       StatusResponse status = status(live);
       assertThat(live.member.clusterVersion()).isEqualTo("3.7.0");
@@ -258,7 +258,7 @@ class MaintenanceTest {
   void historyIsForgottenByItselfByAge() throws Exception {
     AutoCompaction byAge = new AutoCompaction.ByAge(TimeUnit.MILLISECONDS.toNanos(200));
     MemberConfig aged = LiveMember.config(directory).withCompaction(compaction -> compaction.withAuto(byAge));
-    try (LiveMember live = LiveMember.start(aged, new RealDisk())) {
+    try (LiveMember live = LiveMember.start(aged, Disks.ofThisMachine())) {
       long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LiveMember.DEADLINE_SECONDS);
       long compacted = -1;
       for (int i = 0; compacted < 5 && System.nanoTime() < deadline; i++) {

@@ -8,7 +8,7 @@ import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
 import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.state.request.Compare;
@@ -81,7 +81,7 @@ class MemberModelTest {
   void aMemberIsItsModelOverCleanRestarts() throws Exception {
     Path data = next();
     for (int round = 0; round < 6; round++) {
-      try (LiveMember live = LiveMember.start(config(data), new RealDisk())) {
+      try (LiveMember live = LiveMember.start(config(data), Disks.ofThisMachine())) {
         assertSame(live, state);
         List<Step> steps = work(live, 250);
         for (Step step : steps) {
@@ -110,7 +110,7 @@ class MemberModelTest {
         }
         disk.image(data, image);
       }
-      try (LiveMember live = LiveMember.start(config(image), new RealDisk())) {
+      try (LiveMember live = LiveMember.start(config(image), Disks.ofThisMachine())) {
         state = found(live, before, steps, acknowledged);
       }
       data = image;

@@ -7,7 +7,7 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.MemberConfig;
@@ -30,7 +30,7 @@ class SlowApplyTest {
   @Test
   void theWarningOfASlowWriteSurvivesOneThatHasNoAnswer() throws Exception {
     MemberConfig allIsSlow = LiveMember.config(directory).withRequests(requests -> requests.withSlowNanos(0));
-    try (LiveMember live = LiveMember.start(allIsSlow, new RealDisk())) {
+    try (LiveMember live = LiveMember.start(allIsSlow, Disks.ofThisMachine())) {
       assertThatThrownBy(() -> live.put("k", "v", LEASE)).hasMessageContaining("lease not found");
       assertThatThrownBy(() -> live.compact(99, false)).hasMessageContaining("future revision");
       assertThat(live.put("k", "v")).isEqualTo(2);
@@ -41,7 +41,7 @@ class SlowApplyTest {
   @Test
   void leasesAreRevokedWhileOtherWritesAreTurnedAway() throws Exception {
     MemberConfig config = LiveMember.config(directory).withLeases(leases -> leases.withRevokeFirst(true));
-    try (LiveMember live = LiveMember.start(config, new RealDisk())) {
+    try (LiveMember live = LiveMember.start(config, Disks.ofThisMachine())) {
       Member member = live.member;
       live.grant(LEASE, 3_600);
       live.put("leased", "v", LEASE);

@@ -8,7 +8,7 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.DefragmentRequest;
 import dev.kvorum.api.etcdserverpb.PutResponse;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.BatchSizes;
@@ -73,7 +73,7 @@ class StopAndHaltTest {
               LiveMember.config(directory)
                   .withBackend(backend -> backend.withCommitNanos(1_000_000))
                   .withLog(log -> log.withSnapshotEntries(300)),
-              new RealDisk());
+              Disks.ofThisMachine());
       assertThat(live.all().getHeader().getRevision()).isGreaterThanOrEqualTo(revision);
       for (int i = 0; i < 2_000; i++) {
         answers.add(live.putSoon("key" + i % 50, "value" + i));
@@ -92,7 +92,7 @@ class StopAndHaltTest {
   @Test
   void stoppedWhileItDefragmentsItAnswersWhoAskedForItAndLeavesNoCopyBehind() throws Exception {
     MemberConfig smallSteps = LiveMember.config(directory).withBatches(new BatchSizes(1, 1, 1, 1, 1, 1));
-    LiveMember live = LiveMember.start(smallSteps, new RealDisk());
+    LiveMember live = LiveMember.start(smallSteps, Disks.ofThisMachine());
     List<CompletableFuture<byte[]>> puts = new ArrayList<>();
     for (int i = 0; i < 3_000; i++) {
       puts.add(live.putSoon("key" + i, "value"));

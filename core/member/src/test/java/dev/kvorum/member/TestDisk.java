@@ -2,7 +2,7 @@ package dev.kvorum.member;
 
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /// The machine's disk, which can be held still to take an image of it, as a killed process leaves it, and can be told to
 /// fail its syncs.
 final class TestDisk implements Disk {
-  private final Disk real = new RealDisk();
+  private final Disk real = Disks.ofThisMachine();
   private final ReadWriteLock change = new ReentrantReadWriteLock();
   private volatile Predicate<Path> syncFails = path -> false;
   private volatile LongSupplier freeBytes = () -> Long.MAX_VALUE;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.state.request.Request;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ class VersionsTest {
   @Test
   void theFileFollowsADowngradeOnceTheLogDoesNotNeedTheNewerVersion() throws Exception {
     append(new Request.DowngradeVersionTest("3.7.0"), new Request.DowngradeInfoSet(true, "3.6.0"));
-    try (LiveMember live = LiveMember.start(LiveMember.config(directory), new RealDisk())) {
+    try (LiveMember live = LiveMember.start(LiveMember.config(directory), Disks.ofThisMachine())) {
       Set<String> seen = new LinkedHashSet<>();
       LiveCluster.await(
           "a file of 3.6",

@@ -9,7 +9,7 @@ import dev.kvorum.api.etcdserverpb.WatchCreateRequest.FilterType;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.watch.WatchSession;
@@ -36,7 +36,7 @@ class WatchLargeRevisionTest {
     MemberConfig config =
         LiveMember.config(directory)
             .withRequests(requests -> requests.withBytesMax(128 * 1024).withTxnOperationsMax(KEYS));
-    live = LiveMember.start(config, new RealDisk());
+    live = LiveMember.start(config, Disks.ofThisMachine());
     for (int i = 0; i < KEYS; i += 100) {
       List<Request.Op> puts = new ArrayList<>();
       for (int j = i; j < i + 100; j++) {

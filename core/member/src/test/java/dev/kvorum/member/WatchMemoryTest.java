@@ -10,7 +10,7 @@ import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.config.MemberConfig;
@@ -45,7 +45,7 @@ class WatchMemoryTest {
   void start() throws Exception {
     MemberConfig config = LiveMember.config(directory).withRequests(requests -> requests.withBytesMax(16 << 20));
     memory = new MemoryBudget(BUDGET_BYTES);
-    live = LiveMember.start(config, new RealDisk(), memory);
+    live = LiveMember.start(config, Disks.ofThisMachine(), memory);
   }
 
   @AfterEach

@@ -9,7 +9,7 @@ import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest.FilterType;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event.EventType;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.watch.WatchSession;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ class WatchStreamTest {
   @BeforeEach
   void start() throws Exception {
     MemberConfig small = LiveMember.config(directory).withRequests(requests -> requests.withBytesMax(16 * 1024));
-    live = LiveMember.start(small, new RealDisk());
+    live = LiveMember.start(small, Disks.ofThisMachine());
   }
 
   @AfterEach

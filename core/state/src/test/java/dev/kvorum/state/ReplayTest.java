@@ -3,7 +3,7 @@ package dev.kvorum.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.state.alarm.AlarmType;
 import dev.kvorum.state.backend.BackendCommit;
 import dev.kvorum.state.backend.WriteBatch;
@@ -123,7 +123,7 @@ class ReplayTest {
       this.file = file;
       this.random = random;
       this.crashesLeft = crashes;
-      this.state = StateMachine.open(new RealDisk(), file, StateRig.OPTIONS);
+      this.state = StateMachine.open(Disks.ofThisMachine(), file, StateRig.OPTIONS);
     }
 
     List<String> run(List<LogEntry> log) throws IOException {
@@ -217,7 +217,7 @@ class ReplayTest {
     private void crash() throws IOException {
       close();
       taken.clear();
-      state = StateMachine.open(new RealDisk(), file, StateRig.OPTIONS);
+      state = StateMachine.open(Disks.ofThisMachine(), file, StateRig.OPTIONS);
       state.checkInvariants();
     }
 

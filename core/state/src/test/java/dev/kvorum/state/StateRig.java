@@ -2,7 +2,7 @@ package dev.kvorum.state;
 
 import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.state.auth.Identity;
 import dev.kvorum.state.backend.BackendCommit;
 import dev.kvorum.state.backend.BucketName;
@@ -34,7 +34,7 @@ final class StateRig implements AutoCloseable {
   StateRig(Path file, StateOptions options) throws IOException {
     this.file = file;
     this.options = options;
-    this.state = StateMachine.open(new RealDisk(), file, options);
+    this.state = StateMachine.open(Disks.ofThisMachine(), file, options);
     this.index = state.applier().appliedIndex();
   }
 
@@ -131,7 +131,7 @@ final class StateRig implements AutoCloseable {
   /// The machine dies: what was not committed is gone.
   void crashAndReopen() throws IOException {
     state.close();
-    state = StateMachine.open(new RealDisk(), file, options);
+    state = StateMachine.open(Disks.ofThisMachine(), file, options);
   }
 
   @Override

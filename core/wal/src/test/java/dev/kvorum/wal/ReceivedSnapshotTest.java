@@ -2,11 +2,11 @@ package dev.kvorum.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.env.sim.SimDisk;
-import dev.kvorum.env.sim.Survival;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
+import dev.kvorum.simdisk.SimDisk;
+import dev.kvorum.simdisk.Survival;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disk;
-import dev.kvorum.env.RealDisk;
-import dev.kvorum.env.sim.SimDisk;
-import dev.kvorum.env.sim.Survival;
+import dev.kvorum.env.Disks;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Snapshot;
+import dev.kvorum.simdisk.SimDisk;
+import dev.kvorum.simdisk.Survival;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SnapStoreTest {
   @TempDir Path directory;
-  private final Disk disk = new RealDisk();
+  private final Disk disk = Disks.ofThisMachine();
   private SnapStore store;
 
   @BeforeEach

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disk;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
 import dev.kvorum.testing.SeededTest;
@@ -29,7 +29,7 @@ class WalDamageTest {
   private static final HardState STATE = new HardState(1, 1, 1);
 
   @TempDir Path root;
-  private final Disk disk = new RealDisk();
+  private final Disk disk = Disks.ofThisMachine();
   private Path directory;
   private Path last;
 

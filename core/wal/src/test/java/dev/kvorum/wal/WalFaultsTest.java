@@ -3,13 +3,13 @@ package dev.kvorum.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.kvorum.env.sim.Fault;
-import dev.kvorum.env.sim.Faults;
-import dev.kvorum.env.sim.OperationKind;
-import dev.kvorum.env.sim.SimDisk;
-import dev.kvorum.env.sim.Survival;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
+import dev.kvorum.simdisk.Fault;
+import dev.kvorum.simdisk.Faults;
+import dev.kvorum.simdisk.OperationKind;
+import dev.kvorum.simdisk.SimDisk;
+import dev.kvorum.simdisk.Survival;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
 import java.io.IOException;

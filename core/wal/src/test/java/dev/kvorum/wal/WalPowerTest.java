@@ -3,11 +3,11 @@ package dev.kvorum.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.CorruptionException;
-import dev.kvorum.env.sim.SimDisk;
-import dev.kvorum.env.sim.Survival;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
 import dev.kvorum.raft.Snapshot;
+import dev.kvorum.simdisk.SimDisk;
+import dev.kvorum.simdisk.Survival;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
 import java.io.IOException;

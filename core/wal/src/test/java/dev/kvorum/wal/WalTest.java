@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.InvariantViolation;
-import dev.kvorum.env.RealDisk;
-import dev.kvorum.env.sim.SimDisk;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
+import dev.kvorum.simdisk.SimDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -34,7 +34,7 @@ class WalTest {
   static final ConfState ONE_VOTER = ConfState.of(List.of(1L), List.of());
 
   @TempDir Path root;
-  private final Disk disk = new RealDisk();
+  private final Disk disk = Disks.ofThisMachine();
   private Path directory;
 
   @BeforeEach

@@ -1,6 +1,6 @@
 package dev.kvorum.daemon;
 
-import dev.kvorum.env.Posix;
+import dev.kvorum.env.linux.Posix;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -2,7 +2,7 @@ package dev.kvorum.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.env.Posix;
+import dev.kvorum.env.linux.Posix;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

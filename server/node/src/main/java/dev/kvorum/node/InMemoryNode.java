@@ -2,10 +2,11 @@ package dev.kvorum.node;
 
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.Failpoints;
+import dev.kvorum.env.Linux;
 import dev.kvorum.env.Loops;
+import dev.kvorum.env.MemoryDisk;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.World;
-import dev.kvorum.env.sim.MemoryDisk;
 import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.config.MemberConfig;
@@ -33,7 +34,7 @@ public final class InMemoryNode {
 
   /// A disk for members whose configuration has been [#fitted].
   public static Disk newDisk() {
-    return new MemoryDisk(MAP_BYTES);
+    return Linux.find().map(linux -> linux.warmUpDisk(MAP_BYTES)).orElseGet(MemoryDisk::new);
   }
 
   /// `config` with a quota and WAL files that are small enough for memory.

@@ -10,10 +10,10 @@ import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.env.Disk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.Loop;
 import dev.kvorum.env.Loops;
-import dev.kvorum.env.RealDisk;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.ThreadLoops;
 import dev.kvorum.member.bootstrap.FirstStart;
@@ -99,7 +99,7 @@ class NodeTest {
 
   private NodeEnvironment onMachineDisk() {
     return new NodeEnvironment(
-        RealWorld.create(new RealDisk(), loops, Failpoints.NONE), new MemoryBudget(1 << 20), loops.workers(),
+        RealWorld.create(Disks.ofThisMachine(), loops, Failpoints.NONE), new MemoryBudget(1 << 20), loops.workers(),
         new EtcdMetrics(), PeerLinks.toNobody(), CallTracer.NONE, (what, cause) -> failures.add(cause));
   }
 

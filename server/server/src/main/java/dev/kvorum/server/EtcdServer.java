@@ -1,7 +1,7 @@
 package dev.kvorum.server;
 
 import dev.kvorum.env.Disk;
-import dev.kvorum.env.Posix;
+import dev.kvorum.env.Linux;
 import dev.kvorum.env.World;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.bootstrap.FirstStart;
@@ -85,7 +85,7 @@ public final class EtcdServer {
         () -> {
           shared.memory().log();
           if (config.backend().lockMemory()) {
-            Posix.lockMemory();
+            Linux.require().lockMemory();
           }
         };
     return start(config, MemberSettings.ofNode(config, stallNanos), shared.environment(), onHalt, setup);

@@ -1,9 +1,10 @@
 package dev.kvorum.server;
 
 import dev.kvorum.env.Disk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.Failpoints;
+import dev.kvorum.env.Linux;
 import dev.kvorum.env.Loops;
-import dev.kvorum.env.RealDisk;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.ThreadLoops;
 import dev.kvorum.member.call.MemoryBudget;
@@ -63,7 +64,9 @@ record SharedResources(
   }
 
   static SharedResources create(ProcessMemory memory, Failpoints failpoints) {
-    return create(new RealDisk(), Runtime.getRuntime().availableProcessors(), memory, failpoints);
+    // Also without enabled native access: a server prefers the JVM's warning to weaker locks.
+    Disk disk = Linux.find().map(Linux::disk).orElseGet(Disks::portable);
+    return create(disk, Runtime.getRuntime().availableProcessors(), memory, failpoints);
   }
 
   /// The resources of a [ThrowAwayCluster], which ends them with [#endEventLoops]. Its other threads end when idle.

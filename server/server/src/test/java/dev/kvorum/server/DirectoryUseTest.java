@@ -14,7 +14,7 @@ import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.node.DataDirectory;
 import dev.kvorum.node.DataDirectoryLock;
 import io.grpc.ManagedChannel;
@@ -128,7 +128,7 @@ class DirectoryUseTest {
     EtcdServer before = start();
     with(before, DirectoryUseTest::put);
     before.stop();
-    DiskFile read = new RealDisk().open(directory.resolve("data/member/snap/db"), Disk.OpenMode.READ);
+    DiskFile read = Disks.ofThisMachine().open(directory.resolve("data/member/snap/db"), Disk.OpenMode.READ);
     assertThat(read.tryFlock(false)).isTrue();
     whileOneWaits(read::close);
   }

@@ -14,6 +14,7 @@ import dev.kvorum.bolt.Surgery;
 import dev.kvorum.bolt.WriteTx;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disk;
+import dev.kvorum.env.MemoryDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ final class BoltExercise {
   static void mend(byte[] file) throws IOException {
     BoltExercise exercise = new BoltExercise(file);
     MemoryDisk disk = new MemoryDisk();
-    disk.put(BoltFiles.PATH, file.clone());
+    WholeFile.write(disk, BoltFiles.PATH, file);
     try (Bolt bolt = Bolt.open(disk, BoltFiles.PATH, BoltOptions.reading()); ReadTx tx = bolt.beginRead()) {
       exercise.sound = Checker.findings(tx).isEmpty() && !hasValuesAmongBuckets(tx);
       exercise.attempt("a walk", () -> exercise.walk(tx));
@@ -88,7 +89,7 @@ final class BoltExercise {
         continue;
       }
       try {
-        new BoltExercise(disk.get(COPY)).write();
+        new BoltExercise(WholeFile.read(disk, COPY)).write();
       } catch (IOException stillBroken) {
         // operated on as asked, and no better for it
       }
@@ -116,7 +117,7 @@ final class BoltExercise {
 
   private void read() throws IOException {
     MemoryDisk disk = new MemoryDisk();
-    disk.put(BoltFiles.PATH, file.clone());
+    WholeFile.write(disk, BoltFiles.PATH, file);
     try (Bolt bolt = Bolt.open(disk, BoltFiles.PATH, BoltOptions.reading()); ReadTx tx = bolt.beginRead()) {
       sound = Checker.findings(tx).isEmpty();
       attempt("a walk", () -> walk(tx));
@@ -192,7 +193,7 @@ final class BoltExercise {
     if (!sound) {
       return;
     }
-    disk.put(COPY, target.array());
+    WholeFile.write(disk, COPY, target.array());
     agree(disk, "a snapshot");
   }
 
@@ -221,7 +222,7 @@ final class BoltExercise {
   /// Opens it for writing, and changes something everywhere, twice.
   private void write() throws IOException {
     MemoryDisk disk = new MemoryDisk();
-    disk.put(BoltFiles.PATH, file.clone());
+    WholeFile.write(disk, BoltFiles.PATH, file);
     boolean syncFreelist = file.length % 2 == 0;
     Bolt opened;
     try {

@@ -5,6 +5,7 @@ import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.bolt.Bucket;
 import dev.kvorum.bolt.ReadTx;
 import dev.kvorum.bolt.WriteTx;
+import dev.kvorum.env.MemoryDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -58,7 +59,7 @@ final class BoltFiles {
         bytes = tx.sizeBytes();
       }
     }
-    return Arrays.copyOf(disk.get(PATH), (int) bytes);
+    return Arrays.copyOf(WholeFile.read(disk, PATH), (int) bytes);
   }
 
   static BoltOptions options(int pageSize) {

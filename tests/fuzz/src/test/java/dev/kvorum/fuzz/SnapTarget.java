@@ -1,6 +1,7 @@
 package dev.kvorum.fuzz;
 
 import dev.kvorum.env.Bytes;
+import dev.kvorum.env.MemoryDisk;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Snapshot;
 import dev.kvorum.wal.SnapStore;
@@ -33,7 +34,7 @@ final class SnapTarget implements Target {
         List.of(4L), "3.7.0", 12);
     MemoryDisk disk = new MemoryDisk();
     new SnapStore(disk, DIRECTORY).save(new Snapshot(data, ConfState.of(List.of(1L, 2L), List.of(3L)), 12, 3));
-    byte[] file = disk.get(DIRECTORY.resolve(NAME));
+    byte[] file = WholeFile.read(disk, DIRECTORY.resolve(NAME));
     seeds.add(prefixed(0, file));
     seeds.add(prefixed(1, Arrays.copyOfRange(file, 9, file.length)));
     return seeds;
@@ -55,7 +56,7 @@ final class SnapTarget implements Target {
     MemoryDisk disk = new MemoryDisk();
     disk.createDirectories(DIRECTORY);
     Path file = DIRECTORY.resolve(NAME);
-    disk.put(file, input[0] % 2 == 0 ? rest : sealed(rest));
+    WholeFile.write(disk, file, input[0] % 2 == 0 ? rest : sealed(rest));
     SnapStore store = new SnapStore(disk, DIRECTORY);
     Snapshot newest = store.loadNewest();
     if (newest == null) {

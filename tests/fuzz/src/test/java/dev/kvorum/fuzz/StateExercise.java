@@ -3,6 +3,7 @@ package dev.kvorum.fuzz;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disk;
+import dev.kvorum.env.MemoryDisk;
 import dev.kvorum.state.ApplyOutcome;
 import dev.kvorum.state.Proposal;
 import dev.kvorum.state.StateMachine;

@@ -5,6 +5,7 @@ import dev.kvorum.bolt.Bucket;
 import dev.kvorum.bolt.Cursor;
 import dev.kvorum.bolt.ReadTx;
 import dev.kvorum.bolt.WriteTx;
+import dev.kvorum.env.MemoryDisk;
 import dev.kvorum.state.Proposal;
 import dev.kvorum.state.RequestCodec;
 import dev.kvorum.state.RequestHeader;
@@ -38,7 +39,7 @@ final class StateTargets {
     try (Bolt bolt = Bolt.open(disk, BoltFiles.PATH, BoltFiles.options(1024)); ReadTx tx = bolt.beginRead()) {
       bytes = tx.sizeBytes();
     }
-    return Arrays.copyOf(disk.get(BoltFiles.PATH), (int) bytes);
+    return Arrays.copyOf(WholeFile.read(disk, BoltFiles.PATH), (int) bytes);
   }
 
   /// A sound file with any records in its buckets.
@@ -57,7 +58,7 @@ final class StateTargets {
       List<byte[]> seeds = new ArrayList<>();
       for (int applied = 0; applied <= proposals().size(); applied += 4) {
         MemoryDisk disk = new MemoryDisk();
-        disk.put(BoltFiles.PATH, db(applied));
+        WholeFile.write(disk, BoltFiles.PATH, db(applied));
         seeds.add(recordsOf(disk));
       }
       return seeds;
@@ -133,7 +134,7 @@ final class StateTargets {
     @Override
     public void run(byte[] input) throws IOException {
       MemoryDisk disk = new MemoryDisk();
-      disk.put(BoltFiles.PATH, BoltEdits.apply(new Input(input), files));
+      WholeFile.write(disk, BoltFiles.PATH, BoltEdits.apply(new Input(input), files));
       StateExercise.of(disk, proposals());
     }
   }
@@ -168,7 +169,7 @@ final class StateTargets {
         BoltFiles.sealMetas(file);
       }
       MemoryDisk disk = new MemoryDisk();
-      disk.put(BoltFiles.PATH, file);
+      WholeFile.write(disk, BoltFiles.PATH, file);
       StateExercise.of(disk, proposals());
     }
   }

@@ -1,6 +1,7 @@
 package dev.kvorum.fuzz;
 
 import dev.kvorum.env.Bytes;
+import dev.kvorum.env.MemoryDisk;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
 import dev.kvorum.wal.Wal;

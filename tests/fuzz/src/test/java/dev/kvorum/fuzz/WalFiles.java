@@ -1,6 +1,7 @@
 package dev.kvorum.fuzz;
 
 import dev.kvorum.env.Bytes;
+import dev.kvorum.env.MemoryDisk;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.EntryType;
@@ -104,16 +105,16 @@ final class WalFiles {
     List<File> files = new ArrayList<>();
     for (String name : disk.list(DIRECTORY)) {
       if (name.endsWith(".wal")) {
-        files.add(new File(name, disk.get(DIRECTORY.resolve(name))));
+        files.add(new File(name, WholeFile.read(disk, DIRECTORY.resolve(name))));
       }
     }
     return files;
   }
 
-  static MemoryDisk disk(List<File> files) {
+  static MemoryDisk disk(List<File> files) throws IOException {
     MemoryDisk disk = new MemoryDisk();
     disk.createDirectories(DIRECTORY);
-    files.forEach(file -> disk.put(DIRECTORY.resolve(file.name), file.bytes.clone()));
+    files.forEach(file -> WholeFile.write(disk, DIRECTORY.resolve(file.name), file.bytes));
     return disk;
   }
 

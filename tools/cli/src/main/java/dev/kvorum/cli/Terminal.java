@@ -1,7 +1,7 @@
 package dev.kvorum.cli;
 
 import dev.kvorum.env.NativeText;
-import dev.kvorum.env.Posix;
+import dev.kvorum.env.linux.Posix;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.IOException;

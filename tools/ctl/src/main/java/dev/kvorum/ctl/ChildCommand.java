@@ -2,8 +2,8 @@ package dev.kvorum.ctl;
 
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.GoText;
-import dev.kvorum.env.NativeProcess;
 import dev.kvorum.env.NativeText;
+import dev.kvorum.env.linux.NativeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import dev.kvorum.client.Lease;
 import dev.kvorum.client.Lock;
 import dev.kvorum.client.RequestException;
 import dev.kvorum.client.Txn;
-import dev.kvorum.env.NativeProcess;
+import dev.kvorum.env.linux.NativeProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.kvorum.ctl;
 
 import dev.kvorum.cli.ExitStatus;
-import dev.kvorum.env.Posix;
+import dev.kvorum.env.linux.Posix;
 import java.util.ArrayList;
 import java.util.List;
 import sun.misc.Signal;

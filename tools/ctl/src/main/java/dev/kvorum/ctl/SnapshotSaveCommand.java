@@ -13,7 +13,7 @@ import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.FailureReason;
 import dev.kvorum.env.NativeText;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.linux.LinuxDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ final class SnapshotSaveCommand {
   /// @return the version of the server
   private static String save(Invocation call, Session member, CallOptions patience, String name)
       throws ToolException, IOException, InterruptedException {
-    Disk disk = new RealDisk();
+    Disk disk = new LinuxDisk();
     String asideName = name + ".part";
     Path aside = NativeText.path(asideName);
     DiskFile file = create(disk, aside, asideName);

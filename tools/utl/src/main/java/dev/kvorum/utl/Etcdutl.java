@@ -6,7 +6,7 @@ import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.ToolException;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.FailureReason;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.linux.LinuxDisk;
 import dev.kvorum.member.config.MemberConfig;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -27,7 +27,7 @@ final class Etcdutl {
   }
 
   private static void dispatch(Invocation call) throws IOException, ToolException, InterruptedException {
-    RealDisk disk = new RealDisk();
+    LinuxDisk disk = new LinuxDisk();
     switch (call.path()) {
       case "defrag" -> Defragmenter.run(disk, call);
       case "hashkv" -> KeysHash.run(disk, call);

@@ -18,8 +18,6 @@ import dev.kvorum.state.backend.MetaKey;
 import dev.kvorum.state.backend.RevisionKey;
 import dev.kvorum.state.backend.WholeHash;
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -86,12 +84,12 @@ record SnapshotStatus(int hash, long revision, int keys, long bytes, String vers
     }
 
     @Override
-    public void see(byte[] revisionKey, MemorySegment record) throws CorruptionException {
+    public void see(byte[] revisionKey, byte[] record) throws CorruptionException {
       if (!RevisionKey.isValid(revisionKey, revisionKey.length)) {
         throw new CorruptionException(file, 0, "the key bucket has a key that is no revision");
       }
       revision = RevisionKey.main(revisionKey);
-      Bytes key = keyOf(record.toArray(ValueLayout.JAVA_BYTE));
+      Bytes key = keyOf(record);
       if (revisionKey.length == RevisionKey.TOMBSTONE_SIZE) {
         present.remove(key);
       } else {

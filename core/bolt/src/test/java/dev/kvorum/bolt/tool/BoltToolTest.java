@@ -3,7 +3,7 @@ package dev.kvorum.bolt.tool;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.env.sim.SimDisk;
+import dev.kvorum.simdisk.SimDisk;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.EntryType;
 import dev.kvorum.state.RequestCodec;
@@ -54,7 +54,7 @@ class ShortApplyTest {
             new Request.Compact(2, false),
             txn(Compare.version(A, Compare.Result.EQUAL, 1), Request.Range.of(A, Z)),
             new Request.Txn(List.of(), Collections.nCopies(ShortApply.OPERATIONS_MAX + 1, PUT), List.of()));
-    Disk disk = withPageCache(Disk.class, new RealDisk());
+    Disk disk = withPageCache(Disk.class, Disks.ofThisMachine());
     try (StateMachine machine = StateMachine.open(disk, directory.resolve("db"), StateOptions.defaults())) {
       machine.applier().apply(1, 1, RequestHeader.of(1), PUT);
       machine.keys().committed(machine.backend().write(machine.backend().take()));

@@ -3,7 +3,8 @@ package dev.kvorum.member.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.World;
 import dev.kvorum.member.config.MemberConfig;
@@ -29,7 +30,7 @@ class BackendLoopTest {
   private static final long DEADLINE_SECONDS = 30;
 
   @TempDir Path directory;
-  private final RealDisk disk = new RealDisk();
+  private final Disk disk = Disks.ofThisMachine();
   private final World world = RealWorld.create(2);
   private final LinkedBlockingQueue<Throwable> halts = new LinkedBlockingQueue<>();
 

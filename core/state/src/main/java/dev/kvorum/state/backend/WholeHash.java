@@ -4,7 +4,6 @@ import dev.kvorum.bolt.Bucket;
 import dev.kvorum.bolt.Cursor;
 import dev.kvorum.bolt.ReadTx;
 import dev.kvorum.env.CorruptionException;
-import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,7 @@ public final class WholeHash {
   /// Sees the rows of the `key` bucket as they are hashed.
   @FunctionalInterface
   public interface Witness {
-    void see(byte[] revision, MemorySegment record) throws CorruptionException;
+    void see(byte[] revision, byte[] record) throws CorruptionException;
   }
 
   /// As Maintenance.Hash: without the entries of `meta` that members need not share.
@@ -59,9 +58,9 @@ public final class WholeHash {
       if (skipLocal && isLocal(key)) {
         continue;
       }
-      MemorySegment value = cursor.valueSegment();
+      byte[] value = cursor.value();
       crc.update(key);
-      crc.update(value.asByteBuffer());
+      crc.update(value);
       if (witness != null) {
         witness.see(key, value);
       }

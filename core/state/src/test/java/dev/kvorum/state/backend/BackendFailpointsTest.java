@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.kvorum.bolt.BoltOptions;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.Failpoint;
-import dev.kvorum.env.RealDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ class BackendFailpointsTest {
 
   private Backend open() throws Exception {
     return Backend.open(
-        new RealDisk(),
+        Disks.ofThisMachine(),
         directory.resolve("db"),
         BoltOptions.defaults().withNoSync(true),
         point -> {

@@ -9,8 +9,8 @@ import dev.kvorum.bolt.Bucket;
 import dev.kvorum.bolt.FileLockedException;
 import dev.kvorum.bolt.ReadTx;
 import dev.kvorum.env.Bytes;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.InvariantViolation;
-import dev.kvorum.env.RealDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -37,7 +37,7 @@ class BackendTest {
   @BeforeEach
   void open() throws IOException {
     file = directory.resolve("db");
-    backend = Backend.open(new RealDisk(), file, UNSYNCED);
+    backend = Backend.open(Disks.ofThisMachine(), file, UNSYNCED);
   }
 
   @AfterEach
@@ -47,7 +47,7 @@ class BackendTest {
 
   private void reopen() throws IOException {
     backend.close();
-    backend = Backend.open(new RealDisk(), file, UNSYNCED);
+    backend = Backend.open(Disks.ofThisMachine(), file, UNSYNCED);
   }
 
   private void commit() throws IOException {
@@ -170,7 +170,8 @@ class BackendTest {
 
   @Test
   void anOpenFileIsLocked() {
-    assertThatThrownBy(() -> Backend.open(new RealDisk(), file, UNSYNCED)).isInstanceOf(FileLockedException.class);
+    assertThatThrownBy(() -> Backend.open(Disks.ofThisMachine(), file, UNSYNCED))
+        .isInstanceOf(FileLockedException.class);
   }
 
   @Test
@@ -223,7 +224,7 @@ class BackendTest {
       assertThat(snapshot.consistentIndex()).isEqualTo(7);
       write(snapshot, copy);
     }
-    try (Bolt bolt = Bolt.open(new RealDisk(), copy, BoltOptions.reading());
+    try (Bolt bolt = Bolt.open(Disks.ofThisMachine(), copy, BoltOptions.reading());
         ReadTx tx = bolt.beginRead()) {
       Bucket keys = tx.bucket(utf8("key").array());
       assertThat(keys).isNotNull();

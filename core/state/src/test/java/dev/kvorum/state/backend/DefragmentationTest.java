@@ -8,8 +8,8 @@ import dev.kvorum.bolt.Cursor;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.InvariantViolation;
-import dev.kvorum.env.RealDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -35,7 +35,7 @@ class DefragmentationTest {
 
   /// A real disk that can refuse to rename.
   private static final class FailingDisk implements Disk {
-    private final RealDisk real = new RealDisk();
+    private final Disk real = Disks.ofThisMachine();
     private boolean failsRename;
 
     @Override

@@ -10,7 +10,7 @@ import dev.kvorum.bolt.Cursor;
 import dev.kvorum.bolt.WriteTx;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.state.backend.BucketName;
 import dev.kvorum.state.backend.MetaKey;
 import dev.kvorum.state.backend.RevisionKey;
@@ -149,7 +149,7 @@ class CompactionTest {
     rig.put("a", "1");
     rig.commit();
     rig.close();
-    try (Bolt bolt = Bolt.open(new RealDisk(), directory.resolve("db"), StoreRig.UNSYNCED);
+    try (Bolt bolt = Bolt.open(Disks.ofThisMachine(), directory.resolve("db"), StoreRig.UNSYNCED);
         WriteTx tx = bolt.beginWrite()) {
       tx.bucket(Bytes.utf8("key").array()).put(RevisionKey.encode(1_000_002, 0), new byte[0]);
       tx.commit();
@@ -170,7 +170,7 @@ class CompactionTest {
     rig.put("a", "1");
     rig.commit();
     rig.close();
-    try (Bolt bolt = Bolt.open(new RealDisk(), directory.resolve("db"), StoreRig.UNSYNCED);
+    try (Bolt bolt = Bolt.open(Disks.ofThisMachine(), directory.resolve("db"), StoreRig.UNSYNCED);
         WriteTx tx = bolt.beginWrite()) {
       tx.bucket(Bytes.utf8("key").array()).put(Bytes.utf8("not a revision...").array(), new byte[0]);
       tx.commit();
@@ -181,7 +181,7 @@ class CompactionTest {
   @Test
   void aRecordThatDoesNotParseIsCorruption() throws IOException {
     rig.close();
-    try (Bolt bolt = Bolt.open(new RealDisk(), directory.resolve("db"), StoreRig.UNSYNCED);
+    try (Bolt bolt = Bolt.open(Disks.ofThisMachine(), directory.resolve("db"), StoreRig.UNSYNCED);
         WriteTx tx = bolt.beginWrite()) {
       tx.bucket(Bytes.utf8("key").array()).put(RevisionKey.encode(2, 0), new byte[] {0x0a, 0x7f});
       tx.commit();

@@ -12,8 +12,8 @@ import dev.kvorum.bolt.Bolt;
 import dev.kvorum.bolt.Bucket;
 import dev.kvorum.bolt.WriteTx;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.RealDisk;
-import dev.kvorum.env.sim.SimDisk;
+import dev.kvorum.env.Disks;
+import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.RevisionKey;
 import dev.kvorum.testing.SeededTest;
@@ -41,7 +41,7 @@ class IndexFileTest {
   }
 
   private IndexFile file() {
-    return new IndexFile(new RealDisk(), directory.resolve("key-index"));
+    return new IndexFile(Disks.ofThisMachine(), directory.resolve("key-index"));
   }
 
   @SeededTest
@@ -224,7 +224,7 @@ class IndexFileTest {
   }
 
   private void replaceRecord(long main, byte @Nullable [] record) throws IOException {
-    try (Bolt bolt = Bolt.open(new RealDisk(), db(), StoreRig.UNSYNCED);
+    try (Bolt bolt = Bolt.open(Disks.ofThisMachine(), db(), StoreRig.UNSYNCED);
         WriteTx tx = bolt.beginWrite()) {
       Bucket keys = requireNonNull(tx.bucket(Bytes.utf8("key").array()));
       if (record == null) {
@@ -324,7 +324,7 @@ class IndexFileTest {
   private IndexOrigin open(IndexFile file) throws IOException {
     NotedLeases scannedLeases = new NotedLeases();
     NotedLeases loadedLeases = new NotedLeases();
-    try (Backend backend = Backend.open(new RealDisk(), db(), StoreRig.UNSYNCED);
+    try (Backend backend = Backend.open(Disks.ofThisMachine(), db(), StoreRig.UNSYNCED);
         KvStore scanned = KvStore.open(backend, scannedLeases, 1, nobody -> {});
         KvStore loaded = KvStore.open(backend, loadedLeases, 1, nobody -> {}, file)) {
       loaded.checkInvariants();

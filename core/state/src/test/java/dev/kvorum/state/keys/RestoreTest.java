@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.kvorum.bolt.Dividers;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.ThreadLoops;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.RevisionKey;
@@ -42,7 +42,7 @@ class RestoreTest {
       rig.finishCompactions();
       written = described(rig.store);
     }
-    try (Backend backend = Backend.open(new RealDisk(), file, StoreRig.UNSYNCED)) {
+    try (Backend backend = Backend.open(Disks.ofThisMachine(), file, StoreRig.UNSYNCED)) {
       assertThat(Dividers.of(backend.read().keys(), 8)).hasSize(7);
       Restore.Result alone = Restore.from(backend, new NotedLeases(), nobody -> {}, null);
       Restore.Result together = Restore.from(backend, new NotedLeases(), new ThreadLoops(4).workers(), null);
@@ -62,7 +62,7 @@ class RestoreTest {
     try (StoreRig rig = new StoreRig(file)) {
       write(rig);
     }
-    try (Backend backend = Backend.open(new RealDisk(), file, StoreRig.UNSYNCED)) {
+    try (Backend backend = Backend.open(Disks.ofThisMachine(), file, StoreRig.UNSYNCED)) {
       RevisionRun first = new RevisionRun(backend, LeaseBinding.NONE, new byte[0], RevisionKey.encode(100, 0), false);
       RevisionRun second =
           new RevisionRun(backend, LeaseBinding.NONE, RevisionKey.encode(100, 0), RevisionKey.encode(200, 0), false);

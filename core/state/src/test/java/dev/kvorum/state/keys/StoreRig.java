@@ -2,7 +2,7 @@ package dev.kvorum.state.keys;
 
 import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.state.StateOptions;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BackendCommit;
@@ -36,7 +36,7 @@ final class StoreRig implements AutoCloseable {
     this.file = file;
     this.leases = leases;
     this.changesHeldMax = changesHeldMax;
-    this.backend = Backend.open(new RealDisk(), file, UNSYNCED);
+    this.backend = Backend.open(Disks.ofThisMachine(), file, UNSYNCED);
     this.store = KvStore.open(backend, leases, changesHeldMax, nobody -> {});
   }
 
@@ -125,7 +125,7 @@ final class StoreRig implements AutoCloseable {
   /// about to be used again.
   void crashAndReopen() throws IOException {
     close();
-    backend = Backend.open(new RealDisk(), file, UNSYNCED);
+    backend = Backend.open(Disks.ofThisMachine(), file, UNSYNCED);
     store = KvStore.open(backend, leases, changesHeldMax, nobody -> {});
   }
 

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.kvorum.env.Disk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.Failpoints;
-import dev.kvorum.env.RealDisk;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.node.InMemoryNode;
@@ -42,7 +42,7 @@ class NetworkMemberTest {
   }
 
   private NetworkMember start(ServerConfig config) throws IOException {
-    return start(config, new RealDisk());
+    return start(config, Disks.ofThisMachine());
   }
 
   private NetworkMember start(ServerConfig config, Disk disk) throws IOException {

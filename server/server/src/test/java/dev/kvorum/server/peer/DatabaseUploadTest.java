@@ -3,7 +3,7 @@ package dev.kvorum.server.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.metrics.EtcdMetrics;
@@ -52,7 +52,7 @@ class DatabaseUploadTest {
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
     member = new StubMember(SELF, directory);
-    state = StateMachine.open(new RealDisk(), directory.resolve("db"), StateOptions.defaults());
+    state = StateMachine.open(Disks.ofThisMachine(), directory.resolve("db"), StateOptions.defaults());
     other = new TestPort(loops);
     long never = TimeUnit.HOURS.toNanos(1);
     links =

@@ -3,7 +3,7 @@ package dev.kvorum.server.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.metrics.EtcdMetrics;
@@ -321,7 +321,8 @@ class HttpLinksTest {
           }
         });
     meet(other.url().text());
-    try (StateMachine state = StateMachine.open(new RealDisk(), directory.resolve("db"), StateOptions.defaults())) {
+    try (StateMachine state =
+        StateMachine.open(Disks.ofThisMachine(), directory.resolve("db"), StateOptions.defaults())) {
       for (int i = 1; i <= 16; i++) { // more than sockets hold
         Request put = Request.Put.of(Bytes.utf8("k" + i), Bytes.wrap(new byte[1 << 20]));
         state.applier().apply(i, 1, RequestHeader.of(i), put);

@@ -1,6 +1,6 @@
 package dev.kvorum.server.peer;
 
-import dev.kvorum.env.RealDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerService;
@@ -33,7 +33,7 @@ final class StubMember implements PeerService {
 
   StubMember(long id, Path directory) {
     this.id = id;
-    this.snapshots = new SnapStore(new RealDisk(), directory);
+    this.snapshots = new SnapStore(Disks.ofThisMachine(), directory);
   }
 
   @Override

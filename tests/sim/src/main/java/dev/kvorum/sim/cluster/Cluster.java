@@ -1,7 +1,6 @@
 package dev.kvorum.sim.cluster;
 
 import dev.kvorum.env.Invariant;
-import dev.kvorum.env.sim.Survival;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.peer.RemoteCluster;
 import dev.kvorum.sim.Finding;
@@ -13,6 +12,7 @@ import dev.kvorum.sim.net.SimNetwork;
 import dev.kvorum.sim.world.Scheduler;
 import dev.kvorum.sim.world.SimClock;
 import dev.kvorum.sim.world.SimHost;
+import dev.kvorum.simdisk.Survival;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package dev.kvorum.sim.cluster;
 
-import dev.kvorum.env.sim.SimDisk;
-import dev.kvorum.env.sim.Survival;
 import dev.kvorum.sim.world.Scheduler;
 import dev.kvorum.sim.world.SimHost;
+import dev.kvorum.simdisk.SimDisk;
+import dev.kvorum.simdisk.Survival;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.kvorum.sim.cluster;
 
 import dev.kvorum.bolt.BoltOptions;
-import dev.kvorum.env.sim.SimDisk;
+import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.StateOptions;
 import java.io.IOException;

@@ -1,7 +1,5 @@
 package dev.kvorum.sim.cluster;
 
-import dev.kvorum.env.sim.SimDisk;
-import dev.kvorum.env.sim.Survival;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.bootstrap.Origin;
 import dev.kvorum.member.call.MemoryBudget;
@@ -19,6 +17,8 @@ import dev.kvorum.sim.world.LatentDisk;
 import dev.kvorum.sim.world.Scheduler;
 import dev.kvorum.sim.world.SimClock;
 import dev.kvorum.sim.world.SimHost;
+import dev.kvorum.simdisk.SimDisk;
+import dev.kvorum.simdisk.Survival;
 import dev.kvorum.state.ApplyOutcome;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MembershipView;
@@ -418,7 +418,7 @@ public final class Node {
 
   /// The disk is well again, once the process that saw it fail is gone.
   void repairDisk() {
-    disk.faults(dev.kvorum.env.sim.Faults.NONE);
+    disk.faults(dev.kvorum.simdisk.Faults.NONE);
     disk.capacityBytes(Long.MAX_VALUE);
     if (host != null) {
       host.kill("its disk is looked after");

@@ -1,11 +1,11 @@
 package dev.kvorum.sim.cluster;
 
-import dev.kvorum.env.sim.Fault;
-import dev.kvorum.env.sim.OperationKind;
-import dev.kvorum.env.sim.Survival;
 import dev.kvorum.sim.net.Weather;
 import dev.kvorum.sim.world.Scheduler;
 import dev.kvorum.sim.world.SimHost;
+import dev.kvorum.simdisk.Fault;
+import dev.kvorum.simdisk.OperationKind;
+import dev.kvorum.simdisk.Survival;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -456,10 +456,10 @@ public final class Trouble {
     scheduler.trace().event(scheduler.now(), node.name(), "has a bad disk", how, kind.ordinal());
     switch (how) {
       case 0 -> node.disk().capacityBytes(node.disk().usedBytes() + random.nextInt(1 << 20));
-      case 1 -> node.disk().faults(dev.kvorum.env.sim.Faults.all(kind, Fault.IO_ERROR));
+      case 1 -> node.disk().faults(dev.kvorum.simdisk.Faults.all(kind, Fault.IO_ERROR));
       default -> {
         long at = node.disk().operations() + random.nextInt(200);
-        node.disk().faults(dev.kvorum.env.sim.Faults.at(at, random.nextBoolean() ? Fault.IO_ERROR : Fault.NO_SPACE));
+        node.disk().faults(dev.kvorum.simdisk.Faults.at(at, random.nextBoolean() ? Fault.IO_ERROR : Fault.NO_SPACE));
       }
     }
     scheduler.after(100_000_000L << random.nextInt(7), () -> repair(node));

@@ -1,11 +1,11 @@
 package dev.kvorum.sim.part;
 
-import dev.kvorum.env.sim.Fault;
-import dev.kvorum.env.sim.Faults;
-import dev.kvorum.env.sim.SimDisk;
-import dev.kvorum.env.sim.Survival;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.world.Trace;
+import dev.kvorum.simdisk.Fault;
+import dev.kvorum.simdisk.Faults;
+import dev.kvorum.simdisk.SimDisk;
+import dev.kvorum.simdisk.Survival;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;

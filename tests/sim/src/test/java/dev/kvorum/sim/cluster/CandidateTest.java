@@ -2,10 +2,10 @@ package dev.kvorum.sim.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.env.sim.Survival;
 import dev.kvorum.raft.Message;
 import dev.kvorum.sim.world.Scheduler;
 import dev.kvorum.sim.world.Trace;
+import dev.kvorum.simdisk.Survival;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,9 +3,9 @@ package dev.kvorum.sim.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.sim.Survival;
 import dev.kvorum.sim.client.KvClient;
 import dev.kvorum.sim.model.Answer;
+import dev.kvorum.simdisk.Survival;
 import dev.kvorum.state.request.Request;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;

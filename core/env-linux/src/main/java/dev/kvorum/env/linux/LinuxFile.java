@@ -1,0 +1,151 @@
+package dev.kvorum.env.linux;
+
+import dev.kvorum.env.DiskFile;
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+
+/// Reads and writes by [FileChannel]; locks and maps by a descriptor of its own, opened when first needed.
+final class LinuxFile implements DiskFile {
+  private static final int NO_DESCRIPTOR = -1;
+  private static final int ZEROS_BYTES = 1 << 20;
+  private static final long BACKGROUND_CLOSE_BYTES_MIN = 64 << 20;
+
+  private final Path path;
+  private final FileChannel channel;
+  private final boolean writable;
+  private int descriptor = NO_DESCRIPTOR;
+  private volatile boolean closesInBackground;
+
+  LinuxFile(Path path, FileChannel channel, boolean writable) {
+    this.path = path;
+    this.channel = channel;
+    this.writable = writable;
+  }
+
+  @Override
+  public Path path() {
+    return path;
+  }
+
+  @Override
+  public int read(ByteBuffer dst, long position) throws IOException {
+    return channel.read(dst, position);
+  }
+
+  @Override
+  public void write(ByteBuffer src, long position) throws IOException {
+    while (src.hasRemaining()) {
+      position += channel.write(src, position);
+    }
+  }
+
+  @Override
+  public long size() throws IOException {
+    return channel.size();
+  }
+
+  @Override
+  public long writtenSize() throws IOException {
+    return Posix.endOfData(descriptor()).orElse(size());
+  }
+
+  @Override
+  public void resize(long size) throws IOException {
+    long old = channel.size();
+    if (size < old) {
+      channel.truncate(size);
+    } else if (size > old) {
+      channel.write(ByteBuffer.wrap(new byte[1]), size - 1);
+    }
+  }
+
+  @Override
+  public void allocate(long size) throws IOException {
+    if (Posix.allocate(descriptor(), size, path)) {
+      return;
+    }
+    ByteBuffer zeros = ByteBuffer.allocate(ZEROS_BYTES);
+    for (long at = channel.size(); at < size; ) {
+      zeros.clear().limit((int) Math.min(ZEROS_BYTES, size - at));
+      at += channel.write(zeros, at);
+    }
+  }
+
+  @Override
+  public void sync() throws IOException {
+    channel.force(false);
+  }
+
+  @Override
+  public Mapping map(long length) throws IOException {
+    Arena scope = Arena.ofShared();
+    return new NativeMapping(Posix.map(descriptor(), length, path, scope), () -> unmap(scope));
+  }
+
+  private void unmap(Arena scope) {
+    if (closesInBackground) {
+      closeInBackground(scope::close);
+    } else {
+      scope.close();
+    }
+  }
+
+  @Override
+  public void markDeleted() {
+    try {
+      closesInBackground = channel.size() >= BACKGROUND_CLOSE_BYTES_MIN;
+    } catch (IOException e) {
+      closesInBackground = false;
+    }
+  }
+
+  @Override
+  public boolean tryFlock(boolean exclusive) throws IOException {
+    return Posix.tryFlock(descriptor(), exclusive, path);
+  }
+
+  @Override
+  public boolean tryRecordLock() throws IOException {
+    return Posix.tryRecordLock(descriptor(), path);
+  }
+
+  private int descriptor() throws IOException {
+    if (descriptor == NO_DESCRIPTOR) {
+      descriptor = Posix.open(path, writable);
+    }
+    return descriptor;
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (closesInBackground) {
+      closeInBackground(this::closeNow);
+    } else {
+      closeNow();
+    }
+  }
+
+  private synchronized void closeNow() throws IOException {
+    if (descriptor != NO_DESCRIPTOR) {
+      Posix.close(descriptor);
+      descriptor = NO_DESCRIPTOR;
+    }
+    channel.close();
+  }
+
+  private static void closeInBackground(Closeable deleted) {
+    Runnable close =
+        () -> {
+          try {
+            deleted.close();
+          } catch (IOException e) {
+            // The file is deleted, so no data depends on the close.
+          }
+        };
+    Thread.ofPlatform().name("close-deleted-file").daemon().start(close);
+  }
+}

@@ -1,0 +1,40 @@
+package dev.kvorum.env.linux;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.env.Disk;
+import dev.kvorum.env.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DeletedFileTest {
+  @TempDir Path directory;
+
+  /// The lock shows when the descriptor and the mapping are both gone. A second name keeps the file within reach.
+  @Test
+  void aLargeDeletedFileStaysReadableUntilItsMappingIsClosedAndIsThenReleased() throws IOException {
+    Disk disk = new LinuxDisk();
+    DiskFile file = disk.open(directory.resolve("db"), Disk.OpenMode.CREATE);
+    file.write(ByteBuffer.wrap(new byte[] {7}), 100 << 20);
+    assertThat(file.tryFlock(true)).isTrue();
+    DiskFile.Mapping mapping = file.map(file.size());
+    Path link = Files.createLink(directory.resolve("link"), file.path());
+    disk.delete(file.path());
+    file.markDeleted();
+    file.close();
+    assertThat(mapping.getByte(100 << 20)).isEqualTo((byte) 7);
+    mapping.close();
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+    try (DiskFile again = disk.open(link, Disk.OpenMode.WRITE)) {
+      while (!again.tryFlock(true)) {
+        assertThat(deadline - System.nanoTime()).as("time left for the close").isPositive();
+        Thread.yield();
+      }
+    }
+  }
+}

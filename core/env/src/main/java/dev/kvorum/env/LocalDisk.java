@@ -1,0 +1,152 @@
+package dev.kvorum.env;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// The machine's file system: the operations on names, which [PortableDisk] and the Linux disk have in common.
+public abstract class LocalDisk implements Disk {
+  protected static final FileAttribute<Set<PosixFilePermission>> FILE_MODE =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+  private static final FileAttribute<Set<PosixFilePermission>> DIRECTORY_MODE =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+
+  protected static Set<StandardOpenOption> options(OpenMode mode) {
+    EnumSet<StandardOpenOption> options = EnumSet.of(StandardOpenOption.READ);
+    if (mode != OpenMode.READ) {
+      options.add(StandardOpenOption.WRITE);
+    }
+    if (mode == OpenMode.CREATE) {
+      options.add(StandardOpenOption.CREATE);
+    } else if (mode == OpenMode.CREATE_NEW) {
+      options.add(StandardOpenOption.CREATE_NEW);
+    }
+    return options;
+  }
+
+  /// A stand-in for `file` if a [PortableDisk] of this JVM has it open for writing, and otherwise null. The caller must
+  /// not open such a file: see [WriterMark].
+  protected static @Nullable DiskFile standInIfMarked(Path file) throws IOException {
+    return WriterMark.isSet(file) ? new InaccessibleFile(file) : null;
+  }
+
+  /// Called for each directory that [#createDirectories] has created.
+  protected void created(Path directory) throws IOException {}
+
+  @Override
+  public boolean exists(Path path) {
+    return Files.exists(path);
+  }
+
+  @Override
+  public boolean isDirectory(Path path) {
+    return Files.isDirectory(path);
+  }
+
+  /// From the inode number and the inode's change time, which no program can set.
+  @Override
+  public long changeStamp(Path file) throws IOException {
+    long inode = (Long) Files.getAttribute(file, "unix:ino");
+    FileTime changed = (FileTime) Files.getAttribute(file, "unix:ctime");
+    return changed.to(TimeUnit.NANOSECONDS) ^ Long.reverse(inode);
+  }
+
+  @Override
+  public long freeBytes(Path directory) {
+    return directory.toFile().getUsableSpace();
+  }
+
+  @Override
+  public List<String> list(Path directory) throws IOException {
+    List<String> names = new ArrayList<>();
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+      for (Path entry : entries) {
+        names.add(entry.getFileName().toString());
+      }
+    }
+    names.sort(Comparator.naturalOrder());
+    return names;
+  }
+
+  @Override
+  public void createDirectories(Path directory) throws IOException {
+    if (isDirectory(directory)) {
+      return;
+    }
+    Path parent = directory.toAbsolutePath().getParent();
+    if (parent != null) {
+      createDirectories(parent);
+    }
+    try {
+      Files.createDirectory(directory, DIRECTORY_MODE);
+    } catch (FileAlreadyExistsException e) {
+      if (isDirectory(directory)) {
+        return;
+      }
+      throw new FileSystemException(e.getFile(), null, "not a directory");
+    }
+    created(directory);
+  }
+
+  @Override
+  public void copyMode(Path from, Path to) throws IOException {
+    Files.setPosixFilePermissions(to, Files.getPosixFilePermissions(from));
+  }
+
+  @Override
+  public void rename(Path from, Path to) throws IOException {
+    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  @Override
+  public boolean delete(Path path) throws IOException {
+    return Files.deleteIfExists(path);
+  }
+
+  @Override
+  public void deleteTree(Path path) throws IOException {
+    try {
+      Files.walkFileTree(
+          path,
+          new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+              Files.delete(file);
+              return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure)
+                throws IOException {
+              if (failure != null) {
+                throw failure;
+              }
+              Files.delete(directory);
+              return FileVisitResult.CONTINUE;
+            }
+          });
+    } catch (NoSuchFileException absent) {
+      // what was to be gone is gone
+    }
+  }
+}
