@@ -2,6 +2,7 @@ package dev.kvorum.env;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -41,6 +42,13 @@ public final class ThreadLoops implements Loops {
   public Loop loop(String name, int inboxMax, Runnable afterBatch, Consumer<Throwable> onFailure) {
     ThreadLoop loop = new ThreadLoop(inboxMax, borrowable, afterBatch, onFailure);
     loop.start(daemon(loop, name));
+    return loop;
+  }
+
+  /// A loop on a thread of the caller's choice, which is never borrowed. See [Loops#loop].
+  public static Loop start(ThreadFactory threads, int inboxMax, Runnable afterBatch, Consumer<Throwable> onFailure) {
+    ThreadLoop loop = new ThreadLoop(inboxMax, false, afterBatch, onFailure);
+    loop.start(threads.newThread(loop));
     return loop;
   }
 

@@ -10,6 +10,7 @@ import dev.kvorum.member.bootstrap.Bootstrap;
 import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Headers;
+import dev.kvorum.member.call.Login;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.cluster.ClusterService;
 import dev.kvorum.member.cluster.DowngradeService;
@@ -27,6 +28,7 @@ import dev.kvorum.state.alarm.AlarmMember;
 import dev.kvorum.state.backend.BackendSize;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.membership.MembershipView;
+import dev.kvorum.state.request.Request;
 import dev.kvorum.state.schema.Version;
 import java.io.IOException;
 import java.util.List;
@@ -284,6 +286,14 @@ public final class Member {
         done.accept("etcdserver: server stopped");
       }
     }
+  }
+
+  /// Replaces the client URLs that the member has published at its start.
+  ///
+  /// @param done runs on some loop, when the change has been applied or has failed
+  public void advertise(List<String> clientUrls, Runnable done) {
+    Request change = new Request.MemberAttributesSet(memberId(), config.name(), clientUrls);
+    replica.proposals.propose(Login.MEMBER, change, outcome -> done.run(), why -> done.run());
   }
 
   /// Starts an election without waiting for the election timeout, unless there is a leader or an election.

@@ -8,6 +8,7 @@ import dev.kvorum.member.host.RaftTap;
 import dev.kvorum.member.host.Surroundings;
 import dev.kvorum.member.host.Witness;
 import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.node.audit.AuditLog;
 import dev.kvorum.node.auth.BcryptPasswords;
 import dev.kvorum.node.auth.TokenOptions;
@@ -38,6 +39,7 @@ public final class Node implements AutoCloseable {
   private static final long STOP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final EtcdMetrics metrics;
+  private final PeerLinks links;
   private final CallTracer tracer;
   private final @Nullable AuditLog audit;
   private final MemberObserver observer;
@@ -51,6 +53,7 @@ public final class Node implements AutoCloseable {
       Member member) {
     World world = environment.world();
     this.metrics = environment.metrics();
+    this.links = environment.links();
     this.tracer = environment.tracer();
     this.audit = audit;
     this.observer = observer;
@@ -151,6 +154,25 @@ public final class Node implements AutoCloseable {
       calls.endStreams();
       transferLeadership();
       end(member, tracer, audit);
+    }
+  }
+
+  /// Like [#close], for a caller that has transferred leadership itself, or stops the whole cluster.
+  public synchronized void closeWithoutTransfer() {
+    if (!closed) {
+      closed = true;
+      calls.endStreams();
+      end(member, tracer, audit);
+    }
+  }
+
+  /// Ends only the links, the tracer and the audit log, so that the data directory stays as a crash leaves it. The
+  /// caller ends the loops and closes the files.
+  public synchronized void abandon() {
+    if (!closed) {
+      closed = true;
+      links.stop();
+      end(null, tracer, audit);
     }
   }
 

@@ -191,6 +191,9 @@ public final class LogLoop {
             throw new DiskFailure("record a snapshot in the log", e);
           }
           startIndex = snapshot.index();
+          if (purge.config().log().purgeAtSnapshot()) {
+            onWorker(() -> purge.run(snapshot.index()));
+          }
           done.run();
         });
   }

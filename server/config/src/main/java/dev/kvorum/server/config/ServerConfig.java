@@ -38,6 +38,13 @@ public record ServerConfig(
     long warmUpNanos,
     List<String> pendingFlags) {
 
+  public ServerConfig withListeners(Listeners changed) {
+    return new ServerConfig(
+        name, dataDir, walDir, walDirGiven, changed, bootstrap, raft, backend, limits, compaction, security, auth,
+        logging, audit, monitoring, tracing, checks, discovery, gates, maxLearners, unsafeNoSync, warmUpNanos,
+        pendingFlags);
+  }
+
   /// Sockets: where we listen, and what we tell others.
   ///
   /// @param clientHttp when not empty, HTTP is served only there and gRPC only on `client`

@@ -1,0 +1,35 @@
+package dev.kvorum.embed.settings;
+
+import dev.kvorum.node.NodeSettings;
+import dev.kvorum.server.MemberSettings;
+import dev.kvorum.server.config.ServerConfig;
+import dev.kvorum.wal.WalOptions;
+import java.io.IOException;
+
+/// How one embedded member is started.
+///
+/// @param config has only the listeners that the application has asked for
+/// @param budgetBytes see [dev.kvorum.member.call.MemoryBudget]
+/// @param hasRemotePeers whether the other members are reached through sockets
+public record MemberPlan(ServerConfig config, long budgetBytes, boolean inMemory, boolean hasRemotePeers) {
+  /// Old segments leave the heap in small steps.
+  private static final WalOptions WAL_IN_MEMORY = new WalOptions(1 << 20, 64 << 10, false);
+
+  public String name() {
+    return config.name();
+  }
+
+  /// Whether the settings name any address to listen on.
+  public boolean hasListeners() {
+    ServerConfig.Listeners listeners = config.listeners();
+    return hasRemotePeers || !listeners.client().isEmpty() || !listeners.metrics().isEmpty();
+  }
+
+  public NodeSettings nodeSettings() throws IOException {
+    NodeSettings settings = MemberSettings.ofNode(config).withoutLockWait();
+    return inMemory
+        ? settings.withMember(
+            settings.member().withLog(log -> log.withWal(WAL_IN_MEMORY).withFilesMax(1, 1).withPurgeAtSnapshot(true)))
+        : settings;
+  }
+}

@@ -1,0 +1,11 @@
+<configuration>
+  <!-- members that are stopped and started have much to warn of -->
+  <appender name="stdout" class="ch.qos.logback.core.ConsoleAppender">
+    <encoder>
+      <pattern>%d{HH:mm:ss.SSS} %-5level %logger{0} %msg %kvp%n</pattern>
+    </encoder>
+  </appender>
+  <root level="ERROR">
+    <appender-ref ref="stdout"/>
+  </root>
+</configuration>
