@@ -21,6 +21,7 @@ import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.http.CleanPaths;
 import dev.kvorum.server.http.HttpDeadlines;
 import dev.kvorum.server.http.HttpFront;
+import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.peer.Dialling;
 import dev.kvorum.server.peer.HttpLinks;
 import dev.kvorum.server.peer.LinkSettings;
@@ -183,7 +184,10 @@ public final class EtcdServer {
             metrics);
     PeerPort port = new PeerPort(links.handler());
     servePeers(config, listeners, tls, port, environment.budget());
-    CallTracer tracer = config.tracing().enabled() ? Tracing.start(config.tracing()) : CallTracer.NONE;
+    CallTracer tracer =
+        config.tracing().enabled()
+            ? Tracing.start(config.tracing(), EventLoops.blockingThreads(environment.connections().next(), "tracing"))
+            : CallTracer.NONE;
     NodeEnvironment around =
         new NodeEnvironment(world, environment.budget(), environment.hashing(), metrics, links, tracer, onHalt::halted);
     Node node = Node.start(settings, around, firstStart.apply(dialling));

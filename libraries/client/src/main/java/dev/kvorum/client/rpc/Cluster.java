@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -40,6 +41,7 @@ public final class Cluster implements Calls {
   private final ClusterSettings settings;
   /// Null unless the client connects [#onDemand].
   private final @Nullable Duration connectTimeout;
+  private final @Nullable ThreadFactory threads;
   private final ScheduledThreadPoolExecutor timer;
   private final CallbackPool callbacks;
   private final CallbackPool urgentCallbacks;
@@ -61,7 +63,7 @@ public final class Cluster implements Calls {
   ///
   /// @throws IllegalArgumentException when there are no endpoints
   public Cluster(ClusterSettings settings) {
-    this(settings, null);
+    this(settings, null, null);
   }
 
   /// A client of one server, for a caller that has its own rules for retries. The client connects only when a call
@@ -70,15 +72,21 @@ public final class Cluster implements Calls {
   /// @param connectTimeout for the TCP connection
   /// @throws IllegalArgumentException unless there is exactly one endpoint
   public static Cluster onDemand(ClusterSettings settings, Duration connectTimeout) {
+    return onDemand(settings, connectTimeout, null);
+  }
+
+  /// @param threads makes all threads of the client; null for daemon threads
+  public static Cluster onDemand(ClusterSettings settings, Duration connectTimeout, @Nullable ThreadFactory threads) {
     if (settings.endpoints().size() != 1) {
       throw new IllegalArgumentException("not one endpoint: " + settings.endpoints());
     }
-    return new Cluster(settings, connectTimeout);
+    return new Cluster(settings, connectTimeout, threads);
   }
 
-  private Cluster(ClusterSettings settings, @Nullable Duration connectTimeout) {
+  private Cluster(ClusterSettings settings, @Nullable Duration connectTimeout, @Nullable ThreadFactory threads) {
     this.settings = settings;
     this.connectTimeout = connectTimeout;
+    this.threads = threads;
     this.timer = new ScheduledThreadPoolExecutor(1, task -> thread("timer", task));
     timer.setRemoveOnCancelPolicy(true);
     this.callbacks = new CallbackPool(task -> thread("callbacks", task), CALLBACK_WORKERS_MAX, timer);
@@ -367,8 +375,11 @@ public final class Cluster implements Calls {
     (isUrgent ? urgentCallbacks : callbacks).execute(task);
   }
 
-  /// A daemon thread. It inherits neither the priority nor the thread-local values of an application's thread.
+  /// By default a daemon thread, which inherits neither the priority nor the thread-local values of its creator.
   Thread thread(String does, Runnable task) {
+    if (threads != null) {
+      return threads.newThread(task);
+    }
     Thread thread = new Thread(null, task, "kvorum " + does, 0, false);
     thread.setDaemon(true);
     thread.setPriority(Thread.NORM_PRIORITY);

@@ -83,7 +83,7 @@ final class Application {
     assertThat(Thread.getAllStackTraces().keySet())
         .filteredOn(thread -> !threadsBefore.contains(thread))
         .extracting(Thread::getName)
-        .noneMatch(name -> name.matches("globalEventExecutor.*|lookup.*|handshakes.*|debug-page|Batch.*"));
+        .noneMatch(name -> name.matches("globalEventExecutor.*|lookup.*|handshakes.*|debug-page|dial-.*"));
     assertThat(networkDescriptors()).isSubsetOf(descriptors);
     assertThat(Map.copyOf(System.getProperties())).isEqualTo(properties);
     assertThat(Security.getProviders()).isEqualTo(providers);

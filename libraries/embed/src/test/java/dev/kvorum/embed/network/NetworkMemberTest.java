@@ -2,6 +2,7 @@ package dev.kvorum.embed.network;
 
 import static dev.kvorum.embed.network.Application.config;
 import static dev.kvorum.embed.network.Application.http;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -20,6 +21,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -96,6 +98,34 @@ class NetworkMemberTest {
       port.serve(member.node(), application.loops.workers());
       assertThat(http(port.url(), "/v3/kv/put", PUT)).startsWith("HTTP/1.1 200");
     }
+  }
+
+  @Test
+  void aMemberFindsItsClusterByDiscovery() throws Exception {
+    try (NetworkMember service = start(config(directory.resolve("service")))) {
+      URI url = serve(service);
+      String key = Base64.getEncoder().encodeToString("/_etcd/registry/token/_config/size".getBytes(UTF_8));
+      http(url, "/v3/kv/put", "{\"key\":\"" + key + "\",\"value\":\"MQ==\"}");
+      ServerConfig config = config(directory.resolve("m"), "--discovery-token=token", "--discovery-endpoints=" + url);
+      try (NetworkMember member = start(config)) {
+        assertThat(http(serve(member), "/v3/kv/put", PUT)).startsWith("HTTP/1.1 200");
+      }
+    }
+    assertThat(application.threadKinds()).contains("discovery");
+  }
+
+  @Test
+  void aSilentCollectorOfTracesDoesNotKeepAThread() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      ServerConfig config =
+          config(
+              directory, "--enable-distributed-tracing", "--distributed-tracing-sampling-rate=1000000",
+              "--distributed-tracing-address=127.0.0.1:" + silent.getLocalPort());
+      try (NetworkMember member = start(config)) {
+        assertThat(http(serve(member), "/v3/kv/put", PUT)).startsWith("HTTP/1.1 200");
+      }
+    }
+    assertThat(application.threadKinds()).contains("tracing");
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.ValueException;
 import dev.kvorum.server.config.founding.FoundingRules;
 import dev.kvorum.server.config.founding.UrlComparison;
+import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.peer.Dialling;
 import dev.kvorum.server.peer.PeerClient;
 import dev.kvorum.state.membership.ClusterMember;
@@ -20,6 +21,7 @@ import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -89,7 +91,8 @@ public final class ClusterEntry implements FirstStart {
   /// Waits until all founders have met.
   private Map<String, List<GoUrl>> discovered(Origin.Founder self, Map<String, List<GoUrl>> known) throws IOException {
     LOG.info("Bootstrapping cluster using v3 discovery.");
-    try (DiscoveryService service = new DiscoveryService(config.discovery())) {
+    ThreadFactory threads = EventLoops.blockingThreads(loop, "discovery");
+    try (DiscoveryService service = new DiscoveryService(config.discovery(), threads)) {
       Map<String, List<GoUrl>> cluster =
           ClusterText.parse(service.join(MemberIds.toHex(self.memberId()), ClusterText.of(known)));
       FoundingRules.requireEachUrlOnce("discovery cluster", cluster);

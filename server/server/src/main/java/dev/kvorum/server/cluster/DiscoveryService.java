@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,18 +55,18 @@ final class DiscoveryService implements AutoCloseable {
   private int failures;
 
   /// @throws IOException when the files for TLS to it cannot be used, or an endpoint has no port
-  DiscoveryService(Discovery settings) throws IOException {
+  DiscoveryService(Discovery settings, ThreadFactory threads) throws IOException {
     this.settings = settings;
     String registry = "/_etcd/registry/" + settings.token();
     this.sizeKey = registry + "/_config/size";
     this.membersPrefix = registry + "/members";
     this.clients = new ArrayList<>();
     for (String endpoint : settings.endpoints()) {
-      clients.add(clientOf(endpoint));
+      clients.add(clientOf(endpoint, threads));
     }
   }
 
-  private Cluster clientOf(String endpoint) throws IOException {
+  private Cluster clientOf(String endpoint, ThreadFactory threads) throws IOException {
     Endpoint place = Endpoint.parse(endpoint.replaceFirst("(?i)^https?://([^/]*).*", "$1"));
     Tls tls = DiscoveryTls.isUsed(endpoint, settings) ? DiscoveryTls.forClient(settings) : null;
     ClusterSettings client =
@@ -76,7 +77,7 @@ final class DiscoveryService implements AutoCloseable {
             .withKeepAlive(
                 Duration.ofNanos(Math.max(settings.keepaliveTimeNanos(), 1)),
                 Duration.ofNanos(settings.keepaliveTimeoutNanos()));
-    return Cluster.onDemand(client, Duration.ofNanos(settings.dialTimeoutNanos()));
+    return Cluster.onDemand(client, Duration.ofNanos(settings.dialTimeoutNanos()), threads);
   }
 
   /// Who has come so far.

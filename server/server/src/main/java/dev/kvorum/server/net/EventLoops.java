@@ -65,11 +65,16 @@ public final class EventLoops extends MultiThreadIoEventLoopGroup {
     return loop instanceof Loop ours ? ours.group().allocator : ByteBufAllocator.DEFAULT;
   }
 
-  /// Runs work that would block `loop` on a new thread.
+  /// Makes threads for work that would block `loop`.
   ///
-  /// @param kind the name of the thread
+  /// @param kind the name of the threads
+  public static ThreadFactory blockingThreads(Executor loop, String kind) {
+    return (loop instanceof Loop ours ? ours.group().blocking : DAEMONS).apply(kind);
+  }
+
+  /// Runs `work` on a new one of the [#blockingThreads].
   public static void startBlocking(Executor loop, String kind, Runnable work) {
-    (loop instanceof Loop ours ? ours.group().blocking : DAEMONS).apply(kind).newThread(work).start();
+    blockingThreads(loop, kind).newThread(work).start();
   }
 
   public ByteBufAllocator allocator() {

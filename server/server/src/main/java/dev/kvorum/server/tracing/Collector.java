@@ -6,6 +6,7 @@ import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import java.util.Collection;
 import java.util.Objects;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,9 +26,9 @@ final class Collector implements SpanExporter {
   private final AtomicBoolean takes = new AtomicBoolean(true);
 
   /// @throws IllegalArgumentException when `target` is no `host:port`
-  Collector(String target) {
+  Collector(String target, ThreadFactory threads) {
     this.address = addressOf(target);
-    this.exporter = OtlpGrpcSpanExporter.builder().setComponentLoader(OtlpSender.loader(address)).build();
+    this.exporter = OtlpGrpcSpanExporter.builder().setComponentLoader(OtlpSender.loader(address, threads)).build();
   }
 
   static String addressOf(String target) {

@@ -13,9 +13,8 @@ import io.opentelemetry.context.propagation.TextMapGetter;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.resources.ResourceBuilder;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
-import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,12 +25,11 @@ import org.slf4j.LoggerFactory;
 public final class Tracing implements CallTracer {
   private static final Logger LOG = LoggerFactory.getLogger(Tracing.class);
   private static final double MILLION = 1e6;
-  private static final long END_MILLIS = 300;
 
   private final SdkTracerProvider provider;
   private final Tracer tracer;
 
-  private Tracing(ServerConfig.Tracing config, Collector collector) {
+  private Tracing(ServerConfig.Tracing config, SpanQueue queue) {
     ResourceBuilder service = Resource.builder().put("service.name", config.serviceName());
     if (!config.instanceId().isEmpty()) {
       service.put("service.instance.id", config.instanceId());
@@ -40,15 +38,15 @@ public final class Tracing implements CallTracer {
         SdkTracerProvider.builder()
             .setResource(service.build())
             .setSampler(Sampler.parentBased(Sampler.traceIdRatioBased(config.samplesPerMillion() / MILLION)))
-            .addSpanProcessor(BatchSpanProcessor.builder(collector).build())
+            .addSpanProcessor(queue)
             .build();
     this.tracer = provider.get("go.etcd.io/etcd");
   }
 
   /// An address that is none is told in the log, and nothing is traced: that is no reason not to serve.
-  public static CallTracer start(ServerConfig.Tracing config) {
+  public static CallTracer start(ServerConfig.Tracing config, ThreadFactory threads) {
     try {
-      return new Tracing(config, new Collector(config.address()));
+      return new Tracing(config, new SpanQueue(new Collector(config.address(), threads), threads));
     } catch (IllegalArgumentException e) {
       LOG.atWarn()
           .addKeyValue("address", config.address())
@@ -72,7 +70,7 @@ public final class Tracing implements CallTracer {
 
   @Override
   public void end() {
-    provider.shutdown().join(END_MILLIS, TimeUnit.MILLISECONDS);
+    provider.shutdown();
   }
 
   private enum Headers implements TextMapGetter<Call> {

@@ -66,7 +66,7 @@ class DiscoveryServiceTest {
   }
 
   private static String join(Discovery settings) throws IOException {
-    try (DiscoveryService service = new DiscoveryService(settings)) {
+    try (DiscoveryService service = new DiscoveryService(settings, Thread::new)) {
       return service.join("a1", "a=http://a:2380");
     }
   }
