@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.stream.Stream;
@@ -33,7 +34,7 @@ final class Application {
   final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
   private final Set<Thread> threadsBefore = Thread.getAllStackTraces().keySet();
-  private final Map<Object, Object> properties = Map.copyOf(System.getProperties());
+  private final Map<Object, Object> properties = properties();
   private final Provider[] providers = Security.getProviders();
   private final Set<String> descriptors = networkDescriptors();
 
@@ -85,9 +86,14 @@ final class Application {
         .extracting(Thread::getName)
         .noneMatch(name -> name.matches("globalEventExecutor.*|lookup.*|handshakes.*|debug-page|dial-.*"));
     assertThat(networkDescriptors()).isSubsetOf(descriptors);
-    assertThat(Map.copyOf(System.getProperties())).isEqualTo(properties);
+    assertThat(properties()).isEqualTo(properties);
     assertThat(Security.getProviders()).isEqualTo(providers);
     assertThat(failures).isEmpty();
+  }
+
+  private static Map<Object, Object> properties() {
+    TimeZone.getDefault(); // the JDK sets `user.timezone` at the first call
+    return Map.copyOf(System.getProperties());
   }
 
   /// The selectors and TCP sockets of this process. The JDK keeps one unix socket for itself.

@@ -41,6 +41,10 @@ public final class CallAccount implements MemoryBudget.Account {
 
   /// The next request starts to arrive, so the previous one has been handled.
   public void nextRequest() {
+    refundRequest();
+  }
+
+  private void refundRequest() {
     if (chargedForRequest > 0) {
       refund(chargedForRequest);
       chargedForRequest = 0;
@@ -60,6 +64,7 @@ public final class CallAccount implements MemoryBudget.Account {
       return true;
     }
     exhausted = true;
+    refundRequest(); // the call closes only after this read, and the other calls of the read need the room now
     if (onExhausted != null) {
       onExhausted.run();
     }

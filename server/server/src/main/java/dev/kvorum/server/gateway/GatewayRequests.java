@@ -81,7 +81,9 @@ final class GatewayRequests implements HttpExchange.BodyReader {
     pendingBytes += piece.readableBytes();
     values.add(piece);
     readMore = next;
-    account.requestGrewTo(pendingBytes);
+    if (!account.requestGrewTo(pendingBytes)) {
+      release();
+    }
     deliver();
   }
 

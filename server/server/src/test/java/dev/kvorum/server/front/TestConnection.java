@@ -80,9 +80,21 @@ final class TestConnection implements AutoCloseable {
 
   void frame(int type, int flags, int stream, byte[] payload) {
     if (channel.isOpen()) {
-      ByteBuf frame = Unpooled.buffer().writeMedium(payload.length).writeByte(type).writeByte(flags).writeInt(stream);
-      channel.writeInbound(frame.writeBytes(payload));
+      channel.writeInbound(addFrame(Unpooled.buffer(), type, flags, stream, payload));
     }
+  }
+
+  /// Sends one frame with `payload` on each of `streams`. The server gets no chance to write in between.
+  void dataInOneRead(byte[] payload, int... streams) {
+    ByteBuf frames = Unpooled.buffer();
+    for (int stream : streams) {
+      addFrame(frames, Http2FrameTypes.DATA, 0, stream, payload);
+    }
+    channel.writeInbound(frames);
+  }
+
+  private static ByteBuf addFrame(ByteBuf out, int type, int flags, int stream, byte[] payload) {
+    return out.writeMedium(payload.length).writeByte(type).writeByte(flags).writeInt(stream).writeBytes(payload);
   }
 
   void headers(int stream, boolean end, String... namesAndValues) {
