@@ -2,6 +2,7 @@ package dev.kvorum.bolt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.env.Disk;
 import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.simdisk.Survival;
 import dev.kvorum.testing.SeededTest;
@@ -20,7 +21,7 @@ import java.util.TreeMap;
 /// larger number asks for more crash points than a build has time for.
 class PowerLossTest {
   private static final Path FILE = Path.of("/data/db");
-  private static final int CRASH_POINTS = Tier.count("kvorum.crashPoints", 3_000, 60_000);
+  static final int CRASH_POINTS = Tier.count("kvorum.crashPoints", 3_000, 60_000);
   private static final int RANDOM_SURVIVALS = 6;
 
   private static final BoltOptions PLAIN = BoltOptions.defaults().withInitialMapBytes(0);
@@ -44,18 +45,31 @@ class PowerLossTest {
     }
   }
 
+  /// The disk through which a process uses `disk`.
+  Disk above(SimDisk disk) {
+    return disk;
+  }
+
+  int crashPoints() {
+    return CRASH_POINTS;
+  }
+
+  List<Survival> survivalsOfCompaction() {
+    return List.of(Survival.NOTHING, Survival.NO_DATA, Survival.RANDOM, Survival.RANDOM_TORN);
+  }
+
   @SeededTest
   void nothingAcknowledgedIsLostWhereverThePowerFails(long first) {
     long[] points = new long[1];
     int sequences = 0;
-    for (long seed = first; points[0] < CRASH_POINTS; seed++) {
+    for (long seed = first; points[0] < crashPoints(); seed++) {
       Rounds.runOne(seed, random -> points[0] += crashEverywhere(random));
       sequences++;
     }
     System.out.println("bolt: " + points[0] + " crash points over " + sequences + " sequences of transactions");
   }
 
-  private static long crashEverywhere(SplittableRandom random) throws Exception {
+  private long crashEverywhere(SplittableRandom random) throws Exception {
     int pageSize = 1024 << Math.min(random.nextInt(9), random.nextInt(9)) % 7;
     BoltOptions options = PLAIN.withPageSize(pageSize).withSyncFreelist(random.nextBoolean());
     SimDisk disk = new SimDisk();
@@ -86,12 +100,12 @@ class PowerLossTest {
   }
 
   /// Some commits and rollbacks, with readers held, and the file closed and opened in between.
-  private static void commits(SplittableRandom random, SimDisk disk, BoltOptions options, History history)
+  private void commits(SplittableRandom random, SimDisk disk, BoltOptions options, History history)
       throws Exception {
     Contents state = new Contents();
     RandomChanges changes = new RandomChanges(random, 1 << random.nextInt(4, 10), 1 << random.nextInt(11, 17));
     int operations = 1 << random.nextInt(0, 8);
-    Bolt bolt = Bolt.open(disk, FILE, options);
+    Bolt bolt = Bolt.open(above(disk), FILE, options);
     List<ReadTx> readers = new ArrayList<>();
     int transactions = random.nextInt(4, 16);
     for (int i = 0; i < transactions; i++) {
@@ -114,7 +128,7 @@ class PowerLossTest {
         readers.forEach(ReadTx::close);
         readers.clear();
         bolt.close();
-        bolt = Bolt.open(disk, FILE, options.withSyncFreelist(random.nextBoolean()));
+        bolt = Bolt.open(above(disk), FILE, options.withSyncFreelist(random.nextBoolean()));
       }
     }
     readers.forEach(ReadTx::close);
@@ -134,26 +148,28 @@ class PowerLossTest {
     Contents state = fill(disk, options);
     disk.record();
     long first = disk.operations();
-    try (Bolt source = Bolt.open(disk, FILE, options); Bolt target = Bolt.open(disk, temporary, options)) {
+    Disk files = above(disk);
+    try (Bolt source = Bolt.open(files, FILE, options); Bolt target = Bolt.open(files, temporary, options)) {
       try (ReadTx tx = source.beginRead()) {
         Compaction.copy(tx, target);
       }
     }
-    disk.rename(temporary, FILE);
-    disk.syncDirectory(FILE.getParent());
+    files.rename(temporary, FILE);
+    files.syncDirectory(FILE.getParent());
     for (long op = first; op <= disk.operations(); op++) {
-      for (Survival survival : List.of(Survival.NOTHING, Survival.NO_DATA, Survival.RANDOM, Survival.RANDOM_TORN)) {
+      for (Survival survival : survivalsOfCompaction()) {
         SimDisk after = disk.afterPowerLoss(op, survival, random);
         after.delete(temporary);
         check(after, options, List.of(state), random);
       }
     }
-    System.out.println("bolt: " + (disk.operations() - first + 1) * 4 + " crash points of a compaction");
+    System.out.println("bolt: " + (disk.operations() - first + 1) * survivalsOfCompaction().size()
+        + " crash points of a compaction");
   }
 
   /// More keys than a compaction commits at once.
-  private static Contents fill(SimDisk disk, BoltOptions options) throws Exception {
-    try (Bolt bolt = Bolt.open(disk, FILE, options)) {
+  private Contents fill(SimDisk disk, BoltOptions options) throws Exception {
+    try (Bolt bolt = Bolt.open(above(disk), FILE, options)) {
       for (int i = 0; i < 3; i++) {
         try (WriteTx tx = bolt.beginWrite()) {
           Bucket bucket = tx.createBucketIfAbsent(new byte[] {'b', 0});
@@ -172,10 +188,10 @@ class PowerLossTest {
     }
   }
 
-  private static void check(SimDisk disk, BoltOptions options, List<Contents> possible, SplittableRandom random)
+  private void check(SimDisk disk, BoltOptions options, List<Contents> possible, SplittableRandom random)
       throws Exception {
     Contents found;
-    try (Bolt bolt = Bolt.open(disk, FILE, options)) {
+    try (Bolt bolt = Bolt.open(above(disk), FILE, options)) {
       found = read(bolt);
       assertThat(possible).as("what is found, %s: %s", found, difference(found, possible)).contains(found);
       found = found.copy();

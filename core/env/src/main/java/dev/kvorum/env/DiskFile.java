@@ -57,7 +57,9 @@ public interface DiskFile extends AutoCloseable {
   /// through. Reading past the file's end is an error, as it is with mmap.
   Mapping map(long length) throws IOException;
 
-  /// BSD `flock`, what bbolt uses. @return false when another holder excludes it
+  /// BSD `flock`, what bbolt uses. The record lock of another opening may exclude it, too.
+  ///
+  /// @return false when another holder excludes it
   boolean tryFlock(boolean exclusive) throws IOException;
 
   /// An exclusive open-file-description record lock on the whole file, what etcd's WAL uses; held until close.

@@ -17,18 +17,21 @@ final class KernelLocks {
   /// Whether a process has a `flock` on `file` that excludes the wanted lock. False where there is no list. The list
   /// omits processes of other PID namespaces.
   static boolean isFlocked(Path file, boolean exclusive) {
-    // Unlike a channel, this stream ignores an interrupt.
-    try (FileInputStream list = new FileInputStream(LIST)) {
+    try {
       long device = (Long) Files.getAttribute(file, "unix:dev");
       long major = (device >>> 8 & 0xfff) | (device >>> 32 & 0xfffff000L);
       long minor = (device & 0xff) | (device >>> 12 & 0xffffff00L);
       String id =
           String.format(Locale.ROOT, " %02x:%02x:", major, minor)
               + Long.toUnsignedString((Long) Files.getAttribute(file, "unix:ino")) + " ";
-      // 1: FLOCK  ADVISORY  WRITE 9425 fe:00:9986087 0 EOF
-      return new String(list.readAllBytes(), StandardCharsets.US_ASCII)
-          .lines()
-          .anyMatch(line -> line.contains(": FLOCK ") && line.contains(id) && (exclusive || line.contains(" WRITE ")));
+      // Unlike a channel, this stream ignores an interrupt.
+      try (FileInputStream list = new FileInputStream(LIST)) {
+        // 1: FLOCK  ADVISORY  WRITE 9425 fe:00:9986087 0 EOF
+        return new String(list.readAllBytes(), StandardCharsets.US_ASCII)
+            .lines()
+            .filter(line -> line.contains(": FLOCK ") && line.contains(id))
+            .anyMatch(line -> exclusive || line.contains(" WRITE "));
+      }
     } catch (IOException notLinuxOrRenamed) {
       return false;
     }

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -28,18 +29,32 @@ final class LogLife {
   final LogHistory history;
   final WalOptions options;
   private final RandomGenerator random;
-  private final SnapStore snapStore;
+  final Function<SimDisk, Disk> above;
+
+  /// The disk of the present process, and its snapshot files.
+  private Disk files;
+
+  private SnapStore snapStore;
   private LogHistory.State state;
   private @Nullable Wal wal;
   private long startIndex;
 
   LogLife(SimDisk disk, WalOptions options, RandomGenerator random, LogHistory.State beginning) {
+    this(disk, same -> same, options, random, beginning);
+  }
+
+  /// @param above makes the disk through which a process uses a simulated disk
+  LogLife(
+      SimDisk disk, Function<SimDisk, Disk> above, WalOptions options, RandomGenerator random,
+      LogHistory.State beginning) {
     this.disk = disk;
+    this.above = above;
     this.options = options;
     this.random = random;
     history = new LogHistory(beginning);
     state = beginning.copy();
-    snapStore = new SnapStore(disk, SNAPSHOTS);
+    files = above.apply(disk);
+    snapStore = new SnapStore(files, SNAPSHOTS);
   }
 
   static SimDisk newDisk() throws IOException {
@@ -68,12 +83,12 @@ final class LogLife {
 
   private void begin() throws IOException {
     snapStore.removeTemporaries();
-    if (!Wal.exists(disk, DIRECTORY)) {
-      wal = Wal.create(disk, DIRECTORY, WalTest.METADATA, options);
+    if (!Wal.exists(files, DIRECTORY)) {
+      wal = Wal.create(files, DIRECTORY, WalTest.METADATA, options);
     } else {
-      List<WalSnapshot> marks = Wal.validSnapshots(disk, DIRECTORY);
+      List<WalSnapshot> marks = Wal.validSnapshots(files, DIRECTORY);
       WalSnapshot start = marks.getLast();
-      Wal.Opened opened = Wal.open(disk, DIRECTORY, start, options);
+      Wal.Opened opened = Wal.open(files, DIRECTORY, start, options);
       wal = opened.wal();
       startIndex = start.index();
       LogHistory.Cursor cursor = history.new Cursor();
@@ -109,6 +124,8 @@ final class LogLife {
       }
       case 26 -> {
         disk.kill();
+        files = above.apply(disk);
+        snapStore = new SnapStore(files, SNAPSHOTS);
         begin();
       }
       default -> sync();
@@ -116,7 +133,7 @@ final class LogLife {
   }
 
   /// All marks in the log's files, valid or not.
-  static List<WalSnapshot> recordedMarks(SimDisk disk) throws IOException {
+  static List<WalSnapshot> recordedMarks(Disk disk) throws IOException {
     List<DiskFile> files = new ArrayList<>();
     for (SegmentName name : SegmentName.list(disk, DIRECTORY)) {
       files.add(disk.open(DIRECTORY.resolve(name.file()), Disk.OpenMode.READ));
@@ -289,7 +306,7 @@ final class LogLife {
   }
 
   private void purge() throws IOException {
-    WalReading.purge(disk, DIRECTORY, 1 + random.nextInt(3));
+    WalReading.purge(files, DIRECTORY, 1 + random.nextInt(3));
     snapStore.purge(2 + random.nextInt(2), startIndex);
   }
 

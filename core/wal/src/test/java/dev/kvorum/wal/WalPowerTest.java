@@ -3,6 +3,7 @@ package dev.kvorum.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.CorruptionException;
+import dev.kvorum.env.Disk;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
 import dev.kvorum.raft.Snapshot;
@@ -22,7 +23,7 @@ import java.util.random.RandomGenerator;
 /// `-Dkvorum.points=` asks for more crash points, `-Dkvorum.seed=` for the same ones again. A failure names the seed of
 /// its own log, with which it comes first.
 class WalPowerTest {
-  private static final int POINTS = Tier.count("kvorum.points", 6_000, 60_000);
+  static final int POINTS = Tier.count("kvorum.points", 6_000, 60_000);
   private static final Survival[] UNKIND = {
     Survival.NOTHING, Survival.EVERYTHING, Survival.ONLY_THE_LAST_WRITE, Survival.ALL_BUT_THE_FIRST_WRITE,
     Survival.NO_DATA
@@ -30,11 +31,20 @@ class WalPowerTest {
 
   private long points;
 
+  /// The disk through which a process uses `disk`.
+  Disk above(SimDisk disk) {
+    return disk;
+  }
+
+  int crashPoints() {
+    return POINTS;
+  }
+
   @SeededTest
   void whateverPowerFailureLeavesIsALogWithAllThatWasAcknowledged(long first) throws Exception {
     long begunNanos = cpuNanos();
     int logs = 0;
-    for (long seed = first; points < POINTS; seed++) {
+    for (long seed = first; points < crashPoints(); seed++) {
       try {
         livesOfOneLog(new SplittableRandom(seed));
       } catch (Throwable e) {
@@ -57,7 +67,7 @@ class WalPowerTest {
     LogHistory.State beginning = new LogHistory.State();
     for (int i = 0; i < 3; i++) {
       disk.record();
-      LogLife life = new LogLife(disk, options, random.split(), beginning);
+      LogLife life = new LogLife(disk, this::above, options, random.split(), beginning);
       life.live(10 + random.nextInt(40));
       long continued = random.nextLong(disk.operations() + 1);
       LogHistory.Cursor cursor = life.history.new Cursor();
@@ -91,8 +101,9 @@ class WalPowerTest {
 
   /// The log opens, holds what it must, and goes on. @return what it holds
   static LogHistory.State check(
-      SimDisk disk, LogLife life, LogHistory.Cursor cursor, long operation, RandomGenerator random)
+      SimDisk left, LogLife life, LogHistory.Cursor cursor, long operation, RandomGenerator random)
       throws IOException {
+    Disk disk = life.above.apply(left);
     if (!Wal.exists(disk, LogLife.DIRECTORY)) {
       assertThat(life.history.exists(operation)).as("the log is gone").isFalse();
       Wal.create(disk, LogLife.DIRECTORY, WalTest.METADATA, life.options).close();
@@ -116,7 +127,7 @@ class WalPowerTest {
     return found.opened(start);
   }
 
-  private static void checkSnapshotFile(SimDisk disk, LogLife life, List<WalSnapshot> marks, WalSnapshot start)
+  private static void checkSnapshotFile(Disk disk, LogLife life, List<WalSnapshot> marks, WalSnapshot start)
       throws IOException {
     SnapStore store = new SnapStore(disk, LogLife.SNAPSHOTS);
     Snapshot loaded = store.loadNewest(marks);
@@ -131,7 +142,7 @@ class WalPowerTest {
   }
 
   private static void goOn(
-      SimDisk disk, WalOptions options, WalSnapshot start, Wal.Opened opened, RandomGenerator random)
+      Disk disk, WalOptions options, WalSnapshot start, Wal.Opened opened, RandomGenerator random)
       throws IOException {
     List<Entry> expected = new ArrayList<>(opened.entries());
     HardState state = new HardState(opened.hardState().term() + 1, 7, opened.hardState().commit());
@@ -157,11 +168,11 @@ class WalPowerTest {
   void tornSectorsNeverChangeWhatWasAcknowledged(long first) throws Exception {
     int refused = 0;
     int crashes = 0;
-    for (long seed = first; crashes < POINTS / 10; seed++) {
+    for (long seed = first; crashes < crashPoints() / 10; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       SimDisk disk = LogLife.newDisk();
       disk.record();
-      LogLife life = new LogLife(disk, LogLife.options(random), random.split(), new LogHistory.State());
+      LogLife life = new LogLife(disk, this::above, LogLife.options(random), random.split(), new LogHistory.State());
       life.live(40);
       LogHistory.Cursor cursor = life.history.new Cursor();
       for (long operation = 0; operation <= disk.operations(); operation++) {

@@ -436,7 +436,7 @@ public final class SimDisk implements Disk {
     return file == null || file.toString().isEmpty() ? root : parent(path).live.get(file.toString());
   }
 
-  private FileNode file(Path path) throws IOException {
+  FileNode file(Path path) throws IOException {
     return switch (node(path)) {
       case null -> throw new NoSuchFileException(path.toString());
       case DirectoryNode directory -> throw new FileSystemException(path.toString(), null, "Is a directory");

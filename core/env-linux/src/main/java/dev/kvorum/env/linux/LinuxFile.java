@@ -103,14 +103,22 @@ final class LinuxFile implements DiskFile {
     }
   }
 
+  /// Also takes a record lock, because a portable disk has only that kind.
   @Override
   public boolean tryFlock(boolean exclusive) throws IOException {
-    return Posix.tryFlock(descriptor(), exclusive, path);
+    if (!Posix.tryFlock(descriptor(), exclusive, path)) {
+      return false;
+    }
+    if (Posix.tryRecordLock(descriptor(), exclusive && writable, path)) {
+      return true;
+    }
+    Posix.releaseFlock(descriptor());
+    return false;
   }
 
   @Override
   public boolean tryRecordLock() throws IOException {
-    return Posix.tryRecordLock(descriptor(), path);
+    return Posix.tryRecordLock(descriptor(), true, path);
   }
 
   private int descriptor() throws IOException {

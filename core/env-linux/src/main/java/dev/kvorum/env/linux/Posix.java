@@ -29,7 +29,9 @@ public final class Posix {
   private static final int LOCK_SH = 1;
   private static final int LOCK_EX = 2;
   private static final int LOCK_NB = 4;
+  private static final int LOCK_UN = 8;
   private static final int F_OFD_SETLK = 37;
+  private static final short F_RDLCK = 0;
   private static final short F_WRLCK = 1;
   private static final int PROT_READ = 1;
   private static final int MAP_SHARED = 1;
@@ -242,11 +244,15 @@ public final class Posix {
     }
   }
 
-  static boolean tryRecordLock(int fd, Path file) throws IOException {
+  static void releaseFlock(int fd) {
+    call("flock", fd, LOCK_UN);
+  }
+
+  static boolean tryRecordLock(int fd, boolean exclusive, Path file) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = callState(arena);
       MemorySegment lock = arena.allocate(FLOCK_STRUCT);
-      lock.set(JAVA_SHORT, 0, F_WRLCK);
+      lock.set(JAVA_SHORT, 0, exclusive ? F_WRLCK : F_RDLCK);
       if ((int) call(FCNTL, state, fd, F_OFD_SETLK, lock.address()) == 0) {
         return true;
       }
