@@ -36,6 +36,10 @@ public final class JsonText {
     value(to, value, 0);
   }
 
+  public void value(StringBuilder to, @Nullable Object value) {
+    value(to, value, 0);
+  }
+
   private void value(StringBuilder to, @Nullable Object value, int depth) {
     switch (value) {
       case null -> to.append("null");
