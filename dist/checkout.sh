@@ -16,7 +16,7 @@ say() {
 # The modules that the program is made of, each with a space before it. Others only test or measure.
 modules() (
   cd "$root" || exit
-  for module in core/*/src/main server/*/src/main libraries/*/src/main tools/*/src/main; do
+  for module in core/*/src/main server/*/src/main libraries/client/src/main tools/*/src/main; do
     [ ! -d "$module" ] || printf ' %s' "${module%/src/main}"
   done
 )
@@ -24,7 +24,7 @@ modules() (
 # find, over all that the program is made of.
 find_sources() (
   cd "$root" || exit
-  sources="pom.xml bin/etcd bin/etcdctl bin/etcdutl bin/bolt bin/cluster dist/pom.xml dist/pack dist/jvm.sh"
+  sources="pom.xml libraries/pom.xml bin/etcd bin/etcdctl bin/etcdutl bin/bolt bin/cluster dist/pom.xml dist/pack dist/jvm.sh"
   for module in $(modules); do
     sources="$sources $module/pom.xml $module/src/main"
   done
@@ -114,7 +114,7 @@ use_current_build() {
 # The same for a tool, which may be called a thousand times: looks at no more than the modules $@ that it is made of.
 use_current_build_of() {
   if [ -z "${KVORUM_REBUILD:-}" ] && home=$(cd "$target/kvorum" 2>/dev/null && pwd -P); then
-    sources="pom.xml dist/pack dist/jvm.sh"
+    sources="pom.xml libraries/pom.xml dist/pack dist/jvm.sh"
     for module; do
       sources="$sources $module/pom.xml $module/src/main"
     done

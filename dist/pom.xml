@@ -30,6 +30,13 @@
     <dependency>
       <groupId>dev.kvorum</groupId>
       <artifactId>utl</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- the jar of client contains it -->
+          <groupId>dev.kvorum</groupId>
+          <artifactId>api</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 

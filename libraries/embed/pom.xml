@@ -5,14 +5,14 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.kvorum</groupId>
-    <artifactId>kvorum</artifactId>
+    <artifactId>libraries</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>embed</artifactId>
+  <name>Kvorum embedded server</name>
+  <description>An etcd member or cluster in the application's own JVM, on Java 21 or newer.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
   <dependencies>
     <dependency>
@@ -21,11 +21,155 @@
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>
-      <artifactId>server</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.kvorum</groupId>
       <artifactId>testing</artifactId>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- What the jar contains. Always active: it is a profile because the flattened pom omits a profile's dependencies. -->
+      <id>contents</id>
+      <activation>
+        <file>
+          <exists>src</exists>
+        </file>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.kvorum</groupId>
+          <artifactId>server</artifactId>
+          <exclusions>
+            <exclusion>
+              <!-- an embedded member refuses the tracing flags -->
+              <groupId>io.opentelemetry</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>publish</id>
+      <activation>
+        <property>
+          <name>kvorum.archive</name>
+          <value>!no</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-shade-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>shade</goal>
+                </goals>
+                <configuration>
+                  <createDependencyReducedPom>false</createDependencyReducedPom>
+                  <artifactSet>
+                    <excludes>
+                      <exclude>dev.kvorum:client</exclude>
+                      <exclude>com.google.errorprone:*</exclude>
+                      <exclude>org.jspecify:*</exclude>
+                    </excludes>
+                  </artifactSet>
+                  <filters>
+                    <filter>
+                      <artifact>*:*</artifact>
+                      <includes>
+                        <include>**/*.class</include>
+                        <include>META-INF/services/dev.kvorum.*</include>
+                        <include>META-INF/LICENSE</include>
+                        <include>META-INF/NOTICE</include>
+                        <include>META-INF/licenses/*</include>
+                      </includes>
+                      <excludes>
+                        <exclude>**/module-info.class</exclude>
+                        <exclude>META-INF/versions/**</exclude>
+                        <exclude>dev/kvorum/api/*pb/*Grpc.class</exclude>
+                        <exclude>dev/kvorum/api/*pb/*Grpc$*.class</exclude>
+                        <exclude>dev/kvorum/server/tracing/**</exclude>
+                        <exclude>org/slf4j/LoggerFactory*.class</exclude>
+                      </excludes>
+                    </filter>
+                  </filters>
+                  <!-- String constants are relocated too. So this Netty does not see the properties io.netty.*. -->
+                  <relocations>
+                    <relocation>
+                      <pattern>org.slf4j.LoggerFactory</pattern>
+                      <shadedPattern>dev.kvorum.embed.log.Loggers</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>org.slf4j</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.slf4j</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>io.netty</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.netty</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>com.google.protobuf</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.protobuf</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>com.google.gson</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.gson</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>org.snakeyaml</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.snakeyaml</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>at.favre.lib</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.favre</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>dev.kvorum.</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.</shadedPattern>
+                      <includes>
+                        <include>dev.kvorum.api.*pb.**</include>
+                        <include>dev.kvorum.bolt.**</include>
+                        <include>dev.kvorum.env*.**</include>
+                        <include>dev.kvorum.member.**</include>
+                        <include>dev.kvorum.node.**</include>
+                        <include>dev.kvorum.raft.**</include>
+                        <include>dev.kvorum.server.**</include>
+                        <include>dev.kvorum.state.**</include>
+                        <include>dev.kvorum.wal.**</include>
+                      </includes>
+                    </relocation>
+                  </relocations>
+                  <transformers>
+                    <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                  </transformers>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.moditect</groupId>
+            <artifactId>moditect-maven-plugin</artifactId>
+            <configuration>
+              <module>
+                <moduleInfoSource>
+                  module dev.kvorum.embed {
+                    requires transitive dev.kvorum.client;
+                    requires java.logging;
+                    requires java.naming;
+                    requires jdk.httpserver;
+                    requires jdk.jfr;
+                    requires jdk.management;
+                    requires jdk.net;
+                    requires jdk.unsupported;
+                    exports dev.kvorum.embed;
+                  }
+                </moduleInfoSource>
+              </module>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

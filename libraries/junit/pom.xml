@@ -5,14 +5,16 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>dev.kvorum</groupId>
-    <artifactId>kvorum</artifactId>
+    <artifactId>libraries</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>junit</artifactId>
+  <name>Kvorum JUnit extension</name>
+  <description>A JUnit Jupiter extension that gives a test an etcd server, a cluster or a client.</description>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <!-- the oldest Jupiter that the extension supports; examples/ runs it with a current one -->
+    <junit.version>5.10.5</junit.version>
   </properties>
   <dependencies>
     <dependency>
@@ -24,8 +26,39 @@
       <artifactId>client</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.kvorum</groupId>
       <artifactId>testing</artifactId>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.moditect</groupId>
+        <artifactId>moditect-maven-plugin</artifactId>
+        <configuration>
+          <module>
+            <moduleInfoSource>
+              module dev.kvorum.junit {
+                requires transitive dev.kvorum.embed;
+                requires transitive org.junit.jupiter.api;
+                exports dev.kvorum.junit;
+                opens dev.kvorum.junit to org.junit.platform.commons;
+              }
+            </moduleInfoSource>
+          </module>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -19,10 +19,24 @@
     <dependency>
       <groupId>dev.kvorum</groupId>
       <artifactId>config</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- the jar of client contains it -->
+          <groupId>dev.kvorum</groupId>
+          <artifactId>api</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>
       <artifactId>node</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- the jar of client contains it -->
+          <groupId>dev.kvorum</groupId>
+          <artifactId>api</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <!-- for the discovery service and the collector of traces -->

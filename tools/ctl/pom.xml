@@ -21,10 +21,6 @@
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>
-      <artifactId>api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.kvorum</groupId>
       <artifactId>client</artifactId>
     </dependency>
     <dependency>

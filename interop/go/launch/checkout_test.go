@@ -49,7 +49,7 @@ mkdir -p "$2/core/env/src/main" "$2/tools"
 cd "$1"
 cp -R pom.xml bin "$2"
 find dist -name target -prune -o -type f -print | xargs cp --parents -t "$2"
-cp core/env/pom.xml "$2/core/env"
+cp --parents core/env/pom.xml libraries/pom.xml "$2"
 echo first >"$2/core/env/src/main/Source.java"`, harness.Root(), dir)
 	must(t, os.WriteFile(filepath.Join(dir, "tools", "mvn"), fmt.Appendf(nil, maven, built), 0o755))
 	return checkout{t, dir, []string{"PATH=" + filepath.Join(dir, "tools") + ":" + os.Getenv("PATH")}}
