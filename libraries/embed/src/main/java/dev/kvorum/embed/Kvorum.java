@@ -136,14 +136,14 @@ public final class Kvorum implements AutoCloseable {
     return clock;
   }
 
-  /// Discards the history before the current revision, through [#client].
+  /// Discards the history before the current revision, through [#client], and waits until its space is free.
   ///
   /// @return that revision
   public long compact() {
     Keys keys = client().keys();
     long revision = keys.run(Get.of("compact").only(Get.Detail.COUNT)).revision();
     try {
-      keys.compact(revision, false);
+      keys.compact(revision, true);
     } catch (NotDoneException e) {
       if (!e.text().equals(EtcdError.COMPACTED.message())) {
         throw e;

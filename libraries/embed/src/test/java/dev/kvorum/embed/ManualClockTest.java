@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -111,12 +112,13 @@ class ManualClockTest {
   }
 
   @Test
-  void requestsAndAHandOverTakeNoTime() {
+  void requestsAHandOverAndALongCompactionTakeNoTime() {
     try (Kvorum etcd = start(3)) {
       Duration before = etcd.clock().elapsed();
       EmbeddedMember first = etcd.leader();
       first.stop();
-      etcd.client().keys().put("k", "v");
+      IntStream.range(0, 2_500).forEach(i -> etcd.client().keys().put("k", "v"));
+      etcd.compact();
       assertThat(etcd.leader()).isNotSameAs(first);
       assertThat(etcd.clock().elapsed()).isEqualTo(before);
       first.restart();

@@ -44,7 +44,7 @@ public record ClusterSettings(
     for (int number = 1; number <= members; number++) {
       ServerConfig config = FlagReader.read(flagsOf(number), hasRemotePeers);
       checkQuota(config.backend().quotaBytes());
-      plans.add(new MemberPlan(config, budgetBytes, dataDir == null, hasRemotePeers));
+      plans.add(new MemberPlan(config, budgetBytes, dataDir == null, hasRemotePeers, manualClock));
     }
     return plans;
   }

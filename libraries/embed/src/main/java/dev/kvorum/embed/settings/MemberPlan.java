@@ -1,5 +1,6 @@
 package dev.kvorum.embed.settings;
 
+import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.node.NodeSettings;
 import dev.kvorum.server.MemberSettings;
 import dev.kvorum.server.config.ServerConfig;
@@ -11,7 +12,8 @@ import java.io.IOException;
 /// @param config has only the listeners that the application has asked for
 /// @param budgetBytes see [dev.kvorum.member.call.MemoryBudget]
 /// @param hasRemotePeers whether the other members are reached through sockets
-public record MemberPlan(ServerConfig config, long budgetBytes, boolean inMemory, boolean hasRemotePeers) {
+public record MemberPlan(
+    ServerConfig config, long budgetBytes, boolean inMemory, boolean hasRemotePeers, boolean manualClock) {
   /// Old segments leave the heap in small steps.
   private static final WalOptions WAL_IN_MEMORY = new WalOptions(1 << 20, 64 << 10, false);
 
@@ -27,9 +29,13 @@ public record MemberPlan(ServerConfig config, long budgetBytes, boolean inMemory
 
   public NodeSettings nodeSettings() throws IOException {
     NodeSettings settings = MemberSettings.ofNode(config).withoutLockWait();
-    return inMemory
-        ? settings.withMember(
-            settings.member().withLog(log -> log.withWal(WAL_IN_MEMORY).withFilesMax(1, 1).withPurgeAtSnapshot(true)))
-        : settings;
+    MemberConfig member = settings.member();
+    if (inMemory) {
+      member = member.withLog(log -> log.withWal(WAL_IN_MEMORY).withFilesMax(1, 1).withPurgeAtSnapshot(true));
+    }
+    if (manualClock) {
+      member = member.withCompaction(compaction -> compaction.withPauseNanos(0)); // a caller may wait for its end
+    }
+    return settings.withMember(member);
   }
 }
