@@ -11,8 +11,6 @@ import dev.kvorum.client.Keys;
 import dev.kvorum.client.Watch;
 import dev.kvorum.testing.Tier;
 import java.lang.management.ManagementFactory;
-import java.net.HttpURLConnection;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -59,19 +57,9 @@ class FootprintTest {
       var lease = client.leases().keep(Duration.ofHours(1));
       assertThat(client.lock("lock" + lease.id(), lease).isHeld()).isTrue();
       if (kind == 3) {
-        assertThat(status(etcd.listen().getFirst().resolve("/health"))).isEqualTo(200);
+        assertThat(KvorumTest.page(etcd, "/health")).contains("true");
       }
       etcd.member("member-3").kill();
-    }
-  }
-
-  private static int status(URI url) throws Exception {
-    HttpURLConnection connection = (HttpURLConnection) url.toURL().openConnection(java.net.Proxy.NO_PROXY);
-    connection.setRequestProperty("Connection", "close");
-    try {
-      return connection.getResponseCode();
-    } finally {
-      connection.disconnect();
     }
   }
 

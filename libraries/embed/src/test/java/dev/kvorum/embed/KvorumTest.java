@@ -22,7 +22,12 @@ import dev.kvorum.client.Users;
 import dev.kvorum.client.Watch;
 import dev.kvorum.client.WatchRequest;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Proxy;
 import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -47,6 +52,14 @@ class KvorumTest {
     return etcd.keys().get(key).orElseThrow().text();
   }
 
+  static String page(Kvorum etcd, String path) throws IOException {
+    URLConnection connection = etcd.listen().getFirst().resolve(path).toURL().openConnection(Proxy.NO_PROXY);
+    connection.setRequestProperty("Connection", "close");
+    try (InputStream body = connection.getInputStream()) {
+      return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
   private static Kvorum.Builder builder(boolean manualClock) {
     return manualClock ? Kvorum.builder().manualClock() : Kvorum.builder();
   }
@@ -65,10 +78,12 @@ class KvorumTest {
   }
 
   @Test
-  void twoInstancesShareNoKeys() {
+  void twoInstancesShareNeitherKeysNorMetrics() throws Exception {
     try (Kvorum written = Kvorum.start(); Kvorum other = Kvorum.start()) {
       written.client().keys().put("k", "v");
       assertThat(other.client().keys().get("k")).isEmpty();
+      assertThat(page(written, "/metrics")).contains("\netcd_debugging_mvcc_keys_total 1\n");
+      assertThat(page(other, "/metrics")).contains("\netcd_debugging_mvcc_keys_total 0\n");
     }
   }
 

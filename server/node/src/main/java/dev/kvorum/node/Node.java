@@ -27,8 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /// A running member with its credentials, audit log, metrics and RPCs, but without sockets. Thread-safe.
 ///
-/// A transport passes its calls to [#calls] once [#whenReady] has completed. [InMemoryNode] starts a node that needs no
-/// files either.
+/// A transport passes its calls to [#calls] once [#whenReady] has completed.
 public final class Node implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 

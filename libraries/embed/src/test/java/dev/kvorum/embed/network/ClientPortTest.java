@@ -6,8 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.client.Etcd;
-import dev.kvorum.node.InMemoryNode;
+import dev.kvorum.env.Failpoints;
+import dev.kvorum.env.MemoryDisk;
+import dev.kvorum.env.RealWorld;
+import dev.kvorum.member.bootstrap.FirstStart;
+import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.node.Node;
+import dev.kvorum.node.NodeEnvironment;
+import dev.kvorum.node.NodeSettings;
+import dev.kvorum.node.call.CallTracer;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,7 +34,13 @@ class ClientPortTest {
   private final Application application = new Application();
 
   private Node startNode() throws Exception {
-    Node node = InMemoryNode.start(application.loops, (what, cause) -> application.failures.add(cause));
+    MemberConfig member = MemberConfig.of("m", Path.of("/in-memory"));
+    NodeEnvironment environment =
+        new NodeEnvironment(
+            RealWorld.create(new MemoryDisk(), application.loops, Failpoints.NONE), new MemoryBudget(32 << 20),
+            application.loops.workers(), new EtcdMetrics(), PeerLinks.toNobody(), CallTracer.NONE,
+            (what, cause) -> application.failures.add(cause));
+    Node node = Node.start(NodeSettings.of(member), environment, FirstStart.founding(member));
     node.whenReady().get(30, TimeUnit.SECONDS);
     return node;
   }
