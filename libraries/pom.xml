@@ -12,10 +12,6 @@
   <packaging>pom</packaging>
   <description>How the published jars are built. Their published poms are flattened, and do not name this parent.</description>
 
-  <properties>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
-  </properties>
-
   <dependencies>
     <dependency>
       <!-- annotations that no class needs at run time -->

@@ -13,6 +13,7 @@
   <description>A client for etcd and Kvorum that needs Java 17 and no other library.</description>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <!-- the module api checks its own sources -->
     <exempt>core/api/.*</exempt>
   </properties>

@@ -13,6 +13,7 @@
   <description>An etcd member or cluster in the application's own JVM, on Java 21 or newer.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
   <dependencies>
     <dependency>

@@ -13,6 +13,7 @@
   <description>A JUnit Jupiter extension that gives a test an etcd server, a cluster or a client.</description>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <!-- the oldest Jupiter that the extension supports; examples/ runs it with a current one -->
     <junit.version>5.10.5</junit.version>
   </properties>
