@@ -105,7 +105,7 @@ func (m *Member) Endpoint() string { return fmt.Sprintf("127.0.0.1:%d", m.Client
 
 // CommandLine is the executable with all its arguments.
 func (m *Member) CommandLine() []string {
-	return append([]string{
+	common := []string{
 		m.Binary,
 		"--name=m0",
 		"--data-dir=" + m.Dir,
@@ -115,7 +115,12 @@ func (m *Member) CommandLine() []string {
 		"--initial-advertise-peer-urls=http://127.0.0.1:2380",
 		"--initial-cluster=m0=http://127.0.0.1:2380",
 		"--initial-cluster-token=interop",
-	}, m.Flags...)
+	}
+	// The warm-up takes seconds of processor time at each start. A test of it sets the flag again.
+	if !IsLongTier() && m.Binary == Subject() && !SubjectIsReal() {
+		common = append(common, "--warm-up-timeout=0s")
+	}
+	return append(common, m.Flags...)
 }
 
 // Launch starts the process without waiting until it serves.

@@ -81,7 +81,8 @@ final class EtcdProcess implements AutoCloseable {
 
   private Process launch() throws IOException {
     Files.deleteIfExists(log);
-    return new ProcessBuilder(commandLine).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    ProcessBuilder server = ServerVariables.applyTo(new ProcessBuilder(commandLine));
+    return server.redirectErrorStream(true).redirectOutput(log.toFile()).start();
   }
 
   private void awaitReady() throws IOException, InterruptedException {

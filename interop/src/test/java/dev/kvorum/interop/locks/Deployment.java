@@ -2,6 +2,7 @@ package dev.kvorum.interop.locks;
 
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.Settings;
+import dev.kvorum.interop.ServerVariables;
 import dev.kvorum.testing.Ports;
 import dev.kvorum.testing.Repository;
 import java.io.IOException;
@@ -99,7 +100,7 @@ final class Deployment implements AutoCloseable {
   }
 
   private Process launch(String name, List<String> words) throws IOException {
-    return builder(words)
+    return ServerVariables.applyTo(builder(words))
         .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve(name + ".log").toFile()))
         .start();
   }

@@ -3,6 +3,7 @@ package dev.kvorum.interop.trial;
 import dev.kvorum.api.etcdserverpb.MaintenanceGrpc;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
+import dev.kvorum.interop.ServerVariables;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.testing.Ports;
 import io.grpc.ManagedChannel;
@@ -123,8 +124,7 @@ final class Node implements AutoCloseable {
     commandLine.addAll(flags);
     try {
       Files.createDirectories(directory);
-      ProcessBuilder builder = new ProcessBuilder(commandLine);
-      builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD_"));
+      ProcessBuilder builder = ServerVariables.applyTo(new ProcessBuilder(commandLine));
       builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
       process = builder.start();
     } catch (IOException e) {
