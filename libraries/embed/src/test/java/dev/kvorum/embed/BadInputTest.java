@@ -42,6 +42,7 @@ class BadInputTest {
   void flagsOfTheProcessAreRefused() {
     assertRefused(b -> b.flag("log-level", "debug"), "log-level", "application's logging");
     assertRefused(b -> b.flag("memory-mlock", "true"), "whole process");
+    assertRefused(b -> b.flag("enable-distributed-tracing", "true"), "not available");
   }
 
   @Test

@@ -21,7 +21,6 @@ import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.http.CleanPaths;
 import dev.kvorum.server.http.HttpDeadlines;
 import dev.kvorum.server.http.HttpFront;
-import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.peer.Dialling;
 import dev.kvorum.server.peer.HttpLinks;
 import dev.kvorum.server.peer.LinkSettings;
@@ -96,11 +95,14 @@ public final class EtcdServer {
   /// port bound.
   ///
   /// @param settings usually [MemberSettings#ofNode] of `config`
-  /// @throws IllegalArgumentException if `config` has a setting for the whole process
+  /// @throws IllegalArgumentException if `config` asks for mlock, or for tracing, which starts threads of its own
   public static EtcdServer start(
       ServerConfig config, NodeSettings settings, ServerEnvironment environment, OnHalt onHalt) throws IOException {
     if (config.backend().lockMemory()) {
       throw new IllegalArgumentException("memory-mlock locks the whole process; an embedded member cannot use it");
+    }
+    if (config.tracing().enabled()) {
+      throw new IllegalArgumentException("enable-distributed-tracing is not available in an embedded member");
     }
     return start(config, settings, environment, onHalt, () -> {});
   }
@@ -184,10 +186,7 @@ public final class EtcdServer {
             metrics);
     PeerPort port = new PeerPort(links.handler());
     servePeers(config, listeners, tls, port, environment.budget());
-    CallTracer tracer =
-        config.tracing().enabled()
-            ? Tracing.start(config.tracing(), EventLoops.blockingThreads(environment.connections().next(), "tracing"))
-            : CallTracer.NONE;
+    CallTracer tracer = config.tracing().enabled() ? Tracing.start(config.tracing()) : CallTracer.NONE;
     NodeEnvironment around =
         new NodeEnvironment(world, environment.budget(), environment.hashing(), metrics, links, tracer, onHalt::halted);
     Node node = Node.start(settings, around, firstStart.apply(dialling));

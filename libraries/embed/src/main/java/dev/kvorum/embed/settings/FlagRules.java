@@ -31,6 +31,9 @@ public final class FlagRules {
       throw new IllegalArgumentException(
           flag + " does not apply to an embedded member; configure the logger dev.kvorum in the application's logging");
     }
+    if (flag.contains("distributed-tracing")) {
+      throw new IllegalArgumentException(flag + " is not available in an embedded member");
+    }
     if (OF_THE_PROCESS.contains(flag)) {
       throw new IllegalArgumentException(flag + " concerns a whole process, and does not apply to an embedded member");
     }

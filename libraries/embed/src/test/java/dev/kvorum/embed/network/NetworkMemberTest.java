@@ -115,20 +115,6 @@ class NetworkMemberTest {
   }
 
   @Test
-  void aSilentCollectorOfTracesDoesNotKeepAThread() throws Exception {
-    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      ServerConfig config =
-          config(
-              directory, "--enable-distributed-tracing", "--distributed-tracing-sampling-rate=1000000",
-              "--distributed-tracing-address=127.0.0.1:" + silent.getLocalPort());
-      try (NetworkMember member = start(config)) {
-        assertThat(http(serve(member), "/v3/kv/put", PUT)).startsWith("HTTP/1.1 200");
-      }
-    }
-    assertThat(application.threadKinds()).contains("tracing");
-  }
-
-  @Test
   void aPortInUseIsNamed() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + taken.getLocalPort();
@@ -177,10 +163,13 @@ class NetworkMemberTest {
   }
 
   @Test
-  void lockingTheMemoryOfTheProcessIsRefused() {
+  void mlockAndTracingAreRefused() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> start(config(directory, "--memory-mlock")))
         .withMessageContaining("memory-mlock");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> start(config(directory, "--enable-distributed-tracing")))
+        .withMessageContaining("tracing");
   }
 
   @Test

@@ -6,7 +6,6 @@ import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
 import java.util.Collection;
 import java.util.Objects;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,9 +25,9 @@ final class Collector implements SpanExporter {
   private final AtomicBoolean takes = new AtomicBoolean(true);
 
   /// @throws IllegalArgumentException when `target` is no `host:port`
-  Collector(String target, ThreadFactory threads) {
+  Collector(String target) {
     this.address = addressOf(target);
-    this.exporter = OtlpGrpcSpanExporter.builder().setComponentLoader(OtlpSender.loader(address, threads)).build();
+    this.exporter = OtlpGrpcSpanExporter.builder().setComponentLoader(OtlpSender.loader(address)).build();
   }
 
   static String addressOf(String target) {

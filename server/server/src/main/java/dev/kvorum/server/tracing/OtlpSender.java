@@ -16,7 +16,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,14 +26,14 @@ final class OtlpSender implements GrpcSender {
   private final String method;
   private final CallOptions options;
 
-  private OtlpSender(String address, GrpcSenderConfig config, ThreadFactory threads) {
+  private OtlpSender(String address, GrpcSenderConfig config) {
     ClusterSettings settings =
         ClusterSettings.of(List.of("http://" + address))
             .withKeepAlive(Duration.ZERO, Duration.ZERO) // by default, a gRPC server allows one ping in five minutes
             .withMessageLimits(
                 Integer.MAX_VALUE, // the exporter has its own limit
                 Math.clamp(config.getMaxResponseBodySize(), 0, Integer.MAX_VALUE));
-    this.collector = Cluster.onDemand(settings, config.getConnectTimeout(), threads);
+    this.collector = Cluster.onDemand(settings, config.getConnectTimeout());
     this.method = config.getFullMethodName();
     this.options = CallOptions.within(config.getTimeout());
   }
@@ -42,8 +41,8 @@ final class OtlpSender implements GrpcSender {
   /// Makes an exporter use this sender. A service file would impose it on an application that embeds the server.
   ///
   /// @param address `host:port`
-  static ComponentLoader loader(String address, ThreadFactory threads) {
-    GrpcSenderProvider provider = config -> new OtlpSender(address, config, threads);
+  static ComponentLoader loader(String address) {
+    GrpcSenderProvider provider = config -> new OtlpSender(address, config);
     return new ComponentLoader() {
       @Override
       public <T> Iterable<T> load(Class<T> type) {

@@ -13,8 +13,9 @@ import io.opentelemetry.context.propagation.TextMapGetter;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.resources.ResourceBuilder;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
-import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,11 +26,12 @@ import org.slf4j.LoggerFactory;
 public final class Tracing implements CallTracer {
   private static final Logger LOG = LoggerFactory.getLogger(Tracing.class);
   private static final double MILLION = 1e6;
+  private static final long END_MILLIS = 300;
 
   private final SdkTracerProvider provider;
   private final Tracer tracer;
 
-  private Tracing(ServerConfig.Tracing config, SpanQueue queue) {
+  private Tracing(ServerConfig.Tracing config, Collector collector) {
     ResourceBuilder service = Resource.builder().put("service.name", config.serviceName());
     if (!config.instanceId().isEmpty()) {
       service.put("service.instance.id", config.instanceId());
@@ -38,15 +40,15 @@ public final class Tracing implements CallTracer {
         SdkTracerProvider.builder()
             .setResource(service.build())
             .setSampler(Sampler.parentBased(Sampler.traceIdRatioBased(config.samplesPerMillion() / MILLION)))
-            .addSpanProcessor(queue)
+            .addSpanProcessor(BatchSpanProcessor.builder(collector).build())
             .build();
     this.tracer = provider.get("go.etcd.io/etcd");
   }
 
   /// An address that is none is told in the log, and nothing is traced: that is no reason not to serve.
-  public static CallTracer start(ServerConfig.Tracing config, ThreadFactory threads) {
+  public static CallTracer start(ServerConfig.Tracing config) {
     try {
-      return new Tracing(config, new SpanQueue(new Collector(config.address(), threads), threads));
+      return new Tracing(config, new Collector(config.address()));
     } catch (IllegalArgumentException e) {
       LOG.atWarn()
           .addKeyValue("address", config.address())
@@ -70,7 +72,7 @@ public final class Tracing implements CallTracer {
 
   @Override
   public void end() {
-    provider.shutdown();
+    provider.shutdown().join(END_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private enum Headers implements TextMapGetter<Call> {

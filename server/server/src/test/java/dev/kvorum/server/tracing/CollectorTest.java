@@ -39,7 +39,7 @@ class CollectorTest {
 
   @Test
   void anExportFailsWhenTheConnectionIsRefused() {
-    Collector collector = new Collector("127.0.0.1:" + Ports.reserve(), Thread::new);
+    Collector collector = new Collector("127.0.0.1:" + Ports.reserve());
     assertFails(collector.export(oneSpan()));
     assertThat(collector.shutdown().isSuccess()).isTrue();
   }
@@ -48,7 +48,7 @@ class CollectorTest {
   void aShutdownDoesNotWaitForASilentCollector() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       silent.setSoTimeout(30_000);
-      Collector collector = new Collector("127.0.0.1:" + silent.getLocalPort(), Thread::new);
+      Collector collector = new Collector("127.0.0.1:" + silent.getLocalPort());
       CompletableResultCode sent = collector.export(oneSpan());
       try (Socket connection = silent.accept()) {
         assertThat(collector.shutdown().isSuccess()).isTrue();
