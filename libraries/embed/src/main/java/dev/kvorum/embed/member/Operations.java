@@ -56,6 +56,9 @@ public final class Operations {
     }
     awaitServing(() -> false);
     for (HostedMember member : cluster.members()) {
+      if (member.plan().hasRemotePeers()) {
+        requireOwnCluster(member); // only now has it replayed its log
+      }
       if (!member.isRemoved() || !quorum.isPossible()) {
         requireNoFailure(member);
       }
@@ -65,13 +68,24 @@ public final class Operations {
   /// A directory whose other members are elsewhere would wait for them for ever.
   private void requireOwnCluster(HostedMember hosted) throws IOException {
     Member member = hosted.member();
-    if (member != null && !hosted.plan().hasRemotePeers() && !quorum.hasMajority(member, any -> true)) {
-      List<String> voters =
-          member.membership().voters().stream().map(voter -> voter.name() + "=" + voter.peerUrlsOrNone()).toList();
-      throw new IOException(
-          "data directory " + member.config().dataDir() + " belongs to another cluster, with the members " + voters
-              + "; to start the member among them, set listenPeerUrls(...)");
+    if (member == null) {
+      return;
     }
+    if (hosted.plan().hasRemotePeers()) {
+      if (InitialCluster.contradicts(hosted.plan().config(), member)) {
+        throw ofAnotherCluster(member, "initialCluster(...) names none of the others");
+      }
+    } else if (!quorum.hasMajority(member, any -> true)) {
+      throw ofAnotherCluster(member, "to start the member among them, set listenPeerUrls(...)");
+    }
+  }
+
+  private static IOException ofAnotherCluster(Member member, String hint) {
+    List<String> voters =
+        member.membership().voters().stream().map(voter -> voter.name() + "=" + voter.peerUrlsOrNone()).toList();
+    return new IOException(
+        "data directory " + member.config().dataDir() + " belongs to another cluster, with the members " + voters
+            + "; " + hint);
   }
 
   private static void requireNoFailure(HostedMember member) throws IOException {
