@@ -66,6 +66,11 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>embed</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- what the trials of clusters speak, and judge by -->
     <dependency>
       <groupId>dev.kvorum</groupId>

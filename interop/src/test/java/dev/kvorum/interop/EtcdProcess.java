@@ -22,7 +22,7 @@ final class EtcdProcess implements AutoCloseable {
   private final String clientUrl;
   private Process process;
 
-  private EtcdProcess(Path directory, String scheme, String... flags) throws IOException {
+  private EtcdProcess(Path program, Path directory, String scheme, String... flags) throws IOException {
     log = directory.resolve("etcd.log");
     clientUrl = scheme + "://127.0.0.1:" + Ports.reserve();
     int peerPort = Ports.reserve();
@@ -30,7 +30,7 @@ final class EtcdProcess implements AutoCloseable {
     commandLine = new ArrayList<>();
     commandLine.addAll(
         List.of(
-            Repository.server().toString(),
+            program.toString(),
             "--name=m0",
             "--data-dir=" + directory.resolve("data"),
             "--listen-client-urls=" + clientUrl,
@@ -43,12 +43,17 @@ final class EtcdProcess implements AutoCloseable {
   }
 
   static EtcdProcess start(Path directory) throws IOException, InterruptedException {
-    return awaited(new EtcdProcess(directory, "http"));
+    return awaited(new EtcdProcess(Repository.server(), directory, "http"));
   }
 
   /// One whose clients come over TLS.
   static EtcdProcess startTls(Path directory, String... flags) throws IOException, InterruptedException {
-    return awaited(new EtcdProcess(directory, "https", flags));
+    return awaited(new EtcdProcess(Repository.server(), directory, "https", flags));
+  }
+
+  /// Starts the real etcd, without waiting for it. `flags` replace those of a lone member.
+  static EtcdProcess launchReal(Path directory, List<String> flags) throws IOException {
+    return new EtcdProcess(RealPrograms.directory().resolve("etcd"), directory, "http", flags.toArray(String[]::new));
   }
 
   private static EtcdProcess awaited(EtcdProcess etcd) throws IOException, InterruptedException {
@@ -85,7 +90,7 @@ final class EtcdProcess implements AutoCloseable {
     return server.redirectErrorStream(true).redirectOutput(log.toFile()).start();
   }
 
-  private void awaitReady() throws IOException, InterruptedException {
+  void awaitReady() throws IOException, InterruptedException {
     long deadline = System.nanoTime() + START_LIMIT.toNanos();
     while (!output().contains(READY)) {
       if (process.waitFor(20, TimeUnit.MILLISECONDS)) {

@@ -45,14 +45,6 @@ final class Deployment implements AutoCloseable {
     this.realPrograms = realPrograms;
   }
 
-  /// The directory with the real etcd and its tools.
-  static Path realPrograms() throws IOException, InterruptedException {
-    String given = System.getenv("KVORUM_TOOLS");
-    return given != null && !given.isEmpty()
-        ? Path.of(given)
-        : Path.of(run(Repository.root().resolve("interop/build-etcd").toString()).lines().toList().getLast());
-  }
-
   void start(int size) throws IOException {
     for (int i = 0; i < size; i++) {
       members.add(new Member("m" + i, "http://127.0.0.1:" + Ports.reserve(), "http://127.0.0.1:" + Ports.reserve()));

@@ -3,6 +3,7 @@ package dev.kvorum.interop.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.client.Etcd;
+import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.interop.locks.Deployment.Route;
 import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.Repository;
@@ -27,7 +28,7 @@ class EtcdctlWatchTest {
   }
 
   private void watching(int members, Scenario scenario) throws Exception {
-    try (Deployment deployment = new Deployment(directory, Repository.server(), Deployment.realPrograms())) {
+    try (Deployment deployment = new Deployment(directory, Repository.server(), RealPrograms.directory())) {
       deployment.start(members);
       String etcdctl = Repository.server().resolveSibling("etcdctl").toString();
       String endpoints = "--endpoints=" + String.join(",", deployment.endpoints(Route.DIRECT));

@@ -9,6 +9,7 @@ import dev.kvorum.client.LeaseLostException;
 import dev.kvorum.client.Put;
 import dev.kvorum.client.RestoredException;
 import dev.kvorum.client.Watch;
+import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.interop.locks.Deployment.Route;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.LongTier;
@@ -63,7 +64,7 @@ class LockFaultsTest {
   @CiTier
   @Test
   void holdersOnOneMemberAreTold() throws Exception {
-    try (Deployment deployment = new Deployment(directory, Repository.server(), Deployment.realPrograms())) {
+    try (Deployment deployment = new Deployment(directory, Repository.server(), RealPrograms.directory())) {
       start(deployment, 1);
       renewalsDeletionsAndRevocations();
       restore(deployment);
@@ -79,11 +80,11 @@ class LockFaultsTest {
   @LongTier
   @Test
   void holdersInAClusterOfEtcdAreTold() throws Exception {
-    allFaults(Deployment.realPrograms().resolve("etcd"));
+    allFaults(RealPrograms.directory().resolve("etcd"));
   }
 
   private void allFaults(Path server) throws Exception {
-    try (Deployment deployment = new Deployment(directory, server, Deployment.realPrograms())) {
+    try (Deployment deployment = new Deployment(directory, server, RealPrograms.directory())) {
       start(deployment, 3);
       renewalsDeletionsAndRevocations();
       for (int member = 0; member < 3; member++) {

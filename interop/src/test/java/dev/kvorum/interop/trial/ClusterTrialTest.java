@@ -1,5 +1,6 @@
 package dev.kvorum.interop.trial;
 
+import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.interop.trial.Options.Kind;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.LongTier;
@@ -15,17 +16,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// The trials of `bin/trial`: a few faults each in CI, and that command's default numbers in the long tier.
 class ClusterTrialTest {
   private static final Program SERVER = new Program("ours", Repository.server());
-  private static final Path TOOLS = buildRealPrograms();
+  private static final Path TOOLS = RealPrograms.directory();
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
   private long seed;
-
-  private static Path buildRealPrograms() {
-    String output = Commands.run(Repository.root().resolve("interop/build-etcd").toString());
-    return Path.of(output.lines().toList().getLast());
-  }
 
   @BeforeEach
   void keep(long seed) {

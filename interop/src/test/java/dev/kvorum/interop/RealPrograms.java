@@ -1,0 +1,38 @@
+package dev.kvorum.interop;
+
+import dev.kvorum.testing.Repository;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/// etcd's own programs, as `interop/build-etcd` builds them.
+public final class RealPrograms {
+  private static @Nullable Path directory;
+
+  private RealPrograms() {}
+
+  /// `KVORUM_TOOLS`, if that is set. Otherwise the first call brings the programs up to date.
+  public static synchronized Path directory() {
+    if (directory == null) {
+      String given = System.getenv("KVORUM_TOOLS");
+      directory = given == null || given.isEmpty() ? build() : Path.of(given);
+    }
+    return directory;
+  }
+
+  private static Path build() {
+    String script = Repository.root().resolve("interop/build-etcd").toString();
+    try {
+      Process process = new ProcessBuilder(script).redirectErrorStream(true).start();
+      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      if (process.onExit().join().exitValue() != 0) {
+        throw new IOException(script + " has failed:\n" + output);
+      }
+      return Path.of(output.lines().toList().getLast());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
