@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 ///
 /// [#start] returns once the server says that it is ready; [#restart] uses the same command line.
 final class EtcdProcess implements AutoCloseable {
-  private static final String READY = "ready to serve client requests";
+  static final String READY = "ready to serve client requests";
   private static final Duration START_LIMIT = Duration.ofMinutes(3); // a first start may have to build
 
   private final Path log;
@@ -22,15 +22,14 @@ final class EtcdProcess implements AutoCloseable {
   private final String clientUrl;
   private Process process;
 
-  private EtcdProcess(Path program, Path directory, String scheme, String... flags) throws IOException {
-    log = directory.resolve("etcd.log");
+  private EtcdProcess(List<String> program, Path directory, String scheme, String... flags) throws IOException {
     clientUrl = scheme + "://127.0.0.1:" + Ports.reserve();
     int peerPort = Ports.reserve();
+    log = directory.resolve("etcd-" + peerPort + ".log");
     String peerUrl = "http://127.0.0.1:" + peerPort;
-    commandLine = new ArrayList<>();
+    commandLine = new ArrayList<>(program);
     commandLine.addAll(
         List.of(
-            program.toString(),
             "--name=m0",
             "--data-dir=" + directory.resolve("data"),
             "--listen-client-urls=" + clientUrl,
@@ -42,21 +41,36 @@ final class EtcdProcess implements AutoCloseable {
     process = launch();
   }
 
+  /// The command of the server under test.
+  static List<String> server() {
+    return List.of(Repository.server().toString());
+  }
+
+  /// The command of one of etcd's own programs.
+  static List<String> real(String program) {
+    return List.of(RealPrograms.directory().resolve(program).toString());
+  }
+
   static EtcdProcess start(Path directory) throws IOException, InterruptedException {
-    return awaited(new EtcdProcess(Repository.server(), directory, "http"));
+    return awaited(new EtcdProcess(server(), directory, "http"));
   }
 
   /// One whose clients come over TLS.
   static EtcdProcess startTls(Path directory, String... flags) throws IOException, InterruptedException {
-    return awaited(new EtcdProcess(Repository.server(), directory, "https", flags));
+    return awaited(new EtcdProcess(server(), directory, "https", flags));
   }
 
   /// Starts the real etcd, without waiting for it. `flags` replace those of a lone member.
   static EtcdProcess launchReal(Path directory, List<String> flags) throws IOException {
-    return new EtcdProcess(RealPrograms.directory().resolve("etcd"), directory, "http", flags.toArray(String[]::new));
+    return new EtcdProcess(real("etcd"), directory, "http", flags.toArray(String[]::new));
   }
 
-  private static EtcdProcess awaited(EtcdProcess etcd) throws IOException, InterruptedException {
+  /// Starts a program that takes etcd's flags, without waiting for it.
+  static EtcdProcess launch(List<String> program, Path directory) throws IOException {
+    return new EtcdProcess(program, directory, "http");
+  }
+
+  static EtcdProcess awaited(EtcdProcess etcd) throws IOException, InterruptedException {
     try {
       etcd.awaitReady();
     } catch (IOException e) {
@@ -84,6 +98,13 @@ final class EtcdProcess implements AutoCloseable {
     return process.waitFor();
   }
 
+  /// @param name such as `STOP`
+  void signal(String name) throws IOException, InterruptedException {
+    if (new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start().waitFor() != 0) {
+      throw new IOException("the server has ended:\n" + output());
+    }
+  }
+
   private Process launch() throws IOException {
     Files.deleteIfExists(log);
     ProcessBuilder server = ServerVariables.applyTo(new ProcessBuilder(commandLine));
@@ -91,9 +112,14 @@ final class EtcdProcess implements AutoCloseable {
   }
 
   void awaitReady() throws IOException, InterruptedException {
+    awaitOutput(READY);
+  }
+
+  /// @throws IOException with the output, if the process ends without having printed `text`
+  void awaitOutput(String text) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + START_LIMIT.toNanos();
-    while (!output().contains(READY)) {
-      if (process.waitFor(20, TimeUnit.MILLISECONDS)) {
+    while (!output().contains(text)) {
+      if (process.waitFor(20, TimeUnit.MILLISECONDS) && !output().contains(text)) {
         throw new IOException("the server ended with status " + process.exitValue() + ":\n" + output());
       }
       if (System.nanoTime() > deadline) {
