@@ -34,7 +34,7 @@ abstract class FileContent {
   /// Whether [#block] would return without waiting for the disk.
   abstract boolean isInMemory(long index);
 
-  DiskFile.Mapping map(long length, Runnable onClose) {
+  DiskFile.Mapping map(long length, Runnable onClose) throws IOException {
     return new BlockMapping(this, length, onClose);
   }
 

@@ -3,6 +3,7 @@ package dev.kvorum.env;
 import static dev.kvorum.env.BlockMapping.BLOCK_BYTES;
 
 import java.io.EOFException;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -119,7 +120,7 @@ final class MemoryContent extends FileContent {
   }
 
   @Override
-  synchronized DiskFile.Mapping map(long length, Runnable onClose) {
+  synchronized DiskFile.Mapping map(long length, Runnable onClose) throws IOException {
     if (newMirror == null) {
       return super.map(length, onClose);
     }

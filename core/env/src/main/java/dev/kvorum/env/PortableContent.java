@@ -29,14 +29,22 @@ final class PortableContent extends FileContent {
   /// The channel that was opened last.
   private volatile BlockingChannel channel;
 
+  /// The absolute name, which follows the renames of `disk`.
   private volatile Path path;
+
+  /// Whether `disk` has given the name to another file.
+  private volatile boolean superseded;
+
+  /// Null until the file is mapped, which only a db is. Guarded by `this`.
+  private @Nullable ForeignChangeCheck check;
+
   private @Nullable FileLock lock;
 
   /// @param mark null if `channel` is read-only
   PortableContent(PortableDisk disk, Object key, Path path, BlockingChannel channel, @Nullable WriterMark mark) {
     this.disk = disk;
     this.key = key;
-    this.path = path;
+    this.path = path.toAbsolutePath();
     this.channel = channel;
     use(channel, mark);
   }
@@ -57,8 +65,35 @@ final class PortableContent extends FileContent {
 
   FileHandle newHandle(Path name, boolean forWriting) {
     handles++;
-    path = name;
     return new FileHandle(name, this, forWriting);
+  }
+
+  Path path() {
+    return path;
+  }
+
+  /// Called after each rename of `disk`, with absolute paths.
+  void renamed(Path from, Path to) {
+    if (path.equals(from)) {
+      path = to;
+    } else if (path.equals(to)) {
+      superseded = true;
+    }
+  }
+
+  /// Whether another program has given the name to another file.
+  boolean isReplaced() throws IOException {
+    synchronized (disk) {
+      return !superseded && disk.exists(path) && !disk.identity(path).equals(key);
+    }
+  }
+
+  @Override
+  synchronized DiskFile.Mapping map(long length, Runnable onClose) throws IOException {
+    if (check == null) {
+      check = new ForeignChangeCheck(this);
+    }
+    return super.map(length, onClose);
   }
 
   @Override
@@ -68,11 +103,26 @@ final class PortableContent extends FileContent {
 
   @Override
   void write(ByteBuffer source, long position) throws IOException {
-    long end = position + source.remaining();
+    change(position, position + source.remaining(), () -> channel.write(source, position));
+  }
+
+  @FunctionalInterface
+  private interface Change {
+    void run() throws IOException;
+  }
+
+  /// Makes a change to the bytes from `start` to `end`, exclusive.
+  private synchronized void change(long start, long end, Change change) throws IOException {
+    if (check != null) {
+      check.beforeChange(start);
+    }
     try {
-      channel.write(source, position);
+      change.run();
     } finally {
-      cache.invalidate(position / BLOCK_BYTES, (end - 1) / BLOCK_BYTES);
+      cache.invalidate(start / BLOCK_BYTES, (end - 1) / BLOCK_BYTES);
+      if (check != null) {
+        check.afterChange(start);
+      }
     }
   }
 
@@ -92,11 +142,7 @@ final class PortableContent extends FileContent {
     if (size > old) {
       write(ByteBuffer.allocate(1), size - 1);
     } else if (size < old) {
-      try {
-        channel.channel().truncate(size);
-      } finally {
-        cache.invalidate(size / BLOCK_BYTES, old / BLOCK_BYTES);
-      }
+      change(size, old, () -> channel.channel().truncate(size));
     }
   }
 
@@ -113,15 +159,21 @@ final class PortableContent extends FileContent {
 
   private byte[] load(long index) throws IOException {
     long version = cache.version();
-    ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
-    for (int count = 0; count >= 0 && block.hasRemaining(); ) {
-      count = read(block, index * BLOCK_BYTES + block.position());
-    }
+    ByteBuffer block = readPadded(index * BLOCK_BYTES, BLOCK_BYTES);
     if (block.position() == 0) {
       throw new EOFException(path + " ends before offset " + index * BLOCK_BYTES);
     }
     cache.put(index, block.array(), version);
     return block.array();
+  }
+
+  /// Reads past the cache. The position of the result is the number of bytes read, and zeros follow them.
+  ByteBuffer readPadded(long position, int length) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(length);
+    for (int count = 0; count >= 0 && bytes.hasRemaining(); ) {
+      count = read(bytes, position + bytes.position());
+    }
+    return bytes;
   }
 
   @Override

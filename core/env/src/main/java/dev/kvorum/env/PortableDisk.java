@@ -16,6 +16,7 @@ import java.util.Map;
 /// - A mapping reads the file through a [BlockCache]. The JDK can neither unmap a file nor map beyond its end.
 /// - [DiskFile#allocate] reserves no blocks.
 /// - Both kinds of lock are `fcntl` locks. On Linux, they do not exclude a Go program that calls `flock` later.
+///   [ForeignChangeCheck] limits the damage.
 /// - The process loses a lock if other code in it opens and closes the locked file.
 /// - While this disk has a file open for writing, other disks in the JVM cannot use the file: see [WriterMark].
 ///
@@ -70,9 +71,13 @@ public class PortableDisk extends LocalDisk {
     }
   }
 
-  /// Not during [#open], which looks at a name twice.
   @Override
-  public synchronized void rename(Path from, Path to) throws IOException {
+  public final synchronized void rename(Path from, Path to) throws IOException {
+    move(from, to);
+    openFiles.values().forEach(content -> content.renamed(from.toAbsolutePath(), to.toAbsolutePath()));
+  }
+
+  protected void move(Path from, Path to) throws IOException {
     super.rename(from, to);
   }
 

@@ -48,7 +48,7 @@ public final class PortableOnSimDisk extends PortableDisk {
   }
 
   @Override
-  public synchronized void rename(Path from, Path to) throws IOException {
+  protected void move(Path from, Path to) throws IOException {
     disk.rename(from, to);
   }
 

@@ -1,6 +1,7 @@
 package dev.kvorum.env.linux;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
@@ -10,7 +11,12 @@ import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -61,6 +67,43 @@ class PortableDiskTest extends LocalDiskContract {
         DiskFile file = disk.open(path, Disk.OpenMode.WRITE)) {
       assertThat(etcd.tryRecordLock()).isTrue();
       assertThat(file.tryRecordLock()).isFalse();
+    }
+  }
+
+  /// As etcd does when it is started on the directory: its `flock` succeeds, and it commits a meta page.
+  @Test
+  void aMappedFileRefusesWritesAfterAnotherProgramHasChangedItsStart() throws Exception {
+    Path path = directory.resolve("db");
+    try (DiskFile file = disk.open(path, Disk.OpenMode.CREATE);
+        DiskFile.Mapping map = file.map(1 << 20)) {
+      file.write(ByteBuffer.allocate(16_384), 0);
+      try (FileChannel etcd = FileChannel.open(path, StandardOpenOption.WRITE)) {
+        etcd.write(bytes("meta"), 4096);
+      }
+      for (long position : new long[] {12_288, 0}) {
+        assertThatIOException()
+            .isThrownBy(() -> file.write(bytes("x"), position))
+            .withMessageContaining("another program has changed");
+        assertThat(map.getByte(position)).isZero();
+      }
+    }
+  }
+
+  /// As `etcdutl defrag` does.
+  @Test
+  void aMappedFileRefusesWritesAfterAnotherProgramHasReplacedIt() throws Exception {
+    Path path = directory.resolve("db");
+    try (DiskFile old = disk.open(path, Disk.OpenMode.CREATE);
+        DiskFile file = disk.open(directory.resolve("db.tmp"), Disk.OpenMode.CREATE);
+        DiskFile.Mapping oldMap = old.map(1);
+        DiskFile.Mapping map = file.map(1)) {
+      disk.rename(file.path(), path);
+      old.write(bytes("x"), 0);
+      file.write(bytes("x"), 0);
+      Files.move(Files.createFile(directory.resolve("copy")), path, StandardCopyOption.ATOMIC_MOVE);
+      assertThatIOException()
+          .isThrownBy(() -> file.write(bytes("y"), 0))
+          .withMessageContaining("another program has replaced");
     }
   }
 
