@@ -5,6 +5,7 @@ import dev.kvorum.env.DiskFile;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -78,6 +79,21 @@ public final class WalReading {
     } catch (Throwable e) {
       WalOpening.closeAll(files);
       throw e;
+    }
+  }
+
+  /// Whether a member has locked the newest segment. False also when the log cannot be opened, which a start reports.
+  public static boolean isLocked(Disk disk, Path directory) throws IOException {
+    try {
+      List<SegmentName> names = SegmentName.list(disk, directory);
+      if (names.isEmpty()) {
+        return false;
+      }
+      try (DiskFile newest = disk.open(directory.resolve(names.getLast().file()), Disk.OpenMode.WRITE)) {
+        return !newest.tryRecordLock();
+      }
+    } catch (FileSystemException absentOrUnusable) {
+      return false;
     }
   }
 

@@ -4,6 +4,7 @@ import dev.kvorum.bolt.FileLockedException;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.wal.WalException;
+import dev.kvorum.wal.WalReading;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -30,7 +31,8 @@ public final class DataDirectoryLock {
   static <T> T whenFree(Disk disk, NodeSettings settings, Start<T> member) throws IOException {
     Path database = settings.member().dbFile();
     for (boolean told = false; ; told = true) {
-      if (isFree(disk, database)) {
+      // The portable disk may miss etcd's lock on the db, but not the one on the WAL.
+      if (isFree(disk, database) && !WalReading.isLocked(disk, settings.member().walDir())) {
         try {
           return member.start();
         } catch (FileLockedException anotherWaitedToo) {

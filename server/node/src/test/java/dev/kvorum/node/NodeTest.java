@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.kvorum.env.Disk;
+import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.Disks;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.Loops;
@@ -17,6 +18,7 @@ import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.node.call.CallTracer;
 import dev.kvorum.node.log.Rotation;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -68,6 +70,23 @@ class NodeTest {
       assertThat(first.member().isLeader()).isTrue();
     }
     assertNoThreadIsLeft();
+  }
+
+  /// The portable disk cannot see etcd's lock on the db if etcd runs in another container.
+  @Test
+  void aLockedWalIsEnoughToRefuseADirectoryBeforeAnythingIsChanged(@TempDir Path directory) throws Exception {
+    MemberConfig member = InMemoryNode.fitted(MemberConfig.of("m", directory));
+    NodeSettings settings = NodeSettings.of(member).withoutLockWait();
+    Node.start(settings, onMachineDisk(), FirstStart.founding(member)).close();
+    Path unfinished = Files.createFile(member.snapDir().resolve("db.tmp.0"));
+    Path segment = member.walDir().resolve("0000000000000000-0000000000000000.wal");
+    try (DiskFile held = Disks.ofThisMachine().open(segment, Disk.OpenMode.WRITE)) {
+      assertThat(held.tryRecordLock()).isTrue();
+      assertThatIOException()
+          .isThrownBy(() -> Node.start(settings, onMachineDisk(), FirstStart.founding(member)))
+          .withMessageContaining("is in use");
+    }
+    assertThat(unfinished).exists();
   }
 
   @Test
