@@ -20,10 +20,20 @@ class ServerAsDependencyTest {
         .isSubsetOf(librariesOf("dist"));
   }
 
+  @Test
+  void aDependentProjectAndTheArchiveGetTheLinuxDiskAndNoSimulatedDisk() throws IOException {
+    for (String module : List.of("interop/dependent", "dist")) {
+      assertThat(classPathOf(module)).contains("env-linux").doesNotContain("sim-disk");
+    }
+  }
+
+  private static String classPathOf(String module) throws IOException {
+    return Files.readString(Repository.root().resolve(module).resolve("target/classpath")).strip();
+  }
+
   /// The file names, with their versions, of the jars that Maven resolved for a module. Our own jars are left out.
   private static List<String> librariesOf(String module) throws IOException {
-    String classPath = Files.readString(Repository.root().resolve(module).resolve("target/classpath"));
-    return Stream.of(classPath.strip().split(File.pathSeparator))
+    return Stream.of(classPathOf(module).split(File.pathSeparator))
         .map(File::new)
         .filter(jar -> !"target".equals(jar.getParentFile().getName()) && !jar.getPath().contains("/dev/kvorum/"))
         .map(File::getName)

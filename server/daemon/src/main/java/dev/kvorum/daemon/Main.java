@@ -4,6 +4,7 @@ import dev.kvorum.api.net.NameCache;
 import dev.kvorum.daemon.log.LogMarkers;
 import dev.kvorum.daemon.log.Logs;
 import dev.kvorum.daemon.warmup.WarmUp;
+import dev.kvorum.env.Linux;
 import dev.kvorum.env.NativeText;
 import dev.kvorum.node.BuildInfo;
 import dev.kvorum.server.EtcdServer;
@@ -38,6 +39,7 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] words) {
+    Linux.require(); // a server process never uses the portable disk
     System.setProperty(DebugPages.MAIN_CLASS_PROPERTY, Main.class.getName());
     run(NativeText.words(words)).endProcess();
   }
