@@ -26,7 +26,7 @@ find_sources() (
   cd "$root" || exit
   sources="pom.xml libraries/pom.xml bin/etcd bin/etcdctl bin/etcdutl bin/bolt bin/cluster dist/pom.xml dist/pack dist/jvm.sh"
   for module in $(modules); do
-    sources="$sources $module/pom.xml $module/src/main"
+    sources="$sources */$module/pom.xml */$module/src/main"
   done
   # shellcheck disable=SC2086
   find $sources "$@"
@@ -116,7 +116,7 @@ use_current_build_of() {
   if [ -z "${KVORUM_REBUILD:-}" ] && home=$(cd "$target/kvorum" 2>/dev/null && pwd -P); then
     sources="pom.xml libraries/pom.xml dist/pack dist/jvm.sh"
     for module; do
-      sources="$sources $module/pom.xml $module/src/main"
+      sources="$sources */$module/pom.xml */$module/src/main"
     done
     # shellcheck disable=SC2086
     [ -n "$(cd "$root" && find $sources -cnewer "$home.sources" -print -quit 2>&1)" ] || return 0
