@@ -57,11 +57,16 @@ class TidyTest {
           Map.entry("fuzz", Set.of("env", "api", "protos", "raft", "bolt", "wal", "state")));
 
   /// What tests may use beside: our own bytes are held against the generated classes, and the client and its
-  /// tools against a server in their process.
+  /// tools against a server in their process. `server` has `env-linux` at run time, too, but must not name it.
   private static final Map<String, Set<String>> EDGES_OF_TESTS =
       Map.of(
           "api", Set.of("protos"),
-          "wal", Set.of("protos"),
+          "bolt", Set.of("env-linux", "sim-disk"),
+          "wal", Set.of("protos", "env-linux", "sim-disk"),
+          "state", Set.of("env-linux", "sim-disk"),
+          "member", Set.of("env-linux"),
+          "node", Set.of("env-linux"),
+          "server", Set.of("env-linux", "sim-disk"),
           "client-tests", Set.of("client", "server"),
           "ctl", Set.of("server"),
           "fuzz", Set.of("member", "node", "server"));
@@ -130,7 +135,7 @@ class TidyTest {
   @ValueSource(
       strings = {
         "env", "api", "cli", "raft", "bolt", "wal", "state", "member", "config", "node", "server", "proxy", "daemon",
-        "client", "ctl", "utl"
+        "env-linux", "client", "ctl", "utl"
       })
   void thePackagesOfAShippedModuleHaveNoCycle(String module) throws IOException {
     Pattern use = Pattern.compile("(dev\\.kvorum(?:\\.[a-z][a-z0-9]*)+)\\.[A-Z]");
@@ -186,7 +191,7 @@ class TidyTest {
   @Test
   void pomsDeclareNoOtherEdges() throws IOException {
     Pattern dependency =
-        Pattern.compile("<groupId>dev\\.kvorum</groupId>\\s*<artifactId>(\\w+)</artifactId>(?!\\s*<version>)");
+        Pattern.compile("<groupId>dev\\.kvorum</groupId>\\s*<artifactId>([\\w-]+)</artifactId>(?!\\s*<version>)");
     for (Map.Entry<String, Set<String>> module : EDGES.entrySet()) {
       String pom = Files.readString(Repository.module(module.getKey()).resolve("pom.xml"));
       Set<String> declared = new TreeSet<>();

@@ -29,7 +29,8 @@ public interface Linux {
       return Optional.empty();
     }
     try {
-      return Optional.of((Linux) Class.forName("dev.kvorum.env.linux.NativeLinux").getConstructor().newInstance());
+      String name = Linux.class.getPackageName() + ".linux.NativeLinux";
+      return Optional.of((Linux) Class.forName(name).getConstructor().newInstance());
     } catch (ClassNotFoundException absent) {
       return Optional.empty();
     } catch (ReflectiveOperationException e) {
