@@ -52,8 +52,8 @@ final class BoltExercise {
   /// What is for files that nothing else can be done with.
   static void mend(byte[] file) throws IOException {
     BoltExercise exercise = new BoltExercise(file);
-    MemoryDisk disk = new MemoryDisk();
-    WholeFile.write(disk, BoltFiles.PATH, file);
+    MemoryDisk disk = FuzzDisk.create();
+    FuzzDisk.write(disk, BoltFiles.PATH, file);
     try (Bolt bolt = Bolt.open(disk, BoltFiles.PATH, BoltOptions.reading()); ReadTx tx = bolt.beginRead()) {
       exercise.sound = Checker.findings(tx).isEmpty() && !hasValuesAmongBuckets(tx);
       exercise.attempt("a walk", () -> exercise.walk(tx));
@@ -89,7 +89,7 @@ final class BoltExercise {
         continue;
       }
       try {
-        new BoltExercise(WholeFile.read(disk, COPY)).write();
+        new BoltExercise(FuzzDisk.read(disk, COPY)).write();
       } catch (IOException stillBroken) {
         // operated on as asked, and no better for it
       }
@@ -116,8 +116,8 @@ final class BoltExercise {
   }
 
   private void read() throws IOException {
-    MemoryDisk disk = new MemoryDisk();
-    WholeFile.write(disk, BoltFiles.PATH, file);
+    MemoryDisk disk = FuzzDisk.create();
+    FuzzDisk.write(disk, BoltFiles.PATH, file);
     try (Bolt bolt = Bolt.open(disk, BoltFiles.PATH, BoltOptions.reading()); ReadTx tx = bolt.beginRead()) {
       sound = Checker.findings(tx).isEmpty();
       attempt("a walk", () -> walk(tx));
@@ -193,7 +193,7 @@ final class BoltExercise {
     if (!sound) {
       return;
     }
-    WholeFile.write(disk, COPY, target.array());
+    FuzzDisk.write(disk, COPY, target.array());
     agree(disk, "a snapshot");
   }
 
@@ -221,8 +221,8 @@ final class BoltExercise {
 
   /// Opens it for writing, and changes something everywhere, twice.
   private void write() throws IOException {
-    MemoryDisk disk = new MemoryDisk();
-    WholeFile.write(disk, BoltFiles.PATH, file);
+    MemoryDisk disk = FuzzDisk.create();
+    FuzzDisk.write(disk, BoltFiles.PATH, file);
     boolean syncFreelist = file.length % 2 == 0;
     Bolt opened;
     try {

@@ -45,7 +45,7 @@ final class BoltFiles {
 
   /// @return the file, cut behind its last page
   private static byte[] file(int pageSize, boolean syncFreelist, Change... changes) throws IOException {
-    MemoryDisk disk = new MemoryDisk();
+    MemoryDisk disk = FuzzDisk.create();
     SplittableRandom random = new SplittableRandom(pageSize + changes.length);
     long bytes = 0;
     try (Bolt bolt = Bolt.open(disk, PATH, options(pageSize).withSyncFreelist(syncFreelist))) {
@@ -59,7 +59,7 @@ final class BoltFiles {
         bytes = tx.sizeBytes();
       }
     }
-    return Arrays.copyOf(WholeFile.read(disk, PATH), (int) bytes);
+    return Arrays.copyOf(FuzzDisk.read(disk, PATH), (int) bytes);
   }
 
   static BoltOptions options(int pageSize) {

@@ -32,9 +32,10 @@ final class SnapTarget implements Target {
     Bytes data = V2MembershipJson.encode(
         List.of(new V2MembershipJson.V2Member(1, List.of("http://a:1"), false, "a", List.of("http://a:2"))),
         List.of(4L), "3.7.0", 12);
-    MemoryDisk disk = new MemoryDisk();
+    MemoryDisk disk = FuzzDisk.create();
+    disk.createDirectories(DIRECTORY);
     new SnapStore(disk, DIRECTORY).save(new Snapshot(data, ConfState.of(List.of(1L, 2L), List.of(3L)), 12, 3));
-    byte[] file = WholeFile.read(disk, DIRECTORY.resolve(NAME));
+    byte[] file = FuzzDisk.read(disk, DIRECTORY.resolve(NAME));
     seeds.add(prefixed(0, file));
     seeds.add(prefixed(1, Arrays.copyOfRange(file, 9, file.length)));
     return seeds;
@@ -53,10 +54,10 @@ final class SnapTarget implements Target {
       return;
     }
     byte[] rest = Arrays.copyOfRange(input, 1, input.length);
-    MemoryDisk disk = new MemoryDisk();
+    MemoryDisk disk = FuzzDisk.create();
     disk.createDirectories(DIRECTORY);
     Path file = DIRECTORY.resolve(NAME);
-    WholeFile.write(disk, file, input[0] % 2 == 0 ? rest : sealed(rest));
+    FuzzDisk.write(disk, file, input[0] % 2 == 0 ? rest : sealed(rest));
     SnapStore store = new SnapStore(disk, DIRECTORY);
     Snapshot newest = store.loadNewest();
     if (newest == null) {
@@ -72,7 +73,8 @@ final class SnapTarget implements Target {
   }
 
   private static void again(Snapshot snapshot) throws IOException {
-    MemoryDisk disk = new MemoryDisk();
+    MemoryDisk disk = FuzzDisk.create();
+    disk.createDirectories(DIRECTORY);
     SnapStore store = new SnapStore(disk, DIRECTORY);
     store.save(snapshot);
     if (!snapshot.isEmpty() && !snapshot.equals(store.loadNewest())) {

@@ -51,17 +51,19 @@ final class StateExercise {
       commit(state);
       read(state);
       state.checkInvariants();
-      KvView view = state.keys().view();
-      revision = view.currentRevision();
-      kvs = view.range(KeyRange.all(), RangeOptions.LATEST).kvs();
+      try (KvView view = state.keys().view()) {
+        revision = view.currentRevision();
+        kvs = view.range(KeyRange.all(), RangeOptions.LATEST).kvs();
+      }
     }
     try (StateMachine state = StateMachine.open(disk, BoltFiles.PATH, OPTIONS)) {
       state.checkInvariants();
       state.keys().publish();
-      KvView view = state.keys().view();
-      if (view.currentRevision() > revision
-          || !Arrays.deepEquals(kvs, view.range(KeyRange.all(), RangeOptions.LATEST).kvs())) {
-        throw new AssertionError("opened again, the state is another");
+      try (KvView view = state.keys().view()) {
+        if (view.currentRevision() > revision
+            || !Arrays.deepEquals(kvs, view.range(KeyRange.all(), RangeOptions.LATEST).kvs())) {
+          throw new AssertionError("opened again, the state is another");
+        }
       }
     }
     return applied;
@@ -113,7 +115,12 @@ final class StateExercise {
   }
 
   private void read(StateMachine state) throws IOException {
-    KvView view = state.keys().view();
+    try (KvView view = state.keys().view()) {
+      read(state, view);
+    }
+  }
+
+  private void read(StateMachine state, KvView view) throws IOException {
     long current = view.currentRevision();
     state.confState();
     state.membership();

@@ -33,13 +33,13 @@ final class StateTargets {
 
   /// A db that the requests have been applied to, cut behind its last page.
   private static byte[] db(int applied) throws IOException {
-    MemoryDisk disk = new MemoryDisk();
+    MemoryDisk disk = FuzzDisk.create();
     StateExercise.of(disk, proposals().subList(0, applied));
     long bytes;
     try (Bolt bolt = Bolt.open(disk, BoltFiles.PATH, BoltFiles.options(1024)); ReadTx tx = bolt.beginRead()) {
       bytes = tx.sizeBytes();
     }
-    return Arrays.copyOf(WholeFile.read(disk, BoltFiles.PATH), (int) bytes);
+    return Arrays.copyOf(FuzzDisk.read(disk, BoltFiles.PATH), (int) bytes);
   }
 
   /// A sound file with any records in its buckets.
@@ -57,8 +57,8 @@ final class StateTargets {
     public List<byte[]> seeds() throws IOException {
       List<byte[]> seeds = new ArrayList<>();
       for (int applied = 0; applied <= proposals().size(); applied += 4) {
-        MemoryDisk disk = new MemoryDisk();
-        WholeFile.write(disk, BoltFiles.PATH, db(applied));
+        MemoryDisk disk = FuzzDisk.create();
+        FuzzDisk.write(disk, BoltFiles.PATH, db(applied));
         seeds.add(recordsOf(disk));
       }
       return seeds;
@@ -85,7 +85,7 @@ final class StateTargets {
     @Override
     public void run(byte[] input) throws IOException {
       Input in = new Input(input);
-      MemoryDisk disk = new MemoryDisk();
+      MemoryDisk disk = FuzzDisk.create();
       try (Bolt bolt = Bolt.open(disk, BoltFiles.PATH, BoltFiles.options(1024).withNoSync(true));
           WriteTx tx = bolt.beginWrite()) {
         while (!in.atEnd()) {
@@ -133,8 +133,8 @@ final class StateTargets {
 
     @Override
     public void run(byte[] input) throws IOException {
-      MemoryDisk disk = new MemoryDisk();
-      WholeFile.write(disk, BoltFiles.PATH, BoltEdits.apply(new Input(input), files));
+      MemoryDisk disk = FuzzDisk.create();
+      FuzzDisk.write(disk, BoltFiles.PATH, BoltEdits.apply(new Input(input), files));
       StateExercise.of(disk, proposals());
     }
   }
@@ -168,8 +168,8 @@ final class StateTargets {
       if (input[0] % 2 != 0) {
         BoltFiles.sealMetas(file);
       }
-      MemoryDisk disk = new MemoryDisk();
-      WholeFile.write(disk, BoltFiles.PATH, file);
+      MemoryDisk disk = FuzzDisk.create();
+      FuzzDisk.write(disk, BoltFiles.PATH, file);
       StateExercise.of(disk, proposals());
     }
   }
@@ -214,7 +214,7 @@ final class StateTargets {
           // as a member does that meets such an entry: it stops there
         }
       }
-      StateExercise.of(new MemoryDisk(), proposals);
+      StateExercise.of(FuzzDisk.create(), proposals);
     }
   }
 }

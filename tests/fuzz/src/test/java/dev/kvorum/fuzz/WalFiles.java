@@ -58,7 +58,7 @@ final class WalFiles {
   private static List<File> log(int seed, int entries, int bytesMax, boolean rewrites, int snapshotAt)
       throws IOException {
     SplittableRandom random = new SplittableRandom(seed);
-    MemoryDisk disk = new MemoryDisk();
+    MemoryDisk disk = FuzzDisk.create();
     long term = 1;
     long index = 0;
     long commit = 0;
@@ -105,16 +105,16 @@ final class WalFiles {
     List<File> files = new ArrayList<>();
     for (String name : disk.list(DIRECTORY)) {
       if (name.endsWith(".wal")) {
-        files.add(new File(name, WholeFile.read(disk, DIRECTORY.resolve(name))));
+        files.add(new File(name, FuzzDisk.read(disk, DIRECTORY.resolve(name))));
       }
     }
     return files;
   }
 
   static MemoryDisk disk(List<File> files) throws IOException {
-    MemoryDisk disk = new MemoryDisk();
+    MemoryDisk disk = FuzzDisk.create();
     disk.createDirectories(DIRECTORY);
-    files.forEach(file -> WholeFile.write(disk, DIRECTORY.resolve(file.name), file.bytes));
+    files.forEach(file -> FuzzDisk.write(disk, DIRECTORY.resolve(file.name), file.bytes));
     return disk;
   }
 

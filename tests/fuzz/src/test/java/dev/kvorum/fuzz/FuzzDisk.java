@@ -8,9 +8,16 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/// Reads and writes all the bytes of a file in memory.
-final class WholeFile {
-  private WholeFile() {}
+/// The disks in memory that the targets use, and access to their files as whole arrays.
+final class FuzzDisk {
+  private FuzzDisk() {}
+
+  /// A disk with the directory `/fuzz`.
+  static MemoryDisk create() throws IOException {
+    MemoryDisk disk = new MemoryDisk();
+    disk.createDirectories(Path.of("/fuzz"));
+    return disk;
+  }
 
   /// Replaces the file, and creates its directory if necessary.
   static void write(MemoryDisk disk, Path path, byte[] bytes) {
