@@ -14,8 +14,6 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
-    <!-- the oldest Jupiter that the extension supports; examples/ runs it with a current one -->
-    <junit.version>5.10.5</junit.version>
   </properties>
   <dependencies>
     <dependency>
@@ -27,13 +25,14 @@
       <artifactId>client</artifactId>
     </dependency>
     <dependency>
+      <!-- The extension overrides a method that is new in 5.12. examples/run tries it on 5.10, the oldest supported. -->
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-testkit</artifactId>
+      <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
