@@ -51,7 +51,7 @@ class TidyTest {
           Map.entry("ctl", Set.of("env", "env-linux", "cli", "api", "client")),
           Map.entry("utl", coreAnd("env-linux", "cli", "config")),
           Map.entry("dist", Set.of("ctl", "utl", "daemon")),
-          Map.entry("interop", Set.of("env", "api", "protos", "state", "sim", "client", "embed")),
+          Map.entry("interop", Set.of("env", "api", "protos", "state", "sim", "client", "embed", "junit")),
           Map.entry("interop/beside", Set.of("client")),
           Map.entry("bench", Set.of("api", "protos")),
           Map.entry("fuzz", Set.of("env", "api", "protos", "raft", "bolt", "wal", "state")));
