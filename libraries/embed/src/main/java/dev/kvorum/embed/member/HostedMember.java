@@ -221,6 +221,7 @@ public final class HostedMember {
     if (open == null) {
       open = ClientPort.open(plan.config(), threads::factory);
       port = open;
+      open.setPaused(current != null && current.loops().isPaused());
       if (current != null && serving == current) {
         named(() -> servePort(current));
       }
@@ -262,6 +263,14 @@ public final class HostedMember {
     }
     if (current != null) {
       current.loops().setPaused(paused);
+      NetworkMember sockets = current.network();
+      if (sockets != null) {
+        sockets.setPaused(paused);
+      }
+      ClientPort open = port;
+      if (open != null) {
+        open.setPaused(paused);
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.metrics.ProcessMetrics;
 import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.Entrance;
+import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.net.Listener;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
@@ -25,12 +26,15 @@ public final class ClientPort implements AutoCloseable {
   private final NetworkThreads threads;
   private final Connections connections = Connections.within(ProcessMetrics.maxFiles());
   private final Listener listener;
+  private final LoopPause pause;
   private boolean closed;
 
   private ClientPort(ServerConfig config, NetworkThreads threads) throws IOException {
     this.config = config;
     this.threads = threads;
-    this.listener = Listener.bind(new InetSocketAddress(HOST, 0), threads.newLoops("connections", 1), connections);
+    EventLoops loops = threads.newLoops("connections", 1);
+    this.pause = new LoopPause(loops);
+    this.listener = Listener.bind(new InetSocketAddress(HOST, 0), loops, connections);
     listener.serve(Entrance.OPEN, ClientPort::reset);
   }
 
@@ -63,10 +67,17 @@ public final class ClientPort implements AutoCloseable {
     listener.serve(Entrance.OPEN, new ClientServices(config, node, workers)::serveGrpcAndHttp);
   }
 
+  /// Stops or continues all reading and writing. A pause also ends with [#refuse].
+  public synchronized void setPaused(boolean paused) {
+    pause.set(paused && !closed);
+  }
+
   /// Closes the open connections, and resets new ones until the next [#serve]. It does nothing after [#close].
   public synchronized void refuse() {
     if (!closed) {
       listener.serve(Entrance.OPEN, ClientPort::reset);
+      connections.cutOpen(); // first, so that a request that has waited in a pause is not answered
+      pause.set(false);
       connections.cutOpenAndWait();
     }
   }

@@ -8,6 +8,7 @@ import dev.kvorum.server.EtcdServer;
 import dev.kvorum.server.MemberSettings;
 import dev.kvorum.server.ServerEnvironment;
 import dev.kvorum.server.config.ServerConfig;
+import dev.kvorum.server.net.EventLoops;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
@@ -26,10 +27,12 @@ public final class NetworkMember implements AutoCloseable {
 
   private final EtcdServer server;
   private final NetworkThreads threads;
+  private final LoopPause pause;
   private boolean closed;
 
-  private NetworkMember(EtcdServer server, NetworkThreads threads) {
+  private NetworkMember(EtcdServer server, NetworkThreads threads, LoopPause pause) {
     this.server = server;
+    this.pause = pause;
     this.threads = threads;
   }
 
@@ -63,12 +66,14 @@ public final class NetworkMember implements AutoCloseable {
     int count = Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors());
     NetworkThreads owned = new NetworkThreads(threads);
     try {
+      EventLoops connections = owned.newLoops("connections", count);
       ServerEnvironment environment =
           new ServerEnvironment(
-              world, memory, hashing, owned.newLoops("connections", count), owned.newLoops("peers", 1),
+              world, memory, hashing, connections, owned.newLoops("peers", 1),
               owned.newHandshakes(count, HANDSHAKES_MAX));
       return new NetworkMember(
-          EtcdServer.start(config, settings.withoutLockWait(), environment, onHalt::accept), owned);
+          EtcdServer.start(config, settings.withoutLockWait(), environment, onHalt::accept), owned,
+          new LoopPause(connections));
     } catch (IOException | RuntimeException | Error e) {
       owned.close();
       throw e;
@@ -86,6 +91,11 @@ public final class NetworkMember implements AutoCloseable {
     }
   }
 
+  /// Stops or continues all reading and writing on the connections of clients.
+  public synchronized void setPaused(boolean paused) {
+    pause.set(paused && !closed);
+  }
+
   /// The URLs of the client listeners, with the ports that were bound. Unix sockets are not among them.
   public List<URI> clientUrls() {
     return server.clientUrls();
@@ -96,6 +106,7 @@ public final class NetworkMember implements AutoCloseable {
   public synchronized void close() {
     if (!closed) {
       closed = true;
+      pause.set(false);
       try (threads) {
         server.stop();
       }

@@ -80,6 +80,11 @@ public final class Connections {
   /// "unavailable", where they would take a stream that is reset for a cancelled one.
   public void cutAll() {
     ended = true;
+    cutOpen();
+  }
+
+  /// Closes those that are open now, without waiting for their event loops.
+  public void cutOpen() {
     open.forEach(Connections::cut);
   }
 
