@@ -35,9 +35,9 @@ record JavaSearch(Path ownHome, Map<String, String> environment, Path userHome, 
   /// In Windows' `Program Files`.
   private static final List<String> VENDOR_FOLDERS =
       List.of("Java", "Eclipse Adoptium", "Microsoft", "Amazon Corretto", "Zulu", "BellSoft", "Semeru");
-  /// Where an installation has its home: directly, on macOS, in Homebrew, and in Kvorum's release archive.
+  /// Where an installation has its home: directly, on macOS, in Homebrew, in conda, and in Kvorum's release archive.
   private static final List<String> HOMES =
-      List.of("", "Contents/Home", "libexec/openjdk.jdk/Contents/Home", "runtime");
+      List.of("", "Contents/Home", "libexec/openjdk.jdk/Contents/Home", "lib/jvm", "runtime");
 
   static JavaSearch ofThisMachine() {
     Path ownHome = Path.of(System.getProperty("java.home"));
