@@ -40,6 +40,7 @@
     <module>libraries/embed</module>
     <module>libraries/junit</module>
     <module>tests/client-tests</module>
+    <module>tests/jar-tests</module>
     <module>tools/cli</module>
     <module>tools/ctl</module>
     <module>tools/utl</module>

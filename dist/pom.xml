@@ -14,7 +14,7 @@
 
   <properties>
     <maven.build.timestamp.format>yyyy-MM-dd'T'HH:mm:ss.SSS'Z'</maven.build.timestamp.format>
-    <!-- "no" leaves out the archive: bin/etcd needs the directory alone -->
+    <!-- "no" leaves out the archive, and the publishing steps of libraries/pom.xml: bin/etcd needs the directory alone -->
     <kvorum.archive>yes</kvorum.archive>
   </properties>
 

@@ -64,8 +64,7 @@
                  some of which have no module name. -->
             <moduleInfoSource>
               module dev.kvorum.client {
-                requires jdk.net;
-                exports dev.kvorum.api;
+                  exports dev.kvorum.api;
                 exports dev.kvorum.api.net;
                 exports dev.kvorum.api.tls;
                 exports dev.kvorum.client;

@@ -39,13 +39,6 @@
         <dependency>
           <groupId>dev.kvorum</groupId>
           <artifactId>server</artifactId>
-          <exclusions>
-            <exclusion>
-              <!-- an embedded member refuses the tracing flags -->
-              <groupId>io.opentelemetry</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
         </dependency>
       </dependencies>
     </profile>
@@ -73,25 +66,38 @@
                       <exclude>dev.kvorum:client</exclude>
                       <exclude>com.google.errorprone:*</exclude>
                       <exclude>org.jspecify:*</exclude>
+                      <!-- an embedded member refuses the tracing flags -->
+                      <exclude>io.opentelemetry:*</exclude>
                     </excludes>
                   </artifactSet>
+                  <minimizeJar>true</minimizeJar>
                   <filters>
                     <filter>
-                      <artifact>*:*</artifact>
+                      <!-- this and the next: not minimized, because classes are loaded by name -->
+                      <artifact>dev.kvorum:env-linux</artifact>
                       <includes>
-                        <include>**/*.class</include>
-                        <include>META-INF/services/dev.kvorum.*</include>
-                        <include>META-INF/LICENSE</include>
-                        <include>META-INF/NOTICE</include>
-                        <include>META-INF/licenses/*</include>
+                        <include>dev/**</include>
                       </includes>
+                    </filter>
+                    <filter>
+                      <artifact>com.google.protobuf:*</artifact>
+                      <includes>
+                        <include>com/google/protobuf/*</include>
+                      </includes>
+                    </filter>
+                    <filter>
+                      <artifact>*:*</artifact>
                       <excludes>
+                        <exclude>**/*.proto</exclude>
                         <exclude>**/module-info.class</exclude>
+                        <exclude>META-INF/*.*</exclude>
+                        <exclude>META-INF/maven/**</exclude>
+                        <exclude>META-INF/native-image/**</exclude>
+                        <exclude>META-INF/proguard/**</exclude>
+                        <exclude>META-INF/services/reactor.*</exclude>
                         <exclude>META-INF/versions/**</exclude>
-                        <exclude>dev/kvorum/api/*pb/*Grpc.class</exclude>
-                        <exclude>dev/kvorum/api/*pb/*Grpc$*.class</exclude>
                         <exclude>dev/kvorum/server/tracing/**</exclude>
-                        <exclude>org/slf4j/LoggerFactory*.class</exclude>
+                        <exclude>org/slf4j/LoggerFactory*</exclude>
                       </excludes>
                     </filter>
                   </filters>
@@ -125,24 +131,51 @@
                       <pattern>at.favre.lib</pattern>
                       <shadedPattern>dev.kvorum.embed.internal.favre</shadedPattern>
                     </relocation>
+                    <!-- One relocation for each module: a list of includes makes the plugin several times slower. -->
                     <relocation>
-                      <pattern>dev.kvorum.</pattern>
-                      <shadedPattern>dev.kvorum.embed.internal.</shadedPattern>
+                      <pattern>dev.kvorum.bolt</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.bolt</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>dev.kvorum.env</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.env</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>dev.kvorum.member</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.member</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>dev.kvorum.node</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.node</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>dev.kvorum.raft</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.raft</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>dev.kvorum.server</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.server</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>dev.kvorum.state</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.state</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>dev.kvorum.wal</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.wal</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <!-- the generated messages; the other packages of api are in the jar of client -->
+                      <pattern>dev.kvorum.api</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.api</shadedPattern>
                       <includes>
-                        <include>dev.kvorum.api.*pb.**</include>
-                        <include>dev.kvorum.bolt.**</include>
-                        <include>dev.kvorum.env*.**</include>
-                        <include>dev.kvorum.member.**</include>
-                        <include>dev.kvorum.node.**</include>
-                        <include>dev.kvorum.raft.**</include>
-                        <include>dev.kvorum.server.**</include>
-                        <include>dev.kvorum.state.**</include>
-                        <include>dev.kvorum.wal.**</include>
+                        <include>dev.kvorum.api.*pb.*</include>
                       </includes>
                     </relocation>
                   </relocations>
                   <transformers>
                     <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                    <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer"/>
                   </transformers>
                 </configuration>
               </execution>

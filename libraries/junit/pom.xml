@@ -52,6 +52,7 @@
               module dev.kvorum.junit {
                 requires transitive dev.kvorum.embed;
                 requires transitive org.junit.jupiter.api;
+                requires java.logging;
                 exports dev.kvorum.junit;
                 opens dev.kvorum.junit to org.junit.platform.commons;
               }

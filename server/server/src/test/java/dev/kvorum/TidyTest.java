@@ -47,7 +47,10 @@ class TidyTest {
           Map.entry("proxy", coreAnd("config", "node", "server")),
           Map.entry("daemon", coreAnd("env-linux", "config", "node", "client", "server", "proxy")),
           Map.entry("client", Set.of("api")),
+          Map.entry("embed", coreAnd("config", "node", "server", "client")),
+          Map.entry("junit", Set.of("api", "client", "embed")),
           Map.entry("client-tests", Set.of()),
+          Map.entry("jar-tests", Set.of()),
           Map.entry("ctl", Set.of("env", "env-linux", "cli", "api", "client")),
           Map.entry("utl", coreAnd("env-linux", "cli", "config")),
           Map.entry("dist", Set.of("ctl", "utl", "daemon")),
@@ -59,17 +62,18 @@ class TidyTest {
   /// What tests may use beside: our own bytes are held against the generated classes, and the client and its
   /// tools against a server in their process. `server` has `env-linux` at run time, too, but must not name it.
   private static final Map<String, Set<String>> EDGES_OF_TESTS =
-      Map.of(
-          "api", Set.of("protos"),
-          "bolt", Set.of("env-linux", "sim-disk"),
-          "wal", Set.of("protos", "env-linux", "sim-disk"),
-          "state", Set.of("env-linux", "sim-disk"),
-          "member", Set.of("env-linux"),
-          "node", Set.of("env-linux"),
-          "server", Set.of("env-linux", "sim-disk"),
-          "client-tests", Set.of("client", "server"),
-          "ctl", Set.of("server"),
-          "fuzz", Set.of("member", "node", "server"));
+      Map.ofEntries(
+          Map.entry("api", Set.of("protos")),
+          Map.entry("bolt", Set.of("env-linux", "sim-disk")),
+          Map.entry("wal", Set.of("protos", "env-linux", "sim-disk")),
+          Map.entry("state", Set.of("env-linux", "sim-disk")),
+          Map.entry("member", Set.of("env-linux")),
+          Map.entry("node", Set.of("env-linux")),
+          Map.entry("server", Set.of("env-linux", "sim-disk")),
+          Map.entry("client-tests", Set.of("client", "server")),
+          Map.entry("jar-tests", Set.of("junit")),
+          Map.entry("ctl", Set.of("server")),
+          Map.entry("fuzz", Set.of("member", "node", "server")));
 
   /// Modules that reach the world through `env` alone.
   private static final List<String> PURE = List.of("raft", "bolt", "wal", "state", "member");
@@ -118,6 +122,8 @@ class TidyTest {
         for (String line : Files.readAllLines(file)) {
           // the package of the module `config` has the name under which it was released
           String named = line.replace("dev.kvorum.server.config", "dev.kvorum.config");
+          // env looks for the optional env-linux at run time
+          named = named.replace("Class.forName(\"dev.kvorum.env.linux.NativeLinux\")", "");
           Matcher matcher = use.matcher(named.replace(".env.linux", ".env-linux").replace(".simdisk", ".sim-disk"));
           while (matcher.find()) {
             String used = matcher.group(2) == null ? matcher.group(1) : "protos";
@@ -135,7 +141,7 @@ class TidyTest {
   @ValueSource(
       strings = {
         "env", "api", "cli", "raft", "bolt", "wal", "state", "member", "config", "node", "server", "proxy", "daemon",
-        "env-linux", "client", "ctl", "utl"
+        "env-linux", "client", "embed", "junit", "ctl", "utl"
       })
   void thePackagesOfAShippedModuleHaveNoCycle(String module) throws IOException {
     Pattern use = Pattern.compile("(dev\\.kvorum(?:\\.[a-z][a-z0-9]*)+)\\.[A-Z]");
@@ -195,7 +201,7 @@ class TidyTest {
     for (Map.Entry<String, Set<String>> module : EDGES.entrySet()) {
       String pom = Files.readString(Repository.module(module.getKey()).resolve("pom.xml"));
       Set<String> declared = new TreeSet<>();
-      Matcher matcher = dependency.matcher(pom);
+      Matcher matcher = dependency.matcher(pom.replaceAll("(?s)<exclusions>.*?</exclusions>", ""));
       while (matcher.find()) {
         declared.add(matcher.group(1));
       }
@@ -275,7 +281,9 @@ class TidyTest {
         }
       }
     }
-    assertThat(found).isEmpty();
+    // one gives the extension a disabled test as its input, and the other polls processes that are not its children
+    String junit = "libraries/junit/src/test/java/dev/kvorum/junit/";
+    assertThat(found).isSubsetOf(junit + "LifecycleTest.java", junit + "ProcessesTest.java");
   }
 
   @Test

@@ -24,6 +24,9 @@ final class ForwardingLogger extends LegacyAbstractLogger implements LoggingEven
   /// The start of the messages by which a member reports an elected, changed or lost leader.
   private static final String LEADER_CHANGE = "raft.node: ";
 
+  /// A warning about etcd's default setting, which every start would print. It becomes DEBUG.
+  private static final String SIMPLE_TOKEN = "simple token is not cryptographically signed";
+
   private final LogOutput output;
   private final boolean keepsLevels;
 
@@ -107,7 +110,8 @@ final class ForwardingLogger extends LegacyAbstractLogger implements LoggingEven
       return level;
     }
     return switch (level) {
-      case ERROR, WARN -> level;
+      case ERROR -> level;
+      case WARN -> pattern.equals(SIMPLE_TOKEN) ? Level.DEBUG : level;
       case INFO -> Level.DEBUG;
       case DEBUG, TRACE -> Level.TRACE;
     };
