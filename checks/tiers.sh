@@ -31,9 +31,21 @@ step() {
   return "$status"
 }
 
-# The Java tests of the module interop, against the archive that is already built.
+# The Java tests of the module interop, against the archive and the jars that are already built.
 interop_java_tests() {
-  mvn -B -ntp -pl interop -am verify -DskipUnitTests -Dexec.skip
+  mvn -B -ntp -pl interop -am verify -DskipUnitTests -Dexec.skip -Dkvorum.archive=no
+}
+
+# Installs the published artifacts that are already built into the local Maven repository.
+install_artifacts() {
+  mvn -B -ntp -pl :bom,:client,:embed,:junit install:install-file@built
+}
+
+# The tests of examples/ on Java $1, against the installed artifacts.
+example_tests() {
+  examples/run "$1" || return
+  # Some tests do not apply to Java 17, and examples/run has checked their number. They are not counted.
+  perl -0pi -e 's{<testcase [^>]*[^/]>\s*<skipped.*?</testcase>}{}gs' examples/target/surefire-reports/TEST-*.xml
 }
 
 # The Go tests, with the arguments $@ of `go test`.
