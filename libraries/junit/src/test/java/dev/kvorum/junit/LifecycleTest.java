@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -227,7 +228,9 @@ class LifecycleTest {
     Launch launch = Launch.on(server, Failing.class);
 
     assertThat(launch.messages(Status.FAILED)).hasSize(4).allMatch(text -> text.matches("expected|.*timed out.*"));
-    assertThat(launch.results()).noneMatch(result -> result.getThrowable().orElseThrow().toString().contains("close"));
+    assertThat(launch.results().stream().flatMap(result -> Stream.of(result.getThrowable().get().getSuppressed())))
+        .as("JUnit adds the failure of a close to that of the test")
+        .allMatch(InterruptedException.class::isInstance);
     assertClosed(4);
     for (Backend backend : Failing.BACKENDS) {
       assertThatIllegalStateException().isThrownBy(backend::compact).withMessageContaining("closed");
