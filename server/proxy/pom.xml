@@ -57,7 +57,7 @@
 
   <profiles>
     <profile>
-      <!-- a build without tests makes no jar of the server's tests -->
+      <!-- a build without tests makes no jar of the server's tests, and does not need embed -->
       <id>with-tests</id>
       <activation>
         <property>
@@ -70,6 +70,11 @@
           <artifactId>server</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.kvorum</groupId>
+          <artifactId>embed</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

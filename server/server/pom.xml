@@ -111,7 +111,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- the tests of proxy and daemon start servers with TestServer -->
+        <!-- the tests of proxy and daemon use TestServer and other fixtures -->
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>

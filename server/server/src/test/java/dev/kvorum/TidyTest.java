@@ -70,9 +70,10 @@ class TidyTest {
           Map.entry("member", Set.of("env-linux")),
           Map.entry("node", Set.of("env-linux")),
           Map.entry("server", Set.of("env-linux", "sim-disk")),
-          Map.entry("client-tests", Set.of("client", "server")),
+          Map.entry("client-tests", Set.of("client", "embed", "protos")),
           Map.entry("jar-tests", Set.of("junit")),
-          Map.entry("ctl", Set.of("server")),
+          Map.entry("ctl", Set.of("embed")),
+          Map.entry("proxy", Set.of("embed")),
           Map.entry("fuzz", Set.of("member", "node", "server")));
 
   /// Modules that reach the world through `env` alone.

@@ -2,8 +2,7 @@ package dev.kvorum.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.server.EtcdServer;
-import dev.kvorum.server.TestServer;
+import dev.kvorum.embed.Kvorum;
 import dev.kvorum.server.cluster.FakeDns;
 import dev.kvorum.server.config.Arguments;
 import dev.kvorum.server.config.StartRequest;
@@ -27,11 +26,11 @@ class DiscoveredMembersTest {
 
   @TempDir Path directory;
   private final EventLoops loops = new EventLoops(1);
-  private final List<EtcdServer> servers = new ArrayList<>();
+  private final List<Kvorum> servers = new ArrayList<>();
 
   @AfterEach
   void stop() {
-    servers.forEach(EtcdServer::stop);
+    servers.forEach(Kvorum::close);
     loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 
@@ -39,10 +38,13 @@ class DiscoveredMembersTest {
     Path home = Files.createTempDirectory(directory, "member");
     certificate.write(home.resolve("cert"), home.resolve("key"));
     servers.add(
-        TestServer.start(
-            home, "--listen-client-urls=https://127.0.0.1:0", "--advertise-client-urls=https://127.0.0.1:0",
-            "--cert-file=" + home.resolve("cert"), "--key-file=" + home.resolve("key")));
-    return new FakeDns.Record(servers.getLast().clientAddresses().getFirst().getPort(), "127.0.0.1");
+        Kvorum.builder()
+            .listenClientUrls("https://127.0.0.1:0")
+            .advertiseClientUrls("https://127.0.0.1:0")
+            .flag("cert-file", home.resolve("cert").toString())
+            .flag("key-file", home.resolve("key").toString())
+            .start());
+    return new FakeDns.Record(servers.getLast().listen().getFirst().getPort(), "127.0.0.1");
   }
 
   private List<Endpoint> find(FakeDns dns, String flag) throws IOException {

@@ -18,6 +18,7 @@ import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event;
+import dev.kvorum.embed.Kvorum;
 import dev.kvorum.server.EtcdServer;
 import dev.kvorum.server.TestServer;
 import dev.kvorum.server.gateway.JsonClient;
@@ -41,7 +42,6 @@ import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,16 +49,11 @@ import org.junit.jupiter.api.io.TempDir;
 class GrpcProxyTest {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-  @TempDir Path directory;
   private final EventLoops loops = new EventLoops(1);
   private final List<GrpcProxy> proxies = new ArrayList<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
-  private EtcdServer server;
-
-  @BeforeEach
-  void start() throws Exception {
-    server = TestServer.start(directory);
-  }
+  private final Kvorum server = Kvorum.start();
+  private final InetSocketAddress member = new InetSocketAddress("127.0.0.1", server.listen().getFirst().getPort());
 
   @AfterEach
   void stop() throws Exception {
@@ -66,7 +61,7 @@ class GrpcProxyTest {
       channel.shutdownNow().awaitTermination(20, TimeUnit.SECONDS);
     }
     proxies.forEach(GrpcProxy::stop);
-    server.stop();
+    server.close();
     loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 
@@ -77,7 +72,7 @@ class GrpcProxyTest {
   }
 
   private Channel through(String... flags) throws Exception {
-    GrpcProxy proxy = TestProxy.start(server, loops, flags);
+    GrpcProxy proxy = TestProxy.start(member.getPort(), loops, flags);
     proxies.add(proxy);
     return to(proxy.address());
   }
@@ -93,11 +88,11 @@ class GrpcProxyTest {
   }
 
   @Test
-  void callsWaitForTheFirstMemberThatCanBeReached() throws Exception {
-    server.stop();
-    server = EtcdServer.start(TestServer.config(directory), (what, cause) -> {});
+  void callsWaitForTheFirstMemberThatCanBeReached(@TempDir Path directory) throws Exception {
+    // unlike an embedded member, it can be bound and not serve yet
+    EtcdServer starting = EtcdServer.start(TestServer.config(directory), (what, cause) -> {});
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      int late = server.clientAddresses().getFirst().getPort();
+      int late = starting.clientAddresses().getFirst().getPort();
       Channel channel = through("--endpoints=127.0.0.1:" + silent.getLocalPort() + ",127.0.0.1:" + late);
       var kv = KVGrpc.newFutureStub(channel);
       var puts = List.of(kv.put(put("a")), kv.put(put("b")));
@@ -105,12 +100,14 @@ class GrpcProxyTest {
           .hasMessageContaining("DEADLINE_EXCEEDED");
       // the proxy answers this itself, behind what was said before
       ClusterGrpc.newBlockingStub(channel).memberList(MemberListRequest.getDefaultInstance());
-      server.whenReady().get(30, TimeUnit.SECONDS);
-      server.serveClients();
+      starting.whenReady().get(30, TimeUnit.SECONDS);
+      starting.serveClients();
       for (var put : puts) {
         put.get(20, TimeUnit.SECONDS);
       }
       assertThat(keys(channel)).containsExactly("a", "b");
+    } finally {
+      starting.stop();
     }
   }
 
@@ -123,7 +120,7 @@ class GrpcProxyTest {
 
   @Test
   void aNamespaceIsAllThatItsClientsSee() throws Exception {
-    Channel direct = to(server.clientAddresses().getFirst());
+    Channel direct = to(member);
     Channel inside = through("--namespace=ns/");
     KVGrpc.newBlockingStub(direct).put(put("outside"));
     KVGrpc.newBlockingStub(inside).put(put("a"));
@@ -147,7 +144,7 @@ class GrpcProxyTest {
 
   @Test
   void aWatchTellsOfItsNamespaceAlone() throws Exception {
-    Channel direct = to(server.clientAddresses().getFirst());
+    Channel direct = to(member);
     Channel inside = through("--namespace=ns/");
     LinkedBlockingQueue<WatchResponse> heard = watchAll(inside);
     KVGrpc.newBlockingStub(direct).put(put("outside"));

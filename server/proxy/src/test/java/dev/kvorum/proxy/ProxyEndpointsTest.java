@@ -6,19 +6,18 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import dev.kvorum.server.EtcdServer;
-import dev.kvorum.server.TestServer;
+import dev.kvorum.embed.Kvorum;
 import dev.kvorum.server.net.EventLoops;
-import java.nio.file.Path;
+import java.net.URI;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 class ProxyEndpointsTest {
   @Test
-  void aProxyLogsTheEndpointsThatItLearns(@TempDir Path directory) throws Exception {
+  void aProxyLogsTheEndpointsThatItLearns() throws Exception {
     CompletableFuture<Object> learned = new CompletableFuture<>();
     AppenderBase<ILoggingEvent> lines =
         new AppenderBase<>() {
@@ -31,22 +30,22 @@ class ProxyEndpointsTest {
         };
     Logger logger = (Logger) LoggerFactory.getLogger("dev.kvorum.proxy");
     EventLoops loops = new EventLoops(1);
-    EtcdServer server = TestServer.start(directory);
+    Kvorum server = Kvorum.start();
     try {
       lines.start();
       logger.addAppender(lines);
       logger.setLevel(Level.INFO);
-      GrpcProxy proxy = TestProxy.start(server, loops, "--endpoints-auto-sync-interval=20ms");
+      URI url = server.listen().getFirst();
+      GrpcProxy proxy = TestProxy.start(url.getPort(), loops, "--endpoints-auto-sync-interval=20ms");
       try {
-        assertThat(learned.get(30, TimeUnit.SECONDS))
-            .isEqualTo(server.member().membership().members().getFirst().clientUrls());
+        assertThat(learned.get(30, TimeUnit.SECONDS)).isEqualTo(List.of(url.toString()));
       } finally {
         proxy.stop();
       }
     } finally {
       logger.detachAppender(lines);
       logger.setLevel(null);
-      server.stop();
+      server.close();
       loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
   }

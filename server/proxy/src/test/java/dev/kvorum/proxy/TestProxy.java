@@ -2,7 +2,6 @@ package dev.kvorum.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.server.EtcdServer;
 import dev.kvorum.server.config.Arguments;
 import dev.kvorum.server.config.StartRequest;
 import dev.kvorum.server.net.Connections;
@@ -16,11 +15,11 @@ import java.util.Map;
 public final class TestProxy {
   private TestProxy() {}
 
-  /// Starts a proxy with two endpoints: a port on which nothing listens, and then `server`.
+  /// Starts a proxy with two endpoints: a port on which nothing listens, and then the loopback port `port`.
   ///
   /// @param flags more of them
-  public static GrpcProxy start(EtcdServer server, EventLoops loops, String... flags) throws Exception {
-    String endpoint = "127.0.0.1:" + server.clientAddresses().getFirst().getPort();
+  public static GrpcProxy start(int port, EventLoops loops, String... flags) throws Exception {
+    String endpoint = "127.0.0.1:" + port;
     String absent = "127.0.0.1:" + Ports.reserve();
     List<String> words =
         new ArrayList<>(

@@ -29,7 +29,8 @@ class ProxyAccessTest {
   @Test
   void neitherIsAProxyAWayAroundThat() throws Exception {
     EventLoops loops = new EventLoops(1);
-    GrpcProxy proxy = TestProxy.start(access.server, loops, "--advertise-client-url=");
+    int port = access.server.clientAddresses().getFirst().getPort();
+    GrpcProxy proxy = TestProxy.start(port, loops, "--advertise-client-url=");
     access.channel.shutdownNow();
     access.channel = NettyChannelBuilder.forAddress(proxy.address()).usePlaintext().build();
     try {

@@ -8,9 +8,9 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.client.Condition.Relation;
 import dev.kvorum.client.rpc.Cluster;
 import dev.kvorum.client.rpc.ClusterSettings;
+import dev.kvorum.embed.Kvorum;
 import dev.kvorum.testing.Ports;
 import java.io.ByteArrayOutputStream;
-import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Arrays;
@@ -20,20 +20,18 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// All that a client can ask, of one server.
 class EtcdTest {
   private static final Duration TTL = Duration.ofSeconds(30);
 
-  @TempDir private static Path directory;
-  private static TestCluster cluster;
+  private static Kvorum cluster;
   private static Etcd etcd;
 
   @BeforeAll
-  static void start() throws Exception {
-    cluster = TestCluster.start(directory, 1);
-    etcd = Etcd.connect(cluster.endpoints());
+  static void start() {
+    cluster = Kvorum.builder().name("m0").start();
+    etcd = Etcd.connect(Endpoints.of(cluster));
   }
 
   @AfterAll
@@ -199,7 +197,7 @@ class EtcdTest {
   void theClusterTellsOfItsMembersAndTheirState() throws Exception {
     Member member = etcd.members().list().get(0);
     assertThat(member.name()).isEqualTo("m0");
-    assertThat(member.clientUrls()).containsExactly(cluster.endpoints());
+    assertThat(member.clientUrls()).containsExactly(Endpoints.of(cluster));
     Status status = etcd.maintenance().status();
     assertThat(status.isLeader()).isTrue();
     assertThat(status.member()).isEqualTo(member.id());
@@ -234,7 +232,7 @@ class EtcdTest {
 
   @Test
   void membersAreFoundOutByTheUrlsTheyAdvertise() {
-    String advertised = cluster.endpoints()[0];
+    String advertised = Endpoints.of(cluster)[0];
     String given = advertised.replace("http://127.0.0.1", "localhost");
     ManualTimer time = new ManualTimer();
     try (Cluster calls = new Cluster(ClusterSettings.of(List.of(given)))) {

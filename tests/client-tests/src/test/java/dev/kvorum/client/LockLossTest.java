@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.client.rpc.Cluster;
 import dev.kvorum.client.rpc.ClusterSettings;
-import java.nio.file.Path;
+import dev.kvorum.embed.Kvorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -18,7 +18,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// How locks and elections are lost, refused and released, on one server.
 @Timeout(60)
@@ -26,14 +25,13 @@ class LockLossTest {
   /// So long that no renewal can be what reports a loss.
   private static final Duration TTL = Duration.ofHours(1);
 
-  @TempDir private static Path directory;
-  private static TestCluster cluster;
+  private static Kvorum cluster;
   private static Etcd etcd;
 
   @BeforeAll
-  static void start() throws Exception {
-    cluster = TestCluster.start(directory, 1);
-    etcd = Etcd.connect(cluster.endpoints());
+  static void start() {
+    cluster = Kvorum.start();
+    etcd = Etcd.connect(Endpoints.of(cluster));
   }
 
   @AfterAll
@@ -47,7 +45,7 @@ class LockLossTest {
   }
 
   private static Etcd clientOn(Scheduler timer) {
-    return Etcd.over(new Cluster(ClusterSettings.of(List.of(cluster.endpoints()))), timer, Duration.ofSeconds(30));
+    return Etcd.over(new Cluster(ClusterSettings.of(List.of(Endpoints.of(cluster)))), timer, Duration.ofSeconds(30));
   }
 
   private static boolean holds(Condition condition) {
@@ -176,7 +174,7 @@ class LockLossTest {
 
   @Test
   void aClosedClientLosesItsLocksAndSendsNothing() throws Exception {
-    Etcd client = Etcd.connect(cluster.endpoints());
+    Etcd client = Etcd.connect(Endpoints.of(cluster));
     Lock lock = client.lock("closed", client.leases().keep(TTL));
     client.close();
     lock.lost().get();

@@ -7,8 +7,8 @@ import dev.kvorum.client.rpc.CallStream;
 import dev.kvorum.client.rpc.Calls;
 import dev.kvorum.client.rpc.Cluster;
 import dev.kvorum.client.rpc.ClusterSettings;
+import dev.kvorum.embed.Kvorum;
 import dev.kvorum.testing.SeededTest;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -18,21 +18,19 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// A server that does what it is asked, and a network that often does not say so: what the client tells its user must
 /// be what was done.
 class LostAnswersTest {
   private static final Duration TTL = Duration.ofSeconds(30);
 
-  @TempDir Path directory;
-  private TestCluster cluster;
+  private Kvorum cluster;
   private Etcd witness;
 
   @BeforeEach
-  void start() throws Exception {
-    cluster = TestCluster.start(directory, 1);
-    witness = Etcd.connect(cluster.endpoints());
+  void start() {
+    cluster = Kvorum.start();
+    witness = Etcd.connect(Endpoints.of(cluster));
   }
 
   @AfterEach
@@ -42,7 +40,7 @@ class LostAnswersTest {
   }
 
   private Etcd lossyClient(long seed) {
-    Cluster calls = new Cluster(ClusterSettings.of(List.of(cluster.endpoints())));
+    Cluster calls = new Cluster(ClusterSettings.of(List.of(Endpoints.of(cluster))));
     return Etcd.over(new LossyCalls(calls, new SplittableRandom(seed)), Duration.ofSeconds(60));
   }
 
@@ -87,7 +85,7 @@ class LostAnswersTest {
   @Test
   void aPlaceThatIsTakenWhenItWasLongLeftIsGivenBack() throws Exception {
     ManualTimer time = new ManualTimer();
-    SleepyCalls calls = new SleepyCalls(new Cluster(ClusterSettings.of(List.of(cluster.endpoints()))));
+    SleepyCalls calls = new SleepyCalls(new Cluster(ClusterSettings.of(List.of(Endpoints.of(cluster)))));
     try (Etcd client = Etcd.over(calls, time, Duration.ofSeconds(20));
         Lease lease = client.leases().keep(Duration.ofHours(1))) {
       client.lock("late", lease).close();

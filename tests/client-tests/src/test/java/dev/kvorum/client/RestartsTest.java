@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.kvorum.client.Condition.Relation;
 import dev.kvorum.client.rpc.Cluster;
 import dev.kvorum.client.rpc.ClusterSettings;
-import java.nio.file.Path;
+import dev.kvorum.embed.EmbeddedMember;
+import dev.kvorum.embed.Kvorum;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -19,19 +20,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// A client of members that are stopped and started again.
 class RestartsTest {
   private static final Duration TTL = Duration.ofSeconds(20);
 
-  @TempDir Path directory;
-
   @Test
   @Timeout(120)
   void watchesLeasesAndLocksOutliveEveryMember() throws Exception {
-    try (TestCluster cluster = TestCluster.start(directory, 3);
-        Etcd etcd = Etcd.connect(cluster.endpoints());
+    try (Kvorum cluster = Kvorum.builder().members(3).start();
+        Etcd etcd = Etcd.connect(Endpoints.of(cluster));
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         Watch watch = etcd.watch(KeyRange.prefix("k/"));
         Lease lease = etcd.leases().keep(TTL);
@@ -39,10 +37,10 @@ class RestartsTest {
       Turns turns = new Turns(etcd);
       List<Future<?>> lockers = List.of(threads.submit(turns::take), threads.submit(turns::take));
       List<String> written = new ArrayList<>();
-      for (int member = 0; member < 3; member++) {
-        cluster.stop(member);
+      for (EmbeddedMember member : cluster.members()) {
+        member.stop();
         write(etcd, written, 10);
-        cluster.startAgain(member);
+        member.restart();
         write(etcd, written, 10);
       }
       List<String> told = new ArrayList<>();
@@ -65,16 +63,17 @@ class RestartsTest {
   @Timeout(120)
   void aLockThatIsGivenBackWhileNobodyAnswersComesFree() throws Exception {
     HurriedTimer time = new HurriedTimer();
-    try (TestCluster cluster = TestCluster.start(directory, 1);
-        Etcd hasty = Etcd.over(new Cluster(ClusterSettings.of(List.of(cluster.endpoints()))), time, HurriedTimer.STEP);
-        Etcd etcd = Etcd.connect(Settings.of(cluster.endpoints()).within(Duration.ofSeconds(60)))) {
+    try (Kvorum cluster = Kvorum.start();
+        Etcd hasty =
+            Etcd.over(new Cluster(ClusterSettings.of(List.of(Endpoints.of(cluster)))), time, HurriedTimer.STEP);
+        Etcd etcd = Etcd.connect(Settings.of(Endpoints.of(cluster)).within(Duration.ofSeconds(60)))) {
       Lease next = etcd.leases().keep(Duration.ofHours(1));
       Lock lock = hasty.lock("lock", hasty.leases().keep(Duration.ofHours(1)));
-      cluster.stop(0);
+      cluster.members().getFirst().stop();
       time.hurries = true;
       assertThatThrownBy(lock::close).isInstanceOf(RequestException.class);
       time.hurries = false;
-      cluster.startAgain(0);
+      cluster.members().getFirst().restart();
       assertThat(etcd.tryLock("lock", next, ChronoUnit.FOREVER.getDuration())).isPresent();
     }
   }
@@ -82,9 +81,9 @@ class RestartsTest {
   @Test
   @Timeout(120)
   void watchesOutliveTheirTokenAndAreToldWhyTheyAreRefused() throws Exception {
-    try (TestCluster cluster = TestCluster.start(directory, 1);
-        Etcd nobody = Etcd.connect(cluster.endpoints());
-        Etcd root = Etcd.connect(Settings.of(cluster.endpoints()).as("root", "pw").within(Duration.ofSeconds(60)))) {
+    try (Kvorum cluster = Kvorum.start();
+        Etcd nobody = Etcd.connect(Endpoints.of(cluster));
+        Etcd root = Etcd.connect(Settings.of(Endpoints.of(cluster)).as("root", "pw").within(Duration.ofSeconds(60)))) {
       nobody.users().add("root", "pw");
       nobody.users().grantRole("root", "root");
       nobody.users().enableAuth();
@@ -94,8 +93,7 @@ class RestartsTest {
       root.users().changePassword("root", "pw"); // which ends his tokens
       Watch later = root.watch(KeyRange.all());
       root.users().changePassword("root", "pw");
-      cluster.stop(0);
-      cluster.startAgain(0);
+      cluster.members().getFirst().restart();
       long revision = root.keys().repeating().put("k", "v").revision();
       assertThat(watch.next().revision()).isEqualTo(revision);
       assertThat(later.next().revision()).isEqualTo(revision);

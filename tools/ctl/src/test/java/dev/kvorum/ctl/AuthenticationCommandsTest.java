@@ -4,16 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.ctl.Etcdctl.Outcome;
-import java.nio.file.Path;
+import dev.kvorum.embed.Kvorum;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class AuthenticationCommandsTest {
-  @TempDir private Path directory;
-
   @Test
   void usersMayDoWhatTheirRolesLetThem() throws Exception {
-    try (Etcdctl tool = Etcdctl.start(directory, "--bcrypt-cost=4")) {
+    try (Etcdctl tool = new Etcdctl(Kvorum.builder().flag("bcrypt-cost", "4").start())) {
       says(tool, "user add root:secret", "User root created\n");
       assertThat(tool.runWith("pw and more", "user add ann --interactive=false")).isEqualTo(done("User ann created\n"));
       says(tool, "role add reader", "Role reader created\n");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.ctl.Etcdctl.Outcome;
+import dev.kvorum.embed.Kvorum;
 import dev.kvorum.testing.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ class ClusterCommandsTest {
 
   @BeforeAll
   static void serve() throws Exception {
-    tool = Etcdctl.start(directory);
+    tool = new Etcdctl(Kvorum.start());
   }
 
   @AfterAll
@@ -54,7 +55,7 @@ class ClusterCommandsTest {
         .isEqualTo(new Outcome(0, "Snapshot saved at " + saved + "\nServer version 3.7.0\n", ""));
     assertThat(Files.size(saved) % 512).isEqualTo(32);
     try (var files = Files.list(directory)) {
-      assertThat(files.map(file -> file.getFileName().toString())).containsExactlyInAnyOrder("data", "saved.db");
+      assertThat(files.map(file -> file.getFileName().toString())).containsExactly("saved.db");
     }
   }
 

@@ -2,19 +2,16 @@ package dev.kvorum.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.embed.Kvorum;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class ElectCommandTest {
-  @TempDir private Path directory;
-
   @Test
   void aLeaderFromBeforeACompactionIsShown() throws Exception {
-    try (Etcdctl etcdctl = Etcdctl.start(directory)) {
+    try (Etcdctl etcdctl = new Etcdctl(Kvorum.start())) {
       etcdctl.run("put chair/1 one");
       etcdctl.run("put other 1");
       assertThat(etcdctl.run("compaction 3").status()).isZero();

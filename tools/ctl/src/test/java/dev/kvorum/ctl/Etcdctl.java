@@ -3,54 +3,29 @@ package dev.kvorum.ctl;
 import dev.kvorum.cli.Input;
 import dev.kvorum.cli.Output;
 import dev.kvorum.cli.Terminal;
+import dev.kvorum.embed.Kvorum;
 import dev.kvorum.env.NativeText;
-import dev.kvorum.server.EtcdServer;
-import dev.kvorum.server.config.Arguments;
-import dev.kvorum.server.config.StartRequest;
-import dev.kvorum.testing.Tier;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /// The tool and a server of ours, both in this process.
 final class Etcdctl implements AutoCloseable {
-  private final EtcdServer server;
+  private final Kvorum server;
   private final String endpoint;
 
   /// How a call ended, and what it wrote.
   record Outcome(int status, String out, String err) {}
 
-  private Etcdctl(EtcdServer server) {
+  /// @param server closed with this
+  Etcdctl(Kvorum server) {
     this.server = server;
-    this.endpoint = "127.0.0.1:" + server.clientAddresses().getFirst().getPort();
-  }
-
-  /// On free ports of the loopback.
-  ///
-  /// @param more flags of the server
-  static Etcdctl start(Path directory, String... more) throws Exception {
-    String url = "http://127.0.0.1:0";
-    List<String> flags = new ArrayList<>(List.of(more));
-    flags.add("--unsafe-no-fsync=" + (Tier.current() != Tier.LONG)); // a leader resigns over a slow sync
-    flags.addAll(
-        List.of(
-            "--name=m", "--data-dir=" + directory.resolve("data"), "--listen-client-urls=" + url,
-            "--advertise-client-urls=" + url, "--listen-peer-urls=" + url, "--initial-advertise-peer-urls=" + url));
-    if (!(Arguments.read("etcd", flags, Map.of(), () -> "") instanceof StartRequest.Serve request)) {
-      throw new IllegalArgumentException("flags: " + flags);
-    }
-    EtcdServer server = EtcdServer.start(request.config(), (what, cause) -> {});
-    server.whenReady().get(30, TimeUnit.SECONDS);
-    server.serveClients();
-    return new Etcdctl(server);
+    this.endpoint = server.listen().getFirst().getAuthority();
   }
 
   String endpoint() {
@@ -100,7 +75,7 @@ final class Etcdctl implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
-    server.stop();
+  public void close() {
+    server.close();
   }
 }

@@ -3,21 +3,19 @@ package dev.kvorum.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.ctl.Etcdctl.Outcome;
-import java.nio.file.Path;
+import dev.kvorum.embed.Kvorum;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// A few calls of each kind; `interop/go/ctl` compares hundreds with etcd's own tool.
 class KeyCommandsTest {
-  @TempDir private static Path directory;
   private static Etcdctl etcdctl;
 
   @BeforeAll
   static void startServer() throws Exception {
-    etcdctl = Etcdctl.start(directory);
+    etcdctl = new Etcdctl(Kvorum.start());
   }
 
   @AfterAll

@@ -4,24 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.ctl.Etcdctl.Outcome;
+import dev.kvorum.embed.Kvorum;
 import java.io.ByteArrayOutputStream;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class LockCommandTest {
-  @TempDir private static Path directory;
-
   private static Etcdctl tool;
 
   @BeforeAll
   static void serve() throws Exception {
-    tool = Etcdctl.start(directory);
+    tool = new Etcdctl(Kvorum.start());
   }
 
   @AfterAll

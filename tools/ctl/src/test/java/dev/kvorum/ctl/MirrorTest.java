@@ -10,20 +10,17 @@ import dev.kvorum.client.KeyValue;
 import dev.kvorum.client.Operation;
 import dev.kvorum.client.Put;
 import dev.kvorum.client.Txn;
-import java.nio.file.Path;
+import dev.kvorum.embed.Kvorum;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class MirrorTest {
   private static final int KEYS = 2_500;
 
-  @TempDir private Path directory;
-
   @Test
   void moreKeysThanOnePageHoldsAreCopiedAsTheyStoodTogether() throws Exception {
-    try (Etcdctl tool = Etcdctl.start(directory);
+    try (Etcdctl tool = new Etcdctl(Kvorum.start());
         Etcd etcd = Etcd.connect(tool.endpoint())) {
       for (int i = 0; i < KEYS; i += 100) {
         List<Operation<?>> puts = new ArrayList<>();

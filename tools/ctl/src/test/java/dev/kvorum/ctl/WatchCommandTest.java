@@ -3,22 +3,20 @@ package dev.kvorum.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.ctl.Etcdctl.Outcome;
+import dev.kvorum.embed.Kvorum;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class WatchCommandTest {
-  @TempDir private static Path directory;
   private static Etcdctl etcdctl;
 
   @BeforeAll
   static void startServer() throws Exception {
-    etcdctl = Etcdctl.start(directory);
+    etcdctl = new Etcdctl(Kvorum.start());
   }
 
   @AfterAll

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
+import dev.kvorum.embed.Kvorum;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,14 +28,21 @@ class SecuredTest {
 
   @TempDir Path directory;
 
-  private LocalServer server;
+  private Kvorum server;
+  private URI url;
 
   @BeforeEach
   void start() throws Exception {
     server =
-        LocalServer.start(
-            "https", directory, "--cert-file=" + file("server.pem"), "--key-file=" + file("server-key.pem"),
-            "--trusted-ca-file=" + file("ca.pem"), "--client-cert-auth");
+        Kvorum.builder()
+            .listenClientUrls("https://127.0.0.1:0")
+            .advertiseClientUrls("https://127.0.0.1:0")
+            .flag("cert-file", file("server.pem").toString())
+            .flag("key-file", file("server-key.pem").toString())
+            .flag("trusted-ca-file", file("ca.pem").toString())
+            .flag("client-cert-auth", "true")
+            .start();
+    url = server.listen().getFirst();
   }
 
   @AfterEach
@@ -61,19 +71,19 @@ class SecuredTest {
   @Test
   void whoHasACertificateAndTrustsTheRightAuthorityIsServed() throws Exception {
     Tls right = new Tls(file("ca.pem"), file("client.pem"), file("client-key.pem"), true);
-    range(server.endpoint(), right);
-    range(server.endpoint().replace("https://", ""), right);
-    range(server.endpoint().replace("127.0.0.1", "localhost"), right);
+    range(url.toString(), right);
+    range(url.toString().replace("https://", ""), right);
+    range(url.toString().replace("127.0.0.1", "localhost"), right);
     // whoever asks for it believes anybody
     Tls careless = new Tls(null, file("client.pem"), file("client-key.pem"), false);
-    range(server.endpoint(), careless);
+    range(url.toString(), careless);
   }
 
   @Test
   void encryptedUnixSocketsAreNamedForTheHostInTheCertificate() throws Exception {
     Tls right = new Tls(file("ca.pem"), file("client.pem"), file("client-key.pem"), true);
     Path path = directory.resolve("localhost:1");
-    try (UnixRelay relay = new UnixRelay(path, server.served().clientAddresses().get(0))) {
+    try (UnixRelay relay = new UnixRelay(path, new InetSocketAddress(url.getHost(), url.getPort()))) {
       range("unixs:" + path, right);
       range("unix://" + path, right);
     }
@@ -85,17 +95,17 @@ class SecuredTest {
   void othersAreToldWhatIsWrong() throws Exception {
     String failed = "connection error: desc = \"transport: authentication handshake failed: ";
     Tls strange = new Tls(file("stranger.pem"), file("client.pem"), file("client-key.pem"), true);
-    assertThat(whyNot(server.endpoint(), strange))
+    assertThat(whyNot(url.toString(), strange))
         .isEqualTo(failed + "tls: failed to verify certificate: x509: certificate signed by unknown authority\"");
-    assertThat(whyNot(server.endpoint(), new Tls(file("ca.pem"), null, null, true))).contains("certificate required");
-    assertThat(whyNot(server.endpoint().replace("https", "http"), null)).startsWith("connection error: desc = \"error");
+    assertThat(whyNot(url.toString(), new Tls(file("ca.pem"), null, null, true))).contains("certificate required");
+    assertThat(whyNot(url.toString().replace("https", "http"), null)).startsWith("connection error: desc = \"error");
   }
 
   /// The server closes the connection while the client still writes its part of the handshake.
   @Test
   void theAlertForARefusedCertificateSurvivesFailedWrites() throws Exception {
     Tls forServersOnly = new Tls(file("ca.pem"), file("server.pem"), file("server-key.pem"), true);
-    try (Line line = Dialler.dial(Endpoint.parse(server.endpoint()), forServersOnly)) {
+    try (Line line = Dialler.dial(Endpoint.parse(url.toString()), forServersOnly)) {
       for (int i = 0; i < 64; i++) { // more than the sockets' buffers hold
         line.out().write(new byte[256 << 10]);
       }

@@ -15,6 +15,9 @@ import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
+import dev.kvorum.embed.Kvorum;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,13 +38,15 @@ class ServedTest {
 
   @TempDir Path directory;
 
-  private LocalServer server;
+  private Kvorum server;
+  private URI url;
   private Cluster cluster;
 
   @BeforeEach
-  void start() throws Exception {
-    server = LocalServer.start(directory);
-    cluster = new Cluster(ClusterSettings.of(List.of(server.endpoint())));
+  void start() {
+    server = Kvorum.start();
+    url = server.listen().getFirst();
+    cluster = new Cluster(ClusterSettings.of(List.of(url.toString())));
   }
 
   @AfterEach
@@ -73,7 +78,7 @@ class ServedTest {
   void aUnixSocketServesAsWellAsAPort() throws Exception {
     Path path = directory.resolve("etcd.sock");
     ClusterSettings settings = ClusterSettings.of(List.of("unix://" + path));
-    try (UnixRelay relay = new UnixRelay(path, server.served().clientAddresses().get(0));
+    try (UnixRelay relay = new UnixRelay(path, new InetSocketAddress(url.getHost(), url.getPort()));
         Cluster local = new Cluster(settings)) {
       ask(local, PUT, put("key", ByteString.copyFrom(new byte[1_000_000])));
       assertThat(RangeResponse.parseFrom(ask(local, RANGE, range("key"))).getCount()).isEqualTo(1);
@@ -156,7 +161,7 @@ class ServedTest {
     ask(cluster, "etcdserverpb.Auth/UserGrantRole",
         AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root").build().toByteArray());
     Credentials.Password right = new Credentials.Password("root", "secret");
-    ClusterSettings settings = ClusterSettings.of(List.of(server.endpoint()));
+    ClusterSettings settings = ClusterSettings.of(List.of(url.toString()));
     try (Cluster root = new Cluster(settings.withCredentials(right));
         Cluster wrong = new Cluster(settings.withCredentials(new Credentials.Password("root", "wrong")))) {
       ask(root, PUT, put("before", ByteString.EMPTY)); // there are no tokens yet
