@@ -26,7 +26,7 @@ find_sources() (
   cd "$root" || exit
   sources="pom.xml libraries/pom.xml bin/etcd bin/etcdctl bin/etcdutl bin/bolt bin/cluster dist/pom.xml dist/pack dist/jvm.sh"
   for module in $(modules); do
-    sources="$sources */$module/pom.xml */$module/src/main"
+    sources="$sources $module/pom.xml $module/src/main"
   done
   # shellcheck disable=SC2086
   find $sources "$@"
