@@ -72,8 +72,11 @@ class EmbeddedBesideEtcdTest {
     Server etcd = serverOf(launchEtcd());
     etcd.awaitWrites();
     reservePeerUrl("a");
-    etcd.client.members().add(List.of(peerUrls.get("a")));
+    long id = etcd.client.members().addLearner(List.of(peerUrls.get("a"))).id();
     Server joined = serverOf(embedded("a").initialClusterState("existing").start());
+    while (!promote(etcd, id)) {
+      etcd.awaitWrites();
+    }
     List<Server> servers = List.of(etcd, joined);
     joined.awaitWrites();
     joined.stop.run();
@@ -81,6 +84,16 @@ class EmbeddedBesideEtcdTest {
     joined.awaitWrites();
     assertThat(etcd.client.members().list()).extracting(member -> member.name()).containsOnly("a", "etcd");
     assertAgreement(servers);
+  }
+
+  private static boolean promote(Server leader, long id) {
+    try {
+      leader.client.members().promote(id);
+      return true;
+    } catch (RequestException e) {
+      assertThat(e).hasMessageContaining("in sync with leader");
+      return false;
+    }
   }
 
   private void takeAway(Server server, Action end, List<Server> all) throws Exception {
