@@ -21,6 +21,7 @@ import dev.kvorum.client.PutResult;
 import dev.kvorum.client.Users;
 import dev.kvorum.client.Watch;
 import dev.kvorum.client.WatchRequest;
+import dev.kvorum.testing.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -84,6 +85,22 @@ class KvorumTest {
       assertThat(other.client().keys().get("k")).isEmpty();
       assertThat(page(written, "/metrics")).contains("\netcd_debugging_mvcc_keys_total 1\n");
       assertThat(page(other, "/metrics")).contains("\netcd_debugging_mvcc_keys_total 0\n");
+    }
+  }
+
+  /// A campaign that is asked for before Raft has heard that the first entries are applied must not be lost.
+  @Test
+  void aNewClusterNeverWaitsForAnElectionTimeout() {
+    Kvorum.Builder builder =
+        Kvorum.builder()
+            .members(3)
+            .electionTimeout(Duration.ofSeconds(50))
+            .flag("initial-election-tick-advance", "false")
+            .timeout(Duration.ofSeconds(40));
+    for (int i = Tier.count(20, 500); i > 0; i--) {
+      try (Kvorum etcd = builder.start()) {
+        assertThat(etcd.leader().name()).isEqualTo("member-1");
+      }
     }
   }
 

@@ -92,6 +92,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private boolean unflushed;
   private boolean resigning;
   private boolean soleVoter;
+  private boolean campaignWanted;
   private final AtomicInteger received = new AtomicInteger();
   private volatile boolean started;
   private volatile boolean stopping;
@@ -213,12 +214,17 @@ public final class RaftLoop implements ApplyLoop.Source {
 
   /// Any thread.
   public void campaignIfLeaderless() {
-    loop.execute(
-        () -> {
-          if (node.lead() == 0 && node.state() != RaftState.CANDIDATE) {
-            node.campaign();
-          }
-        });
+    loop.execute(() -> campaignWanted = true);
+  }
+
+  /// Raft ignores a campaign while a change of the configuration waits to be applied, as it does after each start.
+  private void campaignIfWanted() {
+    if (campaignWanted && node.applied() == node.committed()) {
+      campaignWanted = false;
+      if (node.lead() == 0 && node.state() != RaftState.CANDIDATE) {
+        node.campaign();
+      }
+    }
   }
 
   /// See [Standby#start]. Any thread; answered on this loop.
@@ -522,6 +528,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     if (soleVoter && node.state() == RaftState.FOLLOWER && node.applied() == node.committed()) {
       node.campaign(); // alone there is nobody to wait for
     }
+    campaignIfWanted();
     readIndex.begin();
     while (node.hasReady()) {
       if (node.isLeader()) {
