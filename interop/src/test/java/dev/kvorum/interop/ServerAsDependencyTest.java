@@ -31,6 +31,17 @@ class ServerAsDependencyTest {
     return Files.readString(Repository.root().resolve(module).resolve("target/classpath")).strip();
   }
 
+  /// The jar of `client` contains the classes of `api`.
+  @Test
+  void neitherADependentProjectNorTheArchiveGetsThePackagesOfApiTwice() throws IOException {
+    for (String module : List.of("interop/dependent", "dist")) {
+      assertThat(Repository.root().resolve(module).resolve("target/classpath"))
+          .content()
+          .containsPattern("/client-[^/]*\\.jar")
+          .doesNotContainPattern("/(core|kvorum)/api/");
+    }
+  }
+
   /// The file names, with their versions, of the jars that Maven resolved for a module. Our own jars are left out.
   private static List<String> librariesOf(String module) throws IOException {
     return Stream.of(classPathOf(module).split(File.pathSeparator))
