@@ -38,7 +38,14 @@ interop_java_tests() {
 
 # Installs the published artifacts that are already built into the local Maven repository.
 install_artifacts() {
-  mvn -B -ntp -pl :bom,:client,:embed,:junit install:install-file@built
+  local artifact pom name files
+  for artifact in bom client embed junit; do
+    pom=libraries/$artifact/target/published-pom.xml
+    name=libraries/$artifact/target/$artifact-$(sed -n 's|^  <version>\(.*\)</version>|\1|p' "$pom")
+    files=("-Dfile=$name.jar" "-Dsources=$name-sources.jar" "-Djavadoc=$name-javadoc.jar")
+    [[ $artifact != bom ]] || files=("-Dfile=$pom")
+    mvn -B -ntp -q --non-recursive install:install-file "-DpomFile=$pom" "${files[@]}" || return
+  done
 }
 
 # The tests of examples/ on Java $1, against the installed artifacts.

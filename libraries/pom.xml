@@ -34,23 +34,6 @@
         <targetPath>META-INF</targetPath>
       </resource>
     </resources>
-    <plugins>
-      <plugin>
-        <!-- for .ci/run: install:install-file@built installs what an earlier build has made -->
-        <artifactId>maven-install-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>built</id>
-            <configuration>
-              <pomFile>${project.build.directory}/published-pom.xml</pomFile>
-              <file>${project.build.directory}/${project.build.finalName}.jar</file>
-              <sources>${project.build.directory}/${project.build.finalName}-sources.jar</sources>
-              <javadoc>${project.build.directory}/${project.build.finalName}-javadoc.jar</javadoc>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
   </build>
 
   <profiles>

@@ -47,19 +47,6 @@
           </pomElements>
         </configuration>
       </plugin>
-      <plugin>
-        <!-- for .ci/run: install:install-file@built installs what an earlier build has made -->
-        <artifactId>maven-install-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>built</id>
-            <configuration>
-              <pomFile>${project.build.directory}/published-pom.xml</pomFile>
-              <file>${project.build.directory}/published-pom.xml</file>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 </project>
