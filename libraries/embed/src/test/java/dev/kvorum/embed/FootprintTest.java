@@ -33,7 +33,8 @@ class FootprintTest {
     for (int kind = 0; kind < KINDS; kind++) {
       useAndClose(kind, directory); // loads the classes
     }
-    long heapBefore = Heap.liveBytes();
+    long heapBefore = Heap.objectBytes();
+    long directBefore = Heap.directBytes();
     long descriptorsBefore = descriptors();
     var threadsBefore = leftovers.newThreads();
 
@@ -43,7 +44,12 @@ class FootprintTest {
     }
 
     assertThat(descriptors()).isLessThanOrEqualTo(descriptorsBefore); // before a collection could close any
-    assertThat(Heap.liveBytes() - heapBefore).isLessThan(MIB);
+    assertThat(Heap.objectBytes() - heapBefore).as("heap").isLessThan(MIB);
+    long deadlineNanos = System.nanoTime() + Duration.ofSeconds(60).toNanos();
+    while (Heap.directBytes() - directBefore >= MIB && System.nanoTime() - deadlineNanos < 0) {
+      System.gc();
+    }
+    assertThat(Heap.directBytes() - directBefore).as("direct buffers").isLessThan(MIB);
   }
 
   /// In memory, with a manual clock, on disk, or with ports. The client leaves a watch and a lock open.

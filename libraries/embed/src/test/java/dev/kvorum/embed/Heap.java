@@ -7,18 +7,25 @@ import java.lang.management.ManagementFactory;
 final class Heap {
   private Heap() {}
 
-  /// After a full collection, with direct buffers. The serial collector leaves some dead objects in place in three full
-  /// collections of four.
-  static long liveBytes() {
+  /// After a full collection. The serial collector leaves some dead objects in place in three full collections of four.
+  static long objectBytes() {
     long least = Long.MAX_VALUE;
     for (int i = 0; i < 4; i++) {
       System.gc();
-      long bytes = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
-      for (BufferPoolMXBean pool : ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)) {
-        bytes += pool.getName().equals("direct") ? pool.getMemoryUsed() : 0;
-      }
-      least = Math.min(least, bytes);
+      least = Math.min(least, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
     }
     return least;
+  }
+
+  /// A thread of the JDK frees a direct buffer some time after the collection that has found the buffer dead.
+  static long directBytes() {
+    return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+        .filter(pool -> pool.getName().equals("direct"))
+        .mapToLong(BufferPoolMXBean::getMemoryUsed)
+        .sum();
+  }
+
+  static long liveBytes() {
+    return objectBytes() + directBytes();
   }
 }
