@@ -2,6 +2,7 @@ package dev.kvorum.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.env.Linux;
 import dev.kvorum.env.linux.Posix;
 import java.io.BufferedReader;
 import java.io.File;
@@ -46,7 +47,8 @@ class SignalsTest {
       words.addAll(
           List.of(
               "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xlog:disable", "--enable-native-access=ALL-UNNAMED",
-              "-cp", classPath(Signals.class, Posix.class, Server.class), Server.class.getName(), phase));
+              "-cp", classPath(Signals.class, Posix.class, Linux.class, Server.class),
+              Server.class.getName(), phase));
       Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
       Running running = new Running(process, process.inputReader());
       assertThat(running.output.readLine()).isEqualTo("here");
