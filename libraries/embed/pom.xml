@@ -131,7 +131,7 @@
                       <pattern>at.favre.lib</pattern>
                       <shadedPattern>dev.kvorum.embed.internal.favre</shadedPattern>
                     </relocation>
-                    <!-- One relocation for each module: a list of includes makes the plugin several times slower. -->
+                    <!-- One relocation for each package: the plugin would match a list of includes against every name. -->
                     <relocation>
                       <pattern>dev.kvorum.bolt</pattern>
                       <shadedPattern>dev.kvorum.embed.internal.bolt</shadedPattern>
@@ -164,13 +164,30 @@
                       <pattern>dev.kvorum.wal</pattern>
                       <shadedPattern>dev.kvorum.embed.internal.wal</shadedPattern>
                     </relocation>
+                    <!-- the generated messages; the other packages of api are in the jar of client -->
                     <relocation>
-                      <!-- the generated messages; the other packages of api are in the jar of client -->
-                      <pattern>dev.kvorum.api</pattern>
-                      <shadedPattern>dev.kvorum.embed.internal.api</shadedPattern>
-                      <includes>
-                        <include>dev.kvorum.api.*pb.*</include>
-                      </includes>
+                      <pattern>dev.kvorum.api.authpb</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.api.authpb</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>dev.kvorum.api.etcdserverpb</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.api.etcdserverpb</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>dev.kvorum.api.leasepb</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.api.leasepb</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>dev.kvorum.api.membershippb</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.api.membershippb</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>dev.kvorum.api.mvccpb</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.api.mvccpb</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>dev.kvorum.api.v3</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.api.v3</shadedPattern>
                     </relocation>
                   </relocations>
                   <transformers>
