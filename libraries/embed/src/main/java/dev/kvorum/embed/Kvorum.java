@@ -10,6 +10,7 @@ import dev.kvorum.embed.member.Operations;
 import dev.kvorum.embed.settings.ClusterSettings;
 import dev.kvorum.embed.settings.DirectoryLayout;
 import dev.kvorum.embed.settings.FlagRules;
+import dev.kvorum.embed.settings.MemberMemory;
 import dev.kvorum.embed.settings.MemberPlan;
 import java.net.URI;
 import java.nio.file.FileSystems;
@@ -163,12 +164,11 @@ public final class Kvorum implements AutoCloseable {
   /// Environment variables are not read. Not thread-safe.
   public static final class Builder {
     private static final int MEMBERS_MAX = 15;
-    private static final long MEMORY_BYTES_MIN = 32L << 20;
 
     private final Map<String, String> flags = new LinkedHashMap<>();
     private int members = 1;
     private @Nullable Path dataDir;
-    private long memoryBytes = 256L << 20;
+    private @Nullable Long memoryBytes;
     private boolean manualClock;
     private Duration timeout = Duration.ofMinutes(1);
     private Consumer<KvorumException> onFailure = failure -> {};
@@ -194,12 +194,10 @@ public final class Kvorum implements AutoCloseable {
       return this;
     }
 
-    /// The heap that each member may grow to: 256 MiB by default, and at least 32 MiB. Nothing is reserved. At the
-    /// limit, a member refuses requests. For a member in memory, the backend quota is a quarter of this.
+    /// The heap that each member may grow to, at least 32 MiB. The default is 256 MiB, or less if the members would
+    /// take more than half of the JVM's heap. Nothing is reserved. At the limit, a member refuses requests. For a
+    /// member in memory, the backend quota is a quarter of this.
     public Builder memoryBytes(long bytes) {
-      if (bytes < MEMORY_BYTES_MIN) {
-        throw new IllegalArgumentException("memoryBytes must be at least " + MEMORY_BYTES_MIN + ", not " + bytes);
-      }
       memoryBytes = bytes;
       return this;
     }
@@ -331,7 +329,8 @@ public final class Kvorum implements AutoCloseable {
     }
 
     private Kvorum build() {
-      return new Kvorum(new ClusterSettings(members, dataDir, memoryBytes, manualClock, flags), timeout, onFailure);
+      long bytes = MemberMemory.bytes(memoryBytes, members, Runtime.getRuntime().maxMemory());
+      return new Kvorum(new ClusterSettings(members, dataDir, bytes, manualClock, flags), timeout, onFailure);
     }
   }
 }
