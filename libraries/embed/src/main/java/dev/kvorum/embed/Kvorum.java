@@ -101,7 +101,8 @@ public final class Kvorum implements AutoCloseable {
 
   /// Opens a free loopback port on each member, for jetcd, `etcdctl` and other clients: gRPC and HTTP, without TLS. A
   /// member keeps its port over restarts, and later calls return the same URLs. For a member that was built with
-  /// [Builder#listenClientUrls], this returns the address of its first listener.
+  /// [Builder#listenClientUrls], this returns the address of its first listener, which changes at a restart if its port
+  /// is 0.
   ///
   /// @return in the order of [#members]
   /// @throws IllegalStateException with a manual clock
@@ -137,7 +138,8 @@ public final class Kvorum implements AutoCloseable {
     return clock;
   }
 
-  /// Discards the history before the current revision, through [#client], and waits until its space is free.
+  /// Discards the history before the current revision, through [#client], and waits until its space is free. With
+  /// authentication enabled, call [Keys#compact] on a client that logs in instead.
   ///
   /// @return that revision
   public long compact() {
@@ -187,6 +189,7 @@ public final class Kvorum implements AutoCloseable {
     /// Keeps the data on disk, in etcd's format, instead of in memory. Each of several members gets a subdirectory with
     /// its name.
     public Builder dataDir(Path directory) {
+      Objects.requireNonNull(directory, "dataDir must not be null; leave it unset for a member in memory");
       if (directory.getFileSystem() != FileSystems.getDefault()) {
         throw new IllegalArgumentException("dataDir must be in the machine's file system: " + directory.toUri());
       }
@@ -208,7 +211,8 @@ public final class Kvorum implements AutoCloseable {
       return this;
     }
 
-    /// How long a start, a restart and [Kvorum#leader] wait for the cluster. The default is a minute.
+    /// How long a start, a restart and [Kvorum#leader] wait for the cluster. The default is a minute. Requests of
+    /// clients have their own limit of 15 seconds.
     public Builder timeout(Duration limit) {
       if (!limit.isPositive()) {
         throw new IllegalArgumentException("the timeout must be positive, not " + limit);
@@ -289,6 +293,9 @@ public final class Kvorum implements AutoCloseable {
       Objects.requireNonNull(value, name);
       if (name.equals("data-dir")) {
         return dataDir(Path.of(value));
+      }
+      if (name.equals("name") && (value.isEmpty() || value.contains(",") || value.contains("="))) {
+        throw new IllegalArgumentException("a name must not be empty, or contain , or =: \"" + value + "\"");
       }
       flags.put(name, value);
       return this;

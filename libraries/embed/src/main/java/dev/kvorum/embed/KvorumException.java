@@ -1,6 +1,8 @@
 package dev.kvorum.embed;
 
+import dev.kvorum.env.FailureReason;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 
 /// An embedded member could not start or has stopped by itself, or a wait for it was interrupted. After an interrupt,
 /// the cause is an [InterruptedException], and the thread's interrupt status is set.
@@ -25,6 +27,8 @@ public final class KvorumException extends RuntimeException {
   static <T> T call(String what, Operation<T> operation) {
     try {
       return operation.run();
+    } catch (FileSystemException e) {
+      throw new KvorumException("cannot " + what + ": " + e.getFile() + ": " + FailureReason.of(e), e);
     } catch (IOException e) {
       throw new KvorumException("cannot " + what + ": " + e.getMessage(), e);
     } catch (InterruptedException e) {

@@ -34,8 +34,18 @@ class BadInputTest {
     assertRefused(b -> b.electionTimeout(Duration.ofMillis(200)), "should be at least as 5 times");
     assertRefused(b -> b.heartbeatInterval(Duration.ofNanos(1_500_000)), "whole milliseconds");
     assertRefused(b -> b.flag("--name", "a"), "without dashes");
+    assertRefused(b -> b.name(""), "name");
+    assertRefused(b -> b.name("a,b"), "name", "a,b");
     assertRefused(b -> b.members(0), "from 1 to 15");
     assertRefused(b -> b.memoryBytes(1 << 20), "at least");
+  }
+
+  @Test
+  void aMissingFileIsNamedWithTheReason(@TempDir Path directory) {
+    Path key = directory.resolve("key.pem");
+    assertThatThrownBy(Kvorum.builder().flag("auth-token", "jwt,sign-method=RS256,priv-key=" + key)::start)
+        .isInstanceOf(KvorumException.class)
+        .hasMessageContainingAll(key.toString(), "no such file");
   }
 
   @Test

@@ -162,6 +162,30 @@ class ManualClockTest {
   }
 
   @Test
+  void aListenerThatRestartsAFailedMemberHasFinishedWhenTheClockReturns() {
+    CompletableFuture<Kvorum> started = new CompletableFuture<>();
+    CompletableFuture<Duration> restartedAt = new CompletableFuture<>();
+    Kvorum.Builder builder =
+        Kvorum.builder()
+            .manualClock()
+            .onFailure(
+                failure -> {
+                  EmbeddedMember member = started.join().members().getFirst();
+                  member.repairDisk();
+                  member.restart();
+                  restartedAt.complete(started.join().clock().elapsed());
+                });
+    try (Kvorum etcd = builder.start()) {
+      started.complete(etcd);
+      etcd.client().keys().put("k", "v");
+      etcd.leader().fillDisk(); // the next commit of the backend fails
+      etcd.clock().advance(SECOND);
+      assertThat(restartedAt).isCompletedWithValueMatching(elapsed -> elapsed.compareTo(SECOND) < 0);
+      assertThat(value(etcd.client(), "k")).isEqualTo("v");
+    }
+  }
+
+  @Test
   void anInterruptEndsALongAdvance() {
     try (Kvorum etcd = start(1)) {
       Thread.currentThread().interrupt();

@@ -182,13 +182,28 @@ public final class ManualScheduler implements ClusterScheduler {
   }
 
   private boolean moveClock(BooleanSupplier condition, long limitNanos, BooleanSupplier isCancelled) {
+    runWaitingCommands(isCancelled);
     while (!condition.getAsBoolean()) {
-      if (isCancelled.getAsBoolean() || !events.runTimer(limitNanos)) {
+      if (isCancelled.getAsBoolean() || !events.runTimer(Math.max(limitNanos, nanos()))) {
         return false;
       }
       settle(isCancelled);
+      runWaitingCommands(isCancelled);
     }
     return true;
+  }
+
+  /// The cleanup after a failure, and a restart by a listener, are due now and not after the clock has moved on. Such a
+  /// command may move the clock, too.
+  private void runWaitingCommands(BooleanSupplier isCancelled) {
+    while (!isCancelled.getAsBoolean()) {
+      Commands.Command<?> command = commands.poll();
+      if (command == null) {
+        return;
+      }
+      command.run();
+      settle(isCancelled);
+    }
   }
 
   @Override

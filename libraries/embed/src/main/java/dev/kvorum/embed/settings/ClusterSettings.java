@@ -29,7 +29,7 @@ public record ClusterSettings(
   private static final int QUOTAS_IN_MEMORY = 4;
 
   private static final String QUOTA = "quota-backend-bytes";
-  private static final Path DIRECTORY_IN_MEMORY = Path.of("in-memory").toAbsolutePath();
+  private static final Path DIRECTORY_IN_MEMORY = Path.of("/(in-memory)").toAbsolutePath();
 
   public ClusterSettings {
     flags = new LinkedHashMap<>(flags);
@@ -57,7 +57,8 @@ public record ClusterSettings(
       reject(FlagRules::opensSockets, "opens sockets, which wait in real time, and contradicts manualClock()");
     }
     if (dataDir == null) {
-      reject(FlagRules::needsDataDir, "needs dataDir(...): a member in memory forgets its log and its votes");
+      reject(FlagRules::meansRemotePeers, "needs dataDir(...): a member in memory forgets its log and its votes");
+      reject(FlagRules::namesFilesInDataDir, "writes files, and needs dataDir(...)");
     }
     if (!flags.containsKey("listen-client-urls")) {
       reject(FlagRules::needsClientListener, "has no effect without listen-client-urls");

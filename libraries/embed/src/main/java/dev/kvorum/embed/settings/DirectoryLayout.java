@@ -55,7 +55,8 @@ public final class DirectoryLayout {
     }
     if (!found.isEmpty() && !found.equals(expected)) {
       throw new IOException(
-          "data directory " + dataDir + " belongs to another cluster: it holds " + found + ", and members("
+          "data directory " + dataDir + " belongs to another cluster, or has lost a member's data: it holds "
+              + found + ", and members("
               + plans.size() + ") needs " + new TreeSet<>(expected));
     }
   }

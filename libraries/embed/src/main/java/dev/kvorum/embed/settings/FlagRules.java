@@ -56,7 +56,7 @@ public final class FlagRules {
     return OF_ONE_MEMBER.contains(flag) || meansRemotePeers(flag);
   }
 
-  static boolean needsDataDir(String flag) {
-    return flag.equals("wal-dir") || flag.endsWith("auto-tls") || meansRemotePeers(flag);
+  static boolean namesFilesInDataDir(String flag) {
+    return flag.equals("wal-dir") || flag.equals("auto-tls");
   }
 }
