@@ -30,18 +30,20 @@ type readmeLine struct {
 
 func (l readmeLine) isCommand() bool { return l.text != "" && !strings.HasPrefix(l.text, "#") }
 
-// readmeLines returns the lines of all fenced blocks of README.md, in order.
+// readmeLines returns the lines of all fenced blocks of README.md, in order,
+// except for the blocks of Java and of a pom.
 func readmeLines(t *testing.T) (lines []readmeLine) {
 	t.Helper()
 	page, err := os.ReadFile(filepath.Join(harness.Root(), "README.md"))
 	must(t, err)
-	inBlock, continued, command := false, false, -1
+	inBlock, forShell, continued, command := false, false, false, -1
 	for _, text := range strings.Split(string(page), "\n") {
 		if strings.HasPrefix(strings.TrimSpace(text), "```") {
 			inBlock = !inBlock
+			forShell = text != "```java" && text != "```xml"
 			continue
 		}
-		if !inBlock {
+		if !inBlock || !forShell {
 			continue
 		}
 		if continued {
