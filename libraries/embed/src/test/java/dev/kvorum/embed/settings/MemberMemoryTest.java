@@ -1,7 +1,6 @@
 package dev.kvorum.embed.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import org.junit.jupiter.api.Test;
 
@@ -16,10 +15,7 @@ class MemberMemoryTest {
   }
 
   @Test
-  void aGivenLimitMustFitIntoTheHeap() {
-    assertThat(MemberMemory.bytes(128 * MIB, 3, 384 * MIB)).isEqualTo(128 * MIB);
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> MemberMemory.bytes(129 * MIB, 3, 384 * MIB))
-        .withMessageContaining("-Xmx");
+  void aGivenLimitIsKeptEvenBeyondTheHeap() {
+    assertThat(MemberMemory.bytes(8_192 * MIB, 3, 384 * MIB)).isEqualTo(8_192 * MIB);
   }
 }
