@@ -6,6 +6,8 @@ import dev.kvorum.client.Request.Effect;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Reads and writes keys. Any thread may use it; calls wait for their answer, [#submit] does not.
 ///
@@ -17,6 +19,13 @@ public final class Keys {
 
   Keys(Requests requests) {
     this.requests = requests;
+  }
+
+  /// A view with another time limit for each request, including its retries.
+  ///
+  /// @throws IllegalArgumentException unless the timeout is positive
+  public Keys withTimeout(Duration timeout) {
+    return within(Settings.checkedTimeout(timeout));
   }
 
   /// The same with another patience.
@@ -39,6 +48,10 @@ public final class Keys {
     return requests.scheduler();
   }
 
+  Namespace namespace() {
+    return Namespace.ROOT;
+  }
+
   Duration patience() {
     return requests.patience();
   }
@@ -50,6 +63,62 @@ public final class Keys {
   /// All keys of `range` in order.
   public GetResult get(KeyRange range) {
     return run(Get.of(range));
+  }
+
+  /// Reads a large range in pages, all at one revision: that of `get`, or else the present one at the first page.
+  ///
+  /// Each call of `next()` reads one page, and each iterator starts again. There is always a first page, even for an
+  /// empty range. In every page, `revision()` is the common revision and `count()` is the size of the whole range. The
+  /// limit of `get` applies to all pages together, and the timeout to each request.
+  ///
+  /// `next()` throws a [NotDoneException] if a request fails, and can then be called again. If the error is
+  /// [EtcdError#COMPACTED], the revision is gone: discard the pages and start again.
+  ///
+  /// @param pageSize the maximum number of keys in a page; a page also ends once it has more than 8 MiB
+  /// @throws IllegalArgumentException unless the page size is positive and the order is ascending by key
+  public Iterable<GetResult> pages(Get get, int pageSize) {
+    if (pageSize < 1) {
+      throw new IllegalArgumentException("the page size must be positive, but is " + pageSize);
+    }
+    if (get.order() != Get.Order.KEY || get.isDescending()) {
+      throw new IllegalArgumentException(
+          "pages must be in ascending key order: for any other order, etcd loads the whole range for each page");
+    }
+    return () -> new Pages(this, get, pageSize);
+  }
+
+  /// Reads at a revision that some member has reached. That needs a quorum only on a member that lags.
+  GetResult readAt(long revision, Get get) {
+    try {
+      return run(get.atRevision(revision).possiblyStale());
+    } catch (NotDoneException e) {
+      if (e.error() != EtcdError.FUTURE_REV) {
+        throw e;
+      }
+      return run(get.atRevision(revision));
+    }
+  }
+
+  /// Runs an optimistic transaction, like Go's `concurrency.NewSTM` with serializable snapshot isolation.
+  ///
+  /// ```java
+  /// long visits = keys.transact(tx -> {
+  ///   long next = tx.get("visits").map(Long::parseLong).orElse(0L) + 1;
+  ///   tx.put("visits", Long.toString(next));
+  ///   return next;
+  /// });
+  /// ```
+  ///
+  /// The writes are committed together, if none of the keys has changed since the first read. After a conflict or a
+  /// compaction, the function runs again, so it should have no other effects. If the function throws, nothing is
+  /// written and the caller gets the exception. The server's `--max-txn-ops` (128) limits the number of keys.
+  ///
+  /// @return the result of the attempt that was committed
+  /// @throws RequirementFailedException if a condition of [Transaction#require] does not hold
+  /// @throws NotDoneException if nothing was written; the timeout applies to all attempts together
+  /// @throws UnknownOutcomeException if a commit had no response; it is never sent again, even by [#repeating]
+  public <T extends @Nullable Object> T transact(Function<Transaction, T> function) {
+    return new TransactionAttempts(this).run(function);
   }
 
   public PutResult put(String key, String value) {
@@ -98,14 +167,14 @@ public final class Keys {
             EtcdError.COMPACTED, true, "etcdserverpb.KV/Compact", out.toByteArray(), in -> true));
   }
 
-  private static <R extends Result> Request<R> request(Operation<R> operation) {
+  private <R extends Result> Request<R> request(Operation<R> operation) {
     boolean isRead = operation instanceof Get || operation instanceof Txn && ((Txn) operation).isRead();
     String method = operation instanceof Get ? "Range"
         : operation instanceof Put ? "Put" : operation instanceof Delete ? "DeleteRange" : "Txn";
     return Request.of(
         isRead ? Effect.READ : Effect.ONCE,
         "etcdserverpb.KV/" + method,
-        KeyMessages.encode(operation),
-        in -> KeyMessages.decode(operation, in));
+        KeyMessages.encode(namespace().addTo(operation)),
+        in -> namespace().removeFrom(KeyMessages.decode(operation, in)));
   }
 }

@@ -7,12 +7,14 @@ import dev.kvorum.client.rpc.Tls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// How a client reaches its cluster.
 ///
 /// ```java
-/// Settings.of("https://a:2379", "https://b:2379").as("app", password).within(Duration.ofSeconds(5))
+/// Settings.of("https://a:2379", "https://b:2379").user("app", password).timeout(Duration.ofSeconds(5))
 /// ```
 ///
 /// @param endpoints each `host:port` or a URL, or several of these separated by commas. If the first endpoint has the
@@ -28,6 +30,8 @@ public record Settings(
     Duration patience,
     boolean learnsMembers) {
   private static final Duration PATIENCE = Duration.ofSeconds(15);
+  /// Practically no limit. A deadline this far ahead still fits into nanoseconds.
+  private static final Duration TIMEOUT_MAX = Duration.ofDays(3_650);
 
   public Settings {
     endpoints = Endpoints.split(endpoints);
@@ -40,32 +44,84 @@ public record Settings(
     return new Settings(List.of(endpoints), null, null, PATIENCE, false);
   }
 
-  /// Logs in, and again whenever the token has run out.
+  /// Logs in with a password, and again whenever the token has expired.
+  public Settings user(String name, String password) {
+    return as(Objects.requireNonNull(name, "name"), Objects.requireNonNull(password, "password"));
+  }
+
+  /// The time limit of each request, including its retries. The default is 15 seconds.
+  public Duration timeout() {
+    return patience;
+  }
+
+  /// Sets the time limit of each request, including its retries.
+  ///
+  /// @throws IllegalArgumentException unless the timeout is positive
+  public Settings timeout(Duration timeout) {
+    return within(checkedTimeout(timeout));
+  }
+
+  static Duration checkedTimeout(Duration timeout) {
+    if (timeout.isZero() || timeout.isNegative()) {
+      throw new IllegalArgumentException("the timeout must be positive, but is " + timeout);
+    }
+    return timeout.compareTo(TIMEOUT_MAX) > 0 ? TIMEOUT_MAX : timeout;
+  }
+
+  /// Verifies servers with the CA certificates in this PEM file, instead of the system's. The file is read again for
+  /// each connection.
+  public Settings caCertificate(Path file) {
+    return trusting(Objects.requireNonNull(file, "file"));
+  }
+
+  /// Presents a client certificate. Both files are PEM, and are read again for each connection.
+  public Settings clientCertificate(Path certificate, Path key) {
+    return showing(Objects.requireNonNull(certificate, "certificate"), Objects.requireNonNull(key, "key"));
+  }
+
+  /// Takes the trusted certificates and the client certificate from an initialized context. Whatever its trust manager
+  /// accepts, the server's certificate must have the endpoint's host as a subject alternative name.
+  ///
+  /// @throws IllegalArgumentException together with [#caCertificate] or [#clientCertificate]
+  /// @throws IllegalStateException if the context is not initialized
+  public Settings sslContext(SSLContext context) {
+    context.getSocketFactory(); // throws now, instead of at each connection
+    Tls before = tls == null ? Tls.USUAL : tls;
+    return encryptedBy(new Tls(before.authorities(), before.certificate(), before.key(), true, context));
+  }
+
+  /// Reads the member list every minute, and also uses the advertised client URLs of all voting members.
+  public Settings discoverMembers() {
+    return learningMembers();
+  }
+
+  /// The same as [#user].
   public Settings as(String user, String password) {
     return new Settings(endpoints, tls, new Credentials.Password(user, password), patience, learnsMembers);
   }
 
-  /// Believes servers by the authorities in this PEM file, and not by those that the machine trusts.
+  /// The same as [#caCertificate].
   public Settings trusting(Path authorities) {
     Tls before = tls == null ? Tls.USUAL : tls;
-    return encryptedBy(new Tls(authorities, before.certificate(), before.key(), before.verifies()));
+    return encryptedBy(new Tls(authorities, before.certificate(), before.key(), before.verifies(), before.sslContext()));
   }
 
-  /// Shows this certificate to servers. Both files are PEM, and read anew for each connection.
+  /// The same as [#clientCertificate].
   public Settings showing(Path certificate, Path key) {
     Tls before = tls == null ? Tls.USUAL : tls;
-    return encryptedBy(new Tls(before.authorities(), certificate, key, before.verifies()));
+    return encryptedBy(new Tls(before.authorities(), certificate, key, before.verifies(), before.sslContext()));
   }
 
   private Settings encryptedBy(Tls next) {
     return new Settings(endpoints, next, credentials, patience, learnsMembers);
   }
 
+  /// The same as [#timeout(Duration)].
   public Settings within(Duration limit) {
     return new Settings(endpoints, tls, credentials, limit, learnsMembers);
   }
 
-  /// Uses all members by the URLs they advertise to clients; those must be good from here.
+  /// The same as [#discoverMembers].
   public Settings learningMembers() {
     return new Settings(endpoints, tls, credentials, patience, true);
   }

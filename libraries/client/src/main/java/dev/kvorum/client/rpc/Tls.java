@@ -5,6 +5,7 @@ import dev.kvorum.api.tls.Identity;
 import dev.kvorum.api.tls.PemFiles;
 import dev.kvorum.api.tls.ServerName;
 import dev.kvorum.api.tls.ShownIdentity;
+import dev.kvorum.api.tls.SubjectNames;
 import dev.kvorum.api.tls.TlsFailure;
 import dev.kvorum.api.tls.Verifier;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.Provider;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 import javax.net.ssl.KeyManager;
@@ -34,8 +36,10 @@ import org.jspecify.annotations.Nullable;
 /// @param certificate a PEM file; null to show none
 /// @param key of the certificate, in PEM as PKCS#8, PKCS#1 or SEC1
 /// @param verifies false to take any server for the right one
+/// @param sslContext the application's replacement for the files, or null
 public record Tls(
-    @Nullable Path authorities, @Nullable Path certificate, @Nullable Path key, boolean verifies) {
+    @Nullable Path authorities, @Nullable Path certificate, @Nullable Path key, boolean verifies,
+    @Nullable SSLContext sslContext) {
   /// Shows nothing, and believes whom this machine does.
   public static final Tls USUAL = new Tls(null, null, null, true);
 
@@ -48,6 +52,16 @@ public record Tls(
   ///
   /// @param roots null to take any server for the right one
   private record Material(@Nullable Identity identity, @Nullable Authorities roots) {}
+
+  public Tls {
+    if (sslContext != null && (authorities != null || certificate != null || key != null)) {
+      throw new IllegalArgumentException("an SSLContext cannot be combined with certificate files");
+    }
+  }
+
+  public Tls(@Nullable Path authorities, @Nullable Path certificate, @Nullable Path key, boolean verifies) {
+    this(authorities, certificate, key, verifies, null);
+  }
 
   /// Makes all connections try `preferred` first. The setting is process-wide, so only Kvorum's own programs may call
   /// this method, and not the client library.
@@ -88,6 +102,9 @@ public record Tls(
   /// @param triesLibrary false to use the JDK in any case
   /// @return null if the handshake of a [TlsLibrary] has failed, which leaves `plain` unusable
   @Nullable Line secure(Socket plain, String host, boolean triesLibrary) throws IOException {
+    if (sslContext != null) {
+      return secure(plain, host, sslContext);
+    }
     Material material;
     try {
       if (host.isEmpty() && verifies) {
@@ -107,12 +124,23 @@ public record Tls(
       }
     }
     try {
-      return shakeHands(plain, host, context(material, host, provider), provider == null);
+      return line(shakeHands(plain, host, context(material, host, provider), provider == null), plain);
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
       if (preferred != null && provider != null && !(e instanceof SocketTimeoutException)) {
         preferred.handshakeFailed();
         return null;
       }
+      throw new IOException(FAILED + TlsFailure.textOf(e), e);
+    }
+  }
+
+  /// The JDK leaves the check of the host to the trust manager, and an application's trust manager may omit it.
+  private Line secure(Socket plain, String host, SSLContext context) throws IOException {
+    try {
+      SSLSocket socket = shakeHands(plain, host, context, true);
+      SubjectNames.of((X509Certificate) socket.getSession().getPeerCertificates()[0]).check(host);
+      return line(socket, plain);
+    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
       throw new IOException(FAILED + TlsFailure.textOf(e), e);
     }
   }
@@ -135,7 +163,7 @@ public record Tls(
     return context;
   }
 
-  private static Line shakeHands(Socket plain, String host, SSLContext context, boolean isJdk) throws IOException {
+  private SSLSocket shakeHands(Socket plain, String host, SSLContext context, boolean isJdk) throws IOException {
     // Without a peer, the JDK would look a name up. A library would send the peer as the server name.
     String peer = host.isEmpty() ? "localhost" : host;
     if (!isJdk) {
@@ -145,13 +173,19 @@ public record Tls(
     SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(below, peer, plain.getPort(), true);
     SSLParameters parameters = socket.getSSLParameters();
     // In TLS 1.2, implementations differ in the cipher suites and signature algorithms that they accept.
-    parameters.setProtocols(isJdk ? new String[] {"TLSv1.3", "TLSv1.2"} : new String[] {"TLSv1.3"});
+    if (sslContext == null) {
+      parameters.setProtocols(isJdk ? new String[] {"TLSv1.3", "TLSv1.2"} : new String[] {"TLSv1.3"});
+    }
     parameters.setApplicationProtocols(new String[] {"h2"});
     parameters.setServerNames(ServerName.of(host));
     socket.setSSLParameters(parameters);
     plain.setSoTimeout(PATIENCE_MILLIS);
     socket.startHandshake();
     plain.setSoTimeout(0);
+    return socket;
+  }
+
+  private static Line line(SSLSocket socket, Socket plain) throws IOException {
     return new Line(socket.getInputStream(), socket.getOutputStream(), true, plain);
   }
 }

@@ -1,0 +1,92 @@
+package dev.kvorum.client;
+
+import dev.kvorum.api.GrpcCode;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The attempts of one call of [Keys#transact].
+///
+/// Attempts come in pairs, with a pause after each pair. The second attempt uses the values that the failed commit has
+/// returned, so it is one round trip ahead of a new transaction. Without that advantage, a thread that commits in a
+/// loop would starve the threads that pause.
+final class TransactionAttempts {
+  /// Limits a pause to 400 ms.
+  private static final int BACKOFF_STEPS_MAX = 4;
+  /// No retry begins in the last tenth of the timeout, because a commit that times out has an unknown outcome.
+  private static final int RESERVE_DIVISOR = 10;
+
+  private final Keys keys;
+  private final long startNanos;
+  private final long timeoutNanos;
+  private int conflicts;
+
+  TransactionAttempts(Keys keys) {
+    this.keys = keys.onlyOnce();
+    this.startNanos = keys.scheduler().nanos();
+    this.timeoutNanos = TimeUnit.NANOSECONDS.convert(keys.patience());
+  }
+
+  <T extends @Nullable Object> T run(Function<Transaction, T> function) {
+    Transaction attempt = newAttempt();
+    while (true) {
+      Transaction next = newAttempt();
+      try {
+        T result = function.apply(attempt);
+        if (!attempt.isCompacted() && attempt.commit(next)) {
+          return result;
+        }
+      } catch (RuntimeException e) {
+        if (!attempt.isCompacted()) {
+          throw e;
+        }
+      } finally {
+        attempt.end();
+      }
+      conflicts++;
+      long spareNanos = leftNanos() - timeoutNanos / RESERVE_DIVISOR;
+      if (spareNanos <= 0) {
+        throw timedOut();
+      }
+      if (conflicts % 2 == 0) {
+        pause(Math.min(spareNanos, Backoff.nanos(Math.min(conflicts / 2, BACKOFF_STEPS_MAX))));
+        next = newAttempt();
+      }
+      attempt = next;
+    }
+  }
+
+  private Transaction newAttempt() {
+    return new Transaction(this::keysUntilDeadline);
+  }
+
+  private Keys keysUntilDeadline() {
+    long leftNanos = leftNanos();
+    if (leftNanos <= 0) {
+      throw timedOut();
+    }
+    return keys.within(Duration.ofNanos(leftNanos));
+  }
+
+  private long leftNanos() {
+    return timeoutNanos - (keys.scheduler().nanos() - startNanos);
+  }
+
+  private void pause(long nanos) {
+    try {
+      keys.scheduler().pause(nanos, new CompletableFuture<>());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new NotDoneException(GrpcCode.CANCELED, "interrupted between two attempts of a transaction", e);
+    }
+  }
+
+  private NotDoneException timedOut() {
+    return new NotDoneException(
+        GrpcCode.DEADLINE_EXCEEDED,
+        "the transaction did not commit within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms, after "
+            + conflicts + " conflicts");
+  }
+}
