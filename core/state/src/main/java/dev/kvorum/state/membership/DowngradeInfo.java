@@ -1,5 +1,6 @@
 package dev.kvorum.state.membership;
 
+import dev.kvorum.api.JsonReader;
 import dev.kvorum.state.schema.Version;
 import java.io.IOException;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package dev.kvorum.state.membership;
 
+import dev.kvorum.api.JsonReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

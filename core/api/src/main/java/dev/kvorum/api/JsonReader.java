@@ -1,4 +1,4 @@
-package dev.kvorum.state.membership;
+package dev.kvorum.api;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -8,16 +8,18 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the small JSON documents of the db and the log: objects, arrays, strings, integers, booleans, null.
+/// Reads the small JSON documents that Go programs store: objects, arrays, strings, numbers, booleans, null.
 ///
 /// Values come as `Map<String, Object>` (names in lower case, for Go matches them so), `List<Object>`, `String`,
 /// `Number` text as [Literal], `Boolean`, or null.
-final class JsonReader {
+public final class JsonReader {
   private static final int DEPTH_MAX = 100;
 
   private final String text;
   private int position;
   private int depth;
+  /// Collects the members of the outermost object, if they are wanted.
+  private @Nullable Map<String, String> rawMembers;
 
   /// A number as it was written.
   record Literal(String text) {}
@@ -27,13 +29,13 @@ final class JsonReader {
   }
 
   /// @throws IOException when `text` is not one JSON object
-  static Map<String, @Nullable Object> object(String text) throws IOException {
-    return toObject(document(text));
+  public static Map<String, @Nullable Object> object(String text) throws IOException {
+    return toObject(document(new JsonReader(text)));
   }
 
   /// @throws IOException when `text` is neither an array of objects nor `null`, which stands for an empty one
-  static List<Map<String, @Nullable Object>> objects(String text) throws IOException {
-    Object value = document(text);
+  public static List<Map<String, @Nullable Object>> objects(String text) throws IOException {
+    Object value = document(new JsonReader(text));
     if (value != null && !(value instanceof List<?>)) {
       throw new IOException("JSON: not an array");
     }
@@ -44,11 +46,26 @@ final class JsonReader {
     return objects;
   }
 
-  private static @Nullable Object document(String text) throws IOException {
+  /// The members of an object, with their names in the original case and their values as JSON text.
+  ///
+  /// @throws IOException when `text` is not one JSON object
+  public static Map<String, String> rawMembers(String text) throws IOException {
     JsonReader reader = new JsonReader(text);
+    Map<String, String> members = new LinkedHashMap<>();
+    reader.rawMembers = members;
+    toObject(document(reader));
+    return members;
+  }
+
+  /// The content of a JSON string. Any other JSON value is returned as it is.
+  public static String unquote(String text) throws IOException {
+    return document(new JsonReader(text)) instanceof String content ? content : text;
+  }
+
+  private static @Nullable Object document(JsonReader reader) throws IOException {
     Object value = reader.value();
     reader.space();
-    if (reader.position != text.length()) {
+    if (reader.position != reader.text.length()) {
       throw reader.malformed("something follows the document");
     }
     return value;
@@ -63,12 +80,12 @@ final class JsonReader {
     throw new IOException("JSON: not an object");
   }
 
-  static long unsigned(Map<String, @Nullable Object> object, String name) throws IOException {
+  public static long unsigned(Map<String, @Nullable Object> object, String name) throws IOException {
     Object value = object.get(name);
     return value == null ? 0 : toUnsigned(value, name);
   }
 
-  static boolean flag(Map<String, @Nullable Object> object, String name) throws IOException {
+  public static boolean flag(Map<String, @Nullable Object> object, String name) throws IOException {
     Object value = object.get(name);
     if (value != null && !(value instanceof Boolean)) {
       throw new IOException("JSON: " + name + " is no boolean");
@@ -76,7 +93,7 @@ final class JsonReader {
     return Boolean.TRUE.equals(value);
   }
 
-  static String text(Map<String, @Nullable Object> object, String name) throws IOException {
+  public static String text(Map<String, @Nullable Object> object, String name) throws IOException {
     Object value = object.get(name);
     if (value != null && !(value instanceof String)) {
       throw new IOException("JSON: " + name + " is no string");
@@ -85,7 +102,7 @@ final class JsonReader {
   }
 
   /// @return null when absent or null
-  static @Nullable List<String> texts(Map<String, @Nullable Object> object, String name) throws IOException {
+  public static @Nullable List<String> texts(Map<String, @Nullable Object> object, String name) throws IOException {
     Object value = object.get(name);
     if (value == null) {
       return null;
@@ -100,7 +117,7 @@ final class JsonReader {
     return texts;
   }
 
-  static List<Long> unsigneds(Map<String, @Nullable Object> object, String name) throws IOException {
+  public static List<Long> unsigneds(Map<String, @Nullable Object> object, String name) throws IOException {
     Object value = object.get(name);
     if (value == null) {
       return List.of();
@@ -116,9 +133,9 @@ final class JsonReader {
   }
 
   private static long toUnsigned(Object value, String name) throws IOException {
-    if (value instanceof Literal(String digits)) {
+    if (value instanceof Literal number) {
       try {
-        return Long.parseUnsignedLong(digits);
+        return Long.parseUnsignedLong(number.text());
       } catch (NumberFormatException e) {
         // Reported below like any other value of the wrong kind.
       }
@@ -153,7 +170,11 @@ final class JsonReader {
       space();
       String name = string();
       take(':');
+      int start = position;
       members.put(name.toLowerCase(Locale.ROOT), value());
+      if (rawMembers != null && depth == 1) {
+        rawMembers.put(name, text.substring(start, position).strip());
+      }
     } while (tryTake(','));
     take('}');
     depth--;
