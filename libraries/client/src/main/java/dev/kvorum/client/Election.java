@@ -23,11 +23,17 @@ public final class Election {
   /// @throws LeaseLostException when the lease ends before, or the candidate's key is deleted
   /// @throws ForeignKeyException when an ordinary key under the election's prefix blocks the election
   public Leadership campaign(Lease lease, String value) throws InterruptedException {
-    Place place = null;
-    while (place == null) {
-      place = Place.await(keys, watches, lease, name, Bytes.of(value), LONG);
+    Optional<Leadership> won = Optional.empty();
+    while (won.isEmpty()) {
+      won = tryCampaign(lease, value, LONG);
     }
-    return new Leadership(place);
+    return won.get();
+  }
+
+  /// Like [#campaign], but withdraws after `timeout`. With zero, it wins only if there is no other candidate.
+  public Optional<Leadership> tryCampaign(Lease lease, String value, Duration timeout) throws InterruptedException {
+    LockRequest request = LockRequest.exclusive(name).withValue(value);
+    return Optional.ofNullable(Place.await(keys, watches, lease, request, timeout)).map(Leadership::new);
   }
 
   /// Who leads, as key and value; nobody at times.

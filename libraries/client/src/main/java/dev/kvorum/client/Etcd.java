@@ -3,7 +3,9 @@ package dev.kvorum.client;
 import dev.kvorum.client.rpc.Calls;
 import dev.kvorum.client.rpc.Cluster;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /// A client of an etcd cluster, theirs or ours. Make one, share it among all threads, and close it at the end.
 ///
@@ -18,10 +20,12 @@ public final class Etcd implements AutoCloseable {
 
   private final Requests requests;
   private final Watches watches;
+  private final boolean isView;
 
-  private Etcd(Requests requests) {
+  private Etcd(Requests requests, Watches watches, boolean isView) {
     this.requests = requests;
-    this.watches = new Watches(requests);
+    this.watches = watches;
+    this.isView = isView;
   }
 
   /// @param endpoints of one member or several: `host:port`, or URLs
@@ -48,7 +52,30 @@ public final class Etcd implements AutoCloseable {
 
   /// The same with another clock and other threads.
   public static Etcd over(Calls calls, Scheduler scheduler, Duration patience) {
-    return new Etcd(new Requests(calls, scheduler, patience));
+    Requests requests = new Requests(calls, scheduler, patience);
+    return new Etcd(requests, new Watches(requests), false);
+  }
+
+  /// The time limit of each request, with all its retries.
+  public Duration timeout() {
+    return requests.patience();
+  }
+
+  /// A view of this client with another time limit for each request. Closing the view does nothing.
+  public Etcd withTimeout(Duration timeout) {
+    if (timeout.isZero() || timeout.isNegative()) {
+      throw new IllegalArgumentException("the timeout must be positive, not " + timeout);
+    }
+    return new Etcd(requests.within(timeout), watches, true);
+  }
+
+  /// The clock and the threads of this client, for libraries that build on it and must follow a test's manual clock.
+  public Scheduler scheduler() {
+    return requests.scheduler();
+  }
+
+  public boolean isClosed() {
+    return requests.isClosed().get();
   }
 
   public Keys keys() {
@@ -63,6 +90,14 @@ public final class Etcd implements AutoCloseable {
   /// @throws RequestException when no server takes it on, or none in time
   public Watch watch(WatchRequest request) {
     return watches.open(request, requests.patience());
+  }
+
+  /// Like [#watch(WatchRequest)], but calls `listener` on `executor`. With `Runnable::run`, the calls are made on a
+  /// thread of the client, which they may block. If the executor rejects a task, the watch ends with an error.
+  public Subscription watch(WatchRequest request, Executor executor, WatchListener listener) {
+    Objects.requireNonNull(executor, "executor");
+    Objects.requireNonNull(listener, "listener");
+    return new Subscription(watch(request), scheduler(), executor, listener);
   }
 
   public Leases leases() {
@@ -86,7 +121,12 @@ public final class Etcd implements AutoCloseable {
 
   /// Waits for the lock as long as `patience` lasts; with zero, takes it only if it is free.
   public Optional<Lock> tryLock(String name, Lease lease, Duration patience) throws InterruptedException {
-    return Optional.ofNullable(Place.await(keys(), watches, lease, name, Bytes.EMPTY, patience)).map(Lock::new);
+    return tryLock(LockRequest.exclusive(name), lease, patience);
+  }
+
+  /// The same for a read lock, a write lock or a permit of a semaphore.
+  public Optional<Lock> tryLock(LockRequest request, Lease lease, Duration timeout) throws InterruptedException {
+    return Optional.ofNullable(Place.await(keys(), watches, lease, request, timeout)).map(Lock::new);
   }
 
   public Election election(String name) {
@@ -108,6 +148,9 @@ public final class Etcd implements AutoCloseable {
   /// Ends all watches and whatever is under way. Leases that are still open are left to their time.
   @Override
   public void close() {
+    if (isView) {
+      return;
+    }
     requests.isClosed().set(true);
     watches.close();
     requests.calls().close();

@@ -2,13 +2,37 @@ package dev.kvorum.client;
 
 import dev.kvorum.client.Get.Order;
 import dev.kvorum.client.Get.Window;
+import java.util.List;
 
 /// The keys of a lock or an election, in the layout of etcd's Go package `concurrency`, so that its users and ours
 /// exclude each other. Each holder and waiter has the key `name/<lease ID in hex>`. The oldest key under `name/` is
-/// the holder's.
-record LockQueue(String name) {
+/// the holder's. A read-write lock has its keys under `name/read/` and `name/write/`, as Go's `RWMutex` does.
+///
+/// @param permits a key waits while it has this many predecessors, or more
+record LockQueue(String name, Kind kind, int permits) {
+  enum Kind {
+    PLAIN(""),
+    READ("/read"),
+    WRITE("/write");
+
+    private final String path;
+
+    Kind(String path) {
+      this.path = path;
+    }
+  }
+
+  LockQueue(String name) {
+    this(name, Kind.PLAIN, 1);
+  }
+
+  /// A lease has at most one key in each directory.
+  String directory() {
+    return name + kind.path;
+  }
+
   Bytes keyOf(long lease) {
-    return Bytes.of(name + suffix(lease));
+    return Bytes.of(directory() + suffix(lease));
   }
 
   /// With a sign for a negative ID, as Go prints it.
@@ -16,8 +40,9 @@ record LockQueue(String name) {
     return "/" + Long.toString(lease, 16);
   }
 
+  /// The keys that can be predecessors.
   KeyRange range() {
-    return KeyRange.prefix(name + "/");
+    return KeyRange.prefix(name + (kind == Kind.READ ? Kind.WRITE.path : "/"));
   }
 
   /// Reads the holder's key.
@@ -25,13 +50,35 @@ record LockQueue(String name) {
     return Get.of(range()).orderedBy(Order.CREATE_REVISION).limit(1);
   }
 
-  /// Reads the newest key that was created before `revision`.
-  Get before(long revision) {
-    return Get.of(range())
-        .within(new Window(0, 0, 0, revision - 1))
-        .orderedBy(Order.CREATE_REVISION)
-        .descending()
-        .limit(1);
+  /// Reads the position of the key that `lease` has created at `createRevision`.
+  Txn read(long lease, long createRevision) {
+    Get predecessors =
+        Get.of(range())
+            .within(new Window(0, 0, 0, createRevision - 1))
+            .orderedBy(Order.CREATE_REVISION)
+            .descending()
+            .limit(permits);
+    return Txn.of(predecessors, Get.of(KeyRange.of(keyOf(lease))));
+  }
+
+  /// @param result of [#read]
+  Position position(TxnResult result, long createRevision) {
+    boolean exists = result.got(1).first().filter(own -> own.createRevision() == createRevision).isPresent();
+    List<KeyValue> predecessors = result.got(0).keyValues();
+    return new Position(result.revision(), exists, exists && predecessors.size() < permits, predecessors);
+  }
+
+  /// Where a key is in its queue at `revision`.
+  ///
+  /// @param predecessors the nearest ones, at most one for each permit; a waiter waits at least until one of them ends
+  record Position(long revision, boolean exists, boolean isHolder, List<KeyValue> predecessors) {}
+
+  private boolean isEntry(KeyValue found) {
+    if (kind == Kind.PLAIN) {
+      return found.key().equals(keyOf(found.lease()));
+    }
+    String key = found.key().text(); // Go ends these keys with a time
+    return key.startsWith(name + Kind.READ.path + "/") || key.startsWith(name + Kind.WRITE.path + "/");
   }
 
   /// Checks a key that the owner of `lease` is about to wait for. A foreign key with another lease is only logged: it
@@ -42,7 +89,7 @@ record LockQueue(String name) {
     if (found.lease() == 0 || found.lease() == lease && !found.key().text().endsWith(suffix(lease))) {
       throw new ForeignKeyException(name, found.key());
     }
-    if (!found.key().equals(keyOf(found.lease()))) {
+    if (!isEntry(found)) {
       System.getLogger(Etcd.class.getPackageName())
           .log(
               System.Logger.Level.WARNING,

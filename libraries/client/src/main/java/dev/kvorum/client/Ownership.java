@@ -5,13 +5,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Whether the first key of a queue is still the holder's. Once lost, ownership does not return.
+/// Whether a key of a queue is still a holder's. Once lost, ownership does not return.
 ///
 /// Three sources report a loss:
 ///
 /// - The lease, when it is in doubt or has ended.
 /// - A watch on the key, when the key is deleted.
-/// - A linearizable read of the first key, periodically and whenever the watch resumes or ends. A restore removes the
+/// - A linearizable read of the queue, periodically and whenever the watch resumes or ends. A restore removes the
 ///   key, or brings back an older key, without any event. A watch on a frozen member is silent, too.
 final class Ownership {
   private static final long CHECK_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
@@ -40,7 +40,7 @@ final class Ownership {
     this.futures = new LostFutures(keys.scheduler());
   }
 
-  /// @param revision at which the key was the first of its queue
+  /// @param revision at which the key was a holder's
   /// @return false if the lease is not [Lease.Hold#SURE]
   boolean begin(long revision) {
     if (!lease.observeIfSure(leaseObserver)) {
@@ -90,30 +90,27 @@ final class Ownership {
         });
   }
 
-  /// @param first null if the read has failed
-  private void checked(@Nullable GetResult first, @Nullable Throwable failure) {
+  /// @param position null if the read has failed
+  private void checked(LockQueue.@Nullable Position position, @Nullable Throwable failure) {
     Watch current = watch();
-    if (first != null && !isLost && current != null && current.hasEnded() && !current.hasChanges()) {
-      watchFrom(first.revision() + 1);
+    if (position != null && !isLost && current != null && current.hasEnded() && !current.hasChanges()) {
+      watchFrom(position.revision() + 1);
     }
     scheduleCheck();
   }
 
-  private CompletableFuture<GetResult> check() {
-    return keys.ask(queue.first().only(Get.Detail.KEYS))
+  private CompletableFuture<LockQueue.Position> check() {
+    return keys.ask(queue.read(lease.id(), createRevision))
         .thenApply(
             result -> {
-              if (result.first().filter(this::isOwnKey).isEmpty()) {
+              LockQueue.Position position = queue.position(result, createRevision);
+              if (!position.isHolder()) {
                 lose();
                 // If a restore has brought back an older key, the own key is still there, and conditions on it hold.
                 keys.ask(Txn.when(Condition.createdAt(key, createRevision)).then(Delete.of(KeyRange.of(key))));
               }
-              return result;
+              return position;
             });
-  }
-
-  private boolean isOwnKey(KeyValue found) {
-    return found.key().equals(key) && found.createRevision() == createRevision;
   }
 
   boolean isHeld() {

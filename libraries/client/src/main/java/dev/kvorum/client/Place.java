@@ -23,11 +23,11 @@ final class Place {
   private final Keys keys;
   private final Watches watches;
   private final Lease lease;
-  private final String name;
+  private final LockQueue queue;
   private final Bytes key;
   /// At which the key came to be; 0 while that is not known.
   private volatile long revision;
-  /// Null until the place is the first of its queue.
+  /// Null until the place is a holder's.
   private volatile @Nullable Ownership ownership;
   private volatile boolean isLeft;
   private volatile boolean isLeaving;
@@ -36,34 +36,33 @@ final class Place {
   private boolean mayReappear;
   private boolean isGone;
 
-  private Place(Keys keys, Watches watches, Lease lease, String name) {
+  private Place(Keys keys, Watches watches, Lease lease, LockQueue queue) {
     this.keys = keys.repeating();
     this.watches = watches;
     this.lease = lease;
-    this.name = name;
-    this.key = new LockQueue(name).keyOf(lease.id());
+    this.queue = queue;
+    this.key = queue.keyOf(lease.id());
   }
 
-  /// Joins the queue and waits until all who came before are gone.
+  /// Joins the queue and waits until the place is a holder's.
   ///
   /// @return null when that was not within `patience`; then, as after any failure, the place is given up
   /// @throws LeaseLostException when the lease has ended
   /// @throws ForeignKeyException when a key that is no entry of the queue blocks it
   /// @throws IllegalStateException when the lease has a place in this queue already
-  static @Nullable Place await(
-      Keys keys, Watches watches, Lease lease, String name, Bytes value, Duration patience)
+  static @Nullable Place await(Keys keys, Watches watches, Lease lease, LockRequest request, Duration patience)
       throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
-    Place place = new Place(keys, watches, lease, name);
-    Place before = lease.enter(name, place);
+    LockQueue queue = request.queue();
+    Place place = new Place(keys, watches, lease, queue);
+    Place before = lease.enter(queue.directory(), place);
     try {
       if (before != null) {
         before.release();
       }
-      place.join(value);
-      LockQueue queue = new LockQueue(name);
+      place.join(request.value());
       place.ownership = new QueueWait(place.keys, watches, lease, queue, place.revision, patience).await();
       return place.ownership == null ? null : place;
     } catch (RequestException e) {
@@ -196,7 +195,7 @@ final class Place {
       isLeaving = false;
     }
     isGone = true;
-    lease.leave(name, this);
+    lease.leave(queue.directory(), this);
     if (mayReappear) {
       lease.later(FIRST_LOOK_BACK, () -> lookBack(FIRST_LOOK_BACK));
     }
@@ -219,9 +218,9 @@ final class Place {
 
   /// Removes the lease's key from the queue, unless somebody wants it by now.
   private void sweep() {
-    Place nobodys = new Place(keys, watches, lease, name);
+    Place nobodys = new Place(keys, watches, lease, queue);
     nobodys.isLeft = true;
-    Place left = lease.placeToLeave(name, nobodys);
+    Place left = lease.placeToLeave(queue.directory(), nobodys);
     if (left != null && !left.isLeaving) {
       left.releaseInBackground();
     }

@@ -1,17 +1,22 @@
 package dev.kvorum.client;
 
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.client.LockQueue.Position;
+import dev.kvorum.client.rpc.Backoff;
+import dev.kvorum.client.rpc.Deadline;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The wait until a key is the first of its [LockQueue] while its lease is not in doubt.
+/// The wait until a key is a holder's in its [LockQueue] while its lease is not in doubt.
 ///
-/// A waiter watches only the key before its own. Otherwise all waiters would read the queue at each release.
+/// A waiter reacts only to its nearest predecessors. Otherwise all waiters would read the queue at each release.
 final class QueueWait {
   /// The longest time between two reads of the queue. A watch can be silent, on a frozen member or after a restore.
-  private static final long READ_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final Duration READ_INTERVAL = Duration.ofSeconds(10);
   private static final long READ_TIMEOUT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
   private final Keys keys;
@@ -19,10 +24,11 @@ final class QueueWait {
   private final Lease lease;
   private final LockQueue queue;
   private final long createRevision;
-  private final long deadlineNanos;
-  /// Has a permit when the queue or the lease may have changed.
-  private final Semaphore changes = new Semaphore(0);
-  private @Nullable Bytes checkedKey;
+  private final Deadline deadline;
+  /// Done when the queue or the lease may have changed.
+  private volatile CompletableFuture<Void> changed = new CompletableFuture<>();
+  /// The predecessors of the last read.
+  private Set<Bytes> predecessors = Set.of();
 
   /// @param createRevision of the lease's key in the queue
   QueueWait(Keys keys, Watches watches, Lease lease, LockQueue queue, long createRevision, Duration patience) {
@@ -31,20 +37,21 @@ final class QueueWait {
     this.lease = lease;
     this.queue = queue;
     this.createRevision = createRevision;
-    this.deadlineNanos = System.nanoTime() + Math.max(0, TimeUnit.NANOSECONDS.convert(patience));
+    this.deadline = new Deadline(keys.scheduler()::nanos, patience);
   }
 
   /// @return null if the time is over
   /// @throws LeaseLostException if the lease has ended or its key was deleted
   @Nullable Ownership await() throws InterruptedException {
-    Runnable leaseObserver = changes::release;
+    Runnable leaseObserver = this::signal;
     lease.observe(leaseObserver);
     try {
-      for (TxnResult view = read(keys); view != null; view = awaitChange(view) ? readAgain() : null) {
-        if (view.got(1).first().map(KeyValue::createRevision).orElse(0L) != createRevision) {
+      for (Position view = read(keys); view != null; view = awaitChange(view) ? readAgain() : null) {
+        if (!view.exists()) {
           throw new LeaseLostException(lease.id());
         }
-        if (view.got(0).keyValues().isEmpty()) {
+        checkPredecessors(view);
+        if (view.isHolder()) {
           Ownership ownership = new Ownership(keys, watches, lease, queue, createRevision);
           if (ownership.begin(view.revision())) {
             return ownership;
@@ -57,17 +64,31 @@ final class QueueWait {
     }
   }
 
-  /// Reads the predecessor and the own key.
-  private TxnResult read(Keys through) {
+  private void signal() {
+    changed.complete(null);
+  }
+
+  private Position read(Keys through) {
     requireLease();
-    return through.run(Txn.of(queue.before(createRevision), Get.of(KeyRange.of(queue.keyOf(lease.id())))));
+    return queue.position(through.run(queue.read(lease.id(), createRevision)), createRevision);
+  }
+
+  private void checkPredecessors(Position view) {
+    Set<Bytes> checked = predecessors;
+    predecessors = new HashSet<>();
+    for (KeyValue found : view.predecessors()) {
+      predecessors.add(found.key());
+      if (!checked.contains(found.key())) {
+        queue.checkPredecessor(found, lease.id());
+      }
+    }
   }
 
   /// Like [#read], but a waiter keeps its place through an outage. @return null if the time is over
-  private @Nullable TxnResult readAgain() throws InterruptedException {
+  private @Nullable Position readAgain() throws InterruptedException {
     do {
-      changes.drainPermits();
-      long timeoutNanos = Math.min(keys.patience().toNanos(), Math.max(READ_TIMEOUT_NANOS_MIN, leftNanos()));
+      changed = new CompletableFuture<>();
+      long timeoutNanos = Math.min(keys.patience().toNanos(), Math.max(READ_TIMEOUT_NANOS_MIN, deadline.leftNanos()));
       try {
         return read(keys.within(Duration.ofNanos(timeoutNanos)));
       } catch (NotDoneException e) {
@@ -75,47 +96,64 @@ final class QueueWait {
           throw e;
         }
       }
-      changes.tryAcquire(Math.min(leftNanos(), Backoff.nanos(1)), TimeUnit.NANOSECONDS);
-    } while (leftNanos() > 0);
+      awaitSignal(Backoff.nanos(1));
+    } while (!deadline.hasPassed());
     return null;
   }
 
   /// Waits until the queue is worth reading again. @return false if the time is over
-  private boolean awaitChange(TxnResult view) throws InterruptedException {
+  private boolean awaitChange(Position view) throws InterruptedException {
     requireLease();
-    KeyValue before = view.got(0).first().orElse(null);
-    if (before == null) {
-      return awaitPermit(); // for the end of the doubt about the lease
-    }
-    if (checkedKey == null || !before.key().equals(checkedKey)) {
-      queue.checkPredecessor(before, lease.id());
-      checkedKey = before.key();
-    }
-    if (leftNanos() <= 0) {
+    if (deadline.hasPassed()) {
       return false;
     }
-    WatchRequest deletion = WatchRequest.of(KeyRange.of(before.key())).onlyDeletes().fromRevision(view.revision() + 1);
-    try (Watch watch = watches.start(deletion, changes::release)) {
-      boolean isInTime = awaitPermit();
-      watch.next(Duration.ZERO); // throws if the server has refused the watch
+    if (view.isHolder()) {
+      return awaitSignal(READ_INTERVAL.toNanos()); // for the end of the doubt about the lease
+    }
+    KeyRange watched = predecessors.size() == 1 ? KeyRange.of(predecessors.iterator().next()) : queue.range();
+    WatchRequest deletions = WatchRequest.of(watched).onlyDeletes().fromRevision(view.revision() + 1);
+    Deadline nextRead = new Deadline(keys.scheduler()::nanos, READ_INTERVAL);
+    try (Watch watch = watches.start(deletions, this::signal)) {
+      boolean isInTime;
+      do {
+        isInTime = awaitSignal(nextRead.leftNanos());
+        changed = new CompletableFuture<>();
+        requireLease();
+      } while (hasOnlyOtherDeletions(watch) && isInTime && !nextRead.hasPassed());
       return isInTime;
     } catch (CompactedException e) {
       return true;
     }
   }
 
-  private boolean awaitPermit() throws InterruptedException {
-    return leftNanos() > 0
-        && (changes.tryAcquire(Math.min(leftNanos(), READ_NANOS), TimeUnit.NANOSECONDS) || leftNanos() > 0);
+  /// Takes the events of `watch`. @return whether there were some, and none of a predecessor
+  ///
+  /// @throws RequestException if the server has refused the watch
+  private boolean hasOnlyOtherDeletions(Watch watch) {
+    boolean hasEvents = false;
+    for (Changes next = watch.poll(); next != null; next = watch.poll()) {
+      for (Event event : next.events()) {
+        if (predecessors.contains(event.key())) {
+          return false;
+        }
+        hasEvents = true;
+      }
+    }
+    return hasEvents;
+  }
+
+  /// @return false if the time is over, and no signal came before that
+  private boolean awaitSignal(long nanosMax) throws InterruptedException {
+    if (deadline.hasPassed()) {
+      return false;
+    }
+    keys.scheduler().pause(Math.min(deadline.leftNanos(), nanosMax), changed);
+    return changed.isDone() || !deadline.hasPassed();
   }
 
   private void requireLease() {
     if (lease.hold() == Lease.Hold.LOST) {
       throw new LeaseLostException(lease.id());
     }
-  }
-
-  private long leftNanos() {
-    return deadlineNanos - System.nanoTime();
   }
 }

@@ -3,6 +3,7 @@ package dev.kvorum.client;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.WireFormatException;
+import dev.kvorum.client.rpc.Backoff;
 import dev.kvorum.client.rpc.CallException;
 import dev.kvorum.client.rpc.CallOptions;
 import dev.kvorum.client.rpc.Calls;

@@ -1,6 +1,7 @@
 package dev.kvorum.client;
 
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.client.rpc.Backoff;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

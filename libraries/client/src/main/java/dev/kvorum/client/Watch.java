@@ -2,13 +2,15 @@ package dev.kvorum.client;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.client.rpc.Deadline;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Tells of changes to some keys, each once, in order, and each revision as a whole, whatever happens to connections,
@@ -23,17 +25,22 @@ public final class Watch implements AutoCloseable {
   static final long WAITING_BYTES_MAX = 4 << 20;
 
   private final Watches watches;
+  private final Scheduler scheduler;
   private final WatchRequest request;
   /// Only the watch of a lock has one.
   private final @Nullable Runnable listener;
 
   // all that follows is guarded by the lock of `watches`
 
-  private final Condition changed;
+  /// Ends the wait of the reader.
+  private CompletableFuture<Void> changed = new CompletableFuture<>();
+  private @Nullable Runnable observer;
+  private boolean isConnected;
+  private final AtomicLong disconnections = new AtomicLong();
   private final Deque<Changes> waiting = new ArrayDeque<>();
   private long waitingBytes;
   private volatile @Nullable RequestException end;
-  private boolean isStanding;
+  private volatile boolean isStanding;
   private boolean isBehind;
   private boolean isResuming;
   private boolean needsVerification;
@@ -46,7 +53,7 @@ public final class Watch implements AutoCloseable {
     this.watches = watches;
     this.request = request;
     this.listener = listener;
-    this.changed = watches.lock().newCondition();
+    this.scheduler = keys.scheduler();
     this.position = new WatchPosition(request.revision());
     this.history = new WatchHistory(watches, keys, request, position);
   }
@@ -66,17 +73,17 @@ public final class Watch implements AutoCloseable {
 
   /// The same for at most `patience`. @return null when nothing came
   public @Nullable Changes next(Duration patience) throws InterruptedException {
-    watches.lock().lockInterruptibly();
+    await(() -> !waiting.isEmpty(), patience);
+    return poll();
+  }
+
+  /// Like [#next], without waiting. @return null if there are no changes
+  @Nullable Changes poll() {
+    watches.lock().lock();
     try {
-      long leftNanos = TimeUnit.NANOSECONDS.convert(patience);
-      while (waiting.isEmpty()) {
-        if (end != null) {
-          throw end;
-        }
-        if (leftNanos <= 0) {
-          return null;
-        }
-        leftNanos = changed.awaitNanos(leftNanos);
+      if (waiting.isEmpty()) {
+        throwIfEnded();
+        return null;
       }
       Changes next = waiting.remove();
       waitingBytes -= next.sizeBytes();
@@ -92,22 +99,58 @@ public final class Watch implements AutoCloseable {
 
   /// Waits until a server has taken it on: from then on nothing is missed.
   void awaitStanding(Duration patience) throws InterruptedException {
-    watches.lock().lockInterruptibly();
-    try {
-      long leftNanos = TimeUnit.NANOSECONDS.convert(patience);
-      while (!isStanding) {
-        if (end != null) {
-          throw end;
+    await(this::isStanding, patience);
+    if (!isStanding) {
+      throwIfEnded();
+      String text = EtcdError.CONTEXT_DEADLINE_EXCEEDED.message();
+      String cause = watches.whyUnanswered();
+      throw new NotDoneException(GrpcCode.DEADLINE_EXCEEDED, cause == null ? text : text + ": " + cause);
+    }
+  }
+
+  /// Waits until `condition` holds, the watch has ended, or the time is over.
+  private void await(BooleanSupplier condition, Duration timeout) throws InterruptedException {
+    Deadline deadline = new Deadline(scheduler::nanos, timeout);
+    while (true) {
+      CompletableFuture<Void> next;
+      watches.lock().lockInterruptibly();
+      try {
+        if (condition.getAsBoolean() || end != null || deadline.hasPassed()) {
+          return;
         }
-        if (leftNanos <= 0) {
-          String text = EtcdError.CONTEXT_DEADLINE_EXCEEDED.message();
-          String cause = watches.whyUnanswered();
-          throw new NotDoneException(GrpcCode.DEADLINE_EXCEEDED, cause == null ? text : text + ": " + cause);
+        if (changed.isDone()) {
+          changed = new CompletableFuture<>();
         }
-        leftNanos = changed.awaitNanos(leftNanos);
+        next = changed;
+      } finally {
+        watches.lock().unlock();
       }
-    } finally {
-      watches.lock().unlock();
+      scheduler.pause(deadline.leftNanos(), next);
+    }
+  }
+
+  private void throwIfEnded() {
+    if (end != null) {
+      throw end;
+    }
+  }
+
+  /// Runs `task` now, and whenever the watch has changes, has lost its server or has ended. It must not block.
+  void observe(Runnable task) {
+    watches.locked(() -> observer = task);
+    task.run();
+  }
+
+  /// For any thread.
+  long disconnections() {
+    return disconnections.get();
+  }
+
+  void streamEnded() {
+    if (isConnected) {
+      isConnected = false;
+      disconnections.incrementAndGet();
+      wakeReader();
     }
   }
 
@@ -208,7 +251,8 @@ public final class Watch implements AutoCloseable {
     }
     isResuming = false;
     isStanding = true;
-    changed.signalAll();
+    isConnected = true;
+    wakeReader();
   }
 
   private void receiveEvents(WatchAnswer answer) {
@@ -246,8 +290,15 @@ public final class Watch implements AutoCloseable {
     signal();
   }
 
+  private void wakeReader() {
+    changed.complete(null);
+    if (observer != null) {
+      observer.run();
+    }
+  }
+
   private void signal() {
-    changed.signalAll();
+    wakeReader();
     if (listener != null) {
       listener.run();
     }

@@ -4,6 +4,7 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.WatchCancelReason;
 import dev.kvorum.api.WireFormatException;
+import dev.kvorum.client.rpc.Backoff;
 import dev.kvorum.client.rpc.CallException;
 import dev.kvorum.client.rpc.CallOptions;
 import dev.kvorum.client.rpc.CallStream;
@@ -161,7 +162,7 @@ final class Watches implements AutoCloseable {
   private void read() {
     int failures = 0;
     while (awaitNextStream(failures)) {
-      long begunNanos = System.nanoTime();
+      long begunNanos = scheduler.nanos();
       try (CallStream call = calls.open(METHOD, OPTIONS)) {
         locked(() -> begin(new WatchStream(call, scheduler::run)));
         for (byte[] message = call.next(); message != null; message = call.next()) {
@@ -179,13 +180,17 @@ final class Watches implements AutoCloseable {
       } catch (RuntimeException e) {
         forgetAll(new NotDoneException(GrpcCode.INTERNAL, "watching has failed: " + e, e));
       }
-      failures = System.nanoTime() - begunNanos > Backoff.NANOS_MAX ? 0 : failures + 1;
+      failures = scheduler.nanos() - begunNanos > Backoff.NANOS_MAX ? 0 : failures + 1;
     }
   }
 
   /// Pauses after streams that did not last. @return false if no watch is left, and the reader ends
   private boolean awaitNextStream(int failures) {
-    locked(() -> stream = null);
+    locked(
+        () -> {
+          stream = null;
+          open.forEach(Watch::streamEnded);
+        });
     try {
       if (failures > 0) {
         scheduler.pause(Backoff.nanos(failures), closed);

@@ -1,0 +1,31 @@
+package dev.kvorum.client.rpc;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/// The end of a wait. It passes on the client's clock or in real time, whichever comes first, so that a wait also ends
+/// while a manual clock stands still. It is public only for Kvorum's other jars.
+public final class Deadline {
+  private final LongSupplier clock;
+  private final long startNanos;
+  private final long realStartNanos = System.nanoTime();
+  private final long timeoutNanos;
+
+  /// @param clock in nanoseconds
+  /// @param timeout of any length; a negative one has passed
+  public Deadline(LongSupplier clock, Duration timeout) {
+    this.clock = clock;
+    this.startNanos = clock.getAsLong();
+    this.timeoutNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+  }
+
+  /// Never negative.
+  public long leftNanos() {
+    return Math.max(0, timeoutNanos - Math.max(clock.getAsLong() - startNanos, System.nanoTime() - realStartNanos));
+  }
+
+  public boolean hasPassed() {
+    return leftNanos() == 0;
+  }
+}
