@@ -35,12 +35,18 @@ public final class Etcd implements AutoCloseable {
 
   /// Connects in the background: that nobody is there shows when something is asked.
   public static Etcd connect(Settings settings) {
-    Cluster cluster = new Cluster(settings.cluster());
-    Etcd etcd = over(cluster, settings.patience());
+    return connect(settings, ClientOptions.defaults());
+  }
+
+  /// Like [#connect(Settings)], with a namespace, keep-alive settings or listeners.
+  public static Etcd connect(Settings settings, ClientOptions options) {
+    Telemetry telemetry = options.telemetry(Scheduler.REAL);
+    Cluster cluster = new Cluster(options.applyTo(settings.cluster()), telemetry);
+    Requests requests = new Requests(cluster, Scheduler.REAL, settings.patience(), telemetry).in(options.namespace());
     if (settings.learnsMembers()) {
-      new MemberLearner(etcd.requests, cluster, settings.endpoints()).begin();
+      new MemberLearner(requests, cluster, settings.endpoints()).begin();
     }
-    return etcd;
+    return new Etcd(requests, new Watches(requests), false);
   }
 
   /// Over calls that exist, for those who make some themselves, too. Closing it closes them.
@@ -63,10 +69,24 @@ public final class Etcd implements AutoCloseable {
 
   /// A view of this client with another time limit for each request. Closing the view does nothing.
   public Etcd withTimeout(Duration timeout) {
-    if (timeout.isZero() || timeout.isNegative()) {
-      throw new IllegalArgumentException("the timeout must be positive, not " + timeout);
-    }
-    return new Etcd(requests.within(timeout), watches, true);
+    return new Etcd(requests.within(Settings.checkedTimeout(timeout)), watches, true);
+  }
+
+  /// A view that adds `prefix` to all keys that it sends, and removes it from all keys that it returns, like Go's
+  /// package `namespace`. No separator is added, so the prefix usually ends with a slash. Views can be nested.
+  ///
+  /// The prefix applies to keys, conditions, watches, locks and elections. So the guard of a lock holds only in the
+  /// lock's namespace. Revisions, compaction, lease IDs, members and permissions are those of the whole cluster.
+  ///
+  /// The view shares the connections of this client and ends with this client. Closing the view does nothing.
+  public Etcd namespace(String prefix) {
+    return namespace(Bytes.of(prefix));
+  }
+
+  /// Like [#namespace(String)], for a prefix that is not text.
+  public Etcd namespace(Bytes prefix) {
+    Namespace nested = requests.namespace().nested(prefix);
+    return new Etcd(requests.in(nested), watches.in(nested), true);
   }
 
   /// The clock and the threads of this client, for libraries that build on it and must follow a test's manual clock.

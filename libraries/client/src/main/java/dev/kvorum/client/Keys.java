@@ -48,8 +48,12 @@ public final class Keys {
     return requests.scheduler();
   }
 
+  Keys in(Namespace other) {
+    return new Keys(requests.in(other));
+  }
+
   Namespace namespace() {
-    return Namespace.ROOT;
+    return requests.namespace();
   }
 
   Duration patience() {

@@ -208,7 +208,7 @@ public final class Lease implements AutoCloseable {
 
   /// Renews it no more, and leaves it to its time. @return whether it stood
   public boolean abandon() {
-    return become(Hold.LOST);
+    return change(Hold.LOST);
   }
 
   /// Sets out to renew the lease in time, and to doubt it if that comes to nothing.
@@ -281,8 +281,18 @@ public final class Lease implements AutoCloseable {
     return call != null && call.text().equals(EtcdError.LEASE_NOT_FOUND.message());
   }
 
+  /// A change that the application has not asked for.
+  private void become(Hold next) {
+    Telemetry telemetry = requests.telemetry();
+    synchronized (lock) {
+      if (change(next) && telemetry != null && !requests.isClosed().get()) {
+        telemetry.leaseChanged(id, next);
+      }
+    }
+  }
+
   /// @return whether that is news
-  private boolean become(Hold next) {
+  private boolean change(Hold next) {
     synchronized (lock) {
       if (told == next || told == Hold.LOST) {
         return false;

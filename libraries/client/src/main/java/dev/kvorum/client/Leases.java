@@ -96,8 +96,9 @@ public final class Leases {
             out.toByteArray(),
             in -> {
               Counts counts = Counts.read(in);
-              return new State(
-                  id, Duration.ofSeconds(counts.ttl), Duration.ofSeconds(counts.grantedTtl), List.copyOf(counts.keys));
+              Namespace namespace = requests.namespace();
+              List<Bytes> keys = counts.keys.stream().filter(namespace::contains).map(namespace::remove).toList();
+              return new State(id, Duration.ofSeconds(counts.ttl), Duration.ofSeconds(counts.grantedTtl), keys);
             }));
   }
 
@@ -134,7 +135,7 @@ public final class Leases {
   ///
   /// @param left negative when there is no such lease
   /// @param granted what it has after each renewal
-  /// @param keys that end with it
+  /// @param keys that end with it; in a namespace, only the keys inside
   public record State(long id, Duration left, Duration granted, List<Bytes> keys) {}
 
   /// What the answers of the lease service share: id and time to live have the same numbers in all of them.

@@ -41,11 +41,14 @@ record Namespace(Bytes prefix) {
   }
 
   /// In a watch, an empty key means the lowest key.
-  KeyRange addToWatched(KeyRange range) {
+  WatchRequest addToWatch(WatchRequest request) {
     if (prefix.isEmpty()) {
-      return range;
+      return request;
     }
-    return add(range.key().isEmpty() ? new KeyRange(KeyRange.all().key(), range.end()) : range);
+    KeyRange range = request.range();
+    return new WatchRequest(
+        add(range.key().isEmpty() ? new KeyRange(KeyRange.all().key(), range.end()) : range), request.revision(),
+        request.puts(), request.deletes(), request.tellsPrevious(), request.tellsProgress());
   }
 
   Operation<?> addTo(Operation<?> operation) {

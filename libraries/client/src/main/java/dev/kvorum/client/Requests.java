@@ -23,32 +23,45 @@ import org.jspecify.annotations.Nullable;
 /// @param patience for one request with all its tries
 /// @param repeatsWrites whether its user takes it that a write may be done twice
 /// @param isClosed once the client is, for whatever goes on by itself
+/// @param telemetry null for a client without a log and listeners
 record Requests(
-    Calls calls, Scheduler scheduler, Duration patience, boolean repeatsWrites, AtomicBoolean isClosed) {
+    Calls calls, Scheduler scheduler, Duration patience, boolean repeatsWrites, AtomicBoolean isClosed,
+    Namespace namespace, @Nullable Telemetry telemetry) {
   static final String CLOSED = "the client is closed";
 
   private static final long TRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
   private static final int TRIES = 4;
 
   Requests(Calls calls, Scheduler scheduler, Duration patience) {
-    this(calls, scheduler, patience, false, new AtomicBoolean());
+    this(calls, scheduler, patience, null);
+  }
+
+  Requests(Calls calls, Scheduler scheduler, Duration patience, @Nullable Telemetry telemetry) {
+    this(calls, scheduler, patience, false, new AtomicBoolean(), Namespace.ROOT, telemetry);
+  }
+
+  Requests in(Namespace other) {
+    return new Requests(calls, scheduler, patience, repeatsWrites, isClosed, other, telemetry);
   }
 
   Requests within(Duration limit) {
-    return new Requests(calls, scheduler, limit, repeatsWrites, isClosed);
+    return new Requests(calls, scheduler, limit, repeatsWrites, isClosed, namespace, telemetry);
   }
 
   Requests repeatingWrites() {
-    return new Requests(calls, scheduler, patience, true, isClosed);
+    return new Requests(calls, scheduler, patience, true, isClosed, namespace, telemetry);
   }
 
   Requests onlyOnce() {
-    return new Requests(calls, scheduler, patience, false, isClosed);
+    return new Requests(calls, scheduler, patience, false, isClosed, namespace, telemetry);
   }
 
   /// @return fails with a [RequestException]
   <R> CompletableFuture<R> ask(Request<R> request) {
     Asking<R> asking = new Asking<>(repeatsWrites ? request.repeatable() : request);
+    if (telemetry != null && telemetry.hasListeners()) {
+      asking.reportTo(telemetry);
+    }
     asking.ask();
     return asking.answer;
   }
@@ -126,13 +139,19 @@ record Requests(
   private final class Asking<R> {
     private final Request<R> request;
     private final CompletableFuture<R> answer = new CompletableFuture<>();
-    private final long deadlineNanos = scheduler.nanos() + patience.toNanos();
+    private final long startNanos = scheduler.nanos();
+    private final long deadlineNanos = startNanos + patience.toNanos();
     private int tries;
     /// Whether an earlier try may have been done.
     private boolean mayBeDone;
 
     Asking(Request<R> request) {
       this.request = request;
+    }
+
+    void reportTo(Telemetry receiver) {
+      answer.whenComplete(
+          (result, failure) -> receiver.completed(request, failure, tries, scheduler.nanos() - startNanos));
     }
 
     void ask() {
@@ -189,6 +208,9 @@ record Requests(
           verdict == Verdict.NOT_NOW || verdict == Verdict.LOST && request.effect() != Request.Effect.ONCE;
       long pauseNanos = Backoff.nanos(tries);
       if (again && scheduler.nanos() + pauseNanos < deadlineNanos) {
+        if (telemetry != null) {
+          telemetry.retrying(request.method(), failure.text());
+        }
         scheduler.afterNonBlocking(pauseNanos, this::ask);
       } else {
         answer.completeExceptionally(

@@ -103,7 +103,8 @@ public record Settings(
   /// The same as [#caCertificate].
   public Settings trusting(Path authorities) {
     Tls before = tls == null ? Tls.USUAL : tls;
-    return encryptedBy(new Tls(authorities, before.certificate(), before.key(), before.verifies(), before.sslContext()));
+    return encryptedBy(
+        new Tls(authorities, before.certificate(), before.key(), before.verifies(), before.sslContext()));
   }
 
   /// The same as [#clientCertificate].

@@ -102,8 +102,9 @@ final class WatchMonitor {
     isChecking = true;
     ticksWithoutProgress = 0;
     // the user may read a key that the user may watch
-    Bytes key = standing.get(standing.size() - 1).request().range().key();
-    new Keys(requests)
+    Watch newest = standing.get(standing.size() - 1);
+    Bytes key = newest.request().range().key();
+    newest.history().keys()
         .ask(Get.of(KeyRange.of(key.isEmpty() ? KeyRange.all().key() : key)).only(Get.Detail.COUNT))
         .whenComplete((result, failure) -> watches.locked(() -> compare(seen, result)));
   }

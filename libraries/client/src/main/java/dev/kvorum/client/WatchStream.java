@@ -88,7 +88,8 @@ final class WatchStream {
     Registration registration = new Registration(watch, watch.resume(revisionMax));
     wanted.put(watch, registration);
     creating.put(++lastId, registration);
-    send(WatchAnswer.create(lastId, watch.request(), registration.startRevision));
+    WatchRequest request = watch.history().keys().namespace().addToWatch(watch.request());
+    send(WatchAnswer.create(lastId, request, registration.startRevision));
   }
 
   /// Whether the server owes the answer to a creation.

@@ -25,13 +25,11 @@ final class WatchVerifier {
   }
 
   private final Watches watches;
-  private final Keys keys;
   private final Set<Watch> queued = new LinkedHashSet<>();
   private final Set<Watch> running = new HashSet<>();
 
-  WatchVerifier(Watches watches, Keys keys) {
+  WatchVerifier(Watches watches) {
     this.watches = watches;
-    this.keys = keys;
   }
 
   /// Ends the watch, or registers it once it is verified.
@@ -53,12 +51,12 @@ final class WatchVerifier {
       running.add(watch);
       WatchStream stream = watches.stream();
       long revision = watch.history().revision();
-      compare(watch.history().expected(), revision)
+      compare(watch.history().keys(), watch.history().expected(), revision)
           .thenAccept(outcome -> watches.locked(() -> finish(watch, stream, revision, outcome)));
     }
   }
 
-  private CompletableFuture<Outcome> compare(List<Fingerprint> expected, long revision) {
+  private static CompletableFuture<Outcome> compare(Keys keys, List<Fingerprint> expected, long revision) {
     CompletableFuture<Outcome> all = CompletableFuture.completedFuture(Outcome.RESUME);
     for (Fingerprint fingerprint : expected) {
       CompletableFuture<Outcome> one =

@@ -29,6 +29,8 @@ final class Watches implements AutoCloseable {
   /// A member without a leader ends the stream: its watchers would hear nothing, and not know.
   private static final CallOptions OPTIONS = new CallOptions(null, Map.of("hasleader", "true"));
 
+  /// Has the stream and the state. It is `this`, except in a view of [#in].
+  private final Watches owner;
   private final Calls calls;
   private final Keys keys;
   private final Scheduler scheduler;
@@ -47,11 +49,27 @@ final class Watches implements AutoCloseable {
   private volatile @Nullable String streamFailure;
 
   Watches(Requests requests) {
+    this.owner = this;
     this.calls = requests.calls();
     this.keys = new Keys(requests);
     this.scheduler = requests.scheduler();
-    this.verifier = new WatchVerifier(this, keys);
+    this.verifier = new WatchVerifier(this);
     this.monitor = new WatchMonitor(this, verifier, requests);
+  }
+
+  private Watches(Watches owner, Namespace namespace) {
+    this.owner = owner;
+    this.calls = owner.calls;
+    this.keys = owner.keys.in(namespace);
+    this.scheduler = owner.scheduler;
+    this.verifier = owner.verifier;
+    this.monitor = owner.monitor;
+  }
+
+  /// A view that starts watches in another namespace, on the same stream. It supports only [#open], [#start] and
+  /// [#isClosed].
+  Watches in(Namespace namespace) {
+    return new Watches(owner, namespace);
   }
 
   ReentrantLock lock() {
@@ -77,13 +95,13 @@ final class Watches implements AutoCloseable {
   }
 
   boolean isClosed() {
-    return isClosed;
+    return owner.isClosed;
   }
 
   /// @return a watch that a server has taken on
   /// @throws RequestException when none has within `patience`
   Watch open(WatchRequest request, Duration patience) {
-    if (isClosed) {
+    if (isClosed()) {
       throw new IllegalStateException(Requests.CLOSED);
     }
     Watch watch = start(request);
@@ -109,8 +127,8 @@ final class Watches implements AutoCloseable {
 
   /// @param listener of a lock; runs when the watch has changes, has resumed or has ended; it must not block
   Watch start(WatchRequest request, @Nullable Runnable listener) {
-    Watch watch = new Watch(this, keys, request, listener);
-    locked(() -> add(watch));
+    Watch watch = new Watch(owner, keys, request, listener);
+    owner.locked(() -> owner.add(watch));
     return watch;
   }
 
@@ -240,7 +258,7 @@ final class Watches implements AutoCloseable {
       } else if (answer.isCanceled()) {
         canceled(watch, answer);
       } else {
-        watch.receive(answer);
+        watch.receive(watch.history().keys().namespace().removeFromEvents(answer));
         monitor.received(current, watch, answer);
         if (watch.isBehind()) {
           current.remove(watch);

@@ -1,5 +1,6 @@
 package dev.kvorum.junit;
 
+import dev.kvorum.client.ClientOptions;
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.Settings;
 import java.io.IOException;
@@ -112,7 +113,8 @@ final class MemberProcess implements AutoCloseable {
 
   /// Uses a new client, so that no earlier failure delays the connection.
   <T> T ask(Function<Etcd, T> request) {
-    try (Etcd client = Etcd.connect(Settings.of(clientUrl().toString()).within(REQUEST_TIMEOUT))) {
+    Settings settings = Settings.of(clientUrl().toString()).within(REQUEST_TIMEOUT);
+    try (Etcd client = Etcd.connect(settings, ClientOptions.defaults().withoutLogging())) {
       return request.apply(client);
     }
   }

@@ -42,6 +42,7 @@ public final class Cluster implements Calls {
   /// Null unless the client connects [#onDemand].
   private final @Nullable Duration connectTimeout;
   private final @Nullable ThreadFactory threads;
+  private final @Nullable ConnectionObserver observer;
   private final ScheduledThreadPoolExecutor timer;
   private final CallbackPool callbacks;
   private final CallbackPool urgentCallbacks;
@@ -63,7 +64,12 @@ public final class Cluster implements Calls {
   ///
   /// @throws IllegalArgumentException when there are no endpoints
   public Cluster(ClusterSettings settings) {
-    this(settings, null, null);
+    this(settings, null, null, null);
+  }
+
+  /// Begins to connect, and reports the connections to `observer`.
+  public Cluster(ClusterSettings settings, ConnectionObserver observer) {
+    this(settings, null, null, observer);
   }
 
   /// A client of one server, for a caller that has its own rules for retries. The client connects only when a call
@@ -80,10 +86,13 @@ public final class Cluster implements Calls {
     if (settings.endpoints().size() != 1) {
       throw new IllegalArgumentException("not one endpoint: " + settings.endpoints());
     }
-    return new Cluster(settings, connectTimeout, threads);
+    return new Cluster(settings, connectTimeout, threads, null);
   }
 
-  private Cluster(ClusterSettings settings, @Nullable Duration connectTimeout, @Nullable ThreadFactory threads) {
+  private Cluster(
+      ClusterSettings settings, @Nullable Duration connectTimeout, @Nullable ThreadFactory threads,
+      @Nullable ConnectionObserver observer) {
+    this.observer = observer;
     this.settings = settings;
     this.connectTimeout = connectTimeout;
     this.threads = threads;
@@ -346,6 +355,10 @@ public final class Cluster implements Calls {
 
   ClusterSettings settings() {
     return settings;
+  }
+
+  @Nullable ConnectionObserver observer() {
+    return observer;
   }
 
   boolean isOnDemand() {

@@ -39,6 +39,7 @@ final class Connection {
   private boolean served;
   /// The connection takes no more calls, and ends with its last call.
   private boolean draining;
+  private boolean endsOrderly;
   private boolean writeFailed;
   /// The error code and debug data of the server's last GOAWAY frame.
   private String goAway = "";
@@ -261,6 +262,7 @@ final class Connection {
     }
     boolean isRenewal = error == Frame.NO_ERROR && last > 0 && nextStream > 1;
     served |= isRenewal;
+    endsOrderly = error == Frame.NO_ERROR;
     drain(new IOException("received goaway: " + goAway));
     for (Exchange exchange : List.copyOf(exchanges.values())) {
       if (exchange.stream() > last) {
@@ -271,6 +273,7 @@ final class Connection {
 
   /// Takes no more calls, and ends with the last call.
   void retire() {
+    endsOrderly = true;
     drain(new IOException("the connection is draining"));
   }
 
@@ -285,6 +288,11 @@ final class Connection {
   /// Whether the server has processed a call.
   boolean hasServed() {
     return served;
+  }
+
+  /// Whether the connection drains without an error.
+  boolean endsOrderly() {
+    return endsOrderly;
   }
 
   boolean hasRoom() {

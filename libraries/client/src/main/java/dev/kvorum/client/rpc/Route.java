@@ -103,6 +103,10 @@ final class Route {
     connection = made;
     failure = null;
     readyNanos = System.nanoTime();
+    ConnectionObserver observer = cluster.observer();
+    if (observer != null) {
+      observer.connected(endpoint.text());
+    }
     cluster.connected();
   }
 
@@ -124,8 +128,18 @@ final class Route {
     }
   }
 
+  private void report(IOException why) {
+    ConnectionObserver observer = cluster.observer();
+    if (observer != null && connection != null) {
+      observer.disconnected(endpoint.text(), String.valueOf(why.getMessage()), connection.endsOrderly());
+    } else if (observer != null && !closed) {
+      observer.connectFailed(endpoint.text(), String.valueOf(why.getMessage()));
+    }
+  }
+
   /// Connects again: at once after a good connection, else the later the more often it has failed.
   private void again(IOException why) {
+    report(why);
     failure = why;
     boolean wasGood = connection != null && (connection.hasServed() || System.nanoTime() - readyNanos > GOOD_NANOS);
     connection = null;

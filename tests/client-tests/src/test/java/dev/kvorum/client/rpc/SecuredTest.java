@@ -5,16 +5,30 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
+import dev.kvorum.api.tls.Identity;
+import dev.kvorum.api.tls.PemFiles;
+import dev.kvorum.api.tls.ShownIdentity;
+import dev.kvorum.api.tls.Verifier;
+import dev.kvorum.client.Etcd;
+import dev.kvorum.client.Settings;
 import dev.kvorum.embed.Kvorum;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -89,6 +103,43 @@ class SecuredTest {
     }
     assertThat(whyNot("unixs:" + directory.resolve("nobody"), right))
         .endsWith("nobody: connect: no such file or directory\"");
+  }
+
+  private static SSLContext context(TrustManager... trust) throws Exception {
+    Identity identity = Identity.of(PemFiles.read(file("client.pem")), PemFiles.read(file("client-key.pem")));
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(new KeyManager[] {new ShownIdentity(identity)}, trust, null);
+    return context;
+  }
+
+  private static TrustManager[] trusting(String authority) throws Exception {
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    try (InputStream in = Files.newInputStream(file(authority))) {
+      store.setCertificateEntry("ca", CertificateFactory.getInstance("X.509").generateCertificate(in));
+    }
+    TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+    factory.init(store);
+    return factory.getTrustManagers();
+  }
+
+  @Test
+  void anSslContextReplacesTheFiles() throws Exception {
+    Settings settings = Settings.of(url.getAuthority());
+    try (Etcd etcd = Etcd.connect(settings.sslContext(context(trusting("ca.pem"))))) {
+      assertThat(etcd.keys().put("key", "").revision()).isEqualTo(2);
+    }
+    assertThat(whyNot(url.toString(), settings.sslContext(context(trusting("stranger.pem"))).tls()))
+        .contains("authentication handshake failed");
+  }
+
+  @Test
+  void theHostIsVerifiedEvenIfTheTrustManagerAcceptsEverything() throws Exception {
+    Tls careless = Settings.of().sslContext(context(new Verifier((chain, peer) -> {}))).tls();
+    Path path = directory.resolve("other:1");
+    try (UnixRelay relay = new UnixRelay(path, new InetSocketAddress(url.getHost(), url.getPort()))) {
+      assertThat(whyNot("unixs:" + path, careless)).contains("certificate is valid for localhost, not other");
+    }
   }
 
   @Test
