@@ -8,7 +8,6 @@ import dev.kvorum.client.Request.Effect;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 
 /// Leases: what hangs on one ends with it, when nobody has renewed it for its time to live. [#keep] gives one that is
 /// renewed until it is closed; the others take care of themselves.
@@ -42,7 +41,7 @@ public final class Leases {
   ///
   /// The client draws its id, so that one whose answer was lost is not granted twice.
   public Granted grant(Duration ttl) {
-    return grant(ttl, 1 + ThreadLocalRandom.current().nextLong(Long.MAX_VALUE - 1));
+    return grant(ttl, 1 + requests.scheduler().random().nextLong(Long.MAX_VALUE - 1));
   }
 
   public Granted grant(Duration ttl, long id) {

@@ -96,7 +96,7 @@ final class QueueWait {
           throw e;
         }
       }
-      awaitSignal(Backoff.nanos(1));
+      awaitSignal(Backoff.nanos(1, keys.scheduler().random()));
     } while (!deadline.hasPassed());
     return null;
   }

@@ -206,7 +206,7 @@ record Requests(
       mayBeDone |= verdict == Verdict.LOST || verdict == Verdict.BROKEN;
       boolean again =
           verdict == Verdict.NOT_NOW || verdict == Verdict.LOST && request.effect() != Request.Effect.ONCE;
-      long pauseNanos = Backoff.nanos(tries);
+      long pauseNanos = Backoff.nanos(tries, scheduler.random());
       if (again && scheduler.nanos() + pauseNanos < deadlineNanos) {
         if (telemetry != null) {
           telemetry.retrying(request.method(), failure.text());

@@ -3,8 +3,10 @@ package dev.kvorum.client;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.random.RandomGenerator;
 
 /// The clock and the threads of a client. It is public for the embedded server, whose clients follow a manual clock and
 /// end their threads with the server. Applications do not need it.
@@ -32,6 +34,11 @@ public interface Scheduler {
 
   /// As [System#nanoTime].
   long nanos();
+
+  /// For lease IDs and the pauses between retries. Only the calling thread may use the result.
+  default RandomGenerator random() {
+    return ThreadLocalRandom.current();
+  }
 
   /// Runs `task` once that much time has gone by. The task may block.
   void after(long nanos, Runnable task);

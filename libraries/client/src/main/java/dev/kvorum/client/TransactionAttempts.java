@@ -52,7 +52,8 @@ final class TransactionAttempts {
         throw timedOut();
       }
       if (conflicts % 2 == 0) {
-        pause(Math.min(spareNanos, Backoff.nanos(Math.min(conflicts / 2, BACKOFF_STEPS_MAX))));
+        int step = Math.min(conflicts / 2, BACKOFF_STEPS_MAX);
+        pause(Math.min(spareNanos, Backoff.nanos(step, keys.scheduler().random())));
         next = newAttempt();
       }
       attempt = next;

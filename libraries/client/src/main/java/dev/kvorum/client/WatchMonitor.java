@@ -1,6 +1,6 @@
 package dev.kvorum.client;
 
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -93,7 +93,7 @@ final class WatchMonitor {
     if (isChecking) {
       return;
     }
-    Map<Watch, Long> seen = new HashMap<>();
+    Map<Watch, Long> seen = new LinkedHashMap<>();
     watches.all().forEach(watch -> seen.put(watch, watch.position().seenRevision()));
     List<Watch> standing = watches.all().stream().filter(Watch::isStanding).toList();
     if (standing.isEmpty()) {

@@ -211,7 +211,7 @@ final class Watches implements AutoCloseable {
         });
     try {
       if (failures > 0) {
-        scheduler.pause(Backoff.nanos(failures), closed);
+        scheduler.pause(Backoff.nanos(failures, scheduler.random()), closed);
       }
     } catch (InterruptedException e) {
       // only close() ends the reader

@@ -1,7 +1,7 @@
 package dev.kvorum.client.rpc;
 
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
 
 /// How long to wait before the next try: twice as long after each that has failed, up to a second, and drawn, so that
 /// clients which lost the same server do not come back all at once. It is public only for Kvorum's other jars.
@@ -12,8 +12,8 @@ public final class Backoff {
   private Backoff() {}
 
   /// @param failures so far, at least 1
-  public static long nanos(int failures) {
+  public static long nanos(int failures, RandomGenerator random) {
     long most = Math.min(NANOS_MAX, NANOS_MIN << Math.min(failures, 10));
-    return most / 2 + ThreadLocalRandom.current().nextLong(most / 2);
+    return most / 2 + random.nextLong(most / 2);
   }
 }

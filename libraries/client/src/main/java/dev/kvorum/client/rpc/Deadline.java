@@ -22,7 +22,8 @@ public final class Deadline {
 
   /// Never negative.
   public long leftNanos() {
-    return Math.max(0, timeoutNanos - Math.max(clock.getAsLong() - startNanos, System.nanoTime() - realStartNanos));
+    boolean hasPassedInRealTime = System.nanoTime() - realStartNanos >= timeoutNanos;
+    return hasPassedInRealTime ? 0 : Math.max(0, timeoutNanos - (clock.getAsLong() - startNanos));
   }
 
   public boolean hasPassed() {
