@@ -37,6 +37,7 @@
     <module>libraries</module>
     <module>libraries/bom</module>
     <module>libraries/client</module>
+    <module>libraries/recipes</module>
     <module>libraries/embed</module>
     <module>libraries/junit</module>
     <module>tests/client-tests</module>
@@ -199,6 +200,21 @@
       <dependency>
         <groupId>dev.kvorum</groupId>
         <artifactId>junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>recipes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>grpc-resolver</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -12,7 +12,7 @@
   <artifactId>bom</artifactId>
   <packaging>pom</packaging>
   <name>Kvorum BOM</name>
-  <description>The versions of Kvorum's client, embedded server and JUnit extension that belong together.</description>
+  <description>The versions of Kvorum's libraries that belong together.</description>
 
   <dependencyManagement>
     <dependencies>
@@ -31,6 +31,21 @@
         <artifactId>junit</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>recipes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>grpc-resolver</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -41,7 +56,7 @@
         <artifactId>flatten-maven-plugin</artifactId>
         <configuration>
           <pomElements>
-            <!-- these three, without the versions that the parent manages -->
+            <!-- those above, without the versions that the parent manages -->
             <dependencyManagement>interpolate</dependencyManagement>
             <dependencies>remove</dependencies>
           </pomElements>

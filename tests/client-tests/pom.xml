@@ -10,11 +10,16 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>client-tests</artifactId>
-  <description>The tests of the client that need a server, which itself depends on the client. Tests only.</description>
+  <description>The tests of the client and the recipes that need a server, which itself depends on the client. Tests only.</description>
   <dependencies>
     <dependency>
       <groupId>dev.kvorum</groupId>
       <artifactId>client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>recipes</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

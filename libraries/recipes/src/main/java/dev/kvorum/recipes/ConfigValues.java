@@ -1,0 +1,99 @@
+package dev.kvorum.recipes;
+
+import dev.kvorum.client.KeyValue;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/// The keys of a [LiveConfig] at one revision, by their names without the prefix.
+///
+/// A method throws an [InvalidValueException] if the value does not parse, or if the key is missing and there is no
+/// default. Values are UTF-8. A byte order mark and line breaks at the end are dropped, because editors and
+/// `echo … | etcdctl put` add them.
+public final class ConfigValues {
+  private final String prefix;
+  private final Snapshot snapshot;
+
+  ConfigValues(String prefix, Snapshot snapshot) {
+    this.prefix = prefix;
+    this.snapshot = snapshot;
+  }
+
+  public long revision() {
+    return snapshot.revision();
+  }
+
+  /// All names, in order, with their unchanged values.
+  public Map<String, String> asMap() {
+    Map<String, String> all = new LinkedHashMap<>();
+    snapshot.forEach(entry -> all.put(entry.key().text().substring(prefix.length()), entry.text()));
+    return Collections.unmodifiableMap(all);
+  }
+
+  /// A value of any type, for example `get("url", URI::create)`.
+  public <V> V get(String name, Function<String, ? extends V> parser) {
+    String key = prefix + name;
+    KeyValue found = snapshot.get(key).orElseThrow(() -> new InvalidValueException(key, "the key is missing", null));
+    try {
+      return parser.apply(ValueSyntax.text(found.value()));
+    } catch (RuntimeException e) {
+      throw new InvalidValueException(key, e.toString(), e);
+    }
+  }
+
+  public <V> V get(String name, Function<String, ? extends V> parser, V absent) {
+    return snapshot.get(prefix + name).isPresent() ? get(name, parser) : absent;
+  }
+
+  public String getString(String name) {
+    return get(name, text -> text);
+  }
+
+  public String getString(String name, String absent) {
+    return get(name, text -> text, absent);
+  }
+
+  public int getInt(String name) {
+    return get(name, ValueSyntax::parseInt);
+  }
+
+  public int getInt(String name, int absent) {
+    return get(name, ValueSyntax::parseInt, absent);
+  }
+
+  public long getLong(String name) {
+    return get(name, ValueSyntax::parseLong);
+  }
+
+  public long getLong(String name, long absent) {
+    return get(name, ValueSyntax::parseLong, absent);
+  }
+
+  public double getDouble(String name) {
+    return get(name, ValueSyntax::parseDouble);
+  }
+
+  public double getDouble(String name, double absent) {
+    return get(name, ValueSyntax::parseDouble, absent);
+  }
+
+  /// `true`, `yes`, `on` or `1`, and their opposites, in any case.
+  public boolean getBoolean(String name) {
+    return get(name, ValueSyntax::parseBoolean);
+  }
+
+  public boolean getBoolean(String name, boolean absent) {
+    return get(name, ValueSyntax::parseBoolean, absent);
+  }
+
+  /// Such as `250ms`, `1.5s`, `1h30m`, `7d`, or `PT5S` of ISO 8601.
+  public Duration getDuration(String name) {
+    return get(name, ValueSyntax::parseDuration);
+  }
+
+  public Duration getDuration(String name, Duration absent) {
+    return get(name, ValueSyntax::parseDuration, absent);
+  }
+}

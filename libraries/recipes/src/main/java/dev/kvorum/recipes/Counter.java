@@ -1,0 +1,62 @@
+package dev.kvorum.recipes;
+
+import dev.kvorum.client.Etcd;
+import dev.kvorum.client.KeyValue;
+import dev.kvorum.client.Keys;
+import java.util.Optional;
+
+/// A 64-bit number that many processes change atomically. A call that returns has taken effect exactly once, so
+/// increments never return the same number twice. It does not guarantee numbers without gaps: a call that throws an
+/// `UnknownOutcomeException` has taken effect once or not at all. A restore of the cluster sets the counter back.
+///
+/// The key holds the number as decimal text, and a missing key counts as 0. Any other value causes an
+/// [InvalidValueException], and is not overwritten.
+public final class Counter {
+  private final Keys keys;
+  private final String key;
+
+  public Counter(Etcd etcd, String key) {
+    this.keys = etcd.keys();
+    this.key = Names.require(key, "the key of the counter");
+  }
+
+  public long get() {
+    return parse(keys.get(key).map(KeyValue::text));
+  }
+
+  public long incrementAndGet() {
+    return addAndGet(1);
+  }
+
+  /// Concurrent calls conflict and are retried. For many IDs a second, reserve a block of them with one call.
+  ///
+  /// @throws ArithmeticException if the counter would overflow; it is unchanged then
+  public long addAndGet(long delta) {
+    return keys.transact(
+        transaction -> {
+          long next = Math.addExact(parse(transaction.get(key)), delta);
+          transaction.put(key, Long.toString(next));
+          return next;
+        });
+  }
+
+  /// @return false if the counter is not `expected`
+  public boolean compareAndSet(long expected, long next) {
+    return keys.transact(
+        transaction -> {
+          boolean matches = parse(transaction.get(key)) == expected;
+          if (matches) {
+            transaction.put(key, Long.toString(next));
+          }
+          return matches;
+        });
+  }
+
+  private long parse(Optional<String> text) {
+    try {
+      return text.map(ValueSyntax::parseLong).orElse(0L);
+    } catch (NumberFormatException e) {
+      throw new InvalidValueException(key, "expected a decimal 64-bit number", e);
+    }
+  }
+}

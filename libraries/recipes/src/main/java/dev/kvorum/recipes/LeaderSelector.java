@@ -1,0 +1,189 @@
+package dev.kvorum.recipes;
+
+import dev.kvorum.client.Election;
+import dev.kvorum.client.Etcd;
+import dev.kvorum.client.KeyValue;
+import dev.kvorum.client.LockRequest;
+import dev.kvorum.client.rpc.Backoff;
+import dev.kvorum.client.rpc.Deadline;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// A candidate in an election, which campaigns again after each loss until it is closed. At each revision, the
+/// [HeldLock#guard] of at most one leader is true. It does not guarantee that there is a leader at all times, nor that
+/// the task of a paused leader has stopped before the next leader's task starts.
+///
+/// ```java
+/// LeaderSelector selector = LeaderSelector.start(etcd, "leaders/billing", hostName, leadership -> {
+///   while (leadership.isHeld()) {
+///     sendInvoices(leadership.fencingToken());
+///   }
+/// });
+/// ```
+///
+/// It works together with Go's `concurrency.Election` and `etcdctl elect`. [#close] interrupts the task, waits for its
+/// end for at most the TTL, and resigns.
+public final class LeaderSelector extends BackgroundRecipe {
+  private final Election election;
+  private final DistributedLock lock;
+  private final Duration ttl;
+  private final LeaderTask task;
+  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+  /// Held for each interrupt and each change of the next two fields, so that no interrupt reaches later work.
+  private final Object interrupts = new Object();
+  private @Nullable Thread thread;
+  private volatile @Nullable HeldLock leadership;
+
+  private LeaderSelector(Etcd etcd, String name, String value, Duration ttl, LeaderTask task) {
+    super(etcd, "election", name);
+    this.lock = new DistributedLock(etcd, log, LockRequest.exclusive(name).withValue(value), ttl);
+    this.election = etcd.election(name);
+    this.ttl = ttl;
+    this.task = Objects.requireNonNull(task, "task");
+  }
+
+  /// A candidate without a task, for a program that asks [#leadership]. The TTL is ten seconds.
+  public static LeaderSelector start(Etcd etcd, String name, String value) {
+    return start(etcd, name, value, OwnedLease.DEFAULT_TTL);
+  }
+
+  /// A candidate without a task, which leads until the leadership is lost or closed.
+  public static LeaderSelector start(Etcd etcd, String name, String value, Duration ttl) {
+    return start(etcd, name, value, ttl, held -> etcd.scheduler().pause(Long.MAX_VALUE, held.lost()));
+  }
+
+  /// With a TTL of ten seconds.
+  public static LeaderSelector start(Etcd etcd, String name, String value, LeaderTask task) {
+    return start(etcd, name, value, OwnedLease.DEFAULT_TTL, task);
+  }
+
+  /// Campaigns in the background, and returns at once.
+  ///
+  /// @param name the election owns all keys that begin with the name and a slash
+  /// @param value what [#leader] tells others, such as an address
+  /// @param ttl how long the leadership outlives a dead leader, in whole seconds
+  public static LeaderSelector start(Etcd etcd, String name, String value, Duration ttl, LeaderTask task) {
+    Retry.requireOpen(etcd);
+    LeaderSelector selector = new LeaderSelector(etcd, name, value, ttl, task);
+    etcd.scheduler().run(selector::run);
+    return selector;
+  }
+
+  /// Whether this candidate leads, as far as this process can know.
+  public boolean isLeader() {
+    return leadership().isPresent();
+  }
+
+  /// Present while this candidate leads. Closing it resigns, and the selector campaigns again.
+  public Optional<HeldLock> leadership() {
+    return Optional.ofNullable(leadership).filter(HeldLock::isHeld);
+  }
+
+  /// Reads the value of the present leader from the cluster.
+  public Optional<String> leader() {
+    return election.leader().map(KeyValue::text);
+  }
+
+  private void run() {
+    setThread(Thread.currentThread());
+    try {
+      int failureCount = 0;
+      while (!isClosed() && !etcd.isClosed()) {
+        failureCount = campaign(failureCount) ? 0 : failureCount + 1;
+        if (!isClosed()) {
+          pause(Backoff.nanos(failureCount + 1, etcd.scheduler().random()));
+        }
+      }
+      failures.report(lock, Retry.clientClosed()); // ignored if the selector itself is closed
+    } finally {
+      setThread(null);
+      stopped.complete(null);
+    }
+  }
+
+  private void pause(long nanos) {
+    try {
+      etcd.scheduler().pause(nanos, stopped);
+    } catch (InterruptedException e) {
+      // the caller checks whether the selector is closed
+    }
+  }
+
+  /// One campaign, and one term if it wins. @return false after a failure
+  private boolean campaign(int failureCount) {
+    Optional<HeldLock> won;
+    try {
+      // After a failure, an attempt without a wait shows whether the problem is over, even if another candidate leads.
+      Duration timeout = failureCount > 0 ? Duration.ZERO : Retry.FOREVER;
+      won = lock.attempt(etcd, new Deadline(etcd.scheduler()::nanos, timeout));
+    } catch (InterruptedException | RuntimeException e) {
+      failures.report(lock, e);
+      return false;
+    }
+    failures.clear(lock);
+    failures.clear(task);
+    return won.map(this::lead).orElse(true);
+  }
+
+  private boolean lead(HeldLock held) {
+    try {
+      setLeadership(held);
+      held.lost().thenRun(() -> interruptTerm(held));
+      if (!isClosed()) {
+        task.lead(held);
+      }
+      return true;
+    } catch (Throwable e) {
+      if (e instanceof InterruptedException && (isClosed() || !held.isHeld())) {
+        return true;
+      }
+      log.warn("the leader's task has thrown an exception", e);
+      failures.report(task, new RecipeException("resigned, because the task has failed: " + e, e));
+      return false;
+    } finally {
+      setLeadership(null);
+      held.close();
+    }
+  }
+
+  private void setThread(@Nullable Thread next) {
+    synchronized (interrupts) {
+      thread = next;
+      Thread.interrupted();
+    }
+  }
+
+  private void setLeadership(@Nullable HeldLock next) {
+    synchronized (interrupts) {
+      leadership = next;
+      Thread.interrupted();
+    }
+  }
+
+  private void interruptTerm(HeldLock held) {
+    synchronized (interrupts) {
+      if (leadership == held && thread != null) {
+        thread.interrupt();
+      }
+    }
+  }
+
+  @Override
+  void stop() {
+    boolean isOwnThread;
+    synchronized (interrupts) {
+      isOwnThread = thread == Thread.currentThread();
+      if (thread != null) {
+        thread.interrupt();
+      }
+    }
+    if (!isOwnThread) {
+      OwnedLease.awaitCleanup(etcd, ttl.toNanos(), stopped);
+    }
+    leadership().ifPresent(HeldLock::close);
+  }
+}

@@ -1,0 +1,77 @@
+package dev.kvorum.recipes;
+
+import dev.kvorum.client.Etcd;
+import dev.kvorum.client.Lease;
+import dev.kvorum.client.RequestException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// The lease of one lock request, registration or claim.
+///
+/// Recipes share no lease. So one revocation removes the key, and also defeats a request that is still on its way to
+/// create that key. If the revocation fails, the lease's expiry does the same.
+final class OwnedLease {
+  static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
+
+  private static final long REVOKE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private final Etcd etcd;
+  private final Lease lease;
+  private final AtomicBoolean isEnded = new AtomicBoolean();
+  private final CompletableFuture<Void> revoked = new CompletableFuture<>();
+
+  OwnedLease(Etcd etcd, Duration ttl) {
+    this.etcd = etcd;
+    this.lease = etcd.leases().keep(ttl);
+  }
+
+  static Duration requireTtl(Duration ttl) {
+    if (ttl.toSeconds() < 1 || ttl.toDays() > 365) {
+      throw new IllegalArgumentException("the TTL must be between a second and a year, not " + ttl);
+    }
+    return ttl;
+  }
+
+  Lease lease() {
+    return lease;
+  }
+
+  /// Stops the renewals, and revokes the lease in the background.
+  void end() {
+    lease.abandon();
+    if (isEnded.compareAndSet(false, true)) {
+      etcd.scheduler().run(this::revoke);
+    }
+  }
+
+  /// Like [#end], and waits for the revocation, because the program may be about to exit. An outage ends the wait.
+  void close() {
+    end();
+    awaitCleanup(etcd, REVOKE_WAIT_NANOS, revoked);
+  }
+
+  /// Waits even if an interrupt is pending, as it is in the cleanup after an interrupt. The interrupt stays pending.
+  static void awaitCleanup(Etcd etcd, long timeoutNanos, CompletableFuture<?> done) {
+    boolean isInterrupted = Thread.interrupted();
+    try {
+      etcd.scheduler().pause(timeoutNanos, done);
+    } catch (InterruptedException e) {
+      isInterrupted = true;
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void revoke() {
+    try {
+      etcd.withTimeout(lease.ttl()).leases().revoke(lease.id());
+    } catch (RequestException e) {
+      // the lease has ended, or it expires
+    } finally {
+      revoked.complete(null);
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package dev.kvorum.recipes;
+
+import dev.kvorum.api.GoJson;
+import dev.kvorum.api.JsonReader;
+import dev.kvorum.client.Bytes;
+import dev.kvorum.client.KeyValue;
+import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// The keys and values of Go's `naming/endpoints`: `service/id` is `{"Op":0,"Addr":"host:port","Metadata":null}`.
+final class ServiceCodec {
+  private ServiceCodec() {}
+
+  static String prefix(String service) {
+    return Names.require(service, "the name of the service") + "/";
+  }
+
+  static Bytes encode(ServiceInstance instance) {
+    String metadata =
+        new TreeMap<>(instance.metadata())
+            .entrySet().stream()
+                .map(member -> quote(member.getKey()) + ":" + quote(member.getValue()))
+                .collect(Collectors.joining(",", "{", "}"));
+    return Bytes.of(
+        "{\"Op\":0,\"Addr\":" + quote(instance.address()) + ",\"Metadata\":"
+            + (instance.metadata().isEmpty() ? "null" : metadata) + "}");
+  }
+
+  private static String quote(String text) {
+    StringBuilder json = new StringBuilder();
+    GoJson.quote(text, json);
+    return json.toString();
+  }
+
+  /// @throws InvalidValueException if the value is not an endpoint with an address
+  static ServiceInstance decode(String prefix, KeyValue stored) {
+    String key = stored.key().text();
+    try {
+      Map<String, String> members = new TreeMap<>(String.CASE_INSENSITIVE_ORDER); // as Go matches names
+      members.putAll(JsonReader.rawMembers(stored.text()));
+      String address = members.getOrDefault("Addr", "");
+      if (!address.startsWith("\"")) {
+        throw new IOException("expected a string in \"Addr\"");
+      }
+      Map<String, String> metadata = metadata(members.getOrDefault("Metadata", "null"));
+      return new ServiceInstance(key.substring(prefix.length()), JsonReader.unquote(address), metadata);
+    } catch (IOException | IllegalArgumentException e) {
+      throw new InvalidValueException(key, "not an instance of a service: " + e.getMessage(), e);
+    }
+  }
+
+  private static Map<String, String> metadata(String json) throws IOException {
+    if (!json.startsWith("{")) {
+      return json.equals("null") ? Map.of() : Map.of("value", JsonReader.unquote(json));
+    }
+    Map<String, String> members = JsonReader.rawMembers(json);
+    for (Map.Entry<String, String> member : members.entrySet()) {
+      member.setValue(JsonReader.unquote(member.getValue()));
+    }
+    return members;
+  }
+}

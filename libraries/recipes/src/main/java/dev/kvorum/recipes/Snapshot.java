@@ -1,0 +1,71 @@
+package dev.kvorum.recipes;
+
+import dev.kvorum.client.Bytes;
+import dev.kvorum.client.Changes;
+import dev.kvorum.client.Event;
+import dev.kvorum.client.KeyValue;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/// All keys of a [PrefixCache] as the store had them at one revision, in key order. It never changes.
+public final class Snapshot implements Iterable<KeyValue> {
+  static final Snapshot EMPTY = new Snapshot(0, null);
+
+  private final long revision;
+  private final @Nullable KeyTree tree;
+
+  Snapshot(long revision, @Nullable KeyTree tree) {
+    this.revision = revision;
+    this.tree = tree;
+  }
+
+  /// A later snapshot has a lower revision only after a restore of the cluster.
+  public long revision() {
+    return revision;
+  }
+
+  /// @param key the whole key, with the prefix
+  public Optional<KeyValue> get(String key) {
+    return get(Bytes.of(key));
+  }
+
+  public Optional<KeyValue> get(Bytes key) {
+    return Optional.ofNullable(KeyTree.get(tree, key));
+  }
+
+  public int size() {
+    return KeyTree.size(tree);
+  }
+
+  @Override
+  public Iterator<KeyValue> iterator() {
+    return new TreeCursor(tree);
+  }
+
+  public Stream<KeyValue> stream() {
+    return StreamSupport.stream(Spliterators.spliterator(iterator(), size(), Spliterator.ORDERED), false);
+  }
+
+  Snapshot with(Changes changes) {
+    KeyTree next = tree;
+    for (Event event : changes.events()) {
+      next = event.kind() == Event.Kind.PUT ? KeyTree.put(next, event.keyValue()) : KeyTree.remove(next, event.key());
+    }
+    return new Snapshot(changes.revision(), next);
+  }
+
+  List<Event> changesSince(Snapshot earlier) {
+    return TreeCursor.differences(earlier.tree, tree, revision);
+  }
+
+  @Override
+  public String toString() {
+    return size() + " keys at revision " + revision;
+  }
+}
