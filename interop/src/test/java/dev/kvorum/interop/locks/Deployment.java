@@ -15,12 +15,13 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// A cluster of processes on the loopback, with Kvorum's and etcd's `grpc-proxy` in front of it.
-final class Deployment implements AutoCloseable {
+public final class Deployment implements AutoCloseable {
   /// How a client reaches the cluster.
-  enum Route {
+  public enum Route {
     DIRECT,
     KVORUM_PROXY,
     ETCD_PROXY
@@ -39,17 +40,17 @@ final class Deployment implements AutoCloseable {
   private final Map<Route, Process> proxyProcesses = new EnumMap<>(Route.class);
   private int restores;
 
-  Deployment(Path directory, Path server, Path realPrograms) {
+  public Deployment(Path directory, Path server, Path realPrograms) {
     this.directory = directory;
     this.server = server;
     this.realPrograms = realPrograms;
   }
 
-  void start(int size) throws IOException {
+  public void start(int size) throws IOException {
     for (int i = 0; i < size; i++) {
       members.add(new Member("m" + i, "http://127.0.0.1:" + Ports.reserve(), "http://127.0.0.1:" + Ports.reserve()));
     }
-    startMembers();
+    startMembers(members);
   }
 
   void startProxies() throws IOException {
@@ -58,8 +59,8 @@ final class Deployment implements AutoCloseable {
     awaitService();
   }
 
-  private void startMembers() throws IOException {
-    for (Member member : members) {
+  private void startMembers(List<Member> started) throws IOException {
+    for (Member member : started) {
       List<String> words = new ArrayList<>(List.of(server.toString()));
       words.addAll(identity(member));
       words.add("--listen-client-urls=" + member.clientUrl());
@@ -67,7 +68,7 @@ final class Deployment implements AutoCloseable {
       words.add("--listen-peer-urls=" + member.peerUrl());
       memberProcesses.add(launch(member.name(), words));
     }
-    awaitService(endpoints(Route.DIRECT));
+    awaitService(started.stream().map(Member::clientUrl).toArray(String[]::new));
   }
 
   /// The flags that a start and a restore share. They give a restored cluster the same ID as before.
@@ -112,13 +113,13 @@ final class Deployment implements AutoCloseable {
     return output;
   }
 
-  String[] endpoints(Route route) {
+  public String[] endpoints(Route route) {
     return route == Route.DIRECT
         ? members.stream().map(Member::clientUrl).toArray(String[]::new)
         : new String[] {proxyAddresses.get(route)};
   }
 
-  Etcd connect(Route route) {
+  public Etcd connect(Route route) {
     return Etcd.connect(Settings.of(endpoints(route)).within(Duration.ofSeconds(30)));
   }
 
@@ -154,7 +155,7 @@ final class Deployment implements AutoCloseable {
     }
   }
 
-  Path saveSnapshot() throws IOException, InterruptedException {
+  public Path saveSnapshot() throws IOException, InterruptedException {
     Path file = directory.resolve("snapshot-" + restores + ".db");
     try (Etcd etcd = connectTo(0);
         OutputStream out = Files.newOutputStream(file)) {
@@ -166,21 +167,42 @@ final class Deployment implements AutoCloseable {
 
   /// Kills all members and starts them from the snapshot, at the same addresses. The proxies keep running.
   void restore(Path snapshot) throws IOException, InterruptedException {
+    restoreDataDirectories(snapshot, List.of());
+    restartMembers();
+  }
+
+  /// Restores with these flags of `etcdutl`. The members first serve `firstClient` alone, on other ports.
+  public void restore(Path snapshot, List<String> flags, Consumer<Etcd> firstClient)
+      throws IOException, InterruptedException {
+    restoreDataDirectories(snapshot, flags);
+    kill(memberProcesses);
+    List<Member> moved = new ArrayList<>();
+    for (Member member : members) {
+      moved.add(new Member(member.name(), "http://127.0.0.1:" + Ports.reserve(), member.peerUrl()));
+    }
+    startMembers(moved);
+    try (Etcd etcd = Etcd.connect(Settings.of(moved.getFirst().clientUrl()).within(START_TIMEOUT))) {
+      firstClient.accept(etcd);
+    }
+    restartMembers();
+  }
+
+  private void restoreDataDirectories(Path snapshot, List<String> flags) throws IOException, InterruptedException {
     restores++;
     for (Member member : members) {
       List<String> words =
           new ArrayList<>(
               List.of(realPrograms.resolve("etcdutl").toString(), "snapshot", "restore", snapshot.toString()));
       words.addAll(identity(member));
+      words.addAll(flags);
       run(words.toArray(String[]::new));
     }
-    restartMembers();
   }
 
   void restartMembers() throws IOException {
     kill(memberProcesses);
     memberProcesses.clear();
-    startMembers();
+    startMembers(members);
     awaitService();
   }
 
