@@ -138,7 +138,8 @@ public final class LeaderSelector extends BackgroundRecipe {
       }
       return true;
     } catch (Throwable e) {
-      if (e instanceof InterruptedException && (isClosed() || !held.isHeld())) {
+      boolean isInterrupted = e instanceof InterruptedException || Thread.currentThread().isInterrupted();
+      if (isInterrupted && (isClosed() || !held.isHeld())) {
         return true;
       }
       log.warn("the leader's task has thrown an exception", e);

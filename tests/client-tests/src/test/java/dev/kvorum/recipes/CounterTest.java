@@ -1,0 +1,30 @@
+package dev.kvorum.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.kvorum.client.KeyValue;
+import org.junit.jupiter.api.Test;
+
+class CounterTest extends RecipeFixture {
+  private final Counter counter = new Counter(etcd, "count");
+
+  @Test
+  void aCounterStartsAtZeroAndIsDecimalText() {
+    assertThat(counter.incrementAndGet()).isEqualTo(1);
+    assertThat(counter.compareAndSet(0, 5)).isFalse();
+    assertThat(counter.compareAndSet(1, 5)).isTrue();
+    assertThat(counter.addAndGet(-7)).isEqualTo(-2);
+    assertThat(keys.get("count").map(KeyValue::text)).contains("-2");
+  }
+
+  @Test
+  void anOverflowOrAForeignValueChangesNothing() {
+    counter.addAndGet(Long.MAX_VALUE);
+    assertThatThrownBy(counter::incrementAndGet).isInstanceOf(ArithmeticException.class);
+    assertThat(counter.get()).isEqualTo(Long.MAX_VALUE);
+    keys.put("count", "data");
+    assertThatThrownBy(counter::incrementAndGet).isInstanceOf(InvalidValueException.class);
+    assertThat(keys.get("count").map(KeyValue::text)).contains("data");
+  }
+}

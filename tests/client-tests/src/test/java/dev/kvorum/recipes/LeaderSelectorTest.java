@@ -1,0 +1,101 @@
+package dev.kvorum.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.client.ForeignKeyException;
+import dev.kvorum.client.KeyRange;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Test;
+
+class LeaderSelectorTest extends RecipeFixture {
+  private final List<String> events = new CopyOnWriteArrayList<>();
+
+  private void leadUntilInterrupted(HeldLock leadership) {
+    events.add("elected");
+    try {
+      etcd.scheduler().pause(Long.MAX_VALUE, new CompletableFuture<>());
+    } catch (InterruptedException e) {
+      events.add(leadership.isHeld() ? "interrupted as the leader" : "interrupted after the loss");
+    }
+  }
+
+  private LeaderSelector candidate(String value) {
+    LeaderSelector selector = LeaderSelector.start(etcd, "election", value);
+    settle();
+    return selector;
+  }
+
+  @Test
+  void aLeaderThatHasLostItsLeaseIsInterruptedAndCampaignsAgain() {
+    LeaderSelector.start(etcd, "election", "a", this::leadUntilInterrupted);
+    settle();
+    revokeAllLeases();
+    advance(1);
+    assertThat(events).containsExactly("elected", "interrupted after the loss", "elected");
+  }
+
+  @Test
+  void closingEndsTheTaskBeforeTheNextCandidateLeads() {
+    LeaderSelector first = LeaderSelector.start(etcd, "election", "a", this::leadUntilInterrupted);
+    settle();
+    LeaderSelector withdrawn = candidate("b");
+    LeaderSelector next = candidate("c");
+    withdrawn.close();
+    assertThat(next.leader()).contains("a");
+    first.close();
+    settle();
+    assertThat(events).containsExactly("elected", "interrupted as the leader");
+    assertThat(next.isLeader()).isTrue();
+    assertThat(leases()).hasSize(1);
+  }
+
+  @Test
+  void aTaskThatThrowsIsReportedAndItsCandidateReturns() {
+    LeaderSelector other = candidate("a");
+    LeaderSelector selector =
+        LeaderSelector.start(
+            etcd, "election", "b",
+            leadership -> {
+              if (events.isEmpty()) {
+                throw new AssertionError("expected by the test");
+              }
+              leadUntilInterrupted(leadership);
+            });
+    selector.onFailure(failure -> events.add(failure.toString()));
+    other.close();
+    advance(2);
+    assertThat(events.getFirst()).contains("expected by the test");
+    assertThat(selector.isLeader()).isTrue();
+    assertThat(selector.failure()).isEmpty();
+  }
+
+  @Test
+  void aTaskThatIgnoresInterruptsDelaysCloseByTheTtl() {
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    LeaderSelector stuck = LeaderSelector.start(etcd, "election", "a", leadership -> blockUntil(end));
+    settle();
+    LeaderSelector next = candidate("b");
+    Future<?> closing = start(Executors.callable(stuck::close));
+    assertThat(next.isLeader()).isFalse();
+    advance(10);
+    assertThat(closing).isDone();
+    assertThat(next.isLeader()).isTrue();
+    end.complete(null);
+  }
+
+  @Test
+  void aForeignKeyIsReportedUntilItIsDeleted() {
+    candidate("a");
+    keys.put("election/notes", "data");
+    LeaderSelector selector = candidate("b");
+    assertThat(selector.failure()).containsInstanceOf(ForeignKeyException.class);
+    keys.delete("election/notes");
+    advance(3);
+    assertThat(selector.failure()).isEmpty();
+    assertThat(keys.get(KeyRange.all()).count()).isEqualTo(2);
+  }
+}

@@ -1,0 +1,85 @@
+package dev.kvorum.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.client.Delete;
+import dev.kvorum.client.Event;
+import dev.kvorum.client.KeyValue;
+import dev.kvorum.client.Put;
+import dev.kvorum.client.Txn;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class PrefixCacheTest extends RecipeFixture {
+  private final List<List<String>> calls = new CopyOnWriteArrayList<>();
+
+  private void record(Snapshot snapshot, List<Event> changes) {
+    calls.add(changes.stream().map(event -> event.kind() + " " + event.key() + " of " + snapshot.size()).toList());
+  }
+
+  @Test
+  void aListenerGetsThePresentKeysAndThenWholeTransactions() {
+    keys.put("p/a", "1");
+    PrefixCache cache = PrefixCache.open(etcd, "p/");
+    Snapshot first = cache.snapshot();
+    ListenerRegistration listener = cache.addListener(this::record);
+    settle();
+    keys.run(Txn.of(Put.of("p/b", "2"), Delete.of("p/a"), Put.of("q", "3")));
+    settle();
+    listener.close();
+    keys.put("p/c", "3");
+    settle();
+    assertThat(calls).containsExactly(List.of("PUT p/a of 1"), List.of("DELETE p/a of 1", "PUT p/b of 1"));
+    assertThat(first).extracting(KeyValue::text).containsExactly("1");
+    assertThat(cache.snapshot()).extracting(KeyValue::text).containsExactly("2", "3");
+  }
+
+  @Test
+  void anOutageIsReportedAndTheCacheCatchesUpAfterACompaction() {
+    keys.run(Txn.of(Put.of("p/a", "1"), Put.of("p/same", "1")));
+    PrefixCache cache = PrefixCache.open(etcd, "p/");
+    cache.addListener(this::record);
+    member.kill();
+    advance(60);
+    assertThat(cache.failure()).isPresent();
+    assertThat(cache.snapshot().size()).isEqualTo(2);
+
+    member.restart();
+    keys.delete("p/a");
+    keys.put("q", "1");
+    cluster.compact();
+    advance(5);
+
+    assertThat(calls).hasSize(2).endsWith(List.of("DELETE p/a of 1"));
+    assertThat(cache.failure()).isEmpty();
+  }
+
+  @Test
+  void listenersThatBlockOrThrowDelayNothingAndAreCalledAgain() {
+    CompletableFuture<Void> unblocked = new CompletableFuture<>();
+    AtomicInteger thrown = new AtomicInteger();
+    PrefixCache cache = PrefixCache.open(etcd, "p/");
+    cache.addListener(
+        (snapshot, changes) -> {
+          record(snapshot, changes);
+          blockUntil(unblocked);
+        });
+    cache.addListener(
+        (snapshot, changes) -> {
+          throw new AssertionError("expected by the test: " + thrown.incrementAndGet());
+        });
+    settle();
+    for (String key : List.of("p/a", "p/b")) {
+      keys.put(key, "");
+      settle();
+    }
+    assertThat(cache.snapshot().size()).isEqualTo(2);
+    assertThat(thrown).hasValue(3);
+    unblocked.complete(null);
+    settle();
+    assertThat(calls).containsExactly(List.of(), List.of("PUT p/a of 2", "PUT p/b of 2"));
+  }
+}
