@@ -35,6 +35,7 @@ public final class Cluster implements Calls {
   /// The client's own callbacks for logins and renewals do not block.
   private static final int URGENT_CALLBACK_WORKERS_MAX = 4;
   private static final long CLOSED_TIMER_IDLE_MILLIS = 100;
+  private static final long EMPTY_TASK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   final ReentrantLock lock = new ReentrantLock();
 
@@ -58,6 +59,8 @@ public final class Cluster implements Calls {
   /// Those that rest between two attempts.
   private final Set<Question> resting = new LinkedHashSet<>();
   private final Set<Connection> connections = new LinkedHashSet<>();
+  /// See [#deadline].
+  private @Nullable Future<?> emptyTask;
   private boolean closed;
 
   /// Begins to connect.
@@ -377,6 +380,15 @@ public final class Cluster implements Calls {
 
   Future<?> after(long nanos, Runnable task) {
     return timer.schedule(task, nanos, TimeUnit.NANOSECONDS);
+  }
+
+  /// Like [#after], for the deadline of a call. The timer's thread wakes whenever a new task is its earliest, which
+  /// would be once for each call of a sequential caller. An earlier empty task prevents that.
+  Future<?> deadline(long nanos, Runnable task) {
+    if (emptyTask == null || emptyTask.isDone()) {
+      emptyTask = after(EMPTY_TASK_NANOS, () -> {});
+    }
+    return after(nanos, task);
   }
 
   long nextSequence() {

@@ -46,7 +46,7 @@ final class Question {
     cluster.lock.lock();
     try {
       if (options.patience() != null) {
-        limit = cluster.after(options.patience().toNanos(), this::expire);
+        limit = cluster.deadline(options.patience().toNanos(), this::expire);
       }
       attempt();
     } finally {
