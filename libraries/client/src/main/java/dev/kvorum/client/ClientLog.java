@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The log of one client. Thread-safe. Messages are written on another thread, because a log handler can block. The
+/// A rate-limited log. Thread-safe. Messages are written on another thread, because a log handler can block. The
 /// logging framework is not loaded before the first message.
 final class ClientLog {
   /// Of each [Topic].
@@ -60,7 +60,12 @@ final class ClientLog {
   }
 
   private void write(Topic topic, String message, @Nullable Throwable thrown) {
-    queue.add(() -> System.getLogger(Etcd.class.getPackageName()).log(topic.level, printable(message), thrown));
+    queue.add(() -> writeNow(topic.level, message, thrown));
+  }
+
+  /// For a rare message, on a thread that may block.
+  static void writeNow(Level level, String message, @Nullable Throwable thrown) {
+    System.getLogger(Etcd.class.getPackageName()).log(level, printable(message), thrown);
   }
 
   /// Makes a text from a server or from the configuration one line of bounded length, without the passwords of URLs.

@@ -67,8 +67,8 @@ public final class ClientOptions {
     return new ClientOptions(namespace, keepAlive, List.copyOf(all), logs);
   }
 
-  /// Logs nothing about connections, retries, leases and listeners. This suits a client that expects failures, such as
-  /// a probe of a starting server.
+  /// Logs nothing about connections, retries, leases and [ClientListener]s. This suits a client that expects failures,
+  /// such as a probe of a starting server.
   public ClientOptions withoutLogging() {
     return new ClientOptions(namespace, keepAlive, listeners, false);
   }

@@ -90,11 +90,11 @@ record LockQueue(String name, Kind kind, int permits) {
       throw new ForeignKeyException(name, found.key());
     }
     if (!isEntry(found)) {
-      System.getLogger(Etcd.class.getPackageName())
-          .log(
-              System.Logger.Level.WARNING,
-              "the lock or election \"" + name + "\" waits for the key \"" + found.key().text()
-                  + "\", which is under its prefix but is not the key of one of its holders or waiters");
+      ClientLog.writeNow(
+          System.Logger.Level.WARNING,
+          "the lock or election \"" + name + "\" waits for the key \"" + found.key().text()
+              + "\", which is under its prefix but is not the key of one of its holders or waiters",
+          null);
     }
   }
 }

@@ -16,7 +16,7 @@ import java.util.NoSuchElementException;
 final class Pages implements Iterator<GetResult> {
   private static final long PAGE_BYTES = 8 << 20;
   private static final int FIRST_REQUEST_KEYS = 128;
-  /// Counting this many keys costs a server about as much as another request.
+  /// A smaller remainder is not worth the additional requests.
   private static final int COUNTED_KEYS_MAX = 4_096;
 
   private final Keys keys;

@@ -57,7 +57,7 @@ final class Place {
     }
     LockQueue queue = request.queue();
     Place place = new Place(keys, watches, lease, queue);
-    Place before = lease.enter(queue.directory(), place);
+    Place before = lease.enter(keys.namespace().qualify(queue.directory()), place);
     try {
       if (before != null) {
         before.release();
@@ -195,7 +195,7 @@ final class Place {
       isLeaving = false;
     }
     isGone = true;
-    lease.leave(queue.directory(), this);
+    lease.leave(keys.namespace().qualify(queue.directory()), this);
     if (mayReappear) {
       lease.later(FIRST_LOOK_BACK, () -> lookBack(FIRST_LOOK_BACK));
     }
@@ -220,7 +220,7 @@ final class Place {
   private void sweep() {
     Place nobodys = new Place(keys, watches, lease, queue);
     nobodys.isLeft = true;
-    Place left = lease.placeToLeave(queue.directory(), nobodys);
+    Place left = lease.placeToLeave(keys.namespace().qualify(queue.directory()), nobodys);
     if (left != null && !left.isLeaving) {
       left.releaseInBackground();
     }

@@ -1,7 +1,6 @@
 package dev.kvorum.client;
 
 import dev.kvorum.api.GrpcCode;
-import java.lang.System.Logger.Level;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -15,6 +14,7 @@ public final class Subscription implements AutoCloseable {
   private final Scheduler scheduler;
   private final Executor executor;
   private final WatchListener listener;
+  private final ClientLog log;
   /// Signals that no batch has handled yet. Above 0, a batch is scheduled or runs.
   private final AtomicLong signals = new AtomicLong();
   private volatile boolean isClosed;
@@ -26,6 +26,7 @@ public final class Subscription implements AutoCloseable {
     this.scheduler = scheduler;
     this.executor = executor;
     this.listener = listener;
+    this.log = new ClientLog(scheduler);
     watch.observe(this::signal);
   }
 
@@ -94,11 +95,11 @@ public final class Subscription implements AutoCloseable {
     }
   }
 
-  private static void call(Runnable callback) {
+  private void call(Runnable callback) {
     try {
       callback.run();
     } catch (Throwable e) {
-      System.getLogger(Etcd.class.getPackageName()).log(Level.WARNING, "the listener of a watch has failed", e);
+      log.add(ClientLog.Topic.LISTENER, "the listener of a watch has failed", e);
     }
   }
 }

@@ -16,6 +16,6 @@ public interface WatchListener {
   ///
   /// @param reason a [CompactedException] if changes were missed
   default void onError(RequestException reason) {
-    System.getLogger(Etcd.class.getPackageName()).log(Level.WARNING, "a watch has ended", reason);
+    ClientLog.writeNow(Level.WARNING, "a watch has ended", reason);
   }
 }

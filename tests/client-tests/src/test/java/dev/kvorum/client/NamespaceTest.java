@@ -117,7 +117,8 @@ class NamespaceTest {
     Lease lease = root.leases().keep(MINUTE);
     Etcd other = root.namespace("b/");
     Lock lock = view.lock("lock", lease);
-    assertThat(other.tryLock("lock", root.leases().keep(MINUTE), Duration.ZERO)).isPresent();
+    assertThat(other.tryLock("lock", lease, Duration.ZERO)).isPresent();
+    assertThrows(IllegalStateException.class, () -> root.tryLock("a/lock", lease, Duration.ZERO));
     assertThat(root.tryLock("a/lock", root.leases().keep(MINUTE), Duration.ZERO)).isEmpty();
     Txn guarded = Txn.when(lock.isMine());
     assertThat(view.keys().run(guarded).succeeded()).isTrue();
@@ -142,6 +143,9 @@ class NamespaceTest {
       assertThat(first.lost()).succeedsWithin(MINUTE);
       assertThat(second).succeedsWithin(MINUTE);
       assertThat(leaders.next().text()).isEqualTo("second");
+      frozen.client().close();
+      assertThat(second.get().lost()).succeedsWithin(MINUTE);
+      assertThat(second.get().isHeld()).isFalse();
     }
   }
 
