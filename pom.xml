@@ -40,6 +40,7 @@
     <module>libraries/recipes</module>
     <module>libraries/embed</module>
     <module>libraries/junit</module>
+    <module>libraries/spring-boot-starter</module>
     <module>tests/client-tests</module>
     <module>tests/jar-tests</module>
     <module>tools/cli</module>

@@ -1,0 +1,39 @@
+package dev.kvorum.spring;
+
+import dev.kvorum.client.Etcd;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/// Provides an [EtcdLockRegistry] if the application has Spring Integration and no other [LockRegistry].
+@AutoConfiguration(after = EtcdAutoConfiguration.class)
+@ConditionalOnClass(LockRegistry.class)
+@ConditionalOnSingleCandidate(Etcd.class)
+@EnableConfigurationProperties(EtcdProperties.class)
+public final class EtcdLockAutoConfiguration {
+  private static final String NEW_IN_INTEGRATION_7 = "org.springframework.integration.support.locks.DistributedLock";
+
+  EtcdLockAutoConfiguration() {}
+
+  @Bean
+  @ConditionalOnClass(name = NEW_IN_INTEGRATION_7)
+  @ConditionalOnMissingBean(LockRegistry.class)
+  EtcdLockRegistry etcdLockRegistry(Etcd etcd, EtcdProperties properties) {
+    EtcdProperties.Locks locks = properties.locks();
+    return new EtcdLockRegistry(etcd, locks.prefix(), locks.ttl());
+  }
+
+  /// In Spring Integration 6, [LockRegistry] has no type parameter, so reflection on [EtcdLockRegistry] fails.
+  @Bean
+  @ConditionalOnMissingClass(NEW_IN_INTEGRATION_7)
+  @ConditionalOnMissingBean(LockRegistry.class)
+  @SuppressWarnings("rawtypes")
+  LockRegistry etcdPlainLockRegistry(Etcd etcd, EtcdProperties properties) {
+    return etcdLockRegistry(etcd, properties)::obtain;
+  }
+}

@@ -1,0 +1,12 @@
+/// etcd for Spring Boot: a client bean, configuration from etcd, a health indicator and locks.
+///
+/// ```properties
+/// etcd.endpoints=etcd-1:2379,etcd-2:2379,etcd-3:2379
+/// spring.config.import=etcd:config/reports/
+/// ```
+///
+/// Start at [EtcdAutoConfiguration], [LiveProperties] and [EtcdLockRegistry].
+@NullMarked
+package dev.kvorum.spring;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,148 @@
+package dev.kvorum.spring;
+
+import static dev.kvorum.spring.TestApplication.restrictTo;
+import static dev.kvorum.spring.TestApplication.start;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.kvorum.client.Delete;
+import dev.kvorum.client.Etcd;
+import dev.kvorum.client.Put;
+import dev.kvorum.client.Txn;
+import dev.kvorum.junit.EtcdCluster;
+import dev.kvorum.junit.EtcdMember;
+import dev.kvorum.junit.EtcdTest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
+
+@EtcdTest(flags = "--bcrypt-cost=4")
+@Timeout(60)
+class ImportTest {
+  private static final String IMPORT = "spring.config.import=etcd:app/";
+
+  @Test
+  void theEnvironmentFollowsAPrefixEvenWithCachedNames(EtcdCluster cluster, Etcd etcd) throws Exception {
+    for (String key : List.of("pool/size", "old", "same", "routes[/a/b]")) {
+      etcd.keys().put("team/app/" + key, "1");
+    }
+    try (var app = start(cluster, IMPORT, "etcd.namespace=team/")) {
+      ConfigurationPropertyCaching.get(app.context().getEnvironment()).enable();
+      assertThat(app.property("pool.size")).isEqualTo("1");
+      assertThat(app.property("routes[/a/b]")).isEqualTo("1");
+      assertThat(app.property("max-wait")).isNull();
+      etcd.namespace("team/app/")
+          .keys()
+          .run(Txn.when().then(Put.of("pool/size", "2"), Put.of("maxWait", "3"), Delete.of("old")));
+      assertThat(app.nextChange()).containsExactly("maxWait", "old", "pool.size");
+      assertThat(Stream.of("pool.size", "max-wait", "old").map(app::property)).containsExactly("2", "3", null);
+    }
+  }
+
+  @Test
+  void profilesOverrideInOrderAndTheirFilesCanHoldTheSettings(EtcdCluster cluster, Etcd etcd, @TempDir Path dir)
+      throws Exception {
+    Files.writeString(dir.resolve("application.properties"), IMPORT + "\na=file");
+    Files.writeString(dir.resolve("application-prod.properties"), "etcd.namespace=n/\nb=prod file\nc=prod file");
+    for (String key : List.of("app/a", "app/b", "app/c", "app-prod/c", "app-dev/a")) {
+      etcd.keys().put("n/" + key, key);
+    }
+    try (var app = start(cluster, "spring.config.location=" + dir + "/", "spring.profiles.active=prod,eu")) {
+      assertThat(Stream.of("a", "b", "c").map(app::property)).containsExactly("app/a", "prod file", "app-prod/c");
+      etcd.keys().put("n/app-eu/c", "eu");
+      app.nextChange();
+      assertThat(app.property("c")).isEqualTo("eu");
+    }
+  }
+
+  @Test
+  void documentsAreReadAsFilesAre(EtcdCluster cluster, Etcd etcd) throws Exception {
+    etcd.keys().put("plain", "city=Tromsø");
+    etcd.keys().put("app-prod.yaml", "  region: eu\n  zone: |\n    7\n");
+    etcd.keys().put("app.yaml", """
+        hosts: [a, b]
+        max-size: 1
+        ---
+        spring.config.activate.on-profile: prod & !dev
+        hosts: [c]
+        maxSize: 2
+        ---
+        spring.config.activate.on-profile: dev
+        max-size: 3
+        ---
+        spring.config.activate.on-cloud-platform: heroku
+        max-size: 4
+        """);
+    try (var app =
+        start(cluster, "spring.config.import=etcd:app.yaml,etcd:plain[.properties]", "spring.profiles.active=prod")) {
+      assertThat(Stream.of("city", "zone", "hosts[0]", "hosts[1]", "max-size").map(app::property))
+          .containsExactly("Tromsø", "7\n", "c", null, "2");
+      etcd.keys().delete("plain");
+      assertThat(app.nextChange()).containsExactly("city");
+    }
+  }
+
+  @Test
+  void anInvalidImportStopsTheStart(EtcdCluster cluster, Etcd etcd) {
+    etcd.keys().put("broken.yaml", "a: [");
+    etcd.keys().put("scalar.yaml", "a=1");
+    etcd.keys().put("profiles/spring.profiles.active", "prod");
+    etcd.keys().put("twice/a/b", "1");
+    etcd.keys().put("twice/a.b", "2");
+    Map.of(
+            "etcd:app", "name a prefix",
+            "etcd://host/app/", "Hosts belong in etcd.endpoints",
+            "etcd:missing/", "'etcd:missing/' cannot be found",
+            "optional:etcd:broken.yaml", "broken.yaml",
+            "etcd:scalar.yaml", "not a mapping",
+            "etcd:profiles/", "spring.profiles.active cannot be set in etcd",
+            "etcd:twice/", "two keys define the property a.b")
+        .forEach(
+            (location, message) ->
+                assertThatThrownBy(() -> start(cluster, "spring.config.import=" + location))
+                    .hasMessageContaining(message));
+  }
+
+  @Test
+  void onlyAnOptionalImportStartsWithoutEtcdAndCatchesUp(EtcdCluster cluster, EtcdMember member) throws Exception {
+    member.client().keys().put("app/a", "1");
+    member.kill();
+    assertThatThrownBy(() -> start(cluster, IMPORT, "etcd.timeout=50ms"))
+        .hasMessageContaining("Cannot import etcd:app/ from [" + member.endpoint());
+    try (var app = start(cluster, "spring.config.import=optional:etcd:app/", "etcd.timeout=300ms")) {
+      assertThat(app.property("a")).isNull();
+      member.restart();
+      assertThat(app.nextChange()).containsExactly("a");
+    }
+  }
+
+  @Test
+  void onlyTheDeclaredLocationNeedsAPermission(EtcdCluster cluster, Etcd etcd) {
+    etcd.keys().put("app/a", "1");
+    restrictTo(etcd, "app/");
+    try (var app = start(cluster, IMPORT, "etcd.user=app", "etcd.password=s3cret")) {
+      assertThat(app.property("a")).isEqualTo("1");
+      assertThat(app.bean(EtcdProperties.class) + " " + ClientFactory.of(app.context().getEnvironment()))
+          .doesNotContain("s3cret");
+    }
+    assertThatThrownBy(
+            () -> start(cluster, "spring.config.import=optional:etcd:other/", "etcd.user=app", "etcd.password=s3cret"))
+        .hasMessageContainingAll("etcd:other/", "permission denied");
+  }
+
+  @Test
+  void aRestartedContextCatchesUp(EtcdCluster cluster, Etcd etcd) throws Exception {
+    try (var app = start(cluster, "spring.config.import=optional:etcd:app/", "spring.main.lazy-initialization=true")) {
+      app.context().stop();
+      etcd.keys().put("app/a", "1");
+      app.context().start();
+      assertThat(app.nextChange()).containsExactly("a");
+    }
+  }
+}
