@@ -47,11 +47,12 @@ public final class Election {
 
   /// Follows who leads from now on.
   public Leaders observe() {
-    return new Leaders(this, watches.open(WatchRequest.of(new LockQueue(name).range()), keys.patience()));
+    WatchRequest queue = WatchRequest.of(new LockQueue(name).range());
+    return new Leaders(this, watches.open(keys.namespace(), queue, keys.patience()));
   }
 
   /// Watches the candidates without waiting for a server.
   Watch watchFrom(long revision) {
-    return watches.start(WatchRequest.of(new LockQueue(name).range()).fromRevision(revision));
+    return watches.start(keys.namespace(), WatchRequest.of(new LockQueue(name).range()).fromRevision(revision));
   }
 }

@@ -86,7 +86,7 @@ public final class Etcd implements AutoCloseable {
   /// Like [#namespace(String)], for a prefix that is not text.
   public Etcd namespace(Bytes prefix) {
     Namespace nested = requests.namespace().nested(prefix);
-    return new Etcd(requests.in(nested), watches.in(nested), true);
+    return new Etcd(requests.in(nested), watches, true);
   }
 
   /// The clock and the threads of this client, for libraries that build on it and must follow a test's manual clock.
@@ -109,7 +109,7 @@ public final class Etcd implements AutoCloseable {
 
   /// @throws RequestException when no server takes it on, or none in time
   public Watch watch(WatchRequest request) {
-    return watches.open(request, requests.patience());
+    return watches.open(requests.namespace(), request, requests.patience());
   }
 
   /// Like [#watch(WatchRequest)], but calls `listener` on `executor`. With `Runnable::run`, the calls are made on a

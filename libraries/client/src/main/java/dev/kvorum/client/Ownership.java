@@ -53,7 +53,8 @@ final class Ownership {
 
   private void watchFrom(long revision) {
     WatchRequest deletion = WatchRequest.of(KeyRange.of(key)).onlyDeletes().fromRevision(revision);
-    Watch started = watches.start(deletion, () -> keys.scheduler().runNonBlocking(this::watchChanged));
+    Watch started =
+        watches.start(keys.namespace(), deletion, () -> keys.scheduler().runNonBlocking(this::watchChanged));
     synchronized (this) {
       watch = started;
     }

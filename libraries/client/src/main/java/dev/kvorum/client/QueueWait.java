@@ -113,7 +113,7 @@ final class QueueWait {
     KeyRange watched = predecessors.size() == 1 ? KeyRange.of(predecessors.iterator().next()) : queue.range();
     WatchRequest deletions = WatchRequest.of(watched).onlyDeletes().fromRevision(view.revision() + 1);
     Deadline nextRead = new Deadline(keys.scheduler()::nanos, READ_INTERVAL);
-    try (Watch watch = watches.start(deletions, this::signal)) {
+    try (Watch watch = watches.start(keys.namespace(), deletions, this::signal)) {
       boolean isInTime;
       do {
         isInTime = awaitSignal(nextRead.leftNanos());

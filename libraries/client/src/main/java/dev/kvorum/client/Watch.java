@@ -26,6 +26,7 @@ public final class Watch implements AutoCloseable {
 
   private final Watches watches;
   private final Scheduler scheduler;
+  private final Keys keys;
   private final WatchRequest request;
   /// Only the watch of a lock has one.
   private final @Nullable Runnable listener;
@@ -51,6 +52,7 @@ public final class Watch implements AutoCloseable {
 
   Watch(Watches watches, Keys keys, WatchRequest request, @Nullable Runnable listener) {
     this.watches = watches;
+    this.keys = keys;
     this.request = request;
     this.listener = listener;
     this.scheduler = keys.scheduler();
@@ -157,6 +159,11 @@ public final class Watch implements AutoCloseable {
   @Override
   public void close() {
     watches.forget(this, new NotDoneException(GrpcCode.CANCELED, "the watch is closed"));
+  }
+
+  /// In the namespace of the watch.
+  Keys keys() {
+    return keys;
   }
 
   WatchRequest request() {

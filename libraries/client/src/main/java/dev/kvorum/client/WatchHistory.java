@@ -41,11 +41,6 @@ final class WatchHistory {
     this.position = position;
   }
 
-  /// In the namespace of the watch.
-  Keys keys() {
-    return keys;
-  }
-
   void reported(Changes changes) {
     if (isFiltered) {
       needsRead = true;

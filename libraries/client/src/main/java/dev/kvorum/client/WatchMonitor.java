@@ -104,7 +104,7 @@ final class WatchMonitor {
     // the user may read a key that the user may watch
     Watch newest = standing.get(standing.size() - 1);
     Bytes key = newest.request().range().key();
-    newest.history().keys()
+    newest.keys()
         .ask(Get.of(KeyRange.of(key.isEmpty() ? KeyRange.all().key() : key)).only(Get.Detail.COUNT))
         .whenComplete((result, failure) -> watches.locked(() -> compare(seen, result)));
   }

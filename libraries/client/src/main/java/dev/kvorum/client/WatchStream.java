@@ -88,7 +88,7 @@ final class WatchStream {
     Registration registration = new Registration(watch, watch.resume(revisionMax));
     wanted.put(watch, registration);
     creating.put(++lastId, registration);
-    WatchRequest request = watch.history().keys().namespace().addToWatch(watch.request());
+    WatchRequest request = watch.keys().namespace().addToWatch(watch.request());
     send(WatchAnswer.create(lastId, request, registration.startRevision));
   }
 

@@ -51,7 +51,7 @@ final class WatchVerifier {
       running.add(watch);
       WatchStream stream = watches.stream();
       long revision = watch.history().revision();
-      compare(watch.history().keys(), watch.history().expected(), revision)
+      compare(watch.keys(), watch.history().expected(), revision)
           .thenAccept(outcome -> watches.locked(() -> finish(watch, stream, revision, outcome)));
     }
   }

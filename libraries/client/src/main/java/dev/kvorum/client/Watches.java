@@ -29,8 +29,6 @@ final class Watches implements AutoCloseable {
   /// A member without a leader ends the stream: its watchers would hear nothing, and not know.
   private static final CallOptions OPTIONS = new CallOptions(null, Map.of("hasleader", "true"));
 
-  /// Has the stream and the state. It is `this`, except in a view of [#in].
-  private final Watches owner;
   private final Calls calls;
   private final Keys keys;
   private final Scheduler scheduler;
@@ -49,27 +47,11 @@ final class Watches implements AutoCloseable {
   private volatile @Nullable String streamFailure;
 
   Watches(Requests requests) {
-    this.owner = this;
     this.calls = requests.calls();
     this.keys = new Keys(requests);
     this.scheduler = requests.scheduler();
     this.verifier = new WatchVerifier(this);
     this.monitor = new WatchMonitor(this, verifier, requests);
-  }
-
-  private Watches(Watches owner, Namespace namespace) {
-    this.owner = owner;
-    this.calls = owner.calls;
-    this.keys = owner.keys.in(namespace);
-    this.scheduler = owner.scheduler;
-    this.verifier = owner.verifier;
-    this.monitor = owner.monitor;
-  }
-
-  /// A view that starts watches in another namespace, on the same stream. It supports only [#open], [#start] and
-  /// [#isClosed].
-  Watches in(Namespace namespace) {
-    return new Watches(owner, namespace);
   }
 
   ReentrantLock lock() {
@@ -95,16 +77,16 @@ final class Watches implements AutoCloseable {
   }
 
   boolean isClosed() {
-    return owner.isClosed;
+    return isClosed;
   }
 
   /// @return a watch that a server has taken on
   /// @throws RequestException when none has within `patience`
-  Watch open(WatchRequest request, Duration patience) {
-    if (isClosed()) {
+  Watch open(Namespace namespace, WatchRequest request, Duration patience) {
+    if (isClosed) {
       throw new IllegalStateException(Requests.CLOSED);
     }
-    Watch watch = start(request);
+    Watch watch = start(namespace, request);
     boolean isStanding = false;
     try {
       watch.awaitStanding(patience);
@@ -121,14 +103,14 @@ final class Watches implements AutoCloseable {
   }
 
   /// Begins a watch without waiting for a server.
-  Watch start(WatchRequest request) {
-    return start(request, null);
+  Watch start(Namespace namespace, WatchRequest request) {
+    return start(namespace, request, null);
   }
 
   /// @param listener of a lock; runs when the watch has changes, has resumed or has ended; it must not block
-  Watch start(WatchRequest request, @Nullable Runnable listener) {
-    Watch watch = new Watch(owner, keys, request, listener);
-    owner.locked(() -> owner.add(watch));
+  Watch start(Namespace namespace, WatchRequest request, @Nullable Runnable listener) {
+    Watch watch = new Watch(this, keys.in(namespace), request, listener);
+    locked(() -> add(watch));
     return watch;
   }
 
@@ -258,7 +240,7 @@ final class Watches implements AutoCloseable {
       } else if (answer.isCanceled()) {
         canceled(watch, answer);
       } else {
-        watch.receive(watch.history().keys().namespace().removeFromEvents(answer));
+        watch.receive(watch.keys().namespace().removeFromEvents(answer));
         monitor.received(current, watch, answer);
         if (watch.isBehind()) {
           current.remove(watch);

@@ -44,7 +44,7 @@ class WatchRestoreTest {
 
   /// A watch that is created at revision 10, gets a put of each key from revision 11 on, and loses its stream at 20.
   private Watch interrupted(WatchRequest request, String... keys) throws Exception {
-    Watch watch = watches.start(request);
+    Watch watch = watches.start(Namespace.ROOT, request);
     ScriptedStream stream = calls.nextStream();
     long id = stream.create(10).id();
     for (int i = 0; i < keys.length; i++) {
@@ -141,7 +141,7 @@ class WatchRestoreTest {
     calls.then(found(1, 3, "lost"), ScriptedCalls.failure(ScriptedCalls.LOST));
     Watch watch = interrupted(WatchRequest.of("a"));
     ScriptedStream stream = calls.nextStream();
-    Watch other = watches.start(WatchRequest.of("b").fromRevision(1));
+    Watch other = watches.start(Namespace.ROOT, WatchRequest.of("b").fromRevision(1));
     assertThat(stream.create(30).fromRevision()).isEqualTo(1);
     other.awaitStanding(LONG);
     other.close();

@@ -26,7 +26,7 @@ class WatchResumeTest {
   }
 
   private Watch start(WatchRequest request) {
-    return watches.start(request);
+    return watches.start(Namespace.ROOT, request);
   }
 
   /// Returns when the client has processed all earlier responses, if these include no change for `watch`.
@@ -99,7 +99,7 @@ class WatchResumeTest {
     start(WatchRequest.of("a").fromRevision(1));
     ScriptedStream stream = calls.nextStream();
     stream.create(10);
-    watches.start(WatchRequest.of("lock").fromRevision(2), () -> {});
+    watches.start(Namespace.ROOT, WatchRequest.of("lock").fromRevision(2), () -> {});
     stream.create(10);
     stream.breakOff();
     ScriptedStream next = calls.nextStream();

@@ -26,7 +26,7 @@ class WatchTest {
   }
 
   private CompletableFuture<Watch> open(WatchRequest request) {
-    return CompletableFuture.supplyAsync(() -> watches.open(request, LONG));
+    return CompletableFuture.supplyAsync(() -> watches.open(Namespace.ROOT, request, LONG));
   }
 
   private static List<String> keys(Changes changes) {
