@@ -37,7 +37,7 @@ final class QueueWait {
     this.lease = lease;
     this.queue = queue;
     this.createRevision = createRevision;
-    this.deadline = new Deadline(keys.scheduler()::nanos, patience);
+    this.deadline = keys.scheduler().deadline(patience);
   }
 
   /// @return null if the time is over
@@ -112,7 +112,7 @@ final class QueueWait {
     }
     KeyRange watched = predecessors.size() == 1 ? KeyRange.of(predecessors.iterator().next()) : queue.range();
     WatchRequest deletions = WatchRequest.of(watched).onlyDeletes().fromRevision(view.revision() + 1);
-    Deadline nextRead = new Deadline(keys.scheduler()::nanos, READ_INTERVAL);
+    Deadline nextRead = keys.scheduler().deadline(READ_INTERVAL);
     try (Watch watch = watches.start(keys.namespace(), deletions, this::signal)) {
       boolean isInTime;
       do {

@@ -1,5 +1,7 @@
 package dev.kvorum.client;
 
+import dev.kvorum.client.rpc.Deadline;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -38,6 +40,11 @@ public interface Scheduler {
   /// For lease IDs and the pauses between retries. Only the calling thread may use the result.
   default RandomGenerator random() {
     return ThreadLocalRandom.current();
+  }
+
+  /// The end of a wait that begins now.
+  default Deadline deadline(Duration timeout) {
+    return new Deadline(this::nanos, System::nanoTime, timeout);
   }
 
   /// Runs `task` once that much time has gone by. The task may block.

@@ -112,7 +112,7 @@ public final class Watch implements AutoCloseable {
 
   /// Waits until `condition` holds, the watch has ended, or the time is over.
   private void await(BooleanSupplier condition, Duration timeout) throws InterruptedException {
-    Deadline deadline = new Deadline(scheduler::nanos, timeout);
+    Deadline deadline = scheduler.deadline(timeout);
     while (true) {
       CompletableFuture<Void> next;
       watches.lock().lockInterruptibly();

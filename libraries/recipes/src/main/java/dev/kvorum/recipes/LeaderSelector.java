@@ -5,7 +5,6 @@ import dev.kvorum.client.Etcd;
 import dev.kvorum.client.KeyValue;
 import dev.kvorum.client.LockRequest;
 import dev.kvorum.client.rpc.Backoff;
-import dev.kvorum.client.rpc.Deadline;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -119,7 +118,7 @@ public final class LeaderSelector extends BackgroundRecipe {
     try {
       // After a failure, an attempt without a wait shows whether the problem is over, even if another candidate leads.
       Duration timeout = failureCount > 0 ? Duration.ZERO : Retry.FOREVER;
-      won = lock.attempt(etcd, new Deadline(etcd.scheduler()::nanos, timeout));
+      won = lock.attempt(etcd, etcd.scheduler().deadline(timeout));
     } catch (InterruptedException | RuntimeException e) {
       failures.report(lock, e);
       return false;

@@ -49,7 +49,7 @@ final class RangeFollower {
 
   /// Returns when the observer has a snapshot. From then on, the range is followed in the background.
   void load() {
-    Deadline deadline = new Deadline(etcd.scheduler()::nanos, etcd.timeout());
+    Deadline deadline = etcd.scheduler().deadline(etcd.timeout());
     while (!tryLoad() && !recipe.isClosed()) {
       if (deadline.hasPassed()) {
         throw new RecipeException("a compaction or a lost connection has interrupted each read of the keys");

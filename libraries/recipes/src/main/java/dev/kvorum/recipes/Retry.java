@@ -37,7 +37,7 @@ final class Retry {
   /// @throws RequestException if a retry cannot help, or if the last attempt before the timeout has failed
   static <T> Optional<T> until(Duration timeout, Etcd etcd, RecipeLog log, Attempt<T> attempt)
       throws InterruptedException {
-    Deadline deadline = new Deadline(etcd.scheduler()::nanos, timeout);
+    Deadline deadline = etcd.scheduler().deadline(timeout);
     int failureCount = 0;
     while (true) {
       try {

@@ -8,21 +8,24 @@ import java.util.function.LongSupplier;
 /// while a manual clock stands still. It is public only for Kvorum's other jars.
 public final class Deadline {
   private final LongSupplier clock;
+  private final LongSupplier realClock;
   private final long startNanos;
-  private final long realStartNanos = System.nanoTime();
+  private final long realStartNanos;
   private final long timeoutNanos;
 
   /// @param clock in nanoseconds
   /// @param timeout of any length; a negative one has passed
-  public Deadline(LongSupplier clock, Duration timeout) {
+  public Deadline(LongSupplier clock, LongSupplier realClock, Duration timeout) {
     this.clock = clock;
     this.startNanos = clock.getAsLong();
+    this.realClock = realClock;
+    this.realStartNanos = realClock.getAsLong();
     this.timeoutNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
   }
 
   /// Never negative.
   public long leftNanos() {
-    boolean hasPassedInRealTime = System.nanoTime() - realStartNanos >= timeoutNanos;
+    boolean hasPassedInRealTime = realClock.getAsLong() - realStartNanos >= timeoutNanos;
     return hasPassedInRealTime ? 0 : Math.max(0, timeoutNanos - (clock.getAsLong() - startNanos));
   }
 
