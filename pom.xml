@@ -42,6 +42,7 @@
     <module>libraries/junit</module>
     <module>libraries/spring-boot-starter</module>
     <module>tests/client-tests</module>
+    <module>tests/recipe-faults</module>
     <module>tests/jar-tests</module>
     <module>tools/cli</module>
     <module>tools/ctl</module>

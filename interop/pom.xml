@@ -113,6 +113,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>recipe-faults</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
@@ -155,7 +161,8 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>${test.jvm.args}</argLine>
+          <!-- recipe-faults sets the executor of virtual threads -->
+          <argLine>${test.jvm.args} --add-opens=java.base/java.lang=ALL-UNNAMED</argLine>
           <includes>
             <include>**/*Test.java</include>
           </includes>

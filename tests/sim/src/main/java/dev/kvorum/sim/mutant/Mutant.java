@@ -14,7 +14,7 @@ import java.util.TreeSet;
 ///
 /// @param about in one sentence, with the rule it breaks or the bug it was
 /// @param rarity how soon the simulator finds it
-record Mutant(String name, String about, Rarity rarity, List<Edit> edits) {
+public record Mutant(String name, String about, Rarity rarity, List<Edit> edits) {
   enum Rarity {
     /// Within some two dozen seeds: fit for every build.
     QUICK,
@@ -32,7 +32,7 @@ record Mutant(String name, String about, Rarity rarity, List<Edit> edits) {
   /// The list at `file`, whose head tells its grammar.
   ///
   /// @throws IllegalArgumentException with the line that it does not understand
-  static List<Mutant> read(Path file) throws IOException {
+  public static List<Mutant> read(Path file) throws IOException {
     List<Mutant> mutants = new ArrayList<>();
     int number = 0;
     for (String line : Files.readAllLines(file)) {
@@ -75,7 +75,7 @@ record Mutant(String name, String about, Rarity rarity, List<Edit> edits) {
   ///
   /// @param root of the sources
   /// @throws IllegalArgumentException when lines are not there, or not once: the sources have moved on
-  Map<String, String> plant(Path root) throws IOException {
+  public Map<String, String> plant(Path root) throws IOException {
     Map<String, String> changed = new LinkedHashMap<>();
     for (Edit edit : edits) {
       String source = changed.get(edit.file);

@@ -5,6 +5,8 @@ import dev.kvorum.sim.Simulator;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A mutant that is compiled: its classes lie in a directory of their own, which goes before ours on the class path of
 /// the JVM that plays against it.
-final class Planted implements AutoCloseable {
+public final class Planted implements AutoCloseable {
   private static final Pattern FOUND = Pattern.compile("(?m)^FOUND by ([^:]+): ");
   private static final Pattern SEEDS = Pattern.compile("(?m)^(\\d+) seeds, \\d+ with findings");
   private static final String UNSURE = "undecided";
@@ -48,7 +50,7 @@ final class Planted implements AutoCloseable {
 
   /// @param root of the sources
   /// @throws IllegalArgumentException when it cannot be planted, or does not compile
-  static Planted plant(Mutant mutant, Path root) throws IOException {
+  public static Planted plant(Mutant mutant, Path root) throws IOException {
     Map<String, String> changed = mutant.plant(root);
     Planted planted = new Planted(Files.createTempDirectory(Files.createDirectories(root.resolve("tests/sim/target")), "mutant-"));
     List<String> command = new ArrayList<>(List.of("-nowarn", "-proc:none", "-implicit:none", "-cp", CLASS_PATH));
@@ -65,6 +67,15 @@ final class Planted implements AutoCloseable {
       throw new IllegalArgumentException(mutant.name() + ": " + said.toString(StandardCharsets.UTF_8));
     }
     return planted;
+  }
+
+  /// Loads the whole class path again, with the mutant's classes first.
+  public URLClassLoader newClassLoader() throws IOException {
+    List<URL> urls = new ArrayList<>(List.of(directory.toUri().toURL()));
+    for (String entry : CLASS_PATH.split(File.pathSeparator)) {
+      urls.add(Path.of(entry).toUri().toURL());
+    }
+    return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
   }
 
   /// Plays seeds from `start` on, in a JVM of its own, until one finds something: by a judge who is sure of it, and where
