@@ -41,6 +41,7 @@
     <module>libraries/embed</module>
     <module>libraries/junit</module>
     <module>libraries/spring-boot-starter</module>
+    <module>libraries/grpc-resolver</module>
     <module>tests/client-tests</module>
     <module>tests/recipe-faults</module>
     <module>tests/jar-tests</module>
