@@ -79,6 +79,11 @@
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>
+      <artifactId>grpc-resolver</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
       <artifactId>recipes</artifactId>
       <scope>test</scope>
     </dependency>
