@@ -63,9 +63,20 @@
       <artifactId>client</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>recipes</artifactId>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <version>${logback.version}</version>
+    </dependency>
+    <dependency>
+      <!-- The client and the recipes log to System.Logger. This library sends those lines to Logback. -->
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-jdk-platform-logging</artifactId>
+      <version>2.0.17</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>
