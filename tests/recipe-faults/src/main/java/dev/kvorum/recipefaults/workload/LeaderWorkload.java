@@ -42,6 +42,7 @@ final class LeaderWorkload extends HolderWorkload {
       while (worker.staysOpen() && !worker.hasRecovered()) {
         worker.expect(hasRecovered.get(), () -> "has not led since the faults ended; " + selector.failure());
       }
+      worker.awaitReportOfClosedClient(selector);
       worker.log("closes");
     }
   }

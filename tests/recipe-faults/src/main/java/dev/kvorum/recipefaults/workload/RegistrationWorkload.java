@@ -63,6 +63,7 @@ final class RegistrationWorkload extends Workload {
             isStored && registration.isRegistered() && registration.failure().isEmpty(),
             () -> "has %s, isRegistered %s, %s".formatted(stored, registration.isRegistered(), registration.failure()));
       }
+      worker.awaitReportOfClosedClient(registration);
       worker.log("closes");
     }
   }

@@ -101,6 +101,7 @@ abstract class ViewWorkload<T> extends Workload {
                 && (isInvalid(state) ? failure instanceof InvalidValueException : failure == null),
             () -> "has %s, failure %s, listener %s, store %s".formatted(value, failure, heard.last, state));
       } while (worker.staysOpen());
+      worker.awaitReportOfClosedClient(recipe);
     }
   }
 

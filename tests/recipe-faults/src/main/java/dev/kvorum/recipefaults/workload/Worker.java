@@ -4,6 +4,7 @@ import dev.kvorum.client.Etcd;
 import dev.kvorum.client.RequestException;
 import dev.kvorum.recipefaults.process.ClientProcess;
 import dev.kvorum.recipefaults.process.Journal;
+import dev.kvorum.recipes.BackgroundRecipe;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -70,6 +71,13 @@ final class Worker {
   /// stays open until the cleanup, because a new one would hide that the old one has stopped.
   boolean staysOpen() {
     return idleUntilNext(POLL_MILLIS_MAX) && !(workload.hasFaults() && workload.oneIn(80));
+  }
+
+  /// A recipe whose client is closed must not stop silently. If it does, this thread never ends, which is a finding.
+  void awaitReportOfClosedClient(BackgroundRecipe recipe) {
+    while (etcd().isClosed() && recipe.failure().isEmpty()) {
+      idle(POLL_MILLIS_MAX);
+    }
   }
 
   void idle(int millisMax) {
