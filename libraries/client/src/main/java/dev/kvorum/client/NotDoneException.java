@@ -15,4 +15,9 @@ public non-sealed class NotDoneException extends RequestException {
   NotDoneException(GrpcCode code, String message, @Nullable Throwable cause) {
     super(code, message, cause);
   }
+
+  /// For an operation of several requests that has not succeeded within the client's timeout.
+  public static NotDoneException timedOut(String message) {
+    return new NotDoneException(GrpcCode.DEADLINE_EXCEEDED, message);
+  }
 }

@@ -7,6 +7,7 @@ import dev.kvorum.client.Get;
 import dev.kvorum.client.GetResult;
 import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.KeyValue;
+import dev.kvorum.client.NotDoneException;
 import dev.kvorum.client.RequestException;
 import dev.kvorum.client.Subscription;
 import dev.kvorum.client.WatchListener;
@@ -52,7 +53,7 @@ final class RangeFollower {
     Deadline deadline = etcd.scheduler().deadline(etcd.timeout());
     while (!tryLoad() && !recipe.isClosed()) {
       if (deadline.hasPassed()) {
-        throw new RecipeException("a compaction or a lost connection has interrupted each read of the keys");
+        throw NotDoneException.timedOut("a compaction or a lost connection has interrupted each read of the keys");
       }
     }
   }
