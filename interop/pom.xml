@@ -167,7 +167,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <!-- recipe-faults sets the executor of virtual threads -->
-          <argLine>${test.jvm.args} --add-opens=java.base/java.lang=ALL-UNNAMED</argLine>
+          <argLine>${test.jvm.args} --add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</argLine>
           <includes>
             <include>**/*Test.java</include>
           </includes>

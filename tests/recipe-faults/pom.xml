@@ -44,7 +44,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${test.jvm.args} --add-opens=java.base/java.lang=ALL-UNNAMED</argLine>
+          <argLine>${test.jvm.args} --add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</argLine>
         </configuration>
       </plugin>
     </plugins>
