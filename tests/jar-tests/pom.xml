@@ -19,6 +19,16 @@
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>
+      <artifactId>grpc-resolver</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>spring-boot-starter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
       <artifactId>testing</artifactId>
     </dependency>
   </dependencies>
