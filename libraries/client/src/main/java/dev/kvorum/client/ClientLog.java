@@ -1,5 +1,6 @@
 package dev.kvorum.client;
 
+import dev.kvorum.client.rpc.LogText;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,7 +14,6 @@ final class ClientLog {
   /// Of each [Topic].
   static final int MESSAGES_PER_MINUTE = 10;
 
-  private static final int MESSAGE_CHARS_MAX = 1_000;
 
   /// Each topic has its own rate limit, so that many retries do not hide a lost lease.
   enum Topic {
@@ -65,21 +65,6 @@ final class ClientLog {
 
   /// For a rare message, on a thread that may block.
   static void writeNow(Level level, String message, @Nullable Throwable thrown) {
-    System.getLogger(Etcd.class.getPackageName()).log(level, printable(message), thrown);
-  }
-
-  /// Makes a text from a server or from the configuration one line of bounded length, without the passwords of URLs.
-  static String printable(String text) {
-    String redacted = text.replaceAll("://[^/]*@", "://");
-    StringBuilder line = new StringBuilder();
-    for (int i = 0; i < Math.min(redacted.length(), MESSAGE_CHARS_MAX); i++) {
-      char next = redacted.charAt(i);
-      switch (Character.getType(next)) {
-        case Character.CONTROL, Character.FORMAT, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR ->
-            line.append(String.format("\\u%04x", (int) next));
-        default -> line.append(next);
-      }
-    }
-    return redacted.length() > MESSAGE_CHARS_MAX ? line + "..." : line.toString();
+    System.getLogger(Etcd.class.getPackageName()).log(level, LogText.printable(message), thrown);
   }
 }

@@ -5,6 +5,7 @@ import dev.kvorum.client.ClientListener.CompletedRequest;
 import dev.kvorum.client.ClientListener.Outcome;
 import dev.kvorum.client.ClientLog.Topic;
 import dev.kvorum.client.rpc.ConnectionObserver;
+import dev.kvorum.client.rpc.LogText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +76,7 @@ final class Telemetry implements ConnectionObserver {
     if (unreachable.remove(endpoint)) {
       log(Topic.CONNECTION_REGAINED, "connected to " + endpoint, null);
     }
-    publish(listener -> listener.onConnected(ClientLog.printable(endpoint)));
+    publish(listener -> listener.onConnected(LogText.printable(endpoint)));
   }
 
   @Override
@@ -83,14 +84,14 @@ final class Telemetry implements ConnectionObserver {
     if (!isOrderly && unreachable.add(endpoint)) {
       log(Topic.CONNECTION_LOST, "lost the connection to " + endpoint + ": " + reason, null);
     }
-    publish(listener -> listener.onDisconnected(ClientLog.printable(endpoint), ClientLog.printable(reason)));
+    publish(listener -> listener.onDisconnected(LogText.printable(endpoint), LogText.printable(reason)));
   }
 
   @Override
   public void connectFailed(String endpoint, String reason) {
     log(unreachable.add(endpoint) ? Topic.CONNECTION_LOST : Topic.RETRY,
         "cannot connect to " + endpoint + ": " + reason, null);
-    publish(listener -> listener.onConnectFailed(ClientLog.printable(endpoint), ClientLog.printable(reason)));
+    publish(listener -> listener.onConnectFailed(LogText.printable(endpoint), LogText.printable(reason)));
   }
 
   private void log(Topic topic, String message, @Nullable Throwable thrown) {

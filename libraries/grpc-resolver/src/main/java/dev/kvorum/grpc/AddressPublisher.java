@@ -1,6 +1,7 @@
 package dev.kvorum.grpc;
 
 import dev.kvorum.client.Scheduler;
+import dev.kvorum.client.rpc.LogText;
 import dev.kvorum.recipes.ServiceInstance;
 import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
@@ -90,8 +91,7 @@ final class AddressPublisher {
 
   /// Text from etcd can be long, and can contain line breaks.
   private static String describe(ServiceInstance instance) {
-    return String.format("the address \"%.300s\" of %.300s", instance.address(), instance.id())
-        .replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
+    return LogText.printable(String.format("the address \"%.300s\" of %.300s", instance.address(), instance.id()));
   }
 
   private static EquivalentAddressGroup group(ServiceInstance instance, List<InetAddress> ips, int port) {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 
 /// The keys of a [LiveConfig] at one revision, by their names without the prefix.
@@ -39,7 +40,7 @@ public final class ConfigValues {
     try {
       return parser.apply(ValueSyntax.text(found.value()));
     } catch (RuntimeException e) {
-      throw new InvalidValueException(key, e.toString(), e);
+      throw new InvalidValueException(key, Objects.requireNonNullElse(e.getMessage(), e.toString()), e);
     }
   }
 

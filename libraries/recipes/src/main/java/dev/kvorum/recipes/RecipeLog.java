@@ -1,5 +1,6 @@
 package dev.kvorum.recipes;
 
+import dev.kvorum.client.rpc.LogText;
 import java.lang.System.Logger.Level;
 
 /// The log lines of one recipe.
@@ -8,7 +9,6 @@ import java.lang.System.Logger.Level;
 /// @param name its key or prefix
 record RecipeLog(String kind, String name) {
   private static final System.Logger LOG = System.getLogger(RecipeLog.class.getPackageName());
-  private static final int LINE_CHARS_MAX = 1_000;
 
   void info(String message) {
     LOG.log(Level.INFO, line(message));
@@ -23,9 +23,7 @@ record RecipeLog(String kind, String name) {
     LOG.log(Level.WARNING, line(message), thrown);
   }
 
-  /// Keys and values can be long, and can contain line breaks.
   private String line(String message) {
-    String line = kind + " \"" + name + "\": " + message;
-    return line.substring(0, Math.min(line.length(), LINE_CHARS_MAX)).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
+    return LogText.printable(kind + " \"" + name + "\": " + message);
   }
 }

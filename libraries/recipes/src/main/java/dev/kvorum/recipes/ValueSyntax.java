@@ -29,16 +29,24 @@ final class ValueSyntax {
   }
 
   static int parseInt(String text) {
-    return Integer.parseInt(text.strip());
+    long number = parseLong(text);
+    if (number != (int) number) {
+      throw new NumberFormatException("expected an integer of at most 32 bits");
+    }
+    return (int) number;
   }
 
   static long parseLong(String text) {
-    return Long.parseLong(text.strip());
+    try {
+      return Long.parseLong(text.strip());
+    } catch (NumberFormatException e) {
+      throw new NumberFormatException("expected an integer");
+    }
   }
 
   static double parseDouble(String text) {
-    double number = Double.parseDouble(text);
-    if (!Double.isFinite(number) || !text.strip().matches("[-+.\\deE]+")) {
+    double number = text.strip().matches("[-+.\\deE]+") ? Double.parseDouble(text) : Double.NaN;
+    if (!Double.isFinite(number)) {
       throw new IllegalArgumentException("expected a finite decimal number");
     }
     return number;
