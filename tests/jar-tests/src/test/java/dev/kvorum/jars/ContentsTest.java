@@ -28,7 +28,10 @@ class ContentsTest {
   @CsvSource({
     "client, dev/kvorum/(client/(rpc/)?|api/(net/|tls/)?)[^/]+",
     "embed, dev/kvorum/embed/.*|META-INF/services/dev\\.kvorum\\.embed\\..*",
-    "junit, dev/kvorum/junit/.*"
+    "junit, dev/kvorum/junit/.*",
+    "recipes, dev/kvorum/recipes/.*",
+    "grpc-resolver, dev/kvorum/grpc/.*",
+    "spring-boot-starter, dev/kvorum/spring/.*|META-INF/.*spring.*"
   })
   void aJarHasNothingOutsideItsOwnPackages(String artifact, String own) throws IOException {
     List<String> files = Jars.files(Jars.of(artifact));
@@ -39,7 +42,7 @@ class ContentsTest {
 
   /// Maven does not compile a module again when only its Java version has changed. Run `mvn clean` in that case.
   @ParameterizedTest
-  @CsvSource({"client, 17", "embed, 21", "junit, 17"})
+  @CsvSource({"client, 17", "embed, 21", "junit, 17", "recipes, 17", "grpc-resolver, 17", "spring-boot-starter, 17"})
   void theClassesLoadOnTheOldestSupportedJava(String artifact, int java) throws IOException {
     Set<String> tooNew = new TreeSet<>();
     try (ZipFile jar = new ZipFile(Jars.of(artifact).toFile())) {
@@ -70,7 +73,7 @@ class ContentsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"embed", "junit"})
+  @ValueSource(strings = {"embed", "junit", "recipes"})
   void aModuleExportsOnlyThePackageOfItsName(String artifact) {
     String name = "dev.kvorum." + artifact;
     ModuleDescriptor module = ModuleFinder.of(Jars.of(artifact)).find(name).orElseThrow().descriptor();
@@ -79,7 +82,7 @@ class ContentsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"client, Etcd", "embed, Kvorum", "junit, EtcdTest"})
+  @CsvSource({"client, Etcd", "embed, Kvorum", "junit, EtcdTest", "recipes, Mutex"})
   void sourcesAndJavadocDescribeThePublicPackage(String artifact, String type) throws IOException {
     String path = "dev/kvorum/" + artifact + "/";
 
@@ -90,12 +93,16 @@ class ContentsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"client, ''", "embed, client", "junit, embed client", "bom, client embed junit"})
-  void aPomStandsAloneAndBringsOnlyOurLibraries(String artifact, String expected) throws IOException {
+  @CsvSource({
+    "client, ''", "embed, client", "junit, embed client", "recipes, client", "grpc-resolver, recipes grpc-api",
+    "spring-boot-starter, client recipes spring-boot-starter",
+    "bom, client embed junit recipes grpc-resolver spring-boot-starter"
+  })
+  void aPomStandsAloneAndBringsOnlyWhatItNeeds(String artifact, String expected) throws IOException {
     String pom = Files.readString(Jars.pom(artifact));
     List<String> brought =
         Pattern.compile("(?s)<dependency>.*?<artifactId>(.*?)<.*?</dependency>").matcher(pom).results()
-            .filter(dependency -> !dependency.group().contains("<scope>provided"))
+            .filter(dependency -> !dependency.group().matches("(?s).*(<scope>provided|<optional>true).*"))
             .map(dependency -> dependency.group(1))
             .toList();
 
