@@ -14,7 +14,6 @@ final class ClientLog {
   /// Of each [Topic].
   static final int MESSAGES_PER_MINUTE = 10;
 
-
   /// Each topic has its own rate limit, so that many retries do not hide a lost lease.
   enum Topic {
     CONNECTION_LOST(Level.WARNING),

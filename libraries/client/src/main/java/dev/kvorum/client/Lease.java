@@ -299,6 +299,10 @@ public final class Lease implements AutoCloseable {
       }
       told = next;
       observers.forEach(Runnable::run);
+      if (next == Hold.LOST) { // timers keep this object for up to its TTL, but need not keep its locks
+        observers.clear();
+        places.clear();
+      }
       return true;
     }
   }

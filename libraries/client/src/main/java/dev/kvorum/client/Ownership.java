@@ -31,7 +31,7 @@ final class Ownership {
   private volatile boolean isLost;
 
   Ownership(Keys keys, Watches watches, Lease lease, LockQueue queue, long createRevision) {
-    this.keys = keys;
+    this.keys = keys.within(watches.timeout()); // a short limit for taking the lock must not fail its checks
     this.watches = watches;
     this.lease = lease;
     this.queue = queue;

@@ -67,6 +67,11 @@ final class Watches implements AutoCloseable {
     }
   }
 
+  /// Of the client itself, not of a view.
+  Duration timeout() {
+    return keys.patience();
+  }
+
   Set<Watch> all() {
     return open;
   }

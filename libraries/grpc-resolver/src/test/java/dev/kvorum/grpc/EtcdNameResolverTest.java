@@ -140,7 +140,7 @@ class EtcdNameResolverTest {
     put("a", "no\\nport");
     etcd.keys().put("orders/b", "not JSON");
     start();
-    assertThat(updates()).singleElement().asString().endsWith("\"no?port\" of a is not a valid HOST:PORT");
+    assertThat(updates()).singleElement().asString().endsWith("\"no\\u000aport\" of a is not a valid HOST:PORT");
 
     put("c", "127.0.0.1:1");
     put("d", "127.0.0.1:1");

@@ -3,6 +3,8 @@ package dev.kvorum.recipes;
 import dev.kvorum.client.Changes;
 import dev.kvorum.client.CompactedException;
 import dev.kvorum.client.Etcd;
+import dev.kvorum.client.Get;
+import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.RequestException;
 import dev.kvorum.client.Subscription;
 import dev.kvorum.client.WatchListener;
@@ -33,7 +35,9 @@ final class ChangeWait implements WatchListener {
       for (WatchRequest request : requests) {
         subscriptions.add(etcd.watch(request, Runnable::run, wait));
       }
-      etcd.scheduler().pause(deadline.leftNanos(), wait.hasEvent);
+      if (!isAheadOfCluster(etcd, requests[0])) {
+        etcd.scheduler().pause(deadline.leftNanos(), wait.hasEvent);
+      }
     } finally {
       subscriptions.forEach(Subscription::close);
     }
@@ -43,6 +47,12 @@ final class ChangeWait implements WatchListener {
       throw failure;
     }
     return hasEvent;
+  }
+
+  /// True after a restore between the caller's read and the start of the watch, which would then miss events.
+  private static boolean isAheadOfCluster(Etcd etcd, WatchRequest request) {
+    Get probe = Get.of(KeyRange.of(request.range().key())).only(Get.Detail.COUNT);
+    return request.revision() > etcd.keys().run(probe).revision() + 1;
   }
 
   @Override

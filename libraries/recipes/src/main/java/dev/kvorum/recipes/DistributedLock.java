@@ -1,12 +1,14 @@
 package dev.kvorum.recipes;
 
 import dev.kvorum.client.Etcd;
+import dev.kvorum.client.Lease;
 import dev.kvorum.client.Lock;
 import dev.kvorum.client.LockRequest;
 import dev.kvorum.client.rpc.Deadline;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// A lock that is granted in the order of the requests, from whichever thread or process they come. It is not
 /// reentrant: a second request of the same thread waits like any other.
@@ -41,14 +43,16 @@ public sealed class DistributedLock permits Mutex, CountingSemaphore {
   ///
   /// @throws dev.kvorum.client.RequestException also if an outage has kept the request out of the queue
   public final Optional<HeldLock> tryAcquire(Duration timeout) throws InterruptedException {
-    return Retry.until(timeout, etcd, log, this::attempt);
+    return Retry.until(timeout, etcd, log, (limited, deadline) -> attempt(limited, deadline, lease -> {}));
   }
 
-  /// Queues once, with one lease.
-  final Optional<HeldLock> attempt(Etcd client, Deadline deadline) throws InterruptedException {
+  /// Queues once, with one lease, which `onLease` receives first.
+  final Optional<HeldLock> attempt(Etcd client, Deadline deadline, Consumer<Lease> onLease)
+      throws InterruptedException {
     OwnedLease lease = new OwnedLease(client, ttl);
     Optional<Lock> lock = Optional.empty();
     try {
+      onLease.accept(lease.lease());
       lock = client.tryLock(request, lease.lease(), Duration.ofNanos(deadline.leftNanos()));
       return lock.map(held -> new HeldLock(held, lease, log));
     } finally {

@@ -13,12 +13,14 @@ import dev.kvorum.client.RequestException;
 import dev.kvorum.client.Txn;
 import dev.kvorum.client.TxnResult;
 import dev.kvorum.client.WatchRequest;
+import dev.kvorum.client.rpc.Backoff;
 import dev.kvorum.client.rpc.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,8 @@ final class ItemSearch implements Retry.Attempt<Delivery>, AutoCloseable {
   /// One transaction tries this many items in order, so that concurrent consumers seldom need a second one.
   private static final int CANDIDATES_MAX = 8;
   private static final int PAGE_KEYS = 64;
+  /// Other consumers can win all candidates. The queue need not be empty then, so even a poll without time tries again.
+  private static final int ROUNDS_MAX = 8;
 
   private final Etcd etcd;
   private final QueueKeys keys;
@@ -45,21 +49,23 @@ final class ItemSearch implements Retry.Attempt<Delivery>, AutoCloseable {
 
   @Override
   public Optional<Delivery> run(Etcd limited, Deadline deadline) throws InterruptedException {
-    while (true) {
+    for (int round = 0; round < ROUNDS_MAX; round++) {
       GetResult claims = limited.keys().get(keys.claims());
       List<KeyValue> candidates = unclaimed(limited, claims);
       if (candidates.isEmpty()) {
-        WatchRequest added = WatchRequest.of(keys.items()).onlyPuts().fromRevision(claims.revision() + 1);
+        WatchRequest added = WatchRequest.of(keys.itemsFrom(0)).onlyPuts().fromRevision(claims.revision() + 1);
         WatchRequest returned = WatchRequest.of(keys.claims()).onlyDeletes().fromRevision(claims.revision() + 1);
         ChangeWait.await(limited, deadline, added, returned);
         return Optional.empty();
       }
-      // Other consumers can win all candidates. That does not mean that the queue is empty, even if the time is over.
       Optional<Delivery> delivery = claimFirst(limited, candidates);
       if (delivery.isPresent()) {
         return delivery;
       }
     }
+    long pauseNanos = Math.min(deadline.leftNanos(), Backoff.nanos(1, etcd.scheduler().random()));
+    etcd.scheduler().pause(pauseNanos, new CompletableFuture<>());
+    return Optional.empty();
   }
 
   private List<KeyValue> unclaimed(Etcd limited, GetResult claims) {
@@ -71,6 +77,9 @@ final class ItemSearch implements Retry.Attempt<Delivery>, AutoCloseable {
       for (KeyValue found : page.keyValues()) {
         if (!keys.isItem(found)) {
           onForeignKey.accept(found.key());
+          if (found.key().compareTo(keys.itemsFrom(0).end()) >= 0) {
+            return candidates;
+          }
         } else if (candidates.size() < CANDIDATES_MAX && !claimed.contains(keys.claimOf(found))) {
           candidates.add(found);
         }

@@ -3,6 +3,7 @@ package dev.kvorum.recipes;
 import dev.kvorum.client.Election;
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.KeyValue;
+import dev.kvorum.client.Lease;
 import dev.kvorum.client.LockRequest;
 import dev.kvorum.client.rpc.Backoff;
 import java.time.Duration;
@@ -118,14 +119,29 @@ public final class LeaderSelector extends BackgroundRecipe {
     try {
       // After a failure, an attempt without a wait shows whether the problem is over, even if another candidate leads.
       Duration timeout = failureCount > 0 ? Duration.ZERO : Retry.FOREVER;
-      won = lock.attempt(etcd, etcd.scheduler().deadline(timeout));
+      won = lock.attempt(etcd, etcd.scheduler().deadline(timeout), this::reportDoubts);
     } catch (InterruptedException | RuntimeException e) {
       failures.report(lock, e);
+      return false;
+    } catch (Error e) {
+      failures.report(lock, new RecipeException(e.toString(), e));
       return false;
     }
     failures.clear(lock);
     failures.clear(task);
     return won.map(this::lead).orElse(true);
+  }
+
+  /// A waiting candidate keeps its place through an outage, so only its lease shows the outage.
+  private void reportDoubts(Lease lease) {
+    lease.onChange(
+        hold -> {
+          if (hold == Lease.Hold.DOUBTFUL) {
+            failures.report(lease, new RecipeException("the candidate's lease cannot be renewed"));
+          } else {
+            failures.clear(lease);
+          }
+        });
   }
 
   private boolean lead(HeldLock held) {
@@ -182,7 +198,7 @@ public final class LeaderSelector extends BackgroundRecipe {
       }
     }
     if (!isOwnThread) {
-      OwnedLease.awaitCleanup(etcd, ttl.toNanos(), stopped);
+      OwnedLease.awaitCleanup(etcd, ttl, stopped);
     }
     leadership().ifPresent(HeldLock::close);
   }

@@ -3,9 +3,9 @@ package dev.kvorum.recipes;
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.Lease;
 import dev.kvorum.client.RequestException;
+import dev.kvorum.client.rpc.Deadline;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The lease of one lock request, registration or claim.
@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class OwnedLease {
   static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
 
-  private static final long REVOKE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final Duration REVOKE_WAIT = Duration.ofSeconds(2);
 
   private final Etcd etcd;
   private final Lease lease;
@@ -49,16 +49,19 @@ final class OwnedLease {
   /// Like [#end], and waits for the revocation, because the program may be about to exit. An outage ends the wait.
   void close() {
     end();
-    awaitCleanup(etcd, REVOKE_WAIT_NANOS, revoked);
+    awaitCleanup(etcd, REVOKE_WAIT, revoked);
   }
 
-  /// Waits even if an interrupt is pending, as it is in the cleanup after an interrupt. The interrupt stays pending.
-  static void awaitCleanup(Etcd etcd, long timeoutNanos, CompletableFuture<?> done) {
-    boolean isInterrupted = Thread.interrupted();
-    try {
-      etcd.scheduler().pause(timeoutNanos, done);
-    } catch (InterruptedException e) {
-      isInterrupted = true;
+  /// An interrupt does not end this wait, because it is often the reason for the cleanup. The interrupt stays pending.
+  static void awaitCleanup(Etcd etcd, Duration timeout, CompletableFuture<?> done) {
+    Deadline deadline = etcd.scheduler().deadline(timeout);
+    boolean isInterrupted = false;
+    while (!done.isDone() && !deadline.hasPassed()) {
+      try {
+        etcd.scheduler().pause(deadline.leftNanos(), done);
+      } catch (InterruptedException e) {
+        isInterrupted = true;
+      }
     }
     if (isInterrupted) {
       Thread.currentThread().interrupt();

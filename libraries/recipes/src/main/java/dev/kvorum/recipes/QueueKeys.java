@@ -9,8 +9,10 @@ import java.util.regex.Pattern;
 /// nanoseconds, as in Go's queue. The claim of that item is `app/__claims.jobs/ID`: Go's consumers take every key that
 /// begins with `app/jobs`, and a user's rights usually cover `app/`.
 final class QueueKeys {
-  private static final int ID_DIGITS = 19;
   /// Leaves room below the largest `long`.
+  static final long ID_MAX = 8_999_999_999_999_999_999L;
+
+  private static final int ID_DIGITS = 19;
   private static final Pattern ID = Pattern.compile("[0-8][0-9]{18}");
 
   private final String itemPrefix;

@@ -84,7 +84,14 @@ public final class WorkQueue {
   /// The random step keeps concurrent producers from choosing the same ID.
   private long idAfter(long floor) {
     int step = 1 + etcd.scheduler().random().nextInt(ID_STEP_MAX);
-    return highestId.updateAndGet(highest -> Math.max(highest, floor) + step);
+    return highestId.updateAndGet(
+        highest -> {
+          long last = Math.max(highest, floor);
+          if (last + step > QueueKeys.ID_MAX) {
+            throw new RecipeException("the queue has no ID left after the key \"" + keys.item(last).text() + "\"");
+          }
+          return last + step;
+        });
   }
 
   /// Claims the oldest item that no other consumer has. It waits for one, also through outages.
@@ -95,7 +102,8 @@ public final class WorkQueue {
     return poll(Retry.FOREVER).orElseThrow();
   }
 
-  /// Like [#take], but gives up after `timeout`. In an outage, it can take some seconds longer, and then throw.
+  /// Like [#take], but gives up after `timeout`, even if faster consumers are the only cause. In an outage, it can
+  /// take some seconds longer, and then throw.
   public Optional<Delivery> poll(Duration timeout) throws InterruptedException {
     try (ItemSearch search = new ItemSearch(etcd, keys, ttl, this::logForeignKey)) {
       return Retry.until(timeout, etcd, log, search);

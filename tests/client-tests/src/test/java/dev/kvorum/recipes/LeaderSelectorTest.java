@@ -98,4 +98,29 @@ class LeaderSelectorTest extends RecipeFixture {
     assertThat(selector.failure()).isEmpty();
     assertThat(keys.get(KeyRange.all()).count()).isEqualTo(2);
   }
+
+  @Test
+  void aWaitingCandidateReportsAnOutage() {
+    candidate("a");
+    LeaderSelector waiting = candidate("b");
+    member.kill();
+    advance(11);
+    assertThat(waiting.failure()).isPresent();
+    member.restart();
+    advance(5);
+    assertThat(waiting.failure()).isEmpty();
+  }
+
+  @Test
+  void closingWaitsForAResignationThatIsUnderWay() throws Exception {
+    LeaderSelector selector = LeaderSelector.start(etcd, "election", "a", leadership -> member.pause());
+    settle();
+    settle(); // the pause is a command of its own
+    Future<?> closing = start(Executors.callable(selector::close));
+    advance(1);
+    assertThat(closing).isNotDone();
+    member.resume();
+    closing.get();
+    assertThat(leases()).isEmpty();
+  }
 }

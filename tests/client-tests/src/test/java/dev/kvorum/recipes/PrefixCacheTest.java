@@ -82,4 +82,17 @@ class PrefixCacheTest extends RecipeFixture {
     settle();
     assertThat(calls).containsExactly(List.of(), List.of("PUT p/a of 2", "PUT p/b of 2"));
   }
+
+  @Test
+  void aQuickReconnectionIsNoFailure() {
+    List<Exception> failures = new CopyOnWriteArrayList<>();
+    PrefixCache cache = PrefixCache.open(etcd, "p/");
+    cache.onFailure(failures::add);
+    member.stop();
+    member.restart();
+    keys.put("p/a", "1");
+    advance(5);
+    assertThat(cache.snapshot().size()).isEqualTo(1);
+    assertThat(failures).isEmpty();
+  }
 }

@@ -2,6 +2,7 @@ package dev.kvorum.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.KeyRange;
@@ -76,5 +77,14 @@ class WorkQueueTest extends RecipeFixture {
     }
     assertThat(queue.poll(Duration.ZERO)).isEmpty();
     assertThat(keys.get(KeyRange.prefix("app/jobs/")).count()).isEqualTo(101);
+  }
+
+  @Test
+  void anItemThatCouldNotBeDeliveredIsRefused() throws Exception {
+    keys.put("app/jobs/8999999999999999999", "data");
+    assertThatThrownBy(() -> queue.add("refused")).hasMessageContaining("app/jobs/8999999999999999999");
+    keys.delete("app/jobs/8999999999999999999");
+    queue.add("job");
+    assertThat(queue.take().text()).isEqualTo("job");
   }
 }

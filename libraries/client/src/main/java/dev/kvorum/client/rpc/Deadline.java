@@ -23,7 +23,7 @@ public final class Deadline {
     this.timeoutNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
   }
 
-  /// Never negative.
+  /// On the client's clock, or 0 once all of the timeout has passed in real time.
   public long leftNanos() {
     boolean hasPassedInRealTime = realClock.getAsLong() - realStartNanos >= timeoutNanos;
     return hasPassedInRealTime ? 0 : Math.max(0, timeoutNanos - (clock.getAsLong() - startNanos));
