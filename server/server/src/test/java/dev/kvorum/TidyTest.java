@@ -289,9 +289,13 @@ class TidyTest {
         }
       }
     }
-    // one gives the extension a disabled test as its input, and the other polls processes that are not its children
+    // the first gives the extension a disabled test as its input, and the others poll other processes
     String junit = "libraries/junit/src/test/java/dev/kvorum/junit/";
-    assertThat(found).isSubsetOf(junit + "LifecycleTest.java", junit + "ProcessesTest.java");
+    String interop = "interop/src/test/java/dev/kvorum/interop/";
+    assertThat(found)
+        .isSubsetOf(
+            junit + "LifecycleTest.java", junit + "ProcessesTest.java", interop + "ClientBenchmark.java",
+            interop + "recipes/Polling.java");
   }
 
   @Test
