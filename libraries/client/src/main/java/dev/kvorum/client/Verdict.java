@@ -24,10 +24,10 @@ enum Verdict {
       EnumSet.of(
           EtcdError.NO_LEADER, EtcdError.TOO_MANY_REQUESTS, EtcdError.AUTH_OLD_REVISION, EtcdError.NOT_CAPABLE);
 
-  /// Refusals with a code that by itself leaves open what was done.
+  /// Refusals with a code that by itself leaves open what was done. `NO_SPACE` is not one of them: a write that
+  /// exceeds the quota only when it is applied is stored, and still gets that error.
   private static final Set<EtcdError> DEFINITE =
-      EnumSet.of(
-          EtcdError.NO_SPACE, EtcdError.CORRUPT, EtcdError.UNHEALTHY, EtcdError.MEMBER_NOT_ENOUGH_STARTED);
+      EnumSet.of(EtcdError.CORRUPT, EtcdError.UNHEALTHY, EtcdError.MEMBER_NOT_ENOUGH_STARTED);
 
   /// @param requestBytes the size of what was sent
   static Verdict of(CallException failure, int requestBytes) {

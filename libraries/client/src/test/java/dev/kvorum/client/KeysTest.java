@@ -31,6 +31,15 @@ class KeysTest {
   }
 
   @Test
+  void aWriteThatExceedsTheQuotaMayHaveBeenDone() {
+    calls.then(ScriptedCalls.refusal(EtcdError.NO_SPACE), ScriptedCalls.answer(7));
+    assertThatThrownBy(() -> ended(keys.repeating().submit(TXN)).join())
+        .hasCauseInstanceOf(UnknownOutcomeException.class)
+        .hasMessageContaining(EtcdError.NO_SPACE.message());
+    assertThat(calls.asked()).containsExactly("Txn");
+  }
+
+  @Test
   void aWriteThatReachedNobodyIsSentAgain() {
     calls.then(
         ScriptedCalls.failure(ScriptedCalls.UNSENT),
