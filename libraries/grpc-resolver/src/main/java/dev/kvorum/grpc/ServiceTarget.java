@@ -19,6 +19,9 @@ record ServiceTarget(String service) {
     if (service.isEmpty()) {
       throw invalid(target, "has no service name");
     }
+    if (service.endsWith("/")) {
+      throw invalid(target, "ends with a slash");
+    }
     return new ServiceTarget(service);
   }
 

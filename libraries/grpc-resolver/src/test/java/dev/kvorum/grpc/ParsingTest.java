@@ -27,6 +27,7 @@ class ParsingTest {
   @ParameterizedTest
   @CsvSource({
     "etcd:///, no service name",
+    "etcd:///orders/, ends with a slash",
     "etcd://orders, has a host",
     "etcd://localhost:2379/orders, has a host",
     "etcd:///orders?zone=a, query",

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// The keys of a [LiveConfig] at one revision, by their names without the prefix.
@@ -26,17 +27,19 @@ public final class ConfigValues {
     return snapshot.revision();
   }
 
-  /// All names, in order, with their unchanged values.
+  /// All names, in order, with their values. Here, bytes that are not UTF-8 become U+FFFD.
   public Map<String, String> asMap() {
     Map<String, String> all = new LinkedHashMap<>();
-    snapshot.forEach(entry -> all.put(entry.key().text().substring(prefix.length()), entry.text()));
+    for (KeyValue entry : snapshot) {
+      all.put(entry.key().text().substring(prefix.length()), ValueSyntax.trim(entry.text()));
+    }
     return Collections.unmodifiableMap(all);
   }
 
   /// A value of any type, for example `get("url", URI::create)`.
   public <V> V get(String name, Function<String, ? extends V> parser) {
     String key = prefix + name;
-    KeyValue found = snapshot.get(key).orElseThrow(() -> new InvalidValueException(key, "the key is missing", null));
+    KeyValue found = find(name).orElseThrow(() -> new InvalidValueException(key, "the key is missing", null));
     try {
       return parser.apply(ValueSyntax.text(found.value()));
     } catch (RuntimeException e) {
@@ -45,7 +48,16 @@ public final class ConfigValues {
   }
 
   public <V> V get(String name, Function<String, ? extends V> parser, V absent) {
-    return snapshot.get(prefix + name).isPresent() ? get(name, parser) : absent;
+    return find(name).isPresent() ? get(name, parser) : absent;
+  }
+
+  private Optional<KeyValue> find(String name) {
+    Optional<KeyValue> found = snapshot.get(prefix + name);
+    String withSlash = prefix + "/" + name;
+    if (found.isEmpty() && !prefix.endsWith("/") && snapshot.get(withSlash).isPresent()) {
+      throw new InvalidValueException(withSlash, "the prefix \"" + prefix + "\" lacks its final slash", null);
+    }
+    return found;
   }
 
   public String getString(String name) {

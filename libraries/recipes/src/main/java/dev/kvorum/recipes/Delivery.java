@@ -57,7 +57,7 @@ public final class Delivery implements AutoCloseable {
   }
 
   /// Removes the item from the queue, and does `writes` in the same transaction. So those writes happen at most once
-  /// for each item.
+  /// for each item. The conditions of a `Txn` among them decide only about that `Txn`, and not about the removal.
   ///
   /// @return false if nothing was done, because the claim is lost or the item was changed or deleted
   /// @throws UnknownOutcomeException if the response was lost, and the outcome could not be found out

@@ -85,7 +85,7 @@ public final class LeaderSelector extends BackgroundRecipe {
 
   /// Reads the value of the present leader from the cluster.
   public Optional<String> leader() {
-    return election.leader().map(KeyValue::text);
+    return election.leader().filter(first -> first.lease() != 0).map(KeyValue::text);
   }
 
   private void run() {
@@ -162,6 +162,7 @@ public final class LeaderSelector extends BackgroundRecipe {
       return false;
     } finally {
       setLeadership(null);
+      failures.clear(held);
       held.close();
     }
   }
@@ -184,6 +185,15 @@ public final class LeaderSelector extends BackgroundRecipe {
     synchronized (interrupts) {
       if (leadership == held && thread != null) {
         thread.interrupt();
+        etcd.scheduler().after(ttl.toNanos(), () -> reportIfRunning(held));
+      }
+    }
+  }
+
+  private void reportIfRunning(HeldLock held) {
+    synchronized (interrupts) {
+      if (leadership == held) {
+        failures.report(held, new RecipeException("cannot campaign: the task of a lost leadership still runs"));
       }
     }
   }

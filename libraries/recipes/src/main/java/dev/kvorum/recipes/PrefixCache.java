@@ -20,7 +20,8 @@ import java.util.concurrent.atomic.AtomicReference;
 ///
 /// After each lost connection, the cache reads all its keys again, and serves the last state until then.
 public final class PrefixCache extends BackgroundRecipe {
-  /// Receives the states of a cache. A slow listener skips to the newest state.
+  /// Receives the states of a cache. A slow listener skips to the newest state. A call that throws is not repeated, so
+  /// a listener that builds on `changes` must then start again from the snapshot.
   @FunctionalInterface
   public interface Listener {
     /// @param changes all differences from this listener's previous snapshot, in key order and with the previous

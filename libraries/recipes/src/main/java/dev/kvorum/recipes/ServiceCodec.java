@@ -14,7 +14,10 @@ final class ServiceCodec {
   private ServiceCodec() {}
 
   static String prefix(String service) {
-    return Names.require(service, "the name of the service") + "/";
+    if (Names.require(service, "the name of the service").endsWith("/")) {
+      throw new IllegalArgumentException("the name of a service must not end with a slash: " + service);
+    }
+    return service + "/";
   }
 
   static Bytes encode(ServiceInstance instance) {

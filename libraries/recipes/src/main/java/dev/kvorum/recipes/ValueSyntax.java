@@ -15,12 +15,16 @@ final class ValueSyntax {
 
   private ValueSyntax() {}
 
-  /// Without a byte order mark and final line breaks.
   static String text(Bytes value) {
     String text = value.text();
     if (!Bytes.of(text).equals(value)) {
       throw new IllegalArgumentException("expected text in UTF-8");
     }
+    return trim(text);
+  }
+
+  /// Removes a byte order mark and final line breaks.
+  static String trim(String text) {
     int end = text.length();
     while (end > 0 && (text.charAt(end - 1) == '\n' || text.charAt(end - 1) == '\r')) {
       end--;

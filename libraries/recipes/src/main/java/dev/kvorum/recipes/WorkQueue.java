@@ -1,11 +1,13 @@
 package dev.kvorum.recipes;
 
+import dev.kvorum.api.GrpcCode;
 import dev.kvorum.client.Bytes;
 import dev.kvorum.client.Condition;
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.Get;
 import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.Put;
+import dev.kvorum.client.RequestException;
 import dev.kvorum.client.Txn;
 import dev.kvorum.client.TxnResult;
 import java.time.Duration;
@@ -96,7 +98,7 @@ public final class WorkQueue {
 
   /// Claims the oldest item that no other consumer has. It waits for one, also through outages.
   ///
-  /// @throws dev.kvorum.client.RequestException if the cluster refuses, for example for missing rights
+  /// @throws RequestException if the cluster refuses, for example for missing rights
   /// @throws IllegalStateException if the client is closed, also during the wait
   public Delivery take() throws InterruptedException {
     return poll(Retry.FOREVER).orElseThrow();
@@ -107,6 +109,11 @@ public final class WorkQueue {
   public Optional<Delivery> poll(Duration timeout) throws InterruptedException {
     try (ItemSearch search = new ItemSearch(etcd, keys, ttl, this::logForeignKey)) {
       return Retry.until(timeout, etcd, log, search);
+    } catch (RequestException e) {
+      if (e.code() == GrpcCode.PERMISSION_DENIED) {
+        log.warn("a consumer must read and write the prefixes " + keys.items().key() + " and " + keys.claims().key());
+      }
+      throw e;
     }
   }
 

@@ -26,6 +26,8 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.util.Assert;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /// Converts the content of one imported location to properties.
 final class PropertyParser {
@@ -60,8 +62,16 @@ final class PropertyParser {
   }
 
   Map<String, Object> parseYaml(String text) {
-    // LiveConfig has removed the final line break, which is part of a block scalar.
-    Map<String, Object> properties = parse(new YamlPropertySourceLoader(), text + "\n");
+    Map<String, Object> properties;
+    try {
+      // LiveConfig has removed the final line break, which is part of a block scalar.
+      properties = parse(new YamlPropertySourceLoader(), text + "\n");
+    } catch (MarkedYAMLException e) {
+      // Without the cause, which quotes the line: that line can hold a password.
+      Mark mark = e.getProblemMark();
+      String position = mark == null ? "" : " in line " + (mark.getLine() + 1) + ", column " + (mark.getColumn() + 1);
+      throw new IllegalArgumentException("invalid YAML" + position);
+    }
     // Spring gives this name to a document that is a scalar or a list.
     boolean isMapping =
         !(properties.containsKey("document") || properties.containsKey("document[0]"))

@@ -46,6 +46,24 @@ class ImportTest {
   }
 
   @Test
+  void aValueLosesTheLineBreakThatEchoAdds(EtcdCluster cluster, Etcd etcd) throws Exception {
+    etcd.keys().put("app/title", "Sales\n");
+    try (var app = start(cluster, IMPORT)) {
+      assertThat(app.property("title")).isEqualTo("Sales");
+    }
+  }
+
+  @Test
+  void aSyntaxErrorNamesItsLineWithoutQuotingIt(EtcdCluster cluster, Etcd etcd) {
+    etcd.keys().put("db.yaml", "db:\n  password: @secret");
+    assertThatThrownBy(() -> start(cluster, "spring.config.import=etcd:db.yaml"))
+        .hasMessageContaining("line 2")
+        .hasMessageNotContaining("secret")
+        .rootCause()
+        .hasMessageNotContaining("secret");
+  }
+
+  @Test
   void profilesOverrideInOrderAndTheirFilesCanHoldTheSettings(EtcdCluster cluster, Etcd etcd, @TempDir Path dir)
       throws Exception {
     Files.writeString(dir.resolve("application.properties"), IMPORT + "\na=file");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.client.ForeignKeyException;
 import dev.kvorum.client.KeyRange;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -122,5 +123,18 @@ class LeaderSelectorTest extends RecipeFixture {
     member.resume();
     closing.get();
     assertThat(leases()).isEmpty();
+  }
+
+  @Test
+  void aTaskThatOutlivesItsLeadershipIsReported() {
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    LeaderSelector stuck = LeaderSelector.start(etcd, "election", "a", leadership -> blockUntil(end));
+    settle();
+    revokeAllLeases();
+    advance(11);
+    Optional<Exception> failure = stuck.failure();
+    end.complete(null);
+    assertThat(failure.orElseThrow()).hasMessageContaining("still runs");
+    stuck.close();
   }
 }

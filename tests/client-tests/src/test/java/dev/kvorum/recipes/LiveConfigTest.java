@@ -64,4 +64,11 @@ class LiveConfigTest extends RecipeFixture {
     settle();
     assertThat(values).containsExactly(1, 2, 1);
   }
+
+  @Test
+  void aPrefixWithoutItsSlashDoesNotServeDefaults() {
+    keys.put("app/connections", "20");
+    assertThatThrownBy(() -> LiveConfig.open(etcd, "app", values -> values.getInt("connections", 10)))
+        .hasMessageContaining("lacks its final slash");
+  }
 }

@@ -92,6 +92,7 @@ class RefusalsTest extends RecipeFixture {
     assertThatThrownBy(() -> new Mutex(etcd, "a", Duration.ofMillis(500))).hasMessageContaining("TTL");
     assertThatThrownBy(() -> new CountingSemaphore(etcd, "a", 0)).hasMessageContaining("at least one permit");
     assertThatThrownBy(() -> new WorkQueue(etcd, "jobs/")).hasMessageContaining("slash");
+    assertThatThrownBy(() -> ServiceDiscovery.open(etcd, "orders/")).hasMessageContaining("slash");
     assertThatThrownBy(() -> ServiceRegistration.register(etcd, "a", "")).hasMessageContaining("address");
   }
 }
