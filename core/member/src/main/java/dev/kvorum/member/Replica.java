@@ -144,7 +144,7 @@ final class Replica {
     Readiness readiness =
         new Readiness(
             world.failpoints(), config, applyLoop, proposals, raftLoop::status, membershipLog,
-            restoreCheck::begin, () -> restoreCheck.beforeServing(this::becomeReady));
+            restoreCheck::begin, () -> upkeep.afterBacklog(() -> restoreCheck.beforeServing(this::becomeReady)));
     this.versions =
         new Versions(
             config, applyLoop, machine, proposals, links, upkeep.snapshots(), upkeep.commits(), memberId, readiness);

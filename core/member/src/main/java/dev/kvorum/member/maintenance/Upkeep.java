@@ -141,6 +141,17 @@ public final class Upkeep {
     }
   }
 
+  /// Runs `then` on the apply loop, once the values applied so far no longer cause writes to be refused. After a crash,
+  /// the replayed log can fill the memory for values that wait for bolt.
+  public void afterBacklog(Runnable then) {
+    memory.look();
+    if (memory.isFull()) {
+      commits.flush(() -> applyLoop.loop().execute(then));
+    } else {
+      then.run();
+    }
+  }
+
   private void pruneLog(long applied) {
     boolean isHeld = raftLog.isHeld();
     if (isHeld && !wasLogHeld) { // once: this comes every few entries
