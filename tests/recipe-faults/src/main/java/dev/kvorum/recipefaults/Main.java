@@ -33,6 +33,10 @@ public final class Main {
   public static void main(String[] arguments) throws IOException, ReflectiveOperationException {
     List<String> words = new ArrayList<>(List.of(arguments));
     Path root = Path.of(words.removeFirst());
+    if (words.contains("--help")) {
+      System.out.println(USAGE);
+      return;
+    }
     try {
       boolean hasPassed = words.remove("--mutants") ? RecipeMutants.run(root, words) : parse(words).run();
       System.exit(hasPassed ? 0 : 1);

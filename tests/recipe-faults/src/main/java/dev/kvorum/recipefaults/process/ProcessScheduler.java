@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 
 /// The threads and timers of one process. Thread-safe.
@@ -22,11 +23,13 @@ import java.util.random.RandomGenerator;
 /// all turns, and the speed of the machine does not matter.
 public final class ProcessScheduler implements Scheduler {
   private static final Constructor<?> THREAD_BUILDER = threadBuilder();
+  private static final int CLOCK_READS_PER_TURN_MAX = 100_000;
 
   private final String name;
   private final Scheduler clock;
   private final Random random;
-  private final Thread.UncaughtExceptionHandler report;
+  private final Journal journal;
+  private final AtomicInteger clockReads = new AtomicInteger();
   private final Set<Thread> threads = new ConcurrentSkipListSet<>(Comparator.comparingLong(Thread::threadId));
   private volatile CompletableFuture<Boolean> resumed = CompletableFuture.completedFuture(true);
 
@@ -34,7 +37,11 @@ public final class ProcessScheduler implements Scheduler {
     this.name = name;
     this.clock = clock;
     this.random = random;
-    this.report = (_, e) -> journal.fail("client", "exceptions", name + ": " + e + Journal.frames(e.getStackTrace()));
+    this.journal = journal;
+  }
+
+  private void fail(String rule, Throwable cause) {
+    journal.fail("client", rule, name + ": " + cause + Journal.frames(cause.getStackTrace()));
   }
 
   /// Each thread draws its own delays, because a member ends simultaneous calls in an order that no seed decides.
@@ -43,7 +50,7 @@ public final class ProcessScheduler implements Scheduler {
     Executor turns = turn -> schedule(turn, delays);
     try {
       Thread.Builder builder = (Thread.Builder) THREAD_BUILDER.newInstance(turns);
-      return builder.name(name).uncaughtExceptionHandler(report).unstarted(task);
+      return builder.name(name).uncaughtExceptionHandler((_, e) -> fail("exceptions", e)).unstarted(task);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }
@@ -66,6 +73,7 @@ public final class ProcessScheduler implements Scheduler {
         delayNanos,
         () -> {
           if (resumed.isDone()) {
+            clockReads.set(0);
             turn.run();
           } else {
             resumed.thenRun(() -> schedule(turn, delays));
@@ -94,8 +102,13 @@ public final class ProcessScheduler implements Scheduler {
     return random;
   }
 
+  /// Stops a thread that retries without ever blocking, because a manual clock would wait for it for ever.
   @Override
   public long nanos() {
+    if (clockReads.incrementAndGet() > CLOCK_READS_PER_TURN_MAX) {
+      fail("busy-loop", new IllegalStateException("a thread never blocks"));
+      new CompletableFuture<Void>().join();
+    }
     return clock.nanos();
   }
 
