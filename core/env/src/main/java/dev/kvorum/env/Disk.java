@@ -36,6 +36,12 @@ public interface Disk {
     return 0;
   }
 
+  /// When `file` was created. A rename keeps this time, and a copy gets a new one. A disk that cannot tell returns 0,
+  /// or the time of the last write.
+  default long createdNanos(Path file) throws IOException {
+    return 0;
+  }
+
   /// The space that this process may still use on the file system of `directory`. A disk that sets no limit returns
   /// `Long.MAX_VALUE`.
   default long freeBytes(Path directory) {

@@ -72,6 +72,11 @@ public abstract class LocalDisk implements Disk {
   }
 
   @Override
+  public long createdNanos(Path file) throws IOException {
+    return Files.readAttributes(file, BasicFileAttributes.class).creationTime().to(TimeUnit.NANOSECONDS);
+  }
+
+  @Override
   public long freeBytes(Path directory) {
     return directory.toFile().getUsableSpace();
   }

@@ -16,6 +16,8 @@ import dev.kvorum.member.cluster.ClusterService;
 import dev.kvorum.member.cluster.DowngradeService;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.ReadIndex;
+import dev.kvorum.member.host.Damage;
+import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.Surroundings;
 import dev.kvorum.member.host.Witness;
 import dev.kvorum.member.kv.KvService;
@@ -118,7 +120,8 @@ public final class Member {
       // entries that wait for others are held in memory
       long uncommitted = memory.partBytes();
       MemberConfig bounded = config.withRaft(raft -> raft.withLimits(raft.limits().withUncommittedBytes(uncommitted)));
-      Bootstrap boot = Bootstrap.run(around.world(), bounded, firstStart);
+      HealingLog log = new HealingLog(around.world().clock(), around.lifecycle());
+      Bootstrap boot = Bootstrap.run(around.world(), bounded, firstStart, log);
       LOG.atInfo().addKeyValue("current-rev", boot.machine().keys().currentRevision()).log("kvstore restored");
       LOG.info("bootstrap successfully");
       Member member = new Member(around, bounded, boot);
@@ -193,6 +196,10 @@ public final class Member {
 
   public long clusterId() {
     return replica.headers.clusterId();
+  }
+
+  public Damage damage() {
+    return replica.damage;
   }
 
   public boolean hasLeader() {

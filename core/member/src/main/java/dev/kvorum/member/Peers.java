@@ -136,6 +136,11 @@ final class Peers implements PeerService {
     admission.admit(Access.ROOT, caller, known -> cluster.promoteHere(id, reply), (known, why) -> reply.refuse(why));
   }
 
+  @Override
+  public void call(String method, byte[] request, Reply<byte[]> reply) {
+    replica.parts.methods().call(method, request, reply);
+  }
+
   /// Who has yet to find out whether its own keys are right speaks against nobody else's.
   @Override
   public void hashKv(Caller caller, long revision, Reply<KeyHash> reply) {

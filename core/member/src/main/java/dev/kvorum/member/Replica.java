@@ -23,6 +23,15 @@ import dev.kvorum.member.consensus.RequestIds;
 import dev.kvorum.member.corruption.ClusterHashes;
 import dev.kvorum.member.corruption.CorruptionChecks;
 import dev.kvorum.member.corruption.RestoreCheck;
+import dev.kvorum.member.healing.MemberParts;
+import dev.kvorum.member.healing.Survey;
+import dev.kvorum.member.healing.compare.HashComparison;
+import dev.kvorum.member.healing.disk.SlowLeader;
+import dev.kvorum.member.healing.join.StatusService;
+import dev.kvorum.member.healing.scrub.Scrubber;
+import dev.kvorum.member.healing.space.SpaceRecovery;
+import dev.kvorum.member.host.Damage;
+import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.Surroundings;
 import dev.kvorum.member.kv.QuotaGuard;
 import dev.kvorum.member.lease.LeaseKeeper;
@@ -32,11 +41,13 @@ import dev.kvorum.member.maintenance.KeyHasher;
 import dev.kvorum.member.maintenance.SnapshotSending;
 import dev.kvorum.member.maintenance.Upkeep;
 import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.member.watch.WatchHub;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.LogStorage;
+import dev.kvorum.raft.Message;
 import dev.kvorum.raft.RaftConfig;
 import dev.kvorum.raft.Snapshot;
 import dev.kvorum.state.ApplyOutcome;
@@ -84,6 +95,8 @@ final class Replica {
   final Versions versions;
   final KeyHasher keyHasher;
   final WatchHub watchHub;
+  final Damage damage = new Damage();
+  final MemberParts parts;
 
   private final MemberConfig config;
   private final Surroundings around;
@@ -125,7 +138,7 @@ final class Replica {
         new SnapshotSending(world, machine, applyLoop, backendLoop, upkeep.commits(), links);
     this.raftLoop =
         new RaftLoop(
-            around, config, boot.node(), boot.log(), logLoop, applyLoop, snapshotSending, ids, waiters,
+            around, config, boot.node(), boot.log(), logLoop, applyLoop, this::sendSnapshot, ids, waiters,
             this::haltRaft);
 
     this.headers = new Headers(boot.clusterId(), memberId, () -> raftLoop.status().term());
@@ -159,6 +172,11 @@ final class Replica {
             world, state::view, state::rights, headers, around.meters().watches(), around.memory(),
             config.requests().bytesMax() + WatchHub.FRAGMENT_OVERHEAD_BYTES, config.requests().progressNanos(),
             config.batches(), machine.keys().currentRevision(), failure -> halt("watch loop", failure));
+    this.parts =
+        new MemberParts(
+            world, config, boot.clusterId(), memberId, state, machine, raftLoop, logLoop, applyLoop, backendLoop,
+            upkeep, proposals, links, new PeerMethods(), around.meters(),
+            new HealingLog(world.clock(), around.lifecycle()), damage, () -> ready && !halted.get());
   }
 
   /// @param log as the last stop has left it
@@ -181,6 +199,7 @@ final class Replica {
 
   /// From here on it is one of the cluster.
   private void takePart() {
+    applyLoop.loop().execute(this::startHealing);
     upkeep.start();
     leaseKeeper.start();
     autoCompactor.start();
@@ -189,6 +208,18 @@ final class Replica {
     versions.start();
     corruption.start();
     applyLoop.loop().execute(roster::retireIfRemoved);
+  }
+
+  private void startHealing() {
+    Survey survey = new Survey(parts);
+    new StatusService(parts, roster::reachable).start();
+    if (config.healing().autoJoin()) {
+      survey.start();
+    }
+    new Scrubber(parts).start();
+    new HashComparison(parts).start();
+    new SpaceRecovery(parts, survey).start();
+    new SlowLeader(parts, survey).start();
   }
 
   private void becomeReady() {
@@ -222,6 +253,14 @@ final class Replica {
     leaderCalls.end();
     // what the others still need of it, its acknowledgement of this very change above all, goes out meanwhile
     applyLoop.loop().schedule(REMOVED_NANOS, around.lifecycle()::removed);
+  }
+
+  private void sendSnapshot(Message.InstallSnapshot message, Runnable failed) {
+    if (damage.isFound()) {
+      failed.run();
+    } else {
+      snapshotSending.send(message, failed);
+    }
   }
 
   private void tellClusterVersion() {

@@ -49,23 +49,33 @@ import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.concurrency.ElectionService;
 import dev.kvorum.member.concurrency.LockService;
 import dev.kvorum.member.host.Witness;
+import dev.kvorum.member.rpc.DamageGuard;
 import dev.kvorum.member.rpc.Rpc;
 import dev.kvorum.state.RequestCodec;
 import dev.kvorum.state.RpcRequests;
 import dev.kvorum.state.request.AuthRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
 /// Every method of the API on one page, each with who may call it. A method that is not here is served to nobody.
 public final class RpcTable {
+  /// What a damaged member still serves, besides the membership: an operator needs these to examine it.
+  private static final Set<String> SERVED_WHEN_DAMAGED =
+      Set.of(
+          "Maintenance/Alarm", "Maintenance/Status", "Maintenance/Hash", "Maintenance/HashKV", "Maintenance/MoveLeader",
+          "Auth/AuthStatus", "Auth/Authenticate");
+
   private final List<Rpc<?>> methods = new ArrayList<>();
   private final Admission admission;
   private final Witness witness;
+  private final DamageGuard guard;
 
   private RpcTable(Member member) {
     this.admission = member.admission();
     this.witness = member.witness();
+    this.guard = new DamageGuard(member.damage());
     keys(member);
     leases(member);
     members(member);
@@ -189,14 +199,16 @@ public final class RpcTable {
   }
 
   private <Q> void unary(String name, Function<Q, Access> access, Rpc.Parse<Q> parse, Rpc.Handler<Q> handler) {
-    methods.add(new Rpc.Unary<>(full(name), false, parse, access, admission, witness, handler));
+    boolean isAlwaysServed = name.startsWith("Cluster/") || SERVED_WHEN_DAMAGED.contains(name);
+    Rpc.Handler<Q> guarded = isAlwaysServed ? handler : guard.unary(handler);
+    methods.add(new Rpc.Unary<>(full(name), false, parse, access, admission, witness, guarded));
   }
 
   private <Q> void repeated(String name, Access access, Rpc.Parse<Q> parse, Rpc.Handler<Q> handler) {
-    methods.add(new Rpc.Unary<>(full(name), true, parse, request -> access, admission, witness, handler));
+    methods.add(new Rpc.Unary<>(full(name), true, parse, request -> access, admission, witness, guard.unary(handler)));
   }
 
   private <Q> void stream(String name, Access access, Rpc.Parse<Q> parse, Rpc.StreamHandler<Q> handler) {
-    methods.add(new Rpc.Stream<>(full(name), parse, access, admission, witness, handler));
+    methods.add(new Rpc.Stream<>(full(name), parse, access, admission, witness, guard.stream(handler)));
   }
 }

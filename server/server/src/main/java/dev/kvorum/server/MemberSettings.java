@@ -2,6 +2,7 @@ package dev.kvorum.server;
 
 import dev.kvorum.member.config.AutoCompaction;
 import dev.kvorum.member.config.ClusterOptions;
+import dev.kvorum.member.config.HealingOptions;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.node.NodeSettings;
 import dev.kvorum.node.call.RpcDispatcher;
@@ -87,12 +88,21 @@ public final class MemberSettings {
                     .withEveryNanos(config.checks().corruptNanos())
                     .withCompactedEveryNanos(
                         config.gates().isOn(Gate.CompactHashCheck) ? config.checks().compactHashNanos() : 0))
+        .withHealing(defaults -> healingOf(config))
         .withRequests(
             requests ->
                 requests.withBytesMax(toInt(config.limits().maxRequestBytes()))
                     .withTxnOperationsMax(toInt(config.limits().maxTxnOps()))
                     .withSlowNanos(config.limits().warningApplyNanos())
                     .withProgressNanos(config.limits().watchProgressNotifyNanos()));
+  }
+
+  private static HealingOptions healingOf(ServerConfig config) {
+    ServerConfig.Healing flags = config.healing();
+    return new HealingOptions(
+        flags.autoJoin(), !config.bootstrap().existing(), flags.selfHeal(), toInt(flags.setAsideMax()),
+        flags.backoffNanos(), toInt(flags.defragmentPercent()), flags.defragmentBytesMin(), flags.checksums(),
+        flags.scrubBytesPerSecond(), flags.compareNanos());
   }
 
   private static Path auditFile(ServerConfig.Audit audit) throws IOException {

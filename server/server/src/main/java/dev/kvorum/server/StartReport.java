@@ -136,7 +136,7 @@ final class StartReport {
     add("cors", config.security().cors());
     add("host-whitelist", config.security().hostWhitelist());
     add("initial-cluster", initialized ? "" : config.bootstrap().clusterText());
-    add("initial-cluster-state", config.bootstrap().state());
+    add("initial-cluster-state", config.healing().autoJoin() ? "auto" : config.bootstrap().state());
     add("initial-cluster-token", initialized ? "" : config.bootstrap().token());
   }
 

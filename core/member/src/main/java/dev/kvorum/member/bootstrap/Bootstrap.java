@@ -1,12 +1,12 @@
 package dev.kvorum.member.bootstrap;
 
-import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.World;
 import dev.kvorum.member.apply.Memberships;
 import dev.kvorum.member.config.MemberConfig;
-import dev.kvorum.member.maintenance.BackendLog;
+import dev.kvorum.member.host.HealingLog;
+import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
@@ -15,12 +15,7 @@ import dev.kvorum.raft.RaftConfig;
 import dev.kvorum.raft.RaftLog;
 import dev.kvorum.raft.RawNode;
 import dev.kvorum.raft.Snapshot;
-import dev.kvorum.state.Quota;
 import dev.kvorum.state.StateMachine;
-import dev.kvorum.state.StateOptions;
-import dev.kvorum.state.backend.BackendCommit;
-import dev.kvorum.state.backend.BackendSize;
-import dev.kvorum.state.keys.IndexFile;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.wal.SnapStore;
@@ -29,9 +24,7 @@ import dev.kvorum.wal.WalMetadata;
 import dev.kvorum.wal.WalOpening;
 import dev.kvorum.wal.WalSnapshot;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,11 +54,14 @@ public record Bootstrap(
   private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
   private static final Logger RAFT_LOG = LoggerFactory.getLogger("raft");
 
-  /// Some ARM kernels give a process only 512 GiB of address space, and a defragmentation maps two files.
-  private static final long MAPPED_QUOTA_BYTES_MAX = 48L << 30;
+  /// For a tool, where only the log hears of healing steps.
+  public static Bootstrap run(World world, MemberConfig config, FirstStart firstStart) throws IOException {
+    return run(world, config, firstStart, new HealingLog(world.clock(), new Lifecycle() {}));
+  }
 
   /// @param firstStart asked when there is no log, or one that holds nothing
-  public static Bootstrap run(World world, MemberConfig config, FirstStart firstStart) throws IOException {
+  public static Bootstrap run(World world, MemberConfig config, FirstStart firstStart, HealingLog healing)
+      throws IOException {
     Disk disk = world.disk();
     boolean hasLog = Wal.exists(disk, config.walDir());
     Origin origin = hasLog ? null : firstStart.origin(); // who finds no way in has written nothing
@@ -77,7 +73,7 @@ public record Bootstrap(
       // without them all that is synced within is gone after a power failure, and the member founds its cluster again
       disk.syncNames(config.snapDir());
     }
-    StateMachine machine = open(world, config);
+    StateMachine machine = Database.open(world, config, healing);
     try {
       if (origin != null) {
         return begin(world, config, snapStore, machine, origin);
@@ -97,7 +93,7 @@ public record Bootstrap(
         isPlaceholder = false;
         disk.rename(snapStore.databaseFile(start.index()), config.dbFile());
         disk.syncDirectory(config.snapDir());
-        machine = open(world, config);
+        machine = Database.open(world, config, healing);
       }
       return restart(world, config, snapStore, machine, start, firstStart);
     } catch (IOException | RuntimeException e) {
@@ -130,62 +126,6 @@ public record Bootstrap(
     try (WalOpening log = WalOpening.find(disk, config.walDir(), mark, config.log().wal())) {
       log.makeDurable();
     }
-  }
-
-  private static StateMachine open(World world, MemberConfig config) throws IOException {
-    long begun = world.clock().nanos();
-    IndexFile indexFile = new IndexFile(world.disk(), config.indexFile());
-    StateMachine machine =
-        StateMachine.open(world.disk(), config.dbFile(), options(world, config), world.loops().workers(), indexFile);
-    LOG.atInfo()
-        .addKeyValue("path", config.dbFile().toString())
-        .addKeyValue("took", Duration.ofNanos(world.clock().nanos() - begun))
-        .log("opened backend db");
-    try {
-      defragment(world, config, machine);
-      return machine;
-    } catch (IOException | RuntimeException e) {
-      machine.close();
-      throw e;
-    }
-  }
-
-  /// `--bootstrap-defrag-threshold-megabytes`: while nobody is served, a file that is mostly free pages costs nothing to
-  /// copy but the time.
-  private static void defragment(World world, MemberConfig config, StateMachine machine) throws IOException {
-    long thresholdBytes = config.backend().defragmentFreeBytes();
-    if (thresholdBytes <= 0) {
-      return;
-    }
-    BackendSize size = machine.backend().size();
-    if (size.bytes() - size.inUseBytes() < thresholdBytes) {
-      BackendLog.notDefragmenting(size, thresholdBytes);
-      return;
-    }
-    BackendLog.defragmenting(config.dbFile(), size);
-    long begun = world.clock().nanos();
-    BackendCommit commit = machine.backend().defragment();
-    machine.keys().committed(commit);
-    BackendLog.defragmented(config.dbFile(), size, commit.size(), world.clock().nanos() - begun);
-  }
-
-  private static StateOptions options(World world, MemberConfig config) {
-    return new StateOptions(
-        new Quota(config.backend().quotaBytes()),
-        StateOptions.leaseTtlMinSeconds(
-            config.raft().electionTicks(), TimeUnit.NANOSECONDS.toMillis(config.raft().tickNanos())),
-        config.cluster().learnersMax(),
-        config.leases().persistCheckpoints(),
-        BoltOptions.defaults().withNoSync(config.log().wal().unsafeNoSync()).withInitialMapBytes(mapBytes(config)),
-        world.failpoints(),
-        config.batches().changesHeld());
-  }
-
-  /// Twice the quota, which costs only address space. A file that outgrows its mapping is mapped again, and the apply
-  /// loop waits while the kernel removes the old mapping.
-  private static long mapBytes(MemberConfig config) {
-    long quotaBytes = Math.clamp(config.backend().quotaBytes(), 0, MAPPED_QUOTA_BYTES_MAX);
-    return Math.max(BoltOptions.defaults().initialMapBytes(), 2 * quotaBytes);
   }
 
   // ---- A first start ----

@@ -30,6 +30,7 @@ public record MemberConfig(
     CorruptionOptions corruption,
     RequestOptions requests,
     BatchSizes batches,
+    HealingOptions healing,
     String serverVersion) {
   /// The version of etcd whose behaviour this is.
   public static final String ETCD_VERSION = "3.7.4";
@@ -52,6 +53,7 @@ public record MemberConfig(
         CorruptionOptions.DEFAULT,
         RequestOptions.DEFAULT,
         BatchSizes.DEFAULT,
+        HealingOptions.DEFAULT,
         ETCD_VERSION);
   }
 
@@ -84,66 +86,72 @@ public record MemberConfig(
   public MemberConfig withWalDir(Path value) {
     return new MemberConfig(
         name, dataDir, value, advertised, cluster, raft, log, backend, compaction, leases, corruption,
-        requests, batches, serverVersion);
+        requests, batches, healing, serverVersion);
   }
 
   public MemberConfig withAdvertised(List<String> peerUrls, List<String> clientUrls) {
     return new MemberConfig(
         name, dataDir, walDir, new AdvertisedUrls(peerUrls, clientUrls), cluster, raft, log, backend, compaction,
-        leases, corruption, requests, batches, serverVersion);
+        leases, corruption, requests, batches, healing, serverVersion);
   }
 
   public MemberConfig withCluster(UnaryOperator<ClusterOptions> change) {
     return new MemberConfig(
         name, dataDir, walDir, advertised, change.apply(cluster), raft, log, backend, compaction, leases, corruption,
-        requests, batches, serverVersion);
+        requests, batches, healing, serverVersion);
   }
 
   public MemberConfig withRaft(UnaryOperator<RaftOptions> change) {
     return new MemberConfig(
         name, dataDir, walDir, advertised, cluster, change.apply(raft), log, backend, compaction, leases, corruption,
-        requests, batches, serverVersion);
+        requests, batches, healing, serverVersion);
   }
 
   public MemberConfig withLog(UnaryOperator<LogOptions> change) {
     return new MemberConfig(
         name, dataDir, walDir, advertised, cluster, raft, change.apply(log), backend, compaction, leases, corruption,
-        requests, batches, serverVersion);
+        requests, batches, healing, serverVersion);
   }
 
   public MemberConfig withBackend(UnaryOperator<BackendOptions> change) {
     return new MemberConfig(
         name, dataDir, walDir, advertised, cluster, raft, log, change.apply(backend), compaction, leases, corruption,
-        requests, batches, serverVersion);
+        requests, batches, healing, serverVersion);
   }
 
   public MemberConfig withCompaction(UnaryOperator<CompactionOptions> change) {
     return new MemberConfig(
         name, dataDir, walDir, advertised, cluster, raft, log, backend, change.apply(compaction), leases, corruption,
-        requests, batches, serverVersion);
+        requests, batches, healing, serverVersion);
   }
 
   public MemberConfig withLeases(UnaryOperator<LeaseOptions> change) {
     return new MemberConfig(
         name, dataDir, walDir, advertised, cluster, raft, log, backend, compaction, change.apply(leases), corruption,
-        requests, batches, serverVersion);
+        requests, batches, healing, serverVersion);
   }
 
   public MemberConfig withCorruption(UnaryOperator<CorruptionOptions> change) {
     return new MemberConfig(
         name, dataDir, walDir, advertised, cluster, raft, log, backend, compaction, leases,
-        change.apply(corruption), requests, batches, serverVersion);
+        change.apply(corruption), requests, batches, healing, serverVersion);
   }
 
   public MemberConfig withRequests(UnaryOperator<RequestOptions> change) {
     return new MemberConfig(
         name, dataDir, walDir, advertised, cluster, raft, log, backend, compaction, leases, corruption,
-        change.apply(requests), batches, serverVersion);
+        change.apply(requests), batches, healing, serverVersion);
+  }
+
+  public MemberConfig withHealing(UnaryOperator<HealingOptions> change) {
+    return new MemberConfig(
+        name, dataDir, walDir, advertised, cluster, raft, log, backend, compaction, leases, corruption,
+        requests, batches, change.apply(healing), serverVersion);
   }
 
   public MemberConfig withBatches(BatchSizes value) {
     return new MemberConfig(
         name, dataDir, walDir, advertised, cluster, raft, log, backend, compaction, leases, corruption,
-        requests, value, serverVersion);
+        requests, value, healing, serverVersion);
   }
 }

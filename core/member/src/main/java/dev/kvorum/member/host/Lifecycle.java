@@ -17,4 +17,11 @@ public interface Lifecycle {
   /// The cluster has removed this member for good, and it has been told or has applied that itself. It serves no more
   /// and is to be stopped.
   default void removed() {}
+
+  /// The member has found or done something by itself. Any thread, also during the start. After
+  /// [HealingStep#DAMAGE_FOUND], the transport must end the streams of clients.
+  default void healing(HealingEvent event) {}
+
+  /// The member is damaged, and the cluster can replace it. It is to be stopped and started again.
+  default void restartRequired() {}
 }

@@ -1,5 +1,7 @@
 package dev.kvorum.member.peer;
 
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
@@ -43,4 +45,9 @@ public interface PeerApi {
 
   /// @param currentRevision of the member asked
   record KeyHash(long currentRevision, int hash, long compactRevision, long hashRevision) {}
+
+  /// Carries a [PeerMethod]. etcd refuses with `UNIMPLEMENTED`. Of any other refusal, only the text is sure to arrive.
+  default void call(String method, byte[] request, Reply<byte[]> reply) {
+    reply.refuse(EtcdException.of(GrpcCode.UNIMPLEMENTED, "unknown method"));
+  }
 }

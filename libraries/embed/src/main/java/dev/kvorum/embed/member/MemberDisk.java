@@ -119,6 +119,11 @@ final class MemberDisk implements Disk {
   }
 
   @Override
+  public long createdNanos(Path file) throws IOException {
+    return disk.createdNanos(file);
+  }
+
+  @Override
   public long freeBytes(Path directory) {
     return faults.isFull() ? 0 : disk.freeBytes(directory);
   }

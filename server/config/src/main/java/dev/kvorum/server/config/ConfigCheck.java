@@ -43,6 +43,7 @@ final class ConfigCheck {
     check.gates();
     check.name();
     check.tlsVersions();
+    HealingFlags.check(values);
   }
 
   private void urls() throws ValueException {

@@ -211,7 +211,8 @@ final class FlagTable {
     add("initial-cluster", STRING, "default=http://localhost:2380",
             "The members to bootstrap with, as name=url,name=url.");
     add("initial-cluster-state", CLUSTER_STATE, "new",
-            "new to bootstrap a cluster, existing to join one. Has no meaning once there is data.");
+            "new to bootstrap a cluster, existing to join one; these have no meaning once there is data."
+                + "\nauto to found or join as needed, also after the loss of the data directory.");
     add("initial-cluster-token", STRING, "etcd-cluster",
             "Salt of cluster and member ids, so that two clusters never mix.");
     add("advertise-client-urls", URLS, "http://localhost:2379", "Client URLs told to clients.");
@@ -398,6 +399,24 @@ final class FlagTable {
     add("max-learners", INT, "1", "Learners that a cluster may have.");
     add("downgrade-check-time", DURATION, "5s", "Without effect: the leader asks for all versions every 4s anyway.")
         .inert();
+    healing();
+  }
+
+  private void healing() {
+    group("Damage and self-healing");
+    add("self-heal", BOOL, "false",
+        "Replace lost or damaged data from the other members, defragment, clear NOSPACE, and give leadership away"
+            + "\nif the disk is slow. Includes --initial-cluster-state=auto.");
+    add("self-heal-max-set-aside", UINT32, "5",
+        "Directories in <data-dir>/set-aside at which a damaged member waits for an operator. None is ever deleted.");
+    add("self-heal-backoff", DURATION, "30s",
+        "Least time between two replacements of damaged data. It doubles with each directory that is set aside.");
+    add("self-heal-defrag-percent", UINT32, "50", "Free share of the database file at which it is defragmented.");
+    add("self-heal-defrag-min-bytes", INT64, "67108864", "Free bytes that a defragmentation needs, too.").unit("bytes");
+    add("db-checksums", BOOL, "true", "Keep checksums of the database in a file beside it, and verify them.");
+    add("scrub-bytes-per-second", INT64, "4194304", "Rate at which files are verified in the background, 0 for never.")
+        .unit("bytes");
+    add("hash-compare-interval", DURATION, "1m0s", "Time between comparisons with the other members, 0 for never.");
   }
 
   private void unsafe() {

@@ -30,7 +30,7 @@ enum FlagType {
   SET("[]string"),
   /// A comma list in its own order.
   LIST("[]string"),
-  /// `new` or `existing`.
+  /// `new`, `existing` or `auto`.
   CLUSTER_STATE("string"),
   /// `exit` or `proxy`.
   FALLBACK("string"),
@@ -103,7 +103,7 @@ enum FlagType {
       case ORIGINS -> text.equals("*") ? List.of("*") : GoUrl.texts(GoUrl.parseList(text));
       case SET -> text.isEmpty() ? List.of() : List.copyOf(new TreeSet<>(split(text)));
       case LIST -> text.isEmpty() ? List.of() : split(text);
-      case CLUSTER_STATE -> oneOf(List.of("new", "existing"), text, "invalid value");
+      case CLUSTER_STATE -> oneOf(List.of("new", "existing", "auto"), text, "invalid value");
       case FALLBACK -> oneOf(List.of("exit", "proxy"), text, "invalid value");
       case V2_DEPRECATION -> oneOf(V2_PHASES, text, "invalid value " + GoQuote.of(text));
     };

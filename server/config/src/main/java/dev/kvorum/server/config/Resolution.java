@@ -144,6 +144,7 @@ final class Resolution {
         intOf("max-learners"),
         values.bool("unsafe-no-fsync"),
         values.number("warm-up-timeout"),
+        HealingFlags.read(values),
         pendingFlags());
   }
 

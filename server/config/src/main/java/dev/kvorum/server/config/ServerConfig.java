@@ -36,13 +36,14 @@ public record ServerConfig(
     int maxLearners,
     boolean unsafeNoSync,
     long warmUpNanos,
+    Healing healing,
     List<String> pendingFlags) {
 
   public ServerConfig withListeners(Listeners changed) {
     return new ServerConfig(
         name, dataDir, walDir, walDirGiven, changed, bootstrap, raft, backend, limits, compaction, security, auth,
         logging, audit, monitoring, tracing, checks, discovery, gates, maxLearners, unsafeNoSync, warmUpNanos,
-        pendingFlags);
+        healing, pendingFlags);
   }
 
   /// Sockets: where we listen, and what we tell others.
@@ -196,6 +197,20 @@ public record ServerConfig(
 
   /// Periods between comparisons of the members' data; 0 is off.
   public record Checks(long corruptNanos, long compactHashNanos, long downgradeNanos) {}
+
+  /// How damage is found, and what the member may do without an operator. A rate or an interval of 0 is off.
+  ///
+  /// @param autoJoin `--initial-cluster-state=auto`, which `selfHeal` includes
+  public record Healing(
+      boolean autoJoin,
+      boolean selfHeal,
+      long setAsideMax,
+      long backoffNanos,
+      long defragmentPercent,
+      long defragmentBytesMin,
+      boolean checksums,
+      long scrubBytesPerSecond,
+      long compareNanos) {}
 
   /// The discovery service, and DNS.
   public record Discovery(

@@ -38,6 +38,7 @@ public final class PeerEndpoints implements HttpHandler {
   static final String LEASES = "/leases";
   static final String LEASES_INTERNAL = "/leases/internal";
   static final String VERSION = "/version";
+  static final String METHODS = "/kvorum/";
   static final String DOWNGRADE = "/downgrade/enabled";
   static final String JSON = "application/json";
   static final String PROTOBUF = "application/protobuf";
@@ -66,7 +67,9 @@ public final class PeerEndpoints implements HttpHandler {
       case VERSION -> get(exchange, () -> versions(exchange));
       case DOWNGRADE -> get(exchange, () -> downgrade(exchange));
       default -> {
-        if (!query.path().startsWith(PROMOTE)) {
+        if (query.path().startsWith(METHODS)) {
+          call(exchange, member::call);
+        } else if (!query.path().startsWith(PROMOTE)) {
           exchange.answer(HttpAnswer.notFound());
         } else if (query.method().equals("POST")) {
           promote(exchange, query.path().substring(PROMOTE.length()));
@@ -75,6 +78,22 @@ public final class PeerEndpoints implements HttpHandler {
         }
       }
     }
+  }
+
+  /// [PeerApi#call] of a member that runs, or of one that is starting.
+  @FunctionalInterface
+  interface Methods {
+    void call(String method, byte[] request, Reply<byte[]> reply);
+  }
+
+  static void call(HttpExchange exchange, Methods methods) {
+    if (!exchange.query().method().equals("POST")) {
+      exchange.answer(HttpAnswer.methodNotAllowed("POST"));
+      return;
+    }
+    String method = exchange.query().path().substring(METHODS.length());
+    Reply<byte[]> reply = answering(exchange, PeerRefusals.NONE, answer -> HttpAnswer.of(200, PROTOBUF, answer));
+    SmallBody.read(exchange, body -> methods.call(method, body, reply));
   }
 
   private static void get(HttpExchange exchange, Runnable answer) {

@@ -54,7 +54,10 @@ public final class PeerHttpApi implements PeerApi {
   ///
   /// @param request the question under one of the member's URLs
   private record Question<A>(
-      Function<GoUrl, PeerRequest> request, int bytesMax, PeerRefusals refusals, Reading<A> reading) {}
+      Function<GoUrl, PeerRequest> request,
+      int bytesMax,
+      Function<PeerAnswer, EtcdException> refusal,
+      Reading<A> reading) {}
 
   /// Makes sense of an answer.
   @FunctionalInterface
@@ -83,7 +86,7 @@ public final class PeerHttpApi implements PeerApi {
 
   private static <A> void hear(Question<A> question, PeerAnswer answer, Reply<A> reply) {
     if (answer.status() != 200) {
-      reply.refuse(question.refusals().of(answer));
+      reply.refuse(question.refusal().apply(answer));
       return;
     }
     A said;
@@ -102,7 +105,7 @@ public final class PeerHttpApi implements PeerApi {
         new Question<>(
             url -> PeerRequest.get(url, PeerEndpoints.MEMBERS),
             ANSWER_BYTES_MAX,
-            PeerRefusals.NONE,
+            PeerRefusals.NONE::of,
             answer -> new RemoteCluster(clusterOf(answer), MemberJson.decodeAll(answer.text()))),
         reply);
   }
@@ -122,7 +125,7 @@ public final class PeerHttpApi implements PeerApi {
         new Question<>(
             url -> PeerRequest.get(url, PeerEndpoints.VERSION),
             ANSWER_BYTES_MAX,
-            PeerRefusals.NONE,
+            PeerRefusals.NONE::of,
             answer -> PeerJson.readVersions(answer.text())),
         reply);
   }
@@ -133,7 +136,7 @@ public final class PeerHttpApi implements PeerApi {
         new Question<>(
             url -> PeerRequest.get(url, PeerEndpoints.DOWNGRADE),
             ANSWER_BYTES_MAX,
-            PeerRefusals.DOWNGRADE,
+            PeerRefusals.DOWNGRADE::of,
             answer ->
                 switch (answer.text()) {
                   case "true" -> true;
@@ -150,7 +153,7 @@ public final class PeerHttpApi implements PeerApi {
         new Question<>(
             url -> PeerRequest.post(url, PeerEndpoints.LEASES, PeerEndpoints.PROTOBUF, question),
             ANSWER_BYTES_MAX,
-            PeerRefusals.RENEWAL,
+            PeerRefusals.RENEWAL::of,
             answer -> {
               LeaseKeepAliveResponse renewed = LeaseKeepAliveResponse.parseFrom(answer.body());
               requireSame(id, renewed.getID());
@@ -167,7 +170,7 @@ public final class PeerHttpApi implements PeerApi {
         new Question<>(
             url -> PeerRequest.post(url, PeerEndpoints.LEASES_INTERNAL, PeerEndpoints.PROTOBUF, question),
             LEASE_BYTES_MAX,
-            PeerRefusals.TIME_TO_LIVE,
+            PeerRefusals.TIME_TO_LIVE::of,
             answer -> times(id, answer.body())),
         reply);
   }
@@ -193,8 +196,21 @@ public final class PeerHttpApi implements PeerApi {
         new Question<>(
             url -> PeerRequest.post(url, path, PeerEndpoints.JSON, new byte[0]).with(identity),
             ANSWER_BYTES_MAX,
-            PeerRefusals.PROMOTION,
+            PeerRefusals.PROMOTION::of,
             answer -> MemberJson.decodeAll(answer.text())),
+        reply);
+  }
+
+  @Override
+  public void call(String method, byte[] request, Reply<byte[]> reply) {
+    ask(
+        new Question<>(
+            url -> PeerRequest.post(url, PeerEndpoints.METHODS + method, PeerEndpoints.PROTOBUF, request),
+            ANSWER_BYTES_MAX,
+            answer ->
+                EtcdException.of(
+                    answer.status() == 404 ? GrpcCode.UNIMPLEMENTED : GrpcCode.UNAVAILABLE, answer.text().strip()),
+            PeerAnswer::body),
         reply);
   }
 
@@ -209,7 +225,7 @@ public final class PeerHttpApi implements PeerApi {
                     .withBody(PeerEndpoints.JSON, question)
                     .with(PeerEndpoints.CLUSTER_ID, cluster),
             ANSWER_BYTES_MAX,
-            PeerRefusals.HASH,
+            PeerRefusals.HASH::of,
             answer -> PeerJson.readHash(answer.text())),
         reply);
   }

@@ -1,0 +1,84 @@
+package dev.kvorum.member.bootstrap;
+
+import dev.kvorum.bolt.BoltOptions;
+import dev.kvorum.env.World;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.host.HealingLog;
+import dev.kvorum.member.maintenance.BackendLog;
+import dev.kvorum.state.Quota;
+import dev.kvorum.state.StateMachine;
+import dev.kvorum.state.StateOptions;
+import dev.kvorum.state.backend.BackendCommit;
+import dev.kvorum.state.backend.BackendSize;
+import dev.kvorum.state.keys.IndexFile;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Opens the backend database at a start.
+final class Database {
+  private static final Logger LOG = LoggerFactory.getLogger(Database.class);
+
+  /// Some ARM kernels give a process only 512 GiB of address space, and a defragmentation maps two files.
+  private static final long MAPPED_QUOTA_BYTES_MAX = 48L << 30;
+
+  private Database() {}
+
+  static StateMachine open(World world, MemberConfig config, HealingLog healing) throws IOException {
+    long begun = world.clock().nanos();
+    IndexFile indexFile = new IndexFile(world.disk(), config.indexFile());
+    StateMachine machine =
+        StateMachine.open(world.disk(), config.dbFile(), options(world, config), world.loops().workers(), indexFile);
+    LOG.atInfo()
+        .addKeyValue("path", config.dbFile().toString())
+        .addKeyValue("took", Duration.ofNanos(world.clock().nanos() - begun))
+        .log("opened backend db");
+    try {
+      defragment(world, config, machine);
+      return machine;
+    } catch (IOException | RuntimeException e) {
+      machine.close();
+      throw e;
+    }
+  }
+
+  /// `--bootstrap-defrag-threshold-megabytes`: while nobody is served, a file that is mostly free pages costs nothing
+  /// to copy but the time.
+  private static void defragment(World world, MemberConfig config, StateMachine machine) throws IOException {
+    long thresholdBytes = config.backend().defragmentFreeBytes();
+    if (thresholdBytes <= 0) {
+      return;
+    }
+    BackendSize size = machine.backend().size();
+    if (size.bytes() - size.inUseBytes() < thresholdBytes) {
+      BackendLog.notDefragmenting(size, thresholdBytes);
+      return;
+    }
+    BackendLog.defragmenting(config.dbFile(), size);
+    long begun = world.clock().nanos();
+    BackendCommit commit = machine.backend().defragment();
+    machine.keys().committed(commit);
+    BackendLog.defragmented(config.dbFile(), size, commit.size(), world.clock().nanos() - begun);
+  }
+
+  private static StateOptions options(World world, MemberConfig config) {
+    return new StateOptions(
+        new Quota(config.backend().quotaBytes()),
+        StateOptions.leaseTtlMinSeconds(
+            config.raft().electionTicks(), TimeUnit.NANOSECONDS.toMillis(config.raft().tickNanos())),
+        config.cluster().learnersMax(),
+        config.leases().persistCheckpoints(),
+        BoltOptions.defaults().withNoSync(config.log().wal().unsafeNoSync()).withInitialMapBytes(mapBytes(config)),
+        world.failpoints(),
+        config.batches().changesHeld());
+  }
+
+  /// Twice the quota, which costs only address space. A file that outgrows its mapping is mapped again, and the apply
+  /// loop waits while the kernel removes the old mapping.
+  private static long mapBytes(MemberConfig config) {
+    long quotaBytes = Math.clamp(config.backend().quotaBytes(), 0, MAPPED_QUOTA_BYTES_MAX);
+    return Math.max(BoltOptions.defaults().initialMapBytes(), 2 * quotaBytes);
+  }
+}

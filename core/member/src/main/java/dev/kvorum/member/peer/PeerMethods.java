@@ -1,0 +1,41 @@
+package dev.kvorum.member.peer;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.member.call.Reply;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+
+/// The [PeerMethod]s that this member answers. Thread-safe.
+public final class PeerMethods {
+  private final Map<String, BiConsumer<byte[], Reply<byte[]>>> handlers = new ConcurrentHashMap<>();
+
+  /// @param handler called on any thread; must not block
+  public <Q extends MessageLite, A extends MessageLite> void answer(
+      PeerMethod<Q, A> method, BiConsumer<Q, Reply<A>> handler) {
+    handlers.put(
+        method.name(),
+        (bytes, reply) -> {
+          try {
+            handler.accept(
+                method.requestParser().parseFrom(bytes),
+                Reply.on(Runnable::run, answer -> reply.complete(answer.toByteArray()), reply::refuse));
+          } catch (InvalidProtocolBufferException e) {
+            reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "invalid request: " + e.getMessage()));
+          }
+        });
+  }
+
+  /// See [PeerApi#call].
+  public void call(String method, byte[] request, Reply<byte[]> reply) {
+    BiConsumer<byte[], Reply<byte[]>> handler = handlers.get(method);
+    if (handler == null) {
+      reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "this member does not serve that method now"));
+    } else {
+      handler.accept(request, reply);
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package dev.kvorum.member.rpc;
+
+import dev.kvorum.api.Encoded;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.call.StreamReply;
+import dev.kvorum.member.host.Damage;
+
+/// Keeps a member that knows of damage from answering with data.
+public record DamageGuard(Damage damage) {
+  /// Checks again at the answer, because a request can wait before it reads.
+  public <Q> Rpc.Handler<Q> unary(Rpc.Handler<Q> handler) {
+    return (request, caller, reply) -> {
+      if (damage.isFound()) {
+        reply.refuse(Damage.refusal());
+      } else {
+        handler.call(request, caller, new GuardedReply(damage, reply));
+      }
+    };
+  }
+
+  /// The transport ends the streams that are already open.
+  public <Q> Rpc.StreamHandler<Q> stream(Rpc.StreamHandler<Q> handler) {
+    return (request, caller, reply) -> {
+      if (damage.isFound()) {
+        reply.refuse(Damage.refusal());
+      } else {
+        handler.call(request, caller, reply);
+      }
+    };
+  }
+
+  private record GuardedReply(Damage damage, Reply<Encoded> reply) implements Reply<Encoded> {
+    @Override
+    public void complete(Encoded answer) {
+      if (damage.isFound()) {
+        reply.refuse(Damage.refusal());
+      } else {
+        reply.complete(answer);
+      }
+    }
+
+    @Override
+    public void refuse(EtcdException why) {
+      reply.refuse(damage.isFound() ? Damage.refusal() : why);
+    }
+
+    @Override
+    public boolean takesPieces() {
+      return reply.takesPieces();
+    }
+
+    @Override
+    public StreamReply<Encoded> inPieces(int sizeBytes) {
+      return reply.inPieces(sizeBytes);
+    }
+
+    @Override
+    public void whenLeft(Runnable then) {
+      reply.whenLeft(then);
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return reply.isCancelled();
+    }
+  }
+}
