@@ -15,6 +15,7 @@ final class RevisionReader {
   private final Cursor cursor;
   private final byte[] start;
   private final long fromMain;
+  private final int fromSub;
   private boolean started;
   private boolean inBolt = true;
   private int slice;
@@ -26,10 +27,16 @@ final class RevisionReader {
 
   /// Begins at the first row whose main is at least `fromMain`.
   RevisionReader(KvState state, long fromMain) {
+    this(state, fromMain, 0);
+  }
+
+  /// Begins at the first row whose revision is at least `fromMain`.`fromSub`.
+  RevisionReader(KvState state, long fromMain, int fromSub) {
     this.state = state;
     this.cursor = state.cursor();
     this.fromMain = Math.max(0, fromMain);
-    this.start = RevisionKey.encode(this.fromMain, 0);
+    this.fromSub = fromSub;
+    this.start = RevisionKey.encode(this.fromMain, fromSub);
   }
 
   boolean next() throws CorruptionException {
@@ -42,7 +49,11 @@ final class RevisionReader {
       }
       inBolt = false;
     }
-    return takeFromPending();
+    boolean found = takeFromPending();
+    while (found && main() == fromMain && sub() < fromSub) {
+      found = takeFromPending();
+    }
+    return found;
   }
 
   private void takeFromBolt() throws CorruptionException {
