@@ -18,10 +18,12 @@ import dev.kvorum.bolt.WriteTx;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disks;
 import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.config.CorruptionOptions;
 import dev.kvorum.state.alarm.AlarmMember;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,8 +104,7 @@ class CorruptionTest {
 
   @Test
   void aLeaderFindsTheFollowerThatHoldsSomethingElseAndNobodyWritesAnyMore() throws Exception {
-    try (LiveCluster cluster =
-        LiveCluster.found(root, 3, config -> config.withCorruption(checks -> checks.withEveryNanos(OFTEN_NANOS)))) {
+    try (LiveCluster cluster = checkedOnlyBy(3, checks -> checks.withEveryNanos(OFTEN_NANOS))) {
       LiveMember leader = cluster.leader();
       leader.put("k", "v");
       LiveMember wrong = corruptFollower(cluster);
@@ -165,8 +166,12 @@ class CorruptionTest {
   }
 
   private LiveCluster compared(int members) throws Exception {
-    return LiveCluster.found(
-        root, members, config -> config.withCorruption(checks -> checks.withCompactedEveryNanos(OFTEN_NANOS)));
+    return checkedOnlyBy(members, checks -> checks.withCompactedEveryNanos(OFTEN_NANOS));
+  }
+
+  /// The regular comparison would quarantine the member that these tests restart and call.
+  private LiveCluster checkedOnlyBy(int members, UnaryOperator<CorruptionOptions> checks) throws Exception {
+    return LiveCluster.found(root, members, config -> LiveCluster.withoutComparison(config).withCorruption(checks));
   }
 
   private static void compact(LiveMember leader) throws Exception {

@@ -40,6 +40,11 @@ final class LiveCluster implements AutoCloseable {
     return cluster;
   }
 
+  /// Turns the regular comparison of hashes off.
+  static MemberConfig withoutComparison(MemberConfig config) {
+    return config.withHealing(healing -> healing.withDetection(healing.checksums(), healing.scrubBytesPerSecond(), 0));
+  }
+
   /// All at once: none serves before there is a majority.
   private void startFounders(int count) throws InterruptedException {
     List<Thread> starts = new ArrayList<>();

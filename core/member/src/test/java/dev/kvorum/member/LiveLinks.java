@@ -21,11 +21,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /// Members of one process that reach each other by calling: a network that loses nothing, unless somebody is cut off.
 final class LiveLinks {
   /// Bytes of entries in the longest message by which a follower has handed on proposals.
   final AtomicLong longestProposal = new AtomicLong();
+  /// Gets the answer to each call between members.
+  volatile Consumer<Object> answerListener = answer -> {};
+  /// The unanswered calls, each with the member that was asked.
+  private final Map<Reply<?>, Long> openCalls = new ConcurrentHashMap<>();
   private final Map<Long, PeerService> members = new ConcurrentHashMap<>();
   private final Set<Long> cut = ConcurrentHashMap.newKeySet();
   private final Set<Long> late = ConcurrentHashMap.newKeySet();
@@ -134,20 +139,42 @@ final class LiveLinks {
     }
 
     @Override
-    public <A> void ask(long member, PeerQuestion<A> question, long timeoutNanos, Reply<A> reply) {
+    public <A> void ask(long member, PeerQuestion<A> question, long timeoutNanos, Reply<A> caller) {
+      Reply<A> reply = Reply.on(Runnable::run, caller::complete, caller::refuse); // one object for each call
       EtcdError refusal = refusals.poll();
+      openCalls.put(reply, member);
+      PeerService other = members.get(member);
       if (refusal != null) {
-        reply.refuse(EtcdException.of(refusal));
-      } else if (connects(self, member)) {
-        question.ask(members.get(member), reply);
+        refuse(reply, EtcdException.of(refusal));
+      } else if (other != null && connects(self, member)) {
+        question.ask(other, Reply.on(Runnable::run, answer -> complete(reply, answer), why -> refuse(reply, why)));
       } else {
-        reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "out of reach"));
+        refuse(reply, EtcdException.of(GrpcCode.UNAVAILABLE, "out of reach"));
+      }
+    }
+
+    private <A> void complete(Reply<A> reply, A answer) {
+      if (openCalls.remove(reply) != null) {
+        answerListener.accept(answer);
+        reply.complete(answer);
+      }
+    }
+
+    private void refuse(Reply<?> reply, EtcdException why) {
+      if (openCalls.remove(reply) != null) {
+        reply.refuse(why);
       }
     }
 
     @Override
     public void stop() {
       members.remove(self);
+      openCalls.forEach(
+          (reply, asked) -> {
+            if (asked == self) {
+              refuse(reply, EtcdException.of(GrpcCode.UNAVAILABLE, "the member has stopped"));
+            }
+          });
     }
   }
 }

@@ -26,13 +26,16 @@ import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.member.host.Surroundings;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.state.request.Request;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -51,8 +54,11 @@ final class LiveMember implements AutoCloseable {
   final LinkedBlockingQueue<Throwable> halts;
   /// How often it was told that it has had no leader for long.
   final AtomicInteger leadersLost;
+  final List<HealingEvent> healing;
 
-  private LiveMember(Member member, LinkedBlockingQueue<Throwable> halts, AtomicInteger leadersLost) {
+  private LiveMember(
+      Member member, LinkedBlockingQueue<Throwable> halts, AtomicInteger leadersLost, List<HealingEvent> healing) {
+    this.healing = healing;
     this.member = member;
     this.halts = halts;
     this.leadersLost = leadersLost;
@@ -97,6 +103,7 @@ final class LiveMember implements AutoCloseable {
     CountDownLatch ready = new CountDownLatch(1);
     LinkedBlockingQueue<Throwable> halts = new LinkedBlockingQueue<>();
     AtomicInteger leadersLost = new AtomicInteger();
+    List<HealingEvent> healing = new CopyOnWriteArrayList<>();
     Lifecycle lifecycle =
         new Lifecycle() {
           @Override
@@ -110,13 +117,18 @@ final class LiveMember implements AutoCloseable {
           }
 
           @Override
+          public void healing(HealingEvent event) {
+            healing.add(event);
+          }
+
+          @Override
           public void halted(String what, Throwable cause) {
             halts.add(cause);
             ready.countDown();
           }
         };
     Member started = Member.start(new Surroundings(world, memory, links, lifecycle), config, firstStart);
-    LiveMember live = new LiveMember(started, halts, leadersLost);
+    LiveMember live = new LiveMember(started, halts, leadersLost, healing);
     boolean serves = ready.await(DEADLINE_SECONDS, TimeUnit.SECONDS) && halts.isEmpty();
     if (!serves) {
       live.close();
