@@ -7,6 +7,8 @@ import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.apply.AppliedState;
 import dev.kvorum.member.auth.AuthService;
 import dev.kvorum.member.bootstrap.Bootstrap;
+import dev.kvorum.member.bootstrap.DamageMarker;
+import dev.kvorum.member.bootstrap.DamagedDataException;
 import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Headers;
@@ -16,8 +18,10 @@ import dev.kvorum.member.cluster.ClusterService;
 import dev.kvorum.member.cluster.DowngradeService;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.ReadIndex;
+import dev.kvorum.member.healing.join.AutoStart;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.HealingLog;
+import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.host.Surroundings;
 import dev.kvorum.member.host.Witness;
 import dev.kvorum.member.kv.KvService;
@@ -25,6 +29,7 @@ import dev.kvorum.member.lease.LeaseService;
 import dev.kvorum.member.maintenance.MaintenanceService;
 import dev.kvorum.member.maintenance.Upkeep;
 import dev.kvorum.member.peer.PeerService;
+import dev.kvorum.member.peer.StartupLinks;
 import dev.kvorum.member.watch.WatchHub;
 import dev.kvorum.state.alarm.AlarmMember;
 import dev.kvorum.state.backend.BackendSize;
@@ -114,23 +119,53 @@ public final class Member {
   /// @throws dev.kvorum.member.bootstrap.StartupException when configuration and directory do not fit together
   /// @throws IOException when the disk fails or holds what cannot be, or `firstStart` finds no way in
   public static Member start(Surroundings around, MemberConfig config, FirstStart firstStart) throws IOException {
+    return launch(
+        around,
+        config,
+        (bounded, log) -> run(around, bounded, Bootstrap.run(around.world(), bounded, firstStart, log), null));
+  }
+
+  /// Starts a member that finds its own way into its cluster (ADR 17). Blocks until it has one.
+  public static Member start(Surroundings around, MemberConfig config, StartupLinks links) throws IOException {
+    return launch(
+        around,
+        config,
+        (bounded, log) -> {
+          AutoStart auto = new AutoStart(around.world(), bounded, links, log);
+          return run(around, bounded, auto.run(), auto);
+        });
+  }
+
+  @FunctionalInterface
+  private interface Start {
+    Member start(MemberConfig bounded, HealingLog log) throws IOException;
+  }
+
+  private static Member launch(Surroundings around, MemberConfig config, Start start) throws IOException {
+    HealingLog log = new HealingLog(around.world().clock(), around.lifecycle());
     MemoryBudget memory = around.memory();
     memory.join();
     try {
       // entries that wait for others are held in memory
       long uncommitted = memory.partBytes();
       MemberConfig bounded = config.withRaft(raft -> raft.withLimits(raft.limits().withUncommittedBytes(uncommitted)));
-      HealingLog log = new HealingLog(around.world().clock(), around.lifecycle());
-      Bootstrap boot = Bootstrap.run(around.world(), bounded, firstStart, log);
-      LOG.atInfo().addKeyValue("current-rev", boot.machine().keys().currentRevision()).log("kvstore restored");
-      LOG.info("bootstrap successfully");
-      Member member = new Member(around, bounded, boot);
-      member.replica.start(boot.log(), member.peers, boot.fresh());
-      return member;
+      return start.start(bounded, log);
     } catch (IOException | RuntimeException e) {
       memory.leave();
+      if (DamagedDataException.isDamage(e)) {
+        String remedy = new DamageMarker(around.world().disk(), config).remedy();
+        log.report(HealingStep.DAMAGE_FOUND, String.valueOf(e.getMessage()), "the member does not start; " + remedy);
+      }
       throw e;
     }
+  }
+
+  private static Member run(Surroundings around, MemberConfig config, Bootstrap boot, @Nullable AutoStart auto) {
+    LOG.atInfo().addKeyValue("current-rev", boot.machine().keys().currentRevision()).log("kvstore restored");
+    LOG.info("bootstrap successfully");
+    Member member = new Member(around, config, boot);
+    member.replica.start(boot.log(), member.peers, boot.fresh(), auto);
+    return member;
   }
 
   // ---- Services ----
@@ -281,7 +316,9 @@ public final class Member {
 
   /// Reads as a health check does. `done` hears null when that works, else why not.
   public void probe(boolean linearizable, Caller caller, Consumer<@Nullable String> done) {
-    if (linearizable && (!replica.isReady() || replica.raftLoop.isStandingBy())) {
+    if (linearizable && replica.damage.isFound()) {
+      done.accept(Damage.refusal().text());
+    } else if (linearizable && (!replica.isReady() || replica.raftLoop.isStandingBy())) {
       done.accept("etcdserver: the member is starting");
     } else if (linearizable) {
       replica.raftLoop.readIndex().probe(caller.home(), () -> done.accept(null), why -> done.accept(why.text()));

@@ -24,12 +24,7 @@ import dev.kvorum.member.corruption.ClusterHashes;
 import dev.kvorum.member.corruption.CorruptionChecks;
 import dev.kvorum.member.corruption.RestoreCheck;
 import dev.kvorum.member.healing.MemberParts;
-import dev.kvorum.member.healing.Survey;
-import dev.kvorum.member.healing.compare.HashComparison;
-import dev.kvorum.member.healing.disk.SlowLeader;
-import dev.kvorum.member.healing.join.StatusService;
-import dev.kvorum.member.healing.scrub.Scrubber;
-import dev.kvorum.member.healing.space.SpaceRecovery;
+import dev.kvorum.member.healing.join.AutoStart;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.Surroundings;
@@ -64,6 +59,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -182,7 +178,8 @@ final class Replica {
   /// @param log as the last stop has left it
   /// @param service what the others may do with this member
   /// @param fresh whether it has never started before
-  void start(LogStorage log, PeerService service, boolean fresh) {
+  /// @param auto null unless the member has started automatically
+  void start(LogStorage log, PeerService service, boolean fresh, @Nullable AutoStart auto) {
     membershipLog.recovered(state.membership());
     membershipLog.starting(config, state.membership());
     tellClusterVersion();
@@ -191,15 +188,15 @@ final class Replica {
     around.links().start(service);
     around.links().members(roster.reachable());
     if (config.corruption().initial() && !fresh) {
-      corruption.beforeServing(this::takePart, why -> halt("the initial corruption check", why));
+      corruption.beforeServing(() -> takePart(auto), why -> halt("the initial corruption check", why));
     } else {
-      takePart();
+      takePart(auto);
     }
   }
 
   /// From here on it is one of the cluster.
-  private void takePart() {
-    applyLoop.loop().execute(this::startHealing);
+  private void takePart(@Nullable AutoStart auto) {
+    applyLoop.loop().execute(() -> Healing.start(parts, roster, around.lifecycle(), auto));
     upkeep.start();
     leaseKeeper.start();
     autoCompactor.start();
@@ -208,18 +205,6 @@ final class Replica {
     versions.start();
     corruption.start();
     applyLoop.loop().execute(roster::retireIfRemoved);
-  }
-
-  private void startHealing() {
-    Survey survey = new Survey(parts);
-    new StatusService(parts, roster::reachable).start();
-    if (config.healing().autoJoin()) {
-      survey.start();
-    }
-    new Scrubber(parts).start();
-    new HashComparison(parts).start();
-    new SpaceRecovery(parts, survey).start();
-    new SlowLeader(parts, survey).start();
   }
 
   private void becomeReady() {

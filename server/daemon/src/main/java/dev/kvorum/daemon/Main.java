@@ -7,6 +7,7 @@ import dev.kvorum.daemon.warmup.WarmUp;
 import dev.kvorum.env.Linux;
 import dev.kvorum.env.NativeText;
 import dev.kvorum.node.BuildInfo;
+import dev.kvorum.node.RestartRequiredException;
 import dev.kvorum.server.EtcdServer;
 import dev.kvorum.server.config.Arguments;
 import dev.kvorum.server.config.DefaultHost;
@@ -117,7 +118,11 @@ public final class Main {
     Logs.write(notes);
     StartupCache.warnIfUnused();
     try {
-      return serveUntilToldToStop(config, signals);
+      Ending ending = serveUntilToldToStop(config, signals, true);
+      while (ending == null) {
+        ending = serveUntilToldToStop(config, signals, false);
+      }
+      return ending;
     } catch (Error e) {
       // no thread is to be had, or no class: what has begun would keep its ports and directory, and serve nobody
       Logs.fatal(logger(), e).log("cannot go on");
@@ -125,22 +130,34 @@ public final class Main {
     }
   }
 
-  private static Ending serveUntilToldToStop(ServerConfig config, Signals signals) {
+  /// @return null if the server has stopped because self-healing needs another start
+  private static @Nullable Ending serveUntilToldToStop(ServerConfig config, Signals signals, boolean isFirstStart) {
+    CompletableFuture<Void> restart = new CompletableFuture<>();
+    EtcdServer.OnHalt onHalt =
+        (what, cause) -> {
+          if (cause instanceof RestartRequiredException) {
+            restart.complete(null);
+          } else {
+            die(what, cause);
+          }
+        };
     EtcdServer server;
     try {
-      server = EtcdServer.start(FallbackDataDirectory.apply(config), Main::die);
+      server = EtcdServer.start(FallbackDataDirectory.apply(config), onHalt);
     } catch (IOException | RuntimeException e) {
       Logs.fatal(logger(), e).log("discovery failed");
       return new Ending(1);
     }
     signals.started();
-    HeapTrimmer.start();
-    Descriptors.watch();
+    if (isFirstStart) {
+      HeapTrimmer.start();
+      Descriptors.watch();
+    }
     // a member alone in its cluster may wait for ready forever: a signal must reach it then, too
-    CompletableFuture<Object> end = CompletableFuture.anyOf(signals.came(), server.whenRemoved());
+    CompletableFuture<Object> end = CompletableFuture.anyOf(signals.came(), server.whenRemoved(), restart);
     // a member that halts before it is ready ends the process in die()
     CompletableFuture.anyOf(server.whenReady().exceptionallyCompose(halted -> new CompletableFuture<>()), end).join();
-    if (!end.isDone()) {
+    if (isFirstStart && !end.isDone()) {
       CompletableFuture.anyOf(WarmUp.start(server, config.warmUpNanos()), end).join();
     }
     if (!end.isDone()) {
@@ -156,6 +173,10 @@ public final class Main {
     Signals.Cause cause = signals.came().getNow(null);
     if (cause != null) {
       tellOf(cause);
+    } else if (restart.isDone()) {
+      signals.restarting();
+      server.stop();
+      return null;
     }
     return stop(server, new Ending(0, cause));
   }

@@ -77,6 +77,14 @@ final class Signals {
     starting = false;
   }
 
+  /// The server has stopped in order to start again.
+  void restarting() {
+    starting = true;
+    if (first.isDone()) {
+      whileStarting.accept(first.join());
+    }
+  }
+
   /// Completes when the first signal came.
   CompletableFuture<Cause> came() {
     return first;

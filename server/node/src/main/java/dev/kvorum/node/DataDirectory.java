@@ -2,6 +2,7 @@ package dev.kvorum.node;
 
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.FailureReason;
+import dev.kvorum.member.healing.join.SetAside;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -47,7 +48,7 @@ public record DataDirectory(Disk disk, Path path, boolean initialized) {
       for (String name : disk.list(path)) {
         if (name.equals("member")) {
           member = true;
-        } else if (!name.equals("fixtures")) {
+        } else if (!name.equals("fixtures") && !name.equals(SetAside.NAME)) {
           strange.add(name);
         }
       }

@@ -1,6 +1,7 @@
 package dev.kvorum.node;
 
 import dev.kvorum.member.Member;
+import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.metrics.Meters;
@@ -9,6 +10,7 @@ import dev.kvorum.state.KvUse;
 import dev.kvorum.state.keys.KeyRange;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,13 +21,15 @@ final class MemberObserver implements Lifecycle, Meters, WatchMetrics {
 
   private final EtcdMetrics metrics;
   private final BiConsumer<String, Throwable> onHalt;
+  private final Consumer<HealingEvent> onHealing;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> removed = new CompletableFuture<>();
   private volatile Runnable onLeaderLost = () -> {};
 
-  MemberObserver(EtcdMetrics metrics, BiConsumer<String, Throwable> onHalt) {
+  MemberObserver(EtcdMetrics metrics, BiConsumer<String, Throwable> onHalt, Consumer<HealingEvent> onHealing) {
     this.metrics = metrics;
     this.onHalt = onHalt;
+    this.onHealing = onHealing;
   }
 
   /// Completes when the cluster knows this member.
@@ -66,6 +70,18 @@ final class MemberObserver implements Lifecycle, Meters, WatchMetrics {
   public void halted(String what, Throwable cause) {
     ready.completeExceptionally(cause);
     onHalt.accept(what + " failed; the member stopped", cause);
+  }
+
+  @Override
+  public void healing(HealingEvent event) {
+    onHealing.accept(event);
+  }
+
+  @Override
+  public void restartRequired() {
+    RestartRequiredException cause = new RestartRequiredException();
+    ready.completeExceptionally(cause);
+    onHalt.accept("self-healing needs a restart of the member", cause);
   }
 
   @Override

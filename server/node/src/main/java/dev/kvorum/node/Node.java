@@ -4,11 +4,14 @@ import dev.kvorum.env.World;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.access.Credentials;
 import dev.kvorum.member.bootstrap.FirstStart;
+import dev.kvorum.member.host.Damage;
+import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.RaftTap;
 import dev.kvorum.member.host.Surroundings;
 import dev.kvorum.member.host.Witness;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.peer.StartupLinks;
 import dev.kvorum.node.audit.AuditLog;
 import dev.kvorum.node.auth.BcryptPasswords;
 import dev.kvorum.node.auth.TokenOptions;
@@ -21,6 +24,7 @@ import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +65,7 @@ public final class Node implements AutoCloseable {
     RpcMetrics callMetrics = new RpcMetrics(metrics, settings.extensiveMetrics(), world.clock()::nanos);
     this.calls = new RpcDispatcher(member, settings.calls(), callMetrics, tracer, world.clock());
     observer.onLeaderLost(calls::leaderLost);
+    member.damage().whenFound(finding -> calls.endStreams(Damage.refusal()));
     describeMember();
   }
 
@@ -70,18 +75,39 @@ public final class Node implements AutoCloseable {
   /// @throws IOException with etcd's text, if the settings or the data cannot be used
   public static Node start(NodeSettings settings, NodeEnvironment environment, FirstStart firstStart)
       throws IOException {
+    return launch(settings, environment, event -> {}, around -> Member.start(around, settings.member(), firstStart));
+  }
+
+  /// The same for a member that finds its own way into its cluster. Blocks until it has one.
+  ///
+  /// @param onHealing hears each healing step, on any thread
+  public static Node start(
+      NodeSettings settings, NodeEnvironment environment, StartupLinks links, Consumer<HealingEvent> onHealing)
+      throws IOException {
+    return launch(settings, environment, onHealing, around -> Member.start(around, settings.member(), links));
+  }
+
+  @FunctionalInterface
+  private interface MemberStart {
+    Member start(Surroundings around) throws IOException;
+  }
+
+  private static Node launch(
+      NodeSettings settings, NodeEnvironment environment, Consumer<HealingEvent> onHealing, MemberStart start)
+      throws IOException {
     AuditLog audit = null;
     Member member = null;
     try {
       audit = openAudit(settings.audit(), environment.metrics());
-      MemberObserver observer = new MemberObserver(environment.metrics(), environment.onHalt());
+      HealingReports reports =
+          new HealingReports(environment.world(), settings.member(), environment.metrics().registry(), audit);
+      MemberObserver observer =
+          new MemberObserver(environment.metrics(), environment.onHalt(), reports.andThen(onHealing));
       Surroundings around =
           new Surroundings(
               environment.world(), environment.memory(), environment.links(), credentials(settings.auth(), environment),
               observer, observer, RaftTap.NONE, audit == null ? Witness.NONE : audit);
-      member =
-          DataDirectoryLock.whenFree(
-              environment.world().disk(), settings, () -> Member.start(around, settings.member(), firstStart));
+      member = DataDirectoryLock.whenFree(environment.world().disk(), settings, () -> start.start(around));
       return new Node(settings, environment, audit, observer, member);
     } catch (IOException | RuntimeException e) {
       end(member, environment.tracer(), audit);

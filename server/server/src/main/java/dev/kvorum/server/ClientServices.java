@@ -1,14 +1,18 @@
 package dev.kvorum.server;
 
+import dev.kvorum.env.Invariant;
 import dev.kvorum.member.Member;
+import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.node.Node;
+import dev.kvorum.node.call.CallListener;
 import dev.kvorum.node.metrics.MetricsPage;
 import dev.kvorum.server.config.FeatureGates.Gate;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.ServerConfig.Limits;
 import dev.kvorum.server.debug.DebugPages;
 import dev.kvorum.server.front.Front;
+import dev.kvorum.server.front.GrpcCall;
 import dev.kvorum.server.front.GrpcLimits;
 import dev.kvorum.server.gateway.Gateway;
 import dev.kvorum.server.http.CleanPaths;
@@ -21,6 +25,8 @@ import dev.kvorum.server.http.HttpRoutes;
 import dev.kvorum.server.metrics.ProcessMetrics;
 import io.netty.channel.ChannelPipeline;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// What a node offers to clients on a connection: gRPC, the JSON gateway, and pages such as `/health` and `/metrics`.
 ///
@@ -37,12 +43,25 @@ public final class ClientServices {
         new HttpRoutes(
             member, () -> new HttpRoutes.MetricsText(MetricsPage.CONTENT_TYPE, node.metricsPage()), workers,
             node.metrics(), DebugPages.ofMember(member, config.monitoring().pprof()));
-    this.pages = httpFront(config, member, routes);
+    this.pages = httpFront(config, member.memory(), routes);
     this.pagesAndGateway =
         config.listeners().grpcGateway()
-            ? httpFront(config, member, new Gateway(node.calls(), () -> !member.admission().isOpen(), routes))
+            ? httpFront(
+                config, member.memory(), new Gateway(node.calls(), () -> !member.admission().isOpen(), routes))
             : pages;
-    this.front = new Front(node.calls()::start, grpcLimits(config.limits(), node), member.memory());
+    GrpcLimits limits = grpcLimits(config.limits(), node.calls().requestBytesMax());
+    this.front = new Front(node.calls()::start, limits, member.memory());
+  }
+
+  /// Serves `pages` while there is no node.
+  static Consumer<ChannelPipeline> httpOnly(ServerConfig config, MemoryBudget memory, HttpHandler pages) {
+    Function<GrpcCall, CallListener> noCalls =
+        call -> {
+          throw Invariant.unreachable("gRPC on a port for HTTP");
+        };
+    Front front = new Front(noCalls, grpcLimits(config.limits(), 0), memory);
+    HttpFront http = httpFront(config, memory, pages);
+    return pipeline -> front.serveHttp(pipeline, http);
   }
 
   /// Adds the metrics of the feature gates and of the process to those of `node`. A second call changes nothing.
@@ -54,15 +73,15 @@ public final class ClientServices {
     ProcessMetrics.addTo(metrics.registry());
   }
 
-  private static HttpFront httpFront(ServerConfig config, Member member, HttpHandler pages) {
+  private static HttpFront httpFront(ServerConfig config, MemoryBudget memory, HttpHandler pages) {
     HttpHandler guarded =
         new HostWhitelist(config.security().hostWhitelist(), new Cors(config.security().cors(), new CleanPaths(pages)));
-    return new HttpFront(guarded, member.memory(), HttpDeadlines.OF_CLIENTS);
+    return new HttpFront(guarded, memory, HttpDeadlines.OF_CLIENTS);
   }
 
-  private static GrpcLimits grpcLimits(Limits limits, Node node) {
+  private static GrpcLimits grpcLimits(Limits limits, int requestBytesMax) {
     return new GrpcLimits(
-        node.calls().requestBytesMax(),
+        requestBytesMax,
         limits.maxConcurrentStreams(),
         limits.keepaliveMinTimeNanos(),
         limits.keepaliveIntervalNanos(),

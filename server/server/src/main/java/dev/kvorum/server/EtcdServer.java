@@ -14,6 +14,7 @@ import dev.kvorum.node.NodeEnvironment;
 import dev.kvorum.node.NodeSettings;
 import dev.kvorum.node.call.CallTracer;
 import dev.kvorum.server.cluster.ClusterEntry;
+import dev.kvorum.server.cluster.HttpStartupLinks;
 import dev.kvorum.server.cluster.PeerHttpApi;
 import dev.kvorum.server.cluster.PeerPort;
 import dev.kvorum.server.config.GoUrl;
@@ -21,9 +22,11 @@ import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.http.CleanPaths;
 import dev.kvorum.server.http.HttpDeadlines;
 import dev.kvorum.server.http.HttpFront;
+import dev.kvorum.server.http.StartupPages;
 import dev.kvorum.server.peer.Dialling;
 import dev.kvorum.server.peer.HttpLinks;
 import dev.kvorum.server.peer.LinkSettings;
+import dev.kvorum.server.peer.PeerClient;
 import dev.kvorum.server.tls.MemberTls;
 import dev.kvorum.server.tracing.Tracing;
 import java.io.IOException;
@@ -189,7 +192,17 @@ public final class EtcdServer {
     CallTracer tracer = config.tracing().enabled() ? Tracing.start(config.tracing()) : CallTracer.NONE;
     NodeEnvironment around =
         new NodeEnvironment(world, environment.budget(), environment.hashing(), metrics, links, tracer, onHalt::halted);
-    Node node = Node.start(settings, around, firstStart.apply(dialling));
+    Node node;
+    if (settings.member().healing().autoJoin()) {
+      // The start can take any time, so probes and scrapes are answered meanwhile.
+      StartupPages pages = new StartupPages(metrics.registry(), world.loops().workers());
+      listeners.metrics().serve(tls::http, ClientServices.httpOnly(config, environment.budget(), pages));
+      try (PeerClient client = new PeerClient(environment.peers().next(), dialling)) {
+        node = Node.start(settings, around, new HttpStartupLinks(port, client), pages::show);
+      }
+    } else {
+      node = Node.start(settings, around, firstStart.apply(dialling));
+    }
     port.open(node.member().peers());
     return node;
   }
@@ -227,6 +240,9 @@ public final class EtcdServer {
 
   private void serveMetrics() {
     listeners.metrics().serve(tls::http, clients::servePages);
+    if (config.healing().autoJoin()) {
+      listeners.metrics().connections().cutOpen(); // they lead to the StartupPages
+    }
     for (GoUrl url : config.listeners().metrics()) {
       LOG.atInfo().addKeyValue("address", url.text()).log("serving metrics");
     }

@@ -25,6 +25,7 @@ import dev.kvorum.wal.WalOpening;
 import dev.kvorum.wal.WalSnapshot;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +64,7 @@ public record Bootstrap(
   public static Bootstrap run(World world, MemberConfig config, FirstStart firstStart, HealingLog healing)
       throws IOException {
     Disk disk = world.disk();
+    new DamageMarker(disk, config).requireAbsent();
     boolean hasLog = Wal.exists(disk, config.walDir());
     Origin origin = hasLog ? null : firstStart.origin(); // who finds no way in has written nothing
     disk.createDirectories(config.snapDir());
@@ -107,6 +109,38 @@ public record Bootstrap(
     }
   }
 
+  /// Like [#run], but returns null instead of making a first start.
+  public static @Nullable Bootstrap resumeIfAny(World world, MemberConfig config, HealingLog healing)
+      throws IOException {
+    FirstStart none =
+        () -> {
+          throw new NoDataException();
+        };
+    try {
+      return run(world, config, none, healing);
+    } catch (NoDataException e) {
+      if (world.disk().exists(config.dbFile())) {
+        try (StateMachine machine = Database.open(world, config, healing)) {
+          requireEmpty(config, machine);
+        }
+      }
+      return null;
+    }
+  }
+
+  private static final class NoDataException extends IOException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  /// Closes the files of a member that will not run.
+  public void close() throws IOException {
+    try {
+      machine.close();
+    } finally {
+      wal.close();
+    }
+  }
+
   /// Whether the member founds its cluster with an empty store, in this start or in one that has not finished. Call it
   /// before the member takes part.
   public boolean founds() {
@@ -133,14 +167,18 @@ public record Bootstrap(
   private static Bootstrap begin(
       World world, MemberConfig config, SnapStore snapStore, StateMachine machine, Origin origin)
       throws IOException {
-    long applied = machine.backend().committedIndex();
-    if (applied != 0) {
-      throw new StartupException(
-          "database file (%s index %d) has no log in %s".formatted(config.dbFile(), applied, config.walDir()));
-    }
+    requireEmpty(config, machine);
     new RestoreMarker(world.disk(), config).clear();
     Wal wal = Wal.create(world.disk(), config.walDir(), identity(origin), config.log().wal());
     return enter(world, config, snapStore, machine, wal, origin);
+  }
+
+  private static void requireEmpty(MemberConfig config, StateMachine machine) throws IOException {
+    long applied = machine.backend().committedIndex();
+    if (applied != 0) {
+      throw new DamagedDataException(
+          "database file (%s index %d) has no log in %s".formatted(config.dbFile(), applied, config.walDir()));
+    }
   }
 
   private static WalMetadata identity(Origin origin) {
@@ -290,7 +328,7 @@ public record Bootstrap(
     if (disk.exists(snapStore.databaseFile(snapshotIndex))) {
       return;
     }
-    throw new StartupException(
+    throw new DamagedDataException(
         "failed to recover v3 backend from snapshot: "
             + "failed to find database snapshot file (snap: snapshot file doesn't exist): "
             + "database file (%s index %d) does not match with snapshot (index %d)"

@@ -28,7 +28,7 @@ record DbBesideLog(Path db, long applied, MembershipView members) {
     requireSameCluster(walDir, start, log);
     long last = log.entries().isEmpty() ? start.index() : log.entries().getLast().index();
     if (applied > last) {
-      throw new StartupException(
+      throw new DamagedDataException(
           "database file (%s index %d) does not match with log (last index %d): the log ends at offset %d of %s%s"
               .formatted(db, applied, last, log.endOffset(), log.lastSegment(), remedy()));
     }
@@ -53,7 +53,7 @@ record DbBesideLog(Path db, long applied, MembershipView members) {
     Set<Long> added = addedByLog(start, log);
     boolean shared = members.members().stream().anyMatch(member -> added.contains(member.id()));
     if (added.contains(self) || !added.isEmpty() && !shared) {
-      throw new StartupException(
+      throw new DamagedDataException(
           "database file (%s) is of another cluster than the log in %s: its members %s do not include %s of cluster %s"
               .formatted(
                   db,

@@ -42,7 +42,7 @@ public final class RestoreMarker {
 
   void requireNotRefused() throws StartupException {
     if (disk.exists(refused)) {
-      throw new StartupException(
+      throw new DamagedDataException(
           "an earlier start found that this member's keys differ from the cluster's (see " + refused + "). " + REMEDY);
     }
   }

@@ -19,15 +19,53 @@ public record DamageGuard(Damage damage) {
     };
   }
 
-  /// The transport ends the streams that are already open.
   public <Q> Rpc.StreamHandler<Q> stream(Rpc.StreamHandler<Q> handler) {
     return (request, caller, reply) -> {
       if (damage.isFound()) {
         reply.refuse(Damage.refusal());
       } else {
-        handler.call(request, caller, reply);
+        handler.call(request, caller, new GuardedStream(damage, reply));
       }
     };
+  }
+
+  /// Drops the rest of the answers, and ends with the refusal.
+  private record GuardedStream(Damage damage, StreamReply<Encoded> reply) implements StreamReply<Encoded> {
+    @Override
+    public void next(Encoded answer) {
+      if (!damage.isFound()) {
+        reply.next(answer);
+      }
+    }
+
+    @Override
+    public boolean isReady() {
+      return reply.isReady();
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return reply.isCancelled();
+    }
+
+    @Override
+    public void onReady(Runnable callback) {
+      reply.onReady(callback);
+    }
+
+    @Override
+    public void complete() {
+      if (damage.isFound()) {
+        reply.refuse(Damage.refusal());
+      } else {
+        reply.complete();
+      }
+    }
+
+    @Override
+    public void refuse(EtcdException why) {
+      reply.refuse(damage.isFound() ? Damage.refusal() : why);
+    }
   }
 
   private record GuardedReply(Damage damage, Reply<Encoded> reply) implements Reply<Encoded> {
@@ -52,7 +90,7 @@ public record DamageGuard(Damage damage) {
 
     @Override
     public StreamReply<Encoded> inPieces(int sizeBytes) {
-      return reply.inPieces(sizeBytes);
+      return new GuardedStream(damage, reply.inPieces(sizeBytes));
     }
 
     @Override

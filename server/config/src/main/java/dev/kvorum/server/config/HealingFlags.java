@@ -1,9 +1,12 @@
 package dev.kvorum.server.config;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /// Reads and checks the flags for finding damage and for self-healing.
 final class HealingFlags {
+  private static final String AUTO = "--self-heal and --initial-cluster-state=auto";
   private static final List<String> NOT_NEGATIVE =
       List.of("self-heal-backoff", "self-heal-defrag-min-bytes", "scrub-bytes-per-second", "hash-compare-interval");
 
@@ -22,6 +25,22 @@ final class HealingFlags {
         values.number("hash-compare-interval"));
   }
 
+  /// Checked at every start, so that a mistake does not first show when the data is lost. Members recognize each other
+  /// by the text of their URLs.
+  static void requireListed(ServerConfig config) throws ValueException {
+    Map<String, List<GoUrl>> cluster = config.bootstrap().cluster();
+    List<GoUrl> own = config.listeners().advertisePeer();
+    if (!Set.copyOf(own).equals(Set.copyOf(cluster.getOrDefault(config.name(), List.of())))) {
+      throw new ValueException(
+          AUTO + " need this member in --initial-cluster as " + ClusterText.of(Map.of(config.name(), own)),
+          "write the same text as in --name and --initial-advertise-peer-urls");
+    }
+    List<GoUrl> all = cluster.values().stream().flatMap(List::stream).toList();
+    if (Set.copyOf(all).size() < all.size()) {
+      throw new ValueException("initial cluster " + ClusterText.of(cluster) + " has duplicate url");
+    }
+  }
+
   static void check(ConfigValues values) throws ValueException {
     for (String flag : NOT_NEGATIVE) {
       if (values.number(flag) < 0) {
@@ -34,8 +53,10 @@ final class HealingFlags {
     }
     boolean discovers = !values.text("discovery-srv").isEmpty() || !values.strings("discovery-endpoints").isEmpty();
     if (healing.autoJoin() && discovers) {
-      throw new ValueException(
-          "--self-heal and --initial-cluster-state=auto cannot use discovery", "list the members in --initial-cluster");
+      throw new ValueException(AUTO + " cannot use discovery", "list the members in --initial-cluster");
+    }
+    if (healing.autoJoin() && values.number("max-learners") < 1) {
+      throw new ValueException(AUTO + " need --max-learners of at least 1");
     }
   }
 }

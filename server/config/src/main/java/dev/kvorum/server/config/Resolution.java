@@ -48,7 +48,11 @@ final class Resolution {
     resolution.advertiseDefaultHost(defaultHost);
     resolution.nameInitialCluster();
     resolution.defaultDataDir();
-    return resolution.config();
+    ServerConfig config = resolution.config();
+    if (config.healing().autoJoin()) {
+      HealingFlags.requireListed(config);
+    }
+    return config;
   }
 
   /// A server on every address whose advertised URLs nobody chose tells others the address of its default route.

@@ -7,6 +7,7 @@ import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
 import dev.kvorum.env.log.JsonText;
 import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.Witness;
 import dev.kvorum.member.metrics.Counter;
 import dev.kvorum.member.metrics.MetricsRegistry;
@@ -77,6 +78,15 @@ public final class AuditLog implements Witness {
   @Override
   public void refused(Asked asked, EtcdException why) {
     asked.caller().home().execute(() -> write(asked, null, why));
+  }
+
+  /// A step that the member has taken by itself. Any thread.
+  public void healing(HealingEvent event) {
+    StringBuilder line = begin();
+    field(line, "healing-step", event.step().label());
+    field(line, "why", event.why());
+    field(line, "next", event.next());
+    add(line);
   }
 
   private void write(Asked asked, @Nullable Encoded answer, @Nullable EtcdException refusal) {

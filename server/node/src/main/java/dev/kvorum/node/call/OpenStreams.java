@@ -4,6 +4,7 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /// The streams that are being served. Thread-safe.
 ///
@@ -15,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class OpenStreams {
   private final Set<ServedCall<?>> open = ConcurrentHashMap.newKeySet();
   private final Set<ServedCall<?>> requiringLeader = ConcurrentHashMap.newKeySet();
-  private volatile boolean stopping;
+  private volatile @Nullable EtcdException ending;
 
   /// Ends `stream` at once if the server is already stopping.
   void add(ServedCall<?> stream, boolean requiresLeader) {
@@ -23,8 +24,9 @@ final class OpenStreams {
     if (requiresLeader) {
       requiringLeader.add(stream);
     }
-    if (stopping) {
-      stream.refuse(EtcdException.of(EtcdError.STOPPED));
+    EtcdException why = ending;
+    if (why != null) {
+      stream.refuse(why);
     }
   }
 
@@ -43,8 +45,8 @@ final class OpenStreams {
   }
 
   /// Ends the present streams and all later ones.
-  void endAll() {
-    stopping = true;
-    open.forEach(stream -> stream.refuse(EtcdException.of(EtcdError.STOPPED)));
+  void endAll(EtcdException why) {
+    ending = why;
+    open.forEach(stream -> stream.refuse(why));
   }
 }

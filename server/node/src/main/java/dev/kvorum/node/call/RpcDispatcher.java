@@ -1,5 +1,6 @@
 package dev.kvorum.node.call;
 
+import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.env.Clock;
@@ -144,6 +145,11 @@ public final class RpcDispatcher implements CallHandler {
 
   /// Ends all present and later streams with `Unavailable`, which sends their clients to another member.
   public void endStreams() {
-    services.streams().endAll();
+    endStreams(EtcdException.of(EtcdError.STOPPED));
+  }
+
+  /// Ends all present and later streams with this status.
+  public void endStreams(EtcdException why) {
+    services.streams().endAll(why);
   }
 }

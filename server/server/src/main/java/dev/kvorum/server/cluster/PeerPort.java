@@ -1,5 +1,6 @@
 package dev.kvorum.server.cluster;
 
+import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpExchange;
@@ -13,10 +14,15 @@ import org.jspecify.annotations.Nullable;
 public final class PeerPort implements HttpHandler {
   private final HttpHandler raft;
   private volatile @Nullable PeerEndpoints questions;
+  private volatile PeerMethods whileStarting = new PeerMethods();
 
   /// @param raft serves `/raft` and what lies below
   public PeerPort(HttpHandler raft) {
     this.raft = raft;
+  }
+
+  void serveWhileStarting(PeerMethods methods) {
+    whileStarting = methods;
   }
 
   /// The member is there.
@@ -28,7 +34,9 @@ public final class PeerPort implements HttpHandler {
   public void handle(HttpExchange exchange) {
     PeerEndpoints open = questions;
     String path = exchange.query().path();
-    if (open == null) {
+    if (open == null && path.startsWith(PeerEndpoints.METHODS)) {
+      PeerEndpoints.call(exchange, whileStarting::call);
+    } else if (open == null) {
       exchange.answer(HttpAnswer.error(503, "this member is starting"));
     } else if (path.equals("/raft") || path.startsWith("/raft/")) {
       raft.handle(exchange);

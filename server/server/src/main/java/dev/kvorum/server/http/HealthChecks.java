@@ -2,6 +2,7 @@ package dev.kvorum.server.http;
 
 import dev.kvorum.member.Member;
 import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.state.alarm.AlarmMember;
 import dev.kvorum.state.alarm.AlarmType;
@@ -28,7 +29,7 @@ final class HealthChecks {
     this.member = member;
     this.metrics = metrics;
     Check corruption =
-        new Check("data_corruption", (caller, done) -> done.accept(corrupt() ? "alarm activated: CORRUPT" : null));
+        new Check("data_corruption", (caller, done) -> done.accept(corruption()));
     Check serializable = new Check("serializable_read", (caller, done) -> member.probe(false, caller, done));
     Check linearizable = new Check("linearizable_read", (caller, done) -> member.probe(true, caller, done));
     Check voter =
@@ -47,6 +48,14 @@ final class HealthChecks {
   private record Check(String name, Probe probe) {}
 
   private record Finding(String name, @Nullable String trouble) {}
+
+  /// The finding itself is not shown, because it can name keys.
+  private @Nullable String corruption() {
+    if (member.damage().isFound()) {
+      return Damage.refusal().text();
+    }
+    return corrupt() ? "alarm activated: CORRUPT" : null;
+  }
 
   private boolean corrupt() {
     return member.alarms().stream().anyMatch(alarm -> alarm.type().equals(AlarmType.CORRUPT));

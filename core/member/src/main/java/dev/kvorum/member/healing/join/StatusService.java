@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 /// Answers [Survey#STATUS] for a running member. Any thread.
 ///
 /// @param members also those that a new member has not yet read of in its log
-public record StatusService(MemberParts parts, Supplier<MembershipView> members) {
+public record StatusService(MemberParts parts, Supplier<MembershipView> members, boolean runsOnCopy) {
   public void start() {
     parts.methods().answer(Survey.STATUS, this::answer);
   }
@@ -53,6 +53,7 @@ public record StatusService(MemberParts parts, Supplier<MembershipView> members)
             .setClusterId(parts.clusterId())
             .setMemberId(parts.memberId())
             .setIsDamaged(parts.damage().isFound())
+            .setIsCopy(runsOnCopy)
             .setIsLeader(parts.raftLoop().status().leader())
             .addAllMembers(members.get().members().stream().map(Statuses::listed).toList());
     try {

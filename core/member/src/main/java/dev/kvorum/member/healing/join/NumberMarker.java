@@ -1,0 +1,38 @@
+package dev.kvorum.member.healing.join;
+
+import dev.kvorum.env.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+
+/// A number that is stored in the name of an empty file, so that a crash cannot leave half of it.
+record NumberMarker(Disk disk, Path directory, String prefix) {
+  OptionalLong read() throws IOException {
+    return names().stream().mapToLong(name -> Long.parseUnsignedLong(name.substring(prefix.length()), 16)).findFirst();
+  }
+
+  Path file(long number) {
+    return directory.resolve(prefix + Long.toHexString(number));
+  }
+
+  void write(long number) throws IOException {
+    clear();
+    disk.createDirectories(directory);
+    disk.open(file(number), Disk.OpenMode.CREATE).close();
+    disk.syncNames(file(number));
+  }
+
+  void clear() throws IOException {
+    for (String name : names()) {
+      disk.delete(directory.resolve(name));
+      disk.syncDirectory(directory);
+    }
+  }
+
+  private List<String> names() throws IOException {
+    return disk.isDirectory(directory)
+        ? disk.list(directory).stream().filter(name -> name.matches(prefix + "[0-9a-f]{1,16}")).toList()
+        : List.of();
+  }
+}
