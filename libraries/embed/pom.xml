@@ -24,6 +24,11 @@
       <groupId>dev.kvorum</groupId>
       <artifactId>testing</artifactId>
     </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <profiles>

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /// A file system, as much of it as a store needs.
 ///
@@ -46,6 +47,11 @@ public interface Disk {
   /// `Long.MAX_VALUE`.
   default long freeBytes(Path directory) {
     return Long.MAX_VALUE;
+  }
+
+  /// The name of the device that holds `directory`, such as `/dev/sdb1`, for messages. Empty if it is unknown.
+  default Optional<String> device(Path directory) {
+    return Optional.empty();
   }
 
   /// Names (not paths) in `directory`, in byte order, without `.` and `..`.

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +80,15 @@ public abstract class LocalDisk implements Disk {
   @Override
   public long freeBytes(Path directory) {
     return directory.toFile().getUsableSpace();
+  }
+
+  @Override
+  public Optional<String> device(Path directory) {
+    try {
+      return Optional.of(Files.getFileStore(directory).name());
+    } catch (IOException unknown) {
+      return Optional.empty();
+    }
   }
 
   @Override

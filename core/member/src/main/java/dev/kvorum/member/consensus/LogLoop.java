@@ -48,6 +48,7 @@ public final class LogLoop {
 
   private boolean preparing;
   private boolean closed;
+  private volatile SyncTotals syncTotals = SyncTotals.NONE;
 
   public LogLoop(
       World world, MemberConfig config, Wal wal, SnapStore snapStore, long startIndex, Meters meters, Halt halt) {
@@ -152,12 +153,27 @@ public final class LogLoop {
     sync.run();
     long tookNanos = world.clock().nanos() - begun;
     meters.walSynced(tookNanos);
+    if (tookNanos > 0) {
+      countSync(tookNanos);
+    } else { // a manual clock shows the time of a turn only in the next turn
+      loop.execute(() -> countSync(world.clock().nanos() - begun));
+    }
     if (tookNanos > SLOW_SYNC_NANOS) {
       LOG.atWarn()
           .addKeyValue("took", Duration.ofNanos(tookNanos))
           .addKeyValue("expected-duration", Duration.ofNanos(SLOW_SYNC_NANOS))
           .log("slow fdatasync");
     }
+  }
+
+  private void countSync(long tookNanos) {
+    SyncTotals before = syncTotals;
+    syncTotals = new SyncTotals(before.count() + 1, before.nanos() + tookNanos, wal.writtenBytes());
+  }
+
+  /// The syncs since the start. Any thread.
+  public SyncTotals syncTotals() {
+    return syncTotals;
   }
 
   private void releaseBehindReceived(List<Message.StorageAppend> done) {

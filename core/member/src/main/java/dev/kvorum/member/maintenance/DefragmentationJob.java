@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 
 /// Defragments the db file while everything goes on. One at a time: what it brings is what all have asked for who come
 /// meanwhile. Owned by the apply loop.
-final class DefragmentationJob {
+public final class DefragmentationJob {
   private final Clock clock;
   private final Path file;
   private final StateMachine machine;
@@ -48,16 +48,20 @@ final class DefragmentationJob {
 
   /// Any thread; one of the two is called on some loop.
   void request(Runnable done, Consumer<EtcdException> refused) {
-    applyLoop
-        .loop()
-        .execute(
-            () -> {
-              waiters.add(done, refused);
-              if (waiters.count() == 1) { // else one is under way
-                meters.defragmentationBegun();
-                begin();
-              }
-            });
+    applyLoop.loop().execute(() -> run(done, refused));
+  }
+
+  /// Like [#request], on the apply loop. Only the refusal at the member's stop comes from another thread.
+  public void run(Runnable done, Consumer<EtcdException> refused) {
+    waiters.add(done, refused);
+    if (waiters.count() == 1) { // else one is under way
+      meters.defragmentationBegun();
+      begin();
+    }
+  }
+
+  public boolean isRunning() {
+    return waiters.count() > 0;
   }
 
   /// Begins anew when a database from the leader comes in between: that is not what has been defragmented.

@@ -6,6 +6,7 @@ import dev.kvorum.env.DiskFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -126,6 +127,11 @@ final class MemberDisk implements Disk {
   @Override
   public long freeBytes(Path directory) {
     return faults.isFull() ? 0 : disk.freeBytes(directory);
+  }
+
+  @Override
+  public Optional<String> device(Path directory) {
+    return disk.device(directory);
   }
 
   @Override
