@@ -1,5 +1,5 @@
 # Alerts for Prometheus's rule_files. A job with "etcd" in its name is one cluster, and its targets are the members.
-# All but the last hold for members of etcd itself, too.
+# The alerts whose names begin with Etcd also work for members that run etcd.
 groups:
   - name: etcd-consensus
     rules:
@@ -78,3 +78,106 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses requests for want of memory. Give it more."
+
+  # These rules read the time of a step, because a counter starts again when its member restarts. max_over_time keeps
+  # that time across the restart. A member repeats a step that describes a lasting condition every minute.
+  - name: kvorum-healing
+    rules:
+      - alert: KvorumMemberDamaged
+        expr: kvorum_member_damaged{job=~".*etcd.*"} == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has damaged data and serves no clients. Replace its data."
+      - alert: KvorumHashMismatch
+        expr: >-
+          time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",
+            step="hash_mismatch"}[15m]) < 15 * 60
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} found that members hold different data. Its log names the keys."
+      - alert: KvorumMemberWaiting
+        expr: >-
+          time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",
+            step="waiting"}[3m]) < 3 * 60
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot enter its cluster. Its log says what to do."
+      - alert: KvorumDamageFound
+        expr: >-
+          time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",
+            step="damage_found"}[60m]) < 60 * 60
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} found damage in its data. Check its disk and memory."
+      - alert: KvorumMemberReplaced
+        expr: >-
+          time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",
+            step=~"member_removed|set_aside"}[60m]) < 60 * 60
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} took part in replacing a member ({{ $labels.step }}). Find the cause."
+      - alert: KvorumDataSetAside
+        expr: kvorum_set_aside_directories{job=~".*etcd.*"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps old data in set-aside/. Delete it when you no longer need it."
+      - alert: KvorumClusterFounded
+        expr: >-
+          time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",
+            step="founded"}[60m]) < 60 * 60
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} founded an empty cluster. If that is unexpected, restore a backup."
+      - alert: KvorumSpaceBlocked
+        expr: >-
+          time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",
+            step="space_blocked"}[5m]) < 5 * 60
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot defragment or clear NOSPACE. Its log says what to do."
+      - alert: KvorumAlarmCleared
+        expr: >-
+          time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",
+            step="alarm_cleared"}[60m]) < 60 * 60
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} refused writes until it cleared an alarm. Find the cause."
+      - alert: KvorumLeaderDiskSlow
+        expr: >-
+          time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",
+            step="slow_leader"}[60m]) < 60 * 60
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} gave leadership away because its disk is slow. Its log names the disk."
+      - alert: KvorumSelfHealingOff
+        expr: >-
+          time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",
+            step="disabled"}[3m]) < 3 * 60
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Self-healing is off on {{ $labels.instance }}. Its log names the member that lacks it."
+      - alert: KvorumMemberJoined
+        expr: >-
+          time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",
+            step=~"joined|promoted"}[15m]) < 15 * 60
+        labels: {severity: info}
+        annotations:
+          summary: "A new member is entering {{ $labels.job }} ({{ $labels.step }})."
+      - alert: KvorumChecksumsRebuilt
+        expr: >-
+          time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",
+            step="checksums_rebuilt"}[15m]) < 15 * 60
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $labels.instance }} rebuilt its checksums. They do not show earlier damage."
+      - alert: KvorumDefragmented
+        expr: >-
+          time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",
+            step="defragmented"}[15m]) < 15 * 60
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $labels.instance }} defragmented its database."
