@@ -267,7 +267,7 @@ public final class Kvorum implements AutoCloseable {
       return flag("initial-cluster", namesAndUrls);
     }
 
-    /// `new` or `existing`.
+    /// `new`, `existing` or `auto`.
     public Builder initialClusterState(String state) {
       return flag("initial-cluster-state", state);
     }

@@ -83,6 +83,25 @@ class RemotePeersTest {
   }
 
   @Test
+  void anAutomaticStartEndsAtTheTimeout() throws IOException {
+    Kvorum.Builder alone = member("a", a, "a=" + a + ",b=" + b).initialClusterState("auto");
+    assertFails(alone.timeout(Duration.ofMillis(200)), "has not entered its cluster");
+    assertPortIsFree();
+  }
+
+  @Test
+  void aMemberThatJoinsAutomaticallyServesWhenItsStartReturns() {
+    member("a", a, "a=" + a).start().close();
+    String cluster = "a=" + a + ",b=" + b;
+    try (Kvorum first = member("a", a, cluster).initialClusterState("auto").start()) {
+      first.client().keys().put("k", "v");
+      try (Kvorum second = member("b", b, cluster).initialClusterState("auto").start()) {
+        assertThat(second.client().keys().get("k")).isPresent();
+      }
+    }
+  }
+
+  @Test
   void aFounderRestartsWithItsFirstSettingsAfterTheOthersWereRemoved() throws Exception {
     String cluster = "a=" + a + ",b=" + b;
     CompletableFuture<Kvorum> starting = member("b", b, cluster).startAsync();

@@ -134,7 +134,10 @@ public final class HostedCluster {
 
   /// Runs a command and waits for its result. After an interrupt, the command still runs.
   public <T> T command(Callable<T> command) throws IOException, InterruptedException {
-    CompletableFuture<T> result = scheduler.submit(command);
+    return resultOf(scheduler.submit(command));
+  }
+
+  <T> T resultOf(CompletableFuture<T> result) throws IOException, InterruptedException {
     scheduler.pause(ClusterScheduler.NO_TIMEOUT, result);
     try {
       return result.get();

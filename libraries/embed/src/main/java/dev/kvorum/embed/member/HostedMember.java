@@ -113,8 +113,16 @@ public final class HostedMember {
     return current.node().whenReady().state() == CompletableFuture.State.SUCCESS;
   }
 
-  /// Whether the member is ready, with its sockets.
+  boolean joinsAutomatically() {
+    return plan.hasListeners() && plan.config().healing().autoJoin();
+  }
+
+  /// Whether the member is ready, with its sockets. A member that joins automatically must also have been promoted.
   boolean isServing() {
+    Member member = member();
+    if (joinsAutomatically() && (endpoint() == null || member == null || member.isLearner())) {
+      return false;
+    }
     return endpoint() != null && (port == null && !plan.hasListeners() || serving == run && advertised.isDone());
   }
 

@@ -22,7 +22,8 @@ final class InitialCluster {
   /// it. Settings that are merely out of date after a change of the members never do.
   static boolean contradicts(ServerConfig config, Member member) throws IOException {
     Map<String, List<String>> founders = ClusterText.texts(config.bootstrap().cluster());
-    if (config.bootstrap().existing() || founders.size() < 2 || !founders.containsKey(config.name())) {
+    boolean founds = !config.bootstrap().existing() && !config.healing().autoJoin();
+    if (!founds || founders.size() < 2 || !founders.containsKey(config.name())) {
       return false;
     }
     Set<String> others = new HashSet<>();

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -42,9 +43,26 @@ public final class Operations {
         });
   }
 
+  /// With `auto`, a start waits for the other members. After the timeout it continues until the cluster is closed.
+  private void startCommand(IoTask start) throws IOException, InterruptedException {
+    CompletableFuture<Boolean> started =
+        scheduler.submit(
+            () -> {
+              start.run();
+              return true;
+            });
+    if (cluster.members().getFirst().joinsAutomatically()) {
+      scheduler.pause(timeoutNanos, started);
+      if (!started.isDone()) {
+        throw new IOException("the member has not entered its cluster within " + timeout + "; its log says why");
+      }
+    }
+    cluster.resultOf(started);
+  }
+
   /// Starts all members and waits until they are ready.
   public void startAll() throws IOException, InterruptedException {
-    command(
+    startCommand(
         () -> {
           for (HostedMember member : cluster.members()) {
             member.start();
@@ -157,7 +175,7 @@ public final class Operations {
   /// Waits until the member is ready only if that is possible.
   public void restart(HostedMember member) throws IOException, InterruptedException {
     stop(member);
-    command(
+    startCommand(
         () -> {
           member.stop(); // another thread may have restarted it
           member.start();
