@@ -6,7 +6,7 @@ import dev.kvorum.state.request.Request;
 /// How much the db may hold before requests that add to it are refused. Free pages do not count: what is deleted and
 /// compacted makes room, without a defragmentation. etcd counts the whole file.
 ///
-/// @param bytesMax 0 for no limit
+/// @param bytesMax 0 or negative for no limit
 public record Quota(long bytesMax) {
   public static final long DEFAULT_BYTES = 2L << 30;
 
@@ -19,7 +19,7 @@ public record Quota(long bytesMax) {
   ///
   /// @param size as of the last commit
   public boolean admits(Request request, BackendSize size) {
-    if (bytesMax == 0) {
+    if (bytesMax <= 0) {
       return true;
     }
     long cost = RequestCost.of(request);

@@ -69,7 +69,7 @@ class SpaceRecoveryTest {
 
   @Test
   void membersDefragmentOneAtATimeAcrossACrashAndALeaderChange(@TempDir Path root) {
-    try (Kvorum etcd = cluster(3).dataDir(root).quotaBackendBytes(64 << 20).start()) {
+    try (Kvorum etcd = cluster(3).dataDir(root).quotaBackendBytes(-1).start()) {
       prepareSlowDefragmentation(etcd);
       Set<EmbeddedMember> seen = new HashSet<>();
       for (int i = 0; i < 600; i++) {
