@@ -100,7 +100,7 @@ public final class Member {
     this.maintenance =
         new MaintenanceService(
             world, config, state, own.versions::storage, own.applyLoop, own.raftLoop, own.backendLoop, own.proposals,
-            upkeep.commits(), upkeep.defragmentation(), headers, own.keyHasher, around.meters());
+            upkeep.commits(), upkeep.defragmentation(), headers, own.keyHasher, own.damage, around.meters());
     this.cluster =
         new ClusterService(
             world, config, own.raftLoop, own.applyLoop, own.proposals, own.leaderCalls, around.links(),

@@ -39,6 +39,17 @@ class MaintenanceTest {
   @TempDir Path directory;
 
   @Test
+  void theStatusOfADamagedMemberHasAnError() throws Exception {
+    try (LiveMember live = LiveMember.start(directory)) {
+      live.member.damage().found("a changed page");
+      StatusRequest request = StatusRequest.getDefaultInstance();
+      var status = LiveMember.call(reply -> live.member.maintenance().status(request, Caller.LOCAL, reply));
+      assertThat(StatusResponse.parseFrom(LiveMember.await(status)).getErrorsList())
+          .containsExactly("etcdserver: the data of this member is damaged");
+    }
+  }
+
+  @Test
   void defragmentationsGoOnBesideWritesAndTwoAtOnceAreBothAnswered() throws Exception {
     try (LiveMember live = LiveMember.start(directory)) {
       String large = "x".repeat(50_000);

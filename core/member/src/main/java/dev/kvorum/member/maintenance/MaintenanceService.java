@@ -33,6 +33,7 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.Proposals;
 import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.consensus.RaftStatus;
+import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.state.alarm.AlarmMember;
 import dev.kvorum.state.alarm.AlarmType;
@@ -60,6 +61,7 @@ public final class MaintenanceService {
   private final DefragmentationJob defragmentation;
   private final Headers headers;
   private final KeyHasher hasher;
+  private final Damage damage;
   private final Executor workers;
   private final Failpoints failpoints;
   private final Clock clock;
@@ -78,6 +80,7 @@ public final class MaintenanceService {
       DefragmentationJob defragmentation,
       Headers headers,
       KeyHasher hasher,
+      Damage damage,
       Meters meters) {
     this.config = config;
     this.state = state;
@@ -90,6 +93,7 @@ public final class MaintenanceService {
     this.defragmentation = defragmentation;
     this.headers = headers;
     this.hasher = hasher;
+    this.damage = damage;
     this.workers = world.loops().workers();
     this.failpoints = world.failpoints();
     this.clock = world.clock();
@@ -138,6 +142,9 @@ public final class MaintenanceService {
     }
     if (raft.lead() == 0) {
       answer.addErrors("etcdserver: no leader");
+    }
+    if (damage.isFound()) {
+      answer.addErrors(Damage.refusal().text());
     }
     for (AlarmMember alarm : state.alarms()) {
       // protobuf's text form, which leaves out a zero
