@@ -179,8 +179,8 @@ class HashComparisonTest {
   }
 
   @Test
-  void aQueryForAnotherMemberOrClusterIsRefused() throws Exception {
-    try (LiveCluster cluster = cluster(1, config -> config)) {
+  void aQueryForALaterIndexOrAnotherMemberOrClusterGetsNoHash() throws Exception {
+    try (LiveCluster cluster = cluster(1, config -> config.withRaft(raft -> raft.withTickNanos(OFTEN_NANOS)))) {
       Member member = cluster.leader().member;
       Function<SliceQuery.Builder, CompletableFuture<byte[]>> ask =
           query -> {
@@ -190,7 +190,9 @@ class HashComparisonTest {
             return answer;
           };
       SliceQuery own = SliceQuery.newBuilder().setClusterId(member.clusterId()).setMemberId(member.memberId()).build();
-      assertThat(SliceAnswer.parseFrom(LiveMember.await(ask.apply(own.toBuilder()))).getRevision()).isEqualTo(6);
+      assertThat(SliceAnswer.parseFrom(LiveMember.await(ask.apply(own.toBuilder()))).hasSlice()).isTrue();
+      SliceQuery.Builder later = own.toBuilder().setIndex(1000);
+      assertThat(SliceAnswer.parseFrom(LiveMember.await(ask.apply(later))).hasSlice()).isFalse();
       for (SliceQuery.Builder other : List.of(own.toBuilder().setClusterId(1), own.toBuilder().setMemberId(1))) {
         assertThatThrownBy(() -> LiveMember.await(ask.apply(other))).hasMessageContaining("another member or cluster");
       }
