@@ -235,6 +235,18 @@ public final class SimDisk implements Disk {
     return (bytes.length + 1L) << Integer.SIZE | checksum.getValue();
   }
 
+  /// Files are numbered in the order of their creation, because this disk has no clock.
+  @Override
+  public long createdNanos(Path path) throws IOException {
+    requirePower(life);
+    return file(path).id();
+  }
+
+  @Override
+  public long freeBytes(Path directory) {
+    return capacityBytes == Long.MAX_VALUE ? Long.MAX_VALUE : Math.max(0, capacityBytes - usedBytes());
+  }
+
   /// Puts a file here, with its directories, all of it durable at once: how a test starts. No operation, no faults.
   ///
   /// @throws IllegalStateException while recording

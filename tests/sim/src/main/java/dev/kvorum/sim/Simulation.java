@@ -2,6 +2,7 @@ package dev.kvorum.sim;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.Member;
+import dev.kvorum.sim.client.CanaryClient;
 import dev.kvorum.sim.client.KvClient;
 import dev.kvorum.sim.client.LeaseClient;
 import dev.kvorum.sim.client.MaintenanceClient;
@@ -16,6 +17,7 @@ import dev.kvorum.sim.client.WatchClient;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.cluster.Scenario;
+import dev.kvorum.sim.cluster.SelfHealing;
 import dev.kvorum.sim.cluster.Trouble;
 import dev.kvorum.sim.judge.Judges;
 import dev.kvorum.sim.model.Answer;
@@ -28,6 +30,7 @@ import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -68,15 +71,18 @@ public final class Simulation {
   private final SpaceClient space;
   private final ReconfigClient reconfiguring;
   private final SnapshotClient backups;
+  private final SelfHealing selfHealing;
   private final SplittableRandom random;
   private boolean examined;
   private boolean stuck;
+  private boolean hasLostMajority;
 
   /// What came of a seed.
   ///
   /// @param finding null when nothing was found
   /// @param stuck whether act two came to nothing, for the one reason there may be: [Cluster#isStuckInAChange]
   /// @param traceHash the same for the same story
+  /// @param counts how often each data fault and each healing step took place
   public record Outcome(
       long seed,
       Scenario scenario,
@@ -87,7 +93,8 @@ public final class Simulation {
       long events,
       int operations,
       long revision,
-      int troubles) {}
+      int troubles,
+      Map<String, Integer> counts) {}
 
   private Simulation(long seed, int membersMax, @Nullable Consumer<String> sink) {
     SplittableRandom root = new SplittableRandom(seed);
@@ -137,6 +144,10 @@ public final class Simulation {
             .follow(() -> trouble.late() == null ? null : cluster.leader(), false, LATE_PAUSE_NANOS);
       }
     }
+    this.selfHealing = new SelfHealing(cluster, trouble, root.split());
+    if (scenario.selfHeals()) {
+      new CanaryClient(cluster, root.split()).begin(new KvClient(cluster, root.split(), memory, requests, 97));
+    }
     SplittableRandom rights = root.split();
     if (rights.nextInt(GUARDED_ONE_IN) == 0) {
       new RightsClient(cluster, rights).begin();
@@ -157,7 +168,7 @@ public final class Simulation {
       finding = simulation.acts();
       if (finding == null) {
         Judges judges = simulation.judges();
-        revision = (simulation.stuck ? judges.explained() : judges.judge()).revision();
+        revision = (simulation.isCutShort() ? judges.explained() : judges.judge()).revision();
       }
     } catch (Finding.Found found) {
       finding = found.finding();
@@ -175,9 +186,15 @@ public final class Simulation {
             simulation.trace.events(),
             simulation.memory.operations().size(),
             revision,
-            simulation.trouble.happened());
+            simulation.trouble.happened(),
+            simulation.cluster.counts());
     simulation.cluster.end();
     return outcome;
+  }
+
+  /// Whether act two could not take place.
+  private boolean isCutShort() {
+    return stuck || hasLostMajority;
   }
 
   private Judges judges() {
@@ -192,18 +209,28 @@ public final class Simulation {
   }
 
   private @Nullable Finding acts() {
-    cluster.startAll();
+    if (scenario.selfHeals()) {
+      selfHealing.begin();
+    } else {
+      cluster.startAll();
+    }
     operator.begin();
     watchers.forEach(WatchClient::begin);
     for (KvClient client : clients) {
       client.begin(scenario.opsEach(), scenario.actOneNanos());
     }
     trouble.begin();
-    if (scheduler.runUntil(() -> cluster.finding() != null, scenario.actOneNanos())) {
+    scheduler.runUntil(
+        () -> cluster.finding() != null || selfHealing.hasSpreadToMajority(), scheduler.now() + scenario.actOneNanos());
+    if (cluster.finding() != null) {
       return cluster.finding();
     }
     List<Node> core = core();
     cluster.heal(core);
+    if (scenario.selfHeals() && !selfHealing.awaitHealth()) {
+      hasLostMajority = true;
+      return cluster.finding();
+    }
     scheduler.spawn(null, "examiner", () -> {
       examine(core);
       examined = true;
@@ -213,13 +240,16 @@ public final class Simulation {
     if (cluster.finding() == null && !examined) {
       cluster.found("progress", "the examiner got no answers");
     }
+    if (scenario.selfHeals() && cluster.finding() == null) {
+      selfHealing.end();
+    }
     return cluster.finding();
   }
 
   /// A majority, or everybody.
   private List<Node> core() {
     List<Node> members = new ArrayList<>(cluster.members());
-    if (scenario.reconfigures() || random.nextBoolean()) {
+    if (scenario.reconfigures() || scenario.selfHeals() || random.nextBoolean()) {
       return members;
     }
     int majority = members.size() / 2 + 1;
@@ -375,7 +405,7 @@ public final class Simulation {
   }
 
   private void noProgress(String what) {
-    if (cluster.isStuckInAChange()) {
+    if (!scenario.selfHeals() && cluster.isStuckInAChange()) {
       stuck = true;
       scheduler.trace().event(scheduler.now(), "cluster", "is stuck in a change of its members");
     } else {

@@ -6,7 +6,9 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
@@ -130,6 +132,7 @@ public final class Simulator {
   /// Seeds one after another, to whoever has time for one. Stories share nothing.
   private final class Batch {
     private final long begun = System.nanoTime();
+    private final Map<String, Integer> counts = new TreeMap<>();
     private long given;
     private long played;
     private long found;
@@ -150,6 +153,7 @@ public final class Simulator {
 
     private synchronized void ended(Simulation.Outcome outcome) {
       played++;
+      outcome.counts().forEach((what, times) -> counts.merge(what, times, Integer::sum));
       simulatedNanos += outcome.simulatedNanos();
       if (played % PROGRESS_SEEDS == 0 && played < count) {
         System.err.println("so far " + rate());
@@ -173,6 +177,7 @@ public final class Simulator {
 
     synchronized boolean report() {
       reported = true;
+      counts.forEach((what, times) -> out.printf(Locale.ROOT, "%8d  %s%n", times, what));
       if (stuck > 0) {
         out.println(stuck + " stuck in a change of the members, as etcd would be (docs/SIMULATION.md)");
       }

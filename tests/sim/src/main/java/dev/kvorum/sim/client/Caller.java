@@ -6,6 +6,7 @@ import dev.kvorum.api.GrpcCode;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.call.Login;
 import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.rpc.DamageGuard;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.world.Promise;
@@ -46,6 +47,14 @@ final class Caller {
 
   /// Asks `node`, and waits on the running strand.
   Heard ask(Node node, long timeoutNanos, Question question) {
+    return askUnguarded(
+        node,
+        timeoutNanos,
+        (member, from, reply) -> new DamageGuard(member.damage()).unary(question::ask).call(member, from, reply));
+  }
+
+  /// For a question that goes through the member's `RpcTable`, which has its own [DamageGuard].
+  Heard askUnguarded(Node node, long timeoutNanos, Question question) {
     Promise<Heard> heard = new Promise<>(scheduler);
     if (!isLost()) {
       scheduler.after(delay(), () -> arrive(node, question, heard));
@@ -75,7 +84,7 @@ final class Caller {
 
                   @Override
                   public void refuse(EtcdException why) {
-                    if (why.code() == GrpcCode.DATA_LOSS && !node.isDiskSpoilt()) {
+                    if (why.code() == GrpcCode.DATA_LOSS && !node.isDiskSpoilt() && !cluster.ledger().isDamaged(node.id())) {
                       cluster.found("runs", node.name() + " takes for damaged what nothing was done to: " + why.getMessage());
                     }
                     back(new Heard.Refused(why), heard);

@@ -119,7 +119,9 @@ public final class MaintenanceClient {
           new Memory.KeyHash(
               node.name(), response.getHashRevision(), response.getCompactRevision(), response.getHash());
       scheduler.trace().event(scheduler.now(), "operator", hash);
-      memory.hashes().add(hash);
+      if (!cluster.ledger().hasChangedCanary(response.getHeader().getMemberId())) {
+        memory.hashes().add(hash);
+      }
       return hash;
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException(e);

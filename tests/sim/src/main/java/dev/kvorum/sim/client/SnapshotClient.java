@@ -7,7 +7,9 @@ import dev.kvorum.api.etcdserverpb.SnapshotRequest;
 import dev.kvorum.api.etcdserverpb.SnapshotResponse;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.call.StreamReply;
+import dev.kvorum.member.rpc.DamageGuard;
 import dev.kvorum.sim.Finding;
+import dev.kvorum.sim.cluster.Canary;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Databases;
 import dev.kvorum.sim.cluster.Node;
@@ -171,7 +173,7 @@ public final class SnapshotClient {
                 host,
                 () -> {
                   stream.revisionAsked = member.currentRevision();
-                  member.maintenance().snapshot(
+                  new DamageGuard(member.damage()).stream(member.maintenance()::snapshot).call(
                       SnapshotRequest.getDefaultInstance(),
                       new dev.kvorum.member.call.Caller(null, null, "backup", task -> Caller.front(host, task)),
                       stream);
@@ -182,7 +184,9 @@ public final class SnapshotClient {
       stream.leave(ended);
     }
     scheduler.trace().event(scheduler.now(), "backup", host.name() + " " + ended, stream.bytes.size(), stream.parts);
-    if (ended.equals(WHOLE)) {
+    boolean isExcused =
+        cluster.ledger().differs(member.memberId()) && Canary.isChangedInDatabase(stream.bytes.toByteArray());
+    if (ended.equals(WHOLE) && !isExcused) {
       judge(stream);
     }
     return ended.equals(WHOLE);

@@ -74,10 +74,15 @@ public final class SpaceClient {
     if (cluster.isHealing() || random.nextInt(4) > 0) {
       makeRoom(node);
     }
-    for (AlarmMember alarm : alarms) {
-      ask(node, AlarmRequest.AlarmAction.DEACTIVATE, alarm.getMemberID());
+    if (!leavesItToMembers()) {
+      alarms.forEach(alarm -> ask(node, AlarmRequest.AlarmAction.DEACTIVATE, alarm.getMemberID()));
     }
     again++;
+  }
+
+  /// Members that heal themselves defragment and disarm. They wait longer each time, so act two does not rely on that.
+  private boolean leavesItToMembers() {
+    return cluster.scenario().selfHeals() && !cluster.isHealing();
   }
 
   private void makeRoom(Node node) {
@@ -88,7 +93,7 @@ public final class SpaceClient {
     }
     keys.insist(new Request.Compact(memory.newestRevision(), true), node, 1_000_000_000L);
     for (Node each : cluster.members()) {
-      if (each.member() != null) {
+      if (each.member() != null && !leavesItToMembers()) {
         operator.defragment(each);
       }
     }

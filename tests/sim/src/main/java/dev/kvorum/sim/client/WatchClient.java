@@ -10,6 +10,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.call.Login;
 import dev.kvorum.member.watch.WatchSession;
+import dev.kvorum.sim.cluster.Canary;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.world.Scheduler;
@@ -143,6 +144,7 @@ public final class WatchClient {
         () -> {
           WatchSession session = member.watches().open(() -> Caller.front(host, () -> pump(open)));
           open.session = session;
+          member.damage().whenFound(finding -> open.broken = true); // as the transport does
           session.create(request.build(), Login.MEMBER);
         });
   }
@@ -156,6 +158,10 @@ public final class WatchClient {
     open.pumping = true;
     for (Encoded next = session.poll(); next != null; next = session.poll()) {
       byte[] bytes = next.toByteArray();
+      if (cluster.ledger().hasChangedCanary(open.node.id()) && Canary.isChangedIn(bytes) && !open.broken) {
+        cluster.damageJudge().served(open.node, bytes);
+        open.broken = true;
+      }
       long arrival = Math.max(open.lastArrivalNanos + 1, scheduler.now() + caller.delay());
       open.lastArrivalNanos = arrival;
       scheduler.after(arrival - scheduler.now(), () -> receive(open, bytes));

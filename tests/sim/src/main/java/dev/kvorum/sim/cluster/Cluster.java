@@ -2,9 +2,13 @@ package dev.kvorum.sim.cluster;
 
 import dev.kvorum.env.Invariant;
 import dev.kvorum.member.Member;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.peer.RemoteCluster;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.judge.ConfigurationJudge;
+import dev.kvorum.sim.judge.DamageJudge;
+import dev.kvorum.sim.judge.HealingJudge;
 import dev.kvorum.sim.judge.LogJudge;
 import dev.kvorum.sim.judge.StateJudge;
 import dev.kvorum.sim.judge.VoteJudge;
@@ -21,8 +25,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The machines, their network, and what befalls them.
@@ -39,9 +45,14 @@ public final class Cluster {
   private final StateJudge states = new StateJudge(this::found);
   private final ConfigurationJudge configurations;
   private final Damage damage;
+  private final FaultLedger ledger = new FaultLedger();
+  private final HealingJudge healingJudge = new HealingJudge(this);
+  private final DamageJudge damageJudge = new DamageJudge(this);
+  private final Map<String, Integer> counts = new TreeMap<>();
   private final List<Stall> stalls = new ArrayList<>();
   private Consumer<Node> catchingUp = node -> {};
   private Consumer<Node> leading = node -> {};
+  private BiConsumer<Node, HealingEvent> healingListener = (node, event) -> {};
   private boolean healing;
   private @Nullable Finding finding;
   private int namesGiven;
@@ -53,16 +64,66 @@ public final class Cluster {
     this.network = new SimNetwork(scheduler, random.split());
     network.weather(scenario.weather());
     network.onSend(new VoteJudge(this::found, logs, this::nameOf, this::committedByCandidate)::sent);
-    Map<String, List<String>> founders = new TreeMap<>();
-    for (int i = 0; i < scenario.members(); i++) {
-      String name = "m" + ++namesGiven;
-      founders.put(name, Node.urls(name));
+    if (scenario.selfHeals()) {
+      network.onDatabase(damageJudge::sent);
     }
-    founders.forEach(
-        (name, urls) ->
-            nodes.add(new Node(this, random.split(), name, clock(), MemberIds.ofBootstrap(urls, TOKEN), founders, null)));
-    configurations = new ConfigurationJudge(this::found, nodes.stream().map(Node::id).toList());
+    addMachines(scenario.members());
+    List<Long> founders = scenario.selfHeals() ? List.of() : nodes.stream().map(Node::id).toList();
+    configurations = new ConfigurationJudge(this::found, founders);
     damage = new Damage(this, random.split());
+  }
+
+  /// Adds machines that list all machines in `--initial-cluster`, and does not start them.
+  List<Node> addMachines(int count) {
+    List<String> names = Stream.generate(this::nextName).limit(count).toList();
+    Map<String, List<String>> listed = new TreeMap<>();
+    Stream.concat(nodes.stream().map(Node::name), names.stream()).forEach(name -> listed.put(name, Node.urls(name)));
+    for (String name : names) {
+      long address = MemberIds.ofBootstrap(Node.urls(name), TOKEN);
+      network.register(Node.urls(name), address);
+      nodes.add(new Node(this, random.split(), name, clock(), address, MemberConfigs.of(scenario, name, listed), null));
+    }
+    return List.copyOf(nodes.subList(nodes.size() - count, nodes.size()));
+  }
+
+  /// A second machine with the configuration of `original`. It can call the members, but the peer URL leads to
+  /// `original`. It is not one of [#nodes].
+  Node duplicate(Node original) {
+    String name = original.name() + "-duplicate";
+    return new Node(this, random.split(), name, clock(), random.nextLong(), original.config(), null);
+  }
+
+  public FaultLedger ledger() {
+    return ledger;
+  }
+
+  HealingJudge healingJudge() {
+    return healingJudge;
+  }
+
+  public DamageJudge damageJudge() {
+    return damageJudge;
+  }
+
+  /// Records a fault or a healing step for the summary.
+  public void count(String what) {
+    scheduler.trace().event(scheduler.now(), "counted", what);
+    counts.merge(what, 1, Integer::sum);
+  }
+
+  public Map<String, Integer> counts() {
+    return counts;
+  }
+
+  void onHealingStep(BiConsumer<Node, HealingEvent> listener) {
+    healingListener = healingListener.andThen(listener);
+  }
+
+  void reported(Node node, HealingEvent event) {
+    count("step: " + event.step().label());
+    healingJudge.reported(node, event);
+    damageJudge.reported(node, event);
+    healingListener.accept(node, event);
   }
 
   private SimClock clock() {
@@ -114,7 +175,7 @@ public final class Cluster {
   }
 
   /// Holds the configurations that members go by against those that the log comes to.
-  ConfigurationJudge configurations() {
+  public ConfigurationJudge configurations() {
     return configurations;
   }
 
@@ -315,7 +376,8 @@ public final class Cluster {
   ///
   /// @param members as the answer to the addition has them
   public Node join(String name, long id, long clusterId, List<ClusterMember> members) {
-    Node node = new Node(this, random.split(), name, clock(), id, Map.of(), new RemoteCluster(clusterId, members));
+    MemberConfig config = MemberConfigs.of(scenario, name, Map.of());
+    Node node = new Node(this, random.split(), name, clock(), id, config, new RemoteCluster(clusterId, members));
     nodes.add(node);
     scheduler.trace().event(scheduler.now(), name, "joins", id, nodes.size());
     if (healing) {

@@ -66,6 +66,8 @@ final class Damage {
         end();
       } else {
         scheduler.trace().event(scheduler.now(), node.name(), what);
+        cluster.ledger().damaged(node.id());
+        cluster.count("fault: damaged file without self-healing");
         start();
       }
     }
@@ -135,6 +137,7 @@ final class Damage {
     /// Refusals name what is wrong, and the file where one is.
     boolean says(String cause) {
       return cause.contains("StartupException")
+          || cause.contains("DamagedDataException")
           || cause.contains("WalException")
           || cause.contains("CorruptionException") && cause.contains("/" + node.name() + "/");
     }

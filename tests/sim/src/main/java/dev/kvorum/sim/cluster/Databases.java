@@ -28,6 +28,16 @@ public final class Databases {
     return disk;
   }
 
+  /// All files in `directory` and its subdirectories. Empty if it does not exist.
+  public static List<Path> filesBelow(SimDisk disk, Path directory) throws IOException {
+    List<Path> files = new ArrayList<>();
+    for (String name : disk.isDirectory(directory) ? disk.list(directory) : List.<String>of()) {
+      Path path = directory.resolve(name);
+      files.addAll(disk.isDirectory(path) ? filesBelow(disk, path) : List.of(path));
+    }
+    return files;
+  }
+
   /// A whole file, opened on a disk of its own.
   public static StateMachine open(byte[] file) throws IOException {
     SimDisk disk = disk();

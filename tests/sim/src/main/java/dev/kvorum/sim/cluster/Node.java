@@ -4,6 +4,8 @@ import dev.kvorum.member.Member;
 import dev.kvorum.member.bootstrap.Origin;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.host.HealingEvent;
+import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.member.host.RaftTap;
 import dev.kvorum.member.host.Surroundings;
@@ -55,8 +57,9 @@ public final class Node {
   private final String name;
   private final SimDisk disk = Databases.disk();
   private final SimClock clock;
-  private final Map<String, List<String>> founders;
+  private final long address;
   private final @Nullable RemoteCluster remote;
+  private MemberConfig config;
   private Phase phase = Phase.DOWN;
   private @Nullable SimHost host;
   private @Nullable LatentDisk latent;
@@ -67,6 +70,7 @@ public final class Node {
   private boolean everReady;
   private boolean diskSpoilt;
   private boolean healed;
+  private boolean startsAgain;
   private long id;
   private int lives;
 
@@ -75,16 +79,17 @@ public final class Node {
       SplittableRandom random,
       String name,
       SimClock clock,
-      long id,
-      Map<String, List<String>> founders,
+      long address,
+      MemberConfig config,
       @Nullable RemoteCluster remote) {
     this.cluster = cluster;
     this.scheduler = cluster.scheduler();
     this.random = random;
     this.name = name;
     this.clock = clock;
-    this.id = id;
-    this.founders = founders;
+    this.address = address;
+    this.id = address;
+    this.config = config;
     this.remote = remote;
   }
 
@@ -92,6 +97,21 @@ public final class Node {
     return name;
   }
 
+  /// Where the network reaches this machine.
+  public long address() {
+    return address;
+  }
+
+  public MemberConfig config() {
+    return config;
+  }
+
+  /// Sets `--initial-cluster` for the next start.
+  void list(Map<String, List<String>> listed) {
+    config = config.withCluster(options -> options.withInitial(listed));
+  }
+
+  /// The ID of the member that last ran here. Before the first start, it is the address.
   public long id() {
     return id;
   }
@@ -179,7 +199,7 @@ public final class Node {
     process.loops().borrowPercent(Math.min(100, 50 * random.nextInt(4))); // never, sometimes, or always (twice)
     LatentDisk view = new LatentDisk(disk, process, random.split(), cluster.scenario().speed());
     latent = view;
-    SimLinks net = cluster.network().links(process, clock);
+    SimLinks net = cluster.network().links(process, clock, address);
     links = net;
     if (cluster.isHealing()) {
       net.beFair();
@@ -191,18 +211,36 @@ public final class Node {
     scheduler.spawn(process, lifeName + "/main", () -> run(process, view, net));
   }
 
+  /// Restores the power, if necessary, and starts the process. A machine with a bad disk waits for its repair.
+  void startAfter(long nanos) {
+    scheduler.after(
+        nanos,
+        () -> {
+          if (phase == Phase.DOWN && !diskSpoilt) {
+            if (disk.isOff()) {
+              powerBack(Survival.RANDOM);
+            }
+            start();
+          }
+        });
+  }
+
   private void run(SimHost process, LatentDisk view, SimLinks net) {
     judgeDatabase();
     try {
       Observer observer = new Observer(process);
+      Meters meters = cluster.healingJudge().metersOf(this);
       Surroundings around =
-          new Surroundings(
-              process.world(clock, view), new MemoryBudget(MEMORY_BYTES), net, observer, Meters.NONE, observer);
-      Member started = Member.start(around, config(), this::origin);
+          new Surroundings(process.world(clock, view), new MemoryBudget(MEMORY_BYTES), net, observer, meters, observer);
+      Member started =
+          config.healing().autoJoin()
+              ? Member.start(around, config, net.startup())
+              : Member.start(around, config, this::origin);
       member = started;
       id = started.memberId();
       phase = Phase.UP;
       scheduler.trace().event(scheduler.now(), process.name(), "is up", id, 0);
+      cluster.healingJudge().started(this, started);
     } catch (IOException | RuntimeException e) {
       if (!isTheDisks(e)) {
         cluster.found("starts", name + " does not start: " + Finding.stackOf(e));
@@ -212,13 +250,15 @@ public final class Node {
   }
 
   private Origin origin() throws IOException {
-    return remote == null ? Origin.Founder.of(name, founders, Cluster.TOKEN) : new Origin.Addition(id, remote);
+    return remote == null
+        ? Origin.Founder.of(name, config.cluster().initial(), Cluster.TOKEN)
+        : new Origin.Addition(id, remote);
   }
 
   /// What a crash left of the database is a whole state, and the same as everybody's.
   private void judgeDatabase() {
     Path file = config().dbFile();
-    if (diskSpoilt || !disk.exists(file)) {
+    if (diskSpoilt || (config.healing().selfHeal() && cluster.ledger().isDamaged(id)) || !disk.exists(file)) {
       return;
     }
     try {
@@ -269,7 +309,27 @@ public final class Node {
 
     @Override
     public void removed() {
-      cluster.memberRemoved(Node.this);
+      if (config.healing().autoJoin()) {
+        restartRequired(); // the process exits, and its supervisor starts it again
+      } else {
+        cluster.memberRemoved(Node.this);
+      }
+    }
+
+    @Override
+    public void restartRequired() {
+      if (host == process) {
+        startsAgain = true;
+        stop();
+      }
+    }
+
+    @Override
+    public void healing(HealingEvent event) {
+      if (event.step() == HealingStep.JOINED) {
+        cluster.logs().forget(name);
+      }
+      cluster.reported(Node.this, event);
     }
 
     @Override
@@ -314,7 +374,9 @@ public final class Node {
             .trace()
             .aside(scheduler.now(), process.name(), "applied " + entry.index() + " of term " + entry.term() + ": " + outcome);
       }
+      ConfState before = cluster.configurations().newest();
       cluster.configurations().applied(entry, outcome);
+      cluster.healingJudge().configured(before, cluster.configurations().newest());
       cluster.logs().applied(name, entry, outcome, scheduler.now());
     }
   }
@@ -336,6 +398,10 @@ public final class Node {
       ready = false;
       if (phase != Phase.REMOVED) {
         phase = Phase.DOWN;
+      }
+      if (startsAgain) {
+        startsAgain = false;
+        startAfter(1_000_000);
       }
     }
   }
@@ -361,6 +427,15 @@ public final class Node {
     LatentDisk view = latent;
     if (view != null) {
       view.hangLog(nanos);
+    }
+  }
+
+  /// Each sync of this process takes so much longer.
+  void slowSyncs(long nanos) {
+    LatentDisk view = latent;
+    if (view != null) {
+      view.slowSyncs(nanos);
+      cluster.ledger().slowed(id);
     }
   }
 
@@ -477,32 +552,5 @@ public final class Node {
     if (host != null) {
       host.kill("removed from the cluster");
     }
-  }
-
-  private MemberConfig config() {
-    Scenario scenario = cluster.scenario();
-    return MemberConfig.of(name, Path.of("/" + name))
-        .withAdvertised(urls(name), List.of("http://" + name + ":2379"))
-        .withCluster(
-            options ->
-                options.withInitial(remote == null ? founders : Map.of())
-                    .withToken(Cluster.TOKEN)
-                    .withStrictReconfigCheck(scenario.extras().strictReconfig()))
-        .withRaft(raft -> raft.withPreVote(scenario.preVote()).withLimits(scenario.sizes().raftLimits()))
-        .withLog(
-            log ->
-                log.withWal(scenario.sizes().walOptions())
-                    .withSnapshotEntries(scenario.snapshotCount())
-                    .withCatchupEntries(scenario.snapshotCatchupEntries()))
-        .withBackend(
-            backend ->
-                backend.withQuotaBytes(scenario.extras().quotaBytes())
-                    .withCommitNanos(scenario.backendBatchNanos())
-                    .withCommitOperations(scenario.backendBatchOperations())
-                    .withIndexFile(scenario.sizes().indexFile()))
-        .withCompaction(compaction -> compaction.withBatchRevisions(scenario.compactionBatchLimit()))
-        .withLeases(leases -> leases.withCheckpoint(scenario.extras().leaseCheckpoint()))
-        .withRequests(requests -> requests.withProgressNanos(scenario.progressNotifyNanos()))
-        .withBatches(scenario.sizes().batches());
   }
 }

@@ -21,6 +21,7 @@ import java.util.SplittableRandom;
 /// @param reconfigures whether members come and go
 /// @param sizes of messages and files
 /// @param extras what else there is in the story
+/// @param healing how members find damage, and whether they heal themselves
 public record Scenario(
     int members,
     long actOneNanos,
@@ -43,7 +44,8 @@ public record Scenario(
     LatentDisk.Speed speed,
     Weather weather,
     Sizes sizes,
-    Extras extras) {
+    Extras extras,
+    HealingPlan healing) {
 
   /// How much goes into one of what is large elsewhere: the smaller, the more of them there are in a story.
   ///
@@ -128,15 +130,16 @@ public record Scenario(
         int valueBytesMax,
         boolean leavesBehind,
         boolean strikes,
-        boolean longLeases) {
+        boolean longLeases,
+        boolean selfHeals) {
       long quotaLeast = valueBytesMax > 100 ? 160 << 10 : 32 << 10; // an empty database has five pages
       boolean pausesLeaders = random.nextInt(4) == 0;
       return new Extras(
           random.nextInt(3) == 0,
           pausesLeaders || random.nextInt(3) == 0, // what one remembers of an earlier leadership counts, too
           random.nextInt(4) == 0 ? quotaLeast << random.nextInt(3) : QUOTA_NONE,
-          random.nextInt(4) == 0,
-          random.nextInt(6) == 0,
+          random.nextInt(4) == 0 && !selfHeals,
+          random.nextInt(6) == 0 && !selfHeals,
           pausesLeaders,
           leavesBehind,
           random.nextInt(leavesBehind ? 8 : 2) == 0,
@@ -146,6 +149,10 @@ public record Scenario(
           members > 2 && random.nextInt(3) == 0,
           members > 1 && random.nextInt(leavesBehind ? 3 : 6) == 0 && !longLeases);
     }
+  }
+
+  public boolean selfHeals() {
+    return healing.options().selfHeal();
   }
 
   /// No client asks for a longer lease.
@@ -158,8 +165,10 @@ public record Scenario(
     boolean leavesBehind = random.nextInt(4) == 0 && !longLeases;
     boolean strikes = random.nextInt(leavesBehind ? 2 : 5) == 0 && !longLeases;
     int drawn = random.nextInt(3) == 0 ? 1 : 1 + random.nextInt(longLeases ? 3 : 7);
-    int members = Math.min(membersMax, leavesBehind ? 3 + drawn / 2 : drawn);
-    boolean calm = random.nextInt(10) == 0;
+    boolean selfHeals = random.nextInt(5) < 2 && !longLeases;
+    int founders = selfHeals ? HealingPlan.drawFounders(random) : leavesBehind ? 3 + drawn / 2 : drawn;
+    int members = Math.min(membersMax, founders);
+    boolean calm = random.nextInt(selfHeals ? 5 : 10) == 0;
     boolean slow = random.nextInt(6) == 0;
     int clients = 2 + random.nextInt(10);
     int valueBytesMax = random.nextInt(4) == 0 ? 4_000 : 40;
@@ -174,7 +183,7 @@ public record Scenario(
         random.nextInt(3) == 0 ? 0.02 : 0.0005,
         random.nextInt(5) != 0,
         random.nextInt(3) == 0,
-        random.nextInt(leavesBehind ? 2 : 3) == 0,
+        random.nextInt(leavesBehind ? 2 : 3) == 0 && !selfHeals,
         5L << random.nextInt(leavesBehind ? 2 : 10),
         1L << random.nextInt(leavesBehind ? 2 : 9),
         (1L << random.nextInt(8)) * 1_000_000,
@@ -190,6 +199,7 @@ public record Scenario(
             20_000_000L << random.nextInt(8)),
         Weather.draw(random),
         Sizes.draw(random, leavesBehind || strikes),
-        Extras.draw(random, members, valueBytesMax, leavesBehind, strikes, longLeases));
+        Extras.draw(random, members, valueBytesMax, leavesBehind, strikes, longLeases, selfHeals),
+        HealingPlan.draw(random, selfHeals, members, membersMax));
   }
 }

@@ -211,13 +211,13 @@ public final class Trouble {
       return;
     }
     happened++;
-    cluster.network().silence(node.id());
+    cluster.network().silence(node.address());
     if (random.nextInt(3) == 0) {
-      cluster.network().silenceNextDatabase(node.id());
+      cluster.network().silenceNextDatabase(node.address());
     }
     node.kill();
     comeBack(node);
-    scheduler.after(100_000_000L << random.nextInt(7), () -> cluster.network().rejoin(node.id()));
+    scheduler.after(100_000_000L << random.nextInt(7), () -> cluster.network().rejoin(node.address()));
   }
 
   private Node anyMember() {
@@ -236,12 +236,12 @@ public final class Trouble {
       return;
     }
     happened++;
-    List<Long> others = cluster.members().stream().map(Node::id).filter(id -> id != node.id()).toList();
-    cluster.network().partition(List.of(node.id()), others);
+    List<Long> others = cluster.members().stream().map(Node::address).filter(at -> at != node.address()).toList();
+    cluster.network().partition(List.of(node.address()), others);
     scheduler.after(
         nanos,
         () -> {
-          cluster.network().rejoin(node.id());
+          cluster.network().rejoin(node.address());
           then.run();
         });
   }
@@ -261,12 +261,12 @@ public final class Trouble {
   /// He hears of everything late, and sees to it later still, perhaps.
   private void slow(Node node) {
     long forNanos = 500_000_000L << random.nextInt(5);
-    cluster.network().slow(node.id(), 250_000_000L << random.nextInt(4));
+    cluster.network().slow(node.address(), 250_000_000L << random.nextInt(4));
     SimHost host = node.host();
     if (host != null && random.nextInt(3) > 0) {
       host.starve("apply", forNanos);
     }
-    scheduler.after(forNanos, () -> cluster.network().rejoin(node.id()));
+    scheduler.after(forNanos, () -> cluster.network().rejoin(node.address()));
   }
 
   /// Somebody hears of everything late for a while, is paused, and has it all at once then: answers to what he asked
@@ -279,7 +279,7 @@ public final class Trouble {
             happened++;
             Node node = anyMember();
             late = node;
-            cluster.network().slow(node.id(), 250_000_000L << random.nextInt(3));
+            cluster.network().slow(node.address(), 250_000_000L << random.nextInt(3));
             scheduler.after(2_000_000_000L + random.nextLong(4_000_000_000L), () -> hearAllAtOnce(node));
           }
         });
@@ -295,7 +295,7 @@ public final class Trouble {
     scheduler.after(
         nanos,
         () -> {
-          cluster.network().rejoin(node.id());
+          cluster.network().rejoin(node.address());
           late = null;
           hearLate();
         });
@@ -423,17 +423,17 @@ public final class Trouble {
     List<Long> others = new ArrayList<>();
     switch (random.nextInt(3)) {
       case 0 -> { // one is alone
-        some.add(node.id());
-        nodes.stream().map(Node::id).filter(id -> id != node.id()).forEach(others::add);
+        some.add(node.address());
+        nodes.stream().map(Node::address).filter(at -> at != node.address()).forEach(others::add);
         cluster.network().partition(some, others);
       }
       case 1 -> { // two sides
-        nodes.forEach(each -> (random.nextBoolean() ? some : others).add(each.id()));
+        nodes.forEach(each -> (random.nextBoolean() ? some : others).add(each.address()));
         cluster.network().partition(some, others);
       }
       default -> { // one way
         Node other = nodes.get(random.nextInt(nodes.size()));
-        cluster.network().cut(node.id(), other.id());
+        cluster.network().cut(node.address(), other.address());
       }
     }
     if (random.nextInt(4) > 0) {

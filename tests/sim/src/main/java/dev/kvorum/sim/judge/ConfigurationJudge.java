@@ -24,7 +24,7 @@ public final class ConfigurationJudge {
   private final Map<String, Integer> reached = new HashMap<>();
 
   /// @param found hears the promise that was broken, and how
-  /// @param founders all of whom vote from the beginning
+  /// @param founders all of whom vote from the beginning; empty if the first member to start tells them
   public ConfigurationJudge(BiConsumer<String, String> found, List<Long> founders) {
     this.found = found;
     configurations.add(configuration(new TreeSet<>(founders), new TreeSet<>()));
@@ -32,6 +32,10 @@ public final class ConfigurationJudge {
 
   private static ConfState configuration(TreeSet<Long> voters, TreeSet<Long> learners) {
     return ConfState.of(List.copyOf(voters), List.copyOf(learners));
+  }
+
+  public ConfState newest() {
+    return configurations.getLast();
   }
 
   /// Some member has applied `entry`, the first to do so or not.
@@ -73,6 +77,9 @@ public final class ConfigurationJudge {
   public void goesBy(String member, ConfState now) {
     int before = reached.getOrDefault(member, 0);
     ConfState same = configuration(new TreeSet<>(now.voters()), new TreeSet<>(now.learners()));
+    if (newest().voters().isEmpty()) {
+      configurations.set(0, same);
+    }
     boolean founding =
         before == 0 && same.learners().isEmpty() && configurations.getFirst().voters().containsAll(same.voters());
     if (founding) {

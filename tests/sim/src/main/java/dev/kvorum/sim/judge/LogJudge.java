@@ -99,6 +99,12 @@ public final class LogJudge {
     }
   }
 
+  /// `member` has lost its log, and returns under another ID.
+  public void forget(String member) {
+    logs.remove(member);
+    appliedBy.remove(member);
+  }
+
   public void logged(String member, List<Entry> entries) {
     Log log = logs.computeIfAbsent(member, none -> new Log());
     for (Entry entry : entries) {

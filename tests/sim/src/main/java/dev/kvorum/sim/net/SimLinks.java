@@ -4,10 +4,12 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.env.Cancellable;
 import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.member.peer.SnapshotTransfer;
+import dev.kvorum.member.peer.StartupLinks;
 import dev.kvorum.raft.Message;
 import dev.kvorum.sim.world.Scheduler;
 import dev.kvorum.sim.world.SimClock;
@@ -15,6 +17,7 @@ import dev.kvorum.sim.world.SimHost;
 import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.state.membership.MembershipView;
 import dev.kvorum.wal.SnapStore;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -35,21 +38,25 @@ public final class SimLinks implements PeerLinks {
   private final Scheduler scheduler;
   private final SimHost host;
   private final SimClock clock;
+  /// The address of this process.
+  private final long self;
   /// Databases sent whose fate is not known yet.
   private final List<Message> pending = new ArrayList<>();
   /// Of databases that came whole, and of which the member has not been told.
   private final List<Message> heldBack = new ArrayList<>();
   private final List<Message> unflushed = new ArrayList<>();
   private @Nullable PeerService local;
-  private long self;
+  /// Answers calls until the member runs; null unless the member starts automatically.
+  private @Nullable PeerApi starting;
   private boolean stopped;
   private boolean fair;
 
-  SimLinks(SimNetwork network, SimHost host, SimClock clock) {
+  SimLinks(SimNetwork network, SimHost host, SimClock clock, long address) {
     this.network = network;
     this.scheduler = network.scheduler();
     this.host = host;
     this.clock = clock;
+    this.self = address;
   }
 
   /// From now on no database breaks off on its way by itself.
@@ -58,7 +65,31 @@ public final class SimLinks implements PeerLinks {
   }
 
   boolean isUp() {
-    return local != null && !stopped && host.isAlive();
+    return local != null && isListening();
+  }
+
+  boolean isListening() {
+    return !stopped && host.isAlive();
+  }
+
+  /// The links of this process before its member runs.
+  public StartupLinks startup() {
+    return new SimStartupLinks(network, this, clock);
+  }
+
+  void listen(PeerApi api) {
+    starting = api;
+    network.add(self, this);
+  }
+
+  /// Null unless the process at the member's address runs that member, in the same cluster.
+  private @Nullable SimLinks endOf(long member) {
+    SimLinks end = network.end(network.addressOf(member));
+    return end != null && end.service().memberId() == member && isSameCluster(end) ? end : null;
+  }
+
+  private boolean isSameCluster(SimLinks other) {
+    return other.service().clusterId() == service().clusterId();
   }
 
   private PeerService service() {
@@ -68,27 +99,26 @@ public final class SimLinks implements PeerLinks {
   @Override
   public void start(PeerService service) {
     local = service;
-    self = service.memberId();
     network.add(self, this);
   }
 
   @Override
   public void members(MembershipView view) {
-    // whoever is a member is in reach as far as the network has it
+    view.members().forEach(network::learn);
   }
 
   @Override
   public void send(Message message) {
     network.sent(message);
-    long to = message.to();
+    long to = network.addressOf(message.to());
     if (network.isSilent(to)) {
       trace("sends into a silent connection", message);
       return;
     }
-    if (network.end(to) == null || network.isCut(self, to)) {
+    if (endOf(message.to()) == null || network.isCut(self, to)) {
       trace("has nobody to send to", message);
       if (network.random().nextInt(4) == 0) {
-        scheduler.after(network.delay(), () -> ifUp(() -> service().unreachable(to)));
+        scheduler.after(network.delay(), () -> ifUp(() -> service().unreachable(message.to())));
       }
       return;
     }
@@ -111,15 +141,16 @@ public final class SimLinks implements PeerLinks {
   }
 
   private void deliver(Message message) {
-    SimLinks end = network.end(message.to());
-    if (end != null && !network.isCut(self, message.to())) {
+    SimLinks end = endOf(message.to());
+    if (end != null && !network.isCut(self, end.self)) {
       end.trace("receives", message);
       end.service().receive(message);
     }
   }
 
   void foundEnded(long member) {
-    if (network.end(member) == null && !network.isCut(self, member) && !network.isCut(member, self)) {
+    long address = network.addressOf(member);
+    if (network.listener(address) == null && !network.isCut(self, address) && !network.isCut(address, self)) {
       ifUp(() -> service().ended(member));
     }
   }
@@ -147,11 +178,11 @@ public final class SimLinks implements PeerLinks {
         host,
         host.name() + "/snapshot",
         () -> {
-          List<byte[]> chunks = new ArrayList<>();
+          ByteArrayOutputStream content = new ByteArrayOutputStream();
           try (database) {
             ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
             while (database.read(chunk.clear()) >= 0) {
-              chunks.add(Arrays.copyOf(chunk.array(), chunk.position()));
+              content.write(chunk.array(), 0, chunk.position());
             }
           } catch (IOException e) {
             trace("cannot read its database", message);
@@ -159,9 +190,19 @@ public final class SimLinks implements PeerLinks {
             return;
           }
           trace("sends its database", message);
-          scheduler.after(network.delay(), () -> arrive(transfer, chunks));
+          byte[] bytes = content.toByteArray();
+          network.sentDatabase(message, bytes);
+          scheduler.after(network.delay(), () -> arrive(transfer, chunksOf(bytes)));
         });
     return transfer;
+  }
+
+  private static List<byte[]> chunksOf(byte[] bytes) {
+    List<byte[]> chunks = new ArrayList<>();
+    for (int at = 0; at < bytes.length; at += CHUNK_BYTES) {
+      chunks.add(Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + CHUNK_BYTES)));
+    }
+    return chunks;
   }
 
   /// A canceled transfer is not reported, but may still arrive.
@@ -186,12 +227,12 @@ public final class SimLinks implements PeerLinks {
 
   private void arrive(Transfer transfer, List<byte[]> chunks) {
     Message.InstallSnapshot message = transfer.message;
-    if (network.swallowsDatabase(message.to())) {
+    if (network.swallowsDatabase(network.addressOf(message.to()))) {
       vanish(message);
       return;
     }
-    SimLinks end = network.end(message.to());
-    if (end == null || !network.connects(self, message.to())) {
+    SimLinks end = endOf(message.to());
+    if (end == null || !network.connects(self, end.self)) {
       sent(message, false);
       return;
     }
@@ -293,7 +334,7 @@ public final class SimLinks implements PeerLinks {
   }
 
   private void sent(Message.InstallSnapshot message, boolean success) {
-    if (network.isSilent(message.to())) {
+    if (network.isSilent(network.addressOf(message.to()))) {
       vanish(message);
       return;
     }
@@ -310,35 +351,49 @@ public final class SimLinks implements PeerLinks {
 
   @Override
   public long activeSinceNanos(long member) {
-    long since = network.since(self, member);
+    long since = endOf(member) == null ? -1 : network.since(self, network.addressOf(member));
     return since < 0 ? INACTIVE : clock.nanosAt(since);
   }
 
   @Override
   public <A> void ask(long member, PeerQuestion<A> question, long timeoutNanos, Reply<A> reply) {
+    askAt(network.addressOf(member), question, timeoutNanos, reply);
+  }
+
+  <A> void askAt(long address, PeerQuestion<A> question, long timeoutNanos, Reply<A> reply) {
     Once<A> once = new Once<>(reply);
     once.timeout =
         scheduler.after(
             clock.simulated(timeoutNanos),
-            () -> ifUp(() -> once.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "no answer in time"))));
-    if (!network.isSilent(member) && (network.end(member) == null || network.isCut(self, member))) {
+            () -> ifListening(() -> once.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "no answer in time"))));
+    if (!network.isSilent(address) && (network.listener(address) == null || network.isCut(self, address))) {
       scheduler.after(
           network.delay(),
-          () -> ifUp(() -> once.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "out of reach"))));
+          () -> ifListening(() -> once.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "out of reach"))));
       return;
     }
-    for (long delay : network.arrivals(self, member, false)) {
-      scheduler.after(delay, () -> put(member, question, once));
+    for (long delay : network.arrivals(self, address, false)) {
+      scheduler.after(delay, () -> put(address, question, once));
     }
   }
 
-  private <A> void put(long member, PeerQuestion<A> question, Once<A> once) {
-    SimLinks end = network.end(member);
-    if (end == null || network.isCut(self, member)) {
+  private void ifListening(Runnable action) {
+    if (isListening()) {
+      action.run();
+    }
+  }
+
+  private <A> void put(long address, PeerQuestion<A> question, Once<A> once) {
+    SimLinks end = network.listener(address);
+    if (end == null || network.isCut(self, address)) {
       return;
     }
+    // The real transport tells a removed member when it connects. Without self-healing, the operator stops it.
+    if (starting != null && isUp() && end.isUp() && end.service().isRemoved(service().memberId())) {
+      end.comeBack(this, service()::removed);
+    }
     question.ask(
-        end.service(),
+        end.isUp() ? end.service() : java.util.Objects.requireNonNull(end.starting),
         new Reply<>() {
           @Override
           public void complete(A answer) {
@@ -353,7 +408,7 @@ public final class SimLinks implements PeerLinks {
   }
 
   private void comeBack(SimLinks to, Runnable answer) {
-    network.arrivals(self, to.self, false).forEach(delay -> scheduler.after(delay, () -> to.ifUp(answer)));
+    network.arrivals(self, to.self, false).forEach(delay -> scheduler.after(delay, () -> to.ifListening(answer)));
   }
 
   /// The first answer counts.

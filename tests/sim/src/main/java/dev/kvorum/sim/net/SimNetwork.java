@@ -4,20 +4,26 @@ import dev.kvorum.raft.Message;
 import dev.kvorum.sim.world.Scheduler;
 import dev.kvorum.sim.world.SimClock;
 import dev.kvorum.sim.world.SimHost;
+import dev.kvorum.state.membership.ClusterMember;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Who reaches whom. Members are known by id; each ordered pair of them is a link of its own, which can be cut one way.
+/// Who reaches whom. Each ordered pair of addresses is a link of its own, which can be cut one way. The address of a
+/// member is its ID, unless its peer URL is [registered][#register].
 public final class SimNetwork {
   private final Scheduler scheduler;
   private final SplittableRandom random;
   private final Map<Long, SimLinks> ends = new TreeMap<>();
+  private final Map<List<String>, Long> addressByUrls = new HashMap<>();
+  private final Map<Long, Long> addressById = new HashMap<>();
   private final TreeSet<Pair> cuts = new TreeSet<>();
   private final Map<Long, Long> slow = new TreeMap<>();
   private final TreeSet<Long> silent = new TreeSet<>();
@@ -35,6 +41,7 @@ public final class SimNetwork {
   }
 
   private Consumer<Message> witness = message -> {};
+  private BiConsumer<Message, byte[]> databaseListener = (message, database) -> {};
 
   public SimNetwork(Scheduler scheduler, SplittableRandom random) {
     this.scheduler = scheduler;
@@ -50,14 +57,44 @@ public final class SimNetwork {
     witness.accept(message);
   }
 
+  /// @param listener gets each database that a leader sends, and may change its bytes
+  public void onDatabase(BiConsumer<Message, byte[]> listener) {
+    databaseListener = databaseListener.andThen(listener);
+  }
+
+  void sentDatabase(Message message, byte[] database) {
+    databaseListener.accept(message, database);
+  }
+
+  /// Every member with these peer URLs is reached at `address`, whatever its ID is.
+  public void register(List<String> peerUrls, long address) {
+    addressByUrls.put(peerUrls, address);
+  }
+
+  void learn(ClusterMember member) {
+    Long address = addressByUrls.get(member.peerUrlsOrNone());
+    if (address != null) {
+      addressById.put(member.id(), address);
+    }
+  }
+
+  long addressOf(long memberId) {
+    return addressById.getOrDefault(memberId, memberId);
+  }
+
+  /// 0, where no process listens, for unknown URLs.
+  long addressOf(List<String> peerUrls) {
+    return addressByUrls.getOrDefault(peerUrls, 0L);
+  }
+
   public void weather(Weather now) {
     weather = now;
     scheduler.trace().event(scheduler.now(), "network", "weather " + now);
   }
 
   /// A member's end, for one life of it.
-  public SimLinks links(SimHost host, SimClock clock) {
-    return new SimLinks(this, host, clock);
+  public SimLinks links(SimHost host, SimClock clock, long address) {
+    return new SimLinks(this, host, clock, address);
   }
 
   /// Nothing goes from `from` to `to` any more.
@@ -79,22 +116,22 @@ public final class SimNetwork {
     }
   }
 
-  /// All that `member` sends and is sent is late by up to `nanos`, each message by itself, until the network heals.
-  public void slow(long member, long nanos) {
-    slow.put(member, nanos);
-    scheduler.trace().event(scheduler.now(), "network", "slows", member, nanos);
+  /// All that `address` sends and is sent is late by up to `nanos`, each message by itself, until the network heals.
+  public void slow(long address, long nanos) {
+    slow.put(address, nanos);
+    scheduler.trace().event(scheduler.now(), "network", "slows", address, nanos);
   }
 
-  /// Connections to `member` stay open and silent until it rejoins, as behind a relay. Messages and databases for it
+  /// Connections to `address` stay open and silent until it rejoins, as behind a relay. Messages and databases for it
   /// vanish, and no sender is told of that or of the end of its process.
-  public void silence(long member) {
-    silent.add(member);
-    scheduler.trace().event(scheduler.now(), "network", "silences", member, 0);
+  public void silence(long address) {
+    silent.add(address);
+    scheduler.trace().event(scheduler.now(), "network", "silences", address, 0);
   }
 
-  /// The next database for `member` goes into a connection that is silent for ever, even if the network has healed.
-  public void silenceNextDatabase(long member) {
-    losingNextDatabase.add(member);
+  /// The next database for `address` goes into a connection that is silent for ever, even if the network has healed.
+  public void silenceNextDatabase(long address) {
+    losingNextDatabase.add(address);
   }
 
   /// Undoes [#silenceNextDatabase] for all members.
@@ -102,21 +139,21 @@ public final class SimNetwork {
     losingNextDatabase.clear();
   }
 
-  boolean isSilent(long member) {
-    return silent.contains(member);
+  boolean isSilent(long address) {
+    return silent.contains(address);
   }
 
-  /// Whether a database that is now sent to `member` vanishes.
-  boolean swallowsDatabase(long member) {
-    return isSilent(member) || losingNextDatabase.remove(member);
+  /// Whether a database that is now sent to `address` vanishes.
+  boolean swallowsDatabase(long address) {
+    return isSilent(address) || losingNextDatabase.remove(address);
   }
 
-  /// Everybody hears `member` again, and in time.
-  public void rejoin(long member) {
-    cuts.removeIf(pair -> pair.from == member || pair.to == member);
-    slow.remove(member);
-    silent.remove(member);
-    scheduler.trace().event(scheduler.now(), "network", "has back", member, 0);
+  /// Everybody hears `address` again, and in time.
+  public void rejoin(long address) {
+    cuts.removeIf(pair -> pair.from == address || pair.to == address);
+    slow.remove(address);
+    silent.remove(address);
+    scheduler.trace().event(scheduler.now(), "network", "has back", address, 0);
   }
 
   public void heal() {
@@ -138,19 +175,25 @@ public final class SimNetwork {
     return random;
   }
 
-  void add(long member, SimLinks end) {
-    ends.put(member, end);
-    sinceNanos.keySet().removeIf(pair -> pair.from() == member || pair.to() == member);
+  void add(long address, SimLinks end) {
+    ends.put(address, end);
+    sinceNanos.keySet().removeIf(pair -> pair.from() == address || pair.to() == address);
   }
 
-  void remove(long member, SimLinks end) {
-    ends.remove(member, end);
+  void remove(long address, SimLinks end) {
+    ends.remove(address, end);
   }
 
   /// The end of a member that is up; null when it is not.
-  @Nullable SimLinks end(long member) {
-    SimLinks end = ends.get(member);
+  @Nullable SimLinks end(long address) {
+    SimLinks end = ends.get(address);
     return end != null && end.isUp() ? end : null;
+  }
+
+  /// Like [#end], but also of a process whose member is still starting.
+  @Nullable SimLinks listener(long address) {
+    SimLinks end = ends.get(address);
+    return end != null && end.isListening() ? end : null;
   }
 
   /// Whether both know each other, live, and nothing is cut between them.
@@ -170,7 +213,7 @@ public final class SimNetwork {
 
   /// The process of `member` has ended, and its machine goes on: those in reach notice, as the weather has it.
   public void ended(long member) {
-    if (isSilent(member)) {
+    if (isSilent(addressOf(member))) {
       return;
     }
     for (SimLinks other : List.copyOf(ends.values())) {

@@ -26,6 +26,7 @@ public final class LatentDisk implements Disk {
   private final List<DiskFile.Mapping> mappings = new ArrayList<>();
   private Witness witness = Witness.NONE;
   private long hangNanos;
+  private long slowNanos;
   private boolean stalls = true;
 
   /// How long operations take, in nanoseconds; each time is drawn around these.
@@ -92,9 +93,15 @@ public final class LatentDisk implements Disk {
     hangNanos = nanos;
   }
 
+  /// Every sync takes about this much longer.
+  public void slowSyncs(long nanos) {
+    slowNanos = nanos;
+  }
+
   /// It stalls no more. A leader whose disk stalls is soon none, and the next gives all leases their time again.
   public void beFair() {
     stalls = false;
+    slowNanos = 0;
     hangNanos = 0;
   }
 
@@ -183,7 +190,7 @@ public final class LatentDisk implements Disk {
 
   private long syncNanos() {
     boolean stall = random.nextInt(1_000) < speed.stallPerMille && stalls;
-    return speed.syncNanos + (stall ? speed.stallNanos : 0);
+    return speed.syncNanos + slowNanos + (stall ? speed.stallNanos : 0);
   }
 
   @Override
@@ -203,6 +210,16 @@ public final class LatentDisk implements Disk {
   @Override
   public long changeStamp(Path file) throws IOException {
     return disk.changeStamp(file);
+  }
+
+  @Override
+  public long createdNanos(Path file) throws IOException {
+    return reading(() -> disk.createdNanos(file));
+  }
+
+  @Override
+  public long freeBytes(Path directory) {
+    return disk.freeBytes(directory);
   }
 
   @Override

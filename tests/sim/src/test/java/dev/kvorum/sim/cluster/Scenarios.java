@@ -1,5 +1,6 @@
 package dev.kvorum.sim.cluster;
 
+import dev.kvorum.member.config.HealingOptions;
 import dev.kvorum.sim.net.Weather;
 import dev.kvorum.sim.world.LatentDisk;
 
@@ -17,11 +18,17 @@ final class Scenarios {
   }
 
   static Scenario quiet(int members, boolean leaseCheckpoint, long snapshotCount, long catchupEntries) {
+    return quiet(members, leaseCheckpoint, snapshotCount, catchupEntries, HealingOptions.DEFAULT);
+  }
+
+  static Scenario quiet(
+      int members, boolean leaseCheckpoint, long snapshotCount, long catchupEntries, HealingOptions healing) {
     return new Scenario(
         members, 0, 0, 0, 0, 3, 10, 0, true, false, false, snapshotCount, catchupEntries, 100_000_000, 1_000, 100,
         1_000_000_000, 0, LatentDisk.Speed.QUICK, Weather.FAIR, Scenario.Sizes.DEFAULT,
         new Scenario.Extras(
             false, false, Scenario.Extras.QUOTA_NONE, false, false, false, false, true, false, leaseCheckpoint, false,
-            false, false));
+            false, false),
+        new HealingPlan(healing, members, 0, false));
   }
 }

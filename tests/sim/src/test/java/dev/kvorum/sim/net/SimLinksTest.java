@@ -41,7 +41,7 @@ class SimLinksTest {
     Listener(long id) {
       this.id = id;
       this.host = new SimHost(scheduler, new SplittableRandom(id), "m" + id);
-      this.links = network.links(host, new SimClock(scheduler, 1_000, 1.0));
+      this.links = network.links(host, new SimClock(scheduler, 1_000, 1.0), id);
       links.start(this);
     }
 

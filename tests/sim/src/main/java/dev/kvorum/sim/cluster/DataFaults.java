@@ -1,0 +1,138 @@
+package dev.kvorum.sim.cluster;
+
+import dev.kvorum.simdisk.SimDisk;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+
+/// The faults of act one that only a self-healing cluster survives. A majority always keeps its data.
+final class DataFaults {
+  /// In one run. The wait between two replacements of a member doubles.
+  static final int FAULTS_MAX = 7;
+
+  private final Cluster cluster;
+  private final Trouble trouble;
+  private final SplittableRandom random;
+  private final Map<Node, SimDisk> backups = new HashMap<>();
+  private int faults;
+
+  private enum Kind {
+    WIPE,
+    WIPE_BEHIND_A_PARTITION,
+    OLD_COPY,
+    DB_BYTE_WHILE_STOPPED,
+    WAL_BYTE_WHILE_STOPPED,
+    WAL_BYTE_WHILE_RUNNING,
+    VALUE_WHILE_STOPPED,
+    VALUE_WHILE_RUNNING,
+    VALUE_WITH_VALID_CHECKSUMS,
+    SECOND_PROCESS
+  }
+
+  DataFaults(Cluster cluster, Trouble trouble, SplittableRandom random) {
+    this.cluster = cluster;
+    this.trouble = trouble;
+    this.random = random;
+  }
+
+  void scheduleNext() {
+    cluster.scheduler().after(
+        random.nextLong(2 * cluster.scenario().healing().faultEveryNanos()),
+        () -> {
+          if (!cluster.isHealing() && faults < FAULTS_MAX) {
+            injectSomewhere();
+            cluster.nodes().forEach(this::backUp);
+            scheduleNext();
+          }
+        });
+  }
+
+  private void backUp(Node node) {
+    if (isIntactVoter(node) && node.isReady() && (!backups.containsKey(node) || random.nextInt(3) == 0)) {
+      backups.put(node, node.disk().copy());
+    }
+  }
+
+  private boolean isIntactVoter(Node node) {
+    return cluster.ledger().isIntact(node.id()) && node.configuration().voters().contains(node.id());
+  }
+
+  private boolean hasMajorityWithout(Node node) {
+    List<Node> all = cluster.nodes();
+    return all.stream().filter(other -> other != node && isIntactVoter(other)).count() > all.size() / 2;
+  }
+
+  private void injectSomewhere() {
+    List<Node> targets =
+        cluster.nodes().stream().filter(node -> hasMajorityWithout(node) && !node.isDiskSpoilt()).toList();
+    if (targets.isEmpty()) {
+      return;
+    }
+    Node node = targets.get(random.nextInt(targets.size()));
+    Kind kind = Kind.values()[random.nextInt(Kind.values().length)];
+    if (!Boolean.getBoolean("sums") && (kind == Kind.DB_BYTE_WHILE_STOPPED || kind.name().startsWith("VALUE_WH"))) {
+      return;
+    }
+    if (isPossible(kind, node) && inject(kind, node)) {
+      faults++;
+      cluster.count("fault: " + kind.name().toLowerCase(Locale.ROOT).replace('_', ' '));
+    }
+    node.startAfter(1_000_000L << random.nextInt(12));
+  }
+
+  private boolean isPossible(Kind kind, Node node) {
+    return switch (kind) {
+      case WIPE, WIPE_BEHIND_A_PARTITION, SECOND_PROCESS -> true;
+      case OLD_COPY -> node.isReady() && backups.containsKey(node);
+      // new checksums would hide an earlier change of other data
+      case VALUE_WITH_VALID_CHECKSUMS -> node.member() != null && cluster.ledger().isIntact(node.id());
+      default -> node.member() != null;
+    };
+  }
+
+  /// @return false if there was nothing to change
+  private boolean inject(Kind kind, Node node) {
+    Volume volume = new Volume(cluster, node);
+    if (kind.name().endsWith("STOPPED")) {
+      volume.stopMachine();
+    }
+    return switch (kind) {
+      case DB_BYTE_WHILE_STOPPED -> volume.changeByte("/db", random);
+      case WAL_BYTE_WHILE_STOPPED, WAL_BYTE_WHILE_RUNNING -> volume.changeByte(".wal", random);
+      case VALUE_WHILE_STOPPED, VALUE_WHILE_RUNNING -> volume.changeCanary();
+      case VALUE_WITH_VALID_CHECKSUMS -> volume.changeCanaryAndChecksums();
+      case WIPE -> {
+        volume.wipe();
+        if (random.nextBoolean()) {
+          volume.changeNextReceivedDatabase();
+        }
+        yield true;
+      }
+      case WIPE_BEHIND_A_PARTITION -> {
+        volume.wipe();
+        trouble.isolate(node, random.nextLong(10_000_000_000L));
+        yield true;
+      }
+      case OLD_COPY -> {
+        volume.restoreFiles(Objects.requireNonNull(backups.get(node)));
+        yield true;
+      }
+      case SECOND_PROCESS -> {
+        startDuplicate(node);
+        yield true;
+      }
+    };
+  }
+
+  private void startDuplicate(Node original) {
+    Node duplicate = cluster.duplicate(original);
+    if (random.nextBoolean()) {
+      cluster.network().cut(duplicate.address(), original.address()); // only the leader can notice the original
+    }
+    duplicate.start();
+    cluster.scheduler().after(random.nextLong(6_000_000_000L), duplicate::remove);
+  }
+}

@@ -1,0 +1,74 @@
+package dev.kvorum.sim.cluster;
+
+import java.util.HashSet;
+import java.util.Set;
+
+/// What the simulator has done to the data of each member ID. An excuse ends when the member gets a new ID.
+public final class FaultLedger {
+  private final Set<Long> lost = new HashSet<>();
+  private final Set<Long> damaged = new HashSet<>();
+  private final Set<Long> changedCanary = new HashSet<>();
+  private final Set<Long> differing = new HashSet<>();
+  private final Set<Long> slowed = new HashSet<>();
+  private boolean hasSpread;
+
+  public void lost(long id) {
+    lost.add(id);
+  }
+
+  void damaged(long id) {
+    damaged.add(id);
+  }
+
+  void changedCanary(long id, boolean hasValidChecksums) {
+    damaged.add(id);
+    changedCanary.add(id);
+    if (hasValidChecksums) {
+      differing.add(id);
+    }
+  }
+
+  /// A leader that [#differs] has sent its database to `id`.
+  public void spreadTo(long id) {
+    hasSpread = true;
+    changedCanary(id, true);
+  }
+
+  void slowed(long id) {
+    slowed.add(id);
+  }
+
+  public boolean isLost(long id) {
+    return lost.contains(id);
+  }
+
+  /// Whether a file was changed, or replaced by an old copy. The change may be harmless.
+  public boolean isDamaged(long id) {
+    return damaged.contains(id);
+  }
+
+  public boolean isIntact(long id) {
+    return !isLost(id) && !isDamaged(id);
+  }
+
+  public boolean hasChangedCanary(long id) {
+    return changedCanary.contains(id);
+  }
+
+  public boolean hasAnyChangedCanary() {
+    return !changedCanary.isEmpty();
+  }
+
+  /// Whether the [Canary] was changed under valid checksums, so that only a comparison can find the change.
+  public boolean differs(long id) {
+    return differing.contains(id);
+  }
+
+  boolean hasSpread() {
+    return hasSpread;
+  }
+
+  public boolean wasSlowed(long id) {
+    return slowed.contains(id);
+  }
+}

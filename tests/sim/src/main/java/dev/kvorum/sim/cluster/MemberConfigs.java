@@ -1,0 +1,39 @@
+package dev.kvorum.sim.cluster;
+
+import dev.kvorum.member.config.MemberConfig;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/// The configuration that a [Scenario] gives to a member.
+final class MemberConfigs {
+  private MemberConfigs() {}
+
+  /// @param listed the value of `--initial-cluster`
+  static MemberConfig of(Scenario scenario, String name, Map<String, List<String>> listed) {
+    return MemberConfig.of(name, Path.of("/" + name))
+        .withAdvertised(Node.urls(name), List.of("http://" + name + ":2379"))
+        .withCluster(
+            options ->
+                options.withInitial(listed)
+                    .withToken(Cluster.TOKEN)
+                    .withStrictReconfigCheck(scenario.extras().strictReconfig()))
+        .withRaft(raft -> raft.withPreVote(scenario.preVote()).withLimits(scenario.sizes().raftLimits()))
+        .withLog(
+            log ->
+                log.withWal(scenario.sizes().walOptions())
+                    .withSnapshotEntries(scenario.snapshotCount())
+                    .withCatchupEntries(scenario.snapshotCatchupEntries()))
+        .withBackend(
+            backend ->
+                backend.withQuotaBytes(scenario.extras().quotaBytes())
+                    .withCommitNanos(scenario.backendBatchNanos())
+                    .withCommitOperations(scenario.backendBatchOperations())
+                    .withIndexFile(scenario.sizes().indexFile()))
+        .withCompaction(compaction -> compaction.withBatchRevisions(scenario.compactionBatchLimit()))
+        .withLeases(leases -> leases.withCheckpoint(scenario.extras().leaseCheckpoint()))
+        .withRequests(requests -> requests.withProgressNanos(scenario.progressNotifyNanos()))
+        .withHealing(defaults -> scenario.healing().options())
+        .withBatches(scenario.sizes().batches());
+  }
+}

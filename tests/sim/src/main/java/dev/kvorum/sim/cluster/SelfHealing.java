@@ -1,0 +1,173 @@
+package dev.kvorum.sim.cluster;
+
+import dev.kvorum.member.Member;
+import dev.kvorum.member.host.HealingEvent;
+import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.sim.net.Weather;
+import dev.kvorum.sim.world.Scheduler;
+import dev.kvorum.simdisk.Survival;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/// What a run adds for a self-healing cluster: the founding, growth, [DataFaults], the judge *healthy again*, and a
+/// [MajorityLoss] at the end. No operator changes the membership. The methods advance the simulated time.
+public final class SelfHealing {
+  private static final long SECOND = 1_000_000_000L;
+  private static final long HEALTH_NANOS = 180 * SECOND;
+
+  private final Cluster cluster;
+  private final Scheduler scheduler;
+  private final SplittableRandom random;
+  private final HealingPlan plan;
+  private final DataFaults faults;
+  private final Map<Node, HealingEvent> lastSteps = new HashMap<>();
+
+  public SelfHealing(Cluster cluster, Trouble trouble, SplittableRandom random) {
+    this.cluster = cluster;
+    this.scheduler = cluster.scheduler();
+    this.random = random;
+    this.plan = cluster.scenario().healing();
+    this.faults = new DataFaults(cluster, trouble, random.split());
+    cluster.onHealingStep(lastSteps::put);
+  }
+
+  /// Starts the machines, and returns when the first member is ready.
+  public void begin() {
+    cluster.count("run: self-healing");
+    cluster.network().weather(Weather.FAIR); // a founding needs three seconds without a lost call
+    for (Node node : cluster.nodes()) {
+      node.startAfter(random.nextLong(SECOND));
+      if (random.nextInt(4) == 0) {
+        scheduler.after(random.nextLong(5 * SECOND), () -> interruptFounding(node));
+      }
+    }
+    if (plan.crashesAtSteps()) {
+      cluster.onHealingStep(this::crashSoon);
+    }
+    await("no cluster is founded", () -> cluster.nodes().stream().anyMatch(Node::isReady));
+    cluster.network().weather(cluster.scenario().weather());
+    scheduleGrowth();
+    faults.scheduleNext();
+    Node leader = cluster.leader();
+    if (leader != null && random.nextInt(cluster.scenario().troubleEveryNanos() == 0 ? 2 : 10) == 0) {
+      cluster.count("fault: slow disk of the leader");
+      leader.slowSyncs(30_000_000);
+    }
+  }
+
+  private void interruptFounding(Node node) {
+    if (lastSteps.isEmpty() && random.nextBoolean()) {
+      cluster.count("fault: wipe before the founding");
+      new Volume(cluster, node).wipe();
+    } else {
+      node.losePower(Survival.RANDOM);
+    }
+    node.startAfter(random.nextLong(SECOND));
+  }
+
+  private void crashSoon(Node node, HealingEvent event) {
+    if (cluster.isHealing() || event.step() == HealingStep.WAITING || random.nextInt(3) > 0) {
+      return;
+    }
+    Runnable crash =
+        () -> {
+          cluster.count("fault: crash after " + event.step().label());
+          node.startAfter(1_000_000L << random.nextInt(12));
+          if (random.nextBoolean()) {
+            node.disk().losePower();
+          }
+          node.kill();
+        };
+    node.await(new Strike(Strike.Place.ANYTHING, random.nextInt(2 << random.nextInt(6)), crash));
+  }
+
+  private void scheduleGrowth() {
+    int missing = plan.finalMembers() - cluster.nodes().size();
+    if (missing > 0) {
+      scheduler.after(random.nextLong(cluster.scenario().actOneNanos() / 3), () -> grow(Math.min(2, missing)));
+    }
+  }
+
+  /// Old members keep their list, unless the listed members can all be wiped at once (ADR 17, consequences).
+  private void grow(int count) {
+    List<Node> old = List.copyOf(cluster.nodes());
+    List<Node> added = cluster.addMachines(count);
+    if (old.size() < 3) {
+      old.forEach(node -> node.list(added.getFirst().config().cluster().initial()));
+    }
+    added.forEach(Node::start);
+    cluster.count("run: growth to " + cluster.nodes().size());
+    scheduleGrowth();
+  }
+
+  /// After the faults have ended.
+  ///
+  /// @return false after a finding, or if a leader has copied a changed value to a majority
+  public boolean awaitHealth() {
+    BooleanSupplier isSettled = () -> hasSpreadToMajority() || isHealthy();
+    await("the cluster does not heal", isSettled);
+    // some damage is found only by a start
+    cluster.nodes().stream().filter(node -> cluster.ledger().isDamaged(node.id())).forEach(Node::kill);
+    await("the cluster does not heal after a restart", isSettled);
+    if (hasSpreadToMajority()) {
+      cluster.count("run: cut short, because a leader has sent a changed value with valid checksums");
+      return false;
+    }
+    return cluster.finding() == null;
+  }
+
+  /// Whether a leader has sent a changed value to so many members that the others are no majority.
+  public boolean hasSpreadToMajority() {
+    if (!cluster.ledger().hasSpread()) {
+      return false;
+    }
+    List<Long> voters = cluster.configurations().newest().voters();
+    return voters.stream().filter(cluster.ledger()::isIntact).count() <= voters.size() / 2;
+  }
+
+  /// Whether each machine runs a ready voter with the right data, and there is no other member.
+  boolean isHealthy() {
+    List<Long> ids = cluster.nodes().stream().map(Node::id).sorted().toList();
+    return cluster.nodes().stream().allMatch(node -> isHealthy(node, ids));
+  }
+
+  private boolean isHealthy(Node node, List<Long> ids) {
+    Member member = node.member();
+    return member != null
+        && node.isReady()
+        && !member.damage().isFound()
+        && node.configuration().learners().isEmpty()
+        && node.configuration().voters().stream().sorted().toList().equals(ids)
+        && !new Volume(cluster, node).holdsChangedCanary();
+  }
+
+  /// After act two.
+  public void end() {
+    if (random.nextBoolean() && isHealthy()) {
+      new MajorityLoss(cluster, random).play();
+    }
+    cluster.nodes().forEach(cluster.healingJudge()::checkSetAside);
+  }
+
+  private void await(String failure, BooleanSupplier condition) {
+    long deadline = scheduler.now() + HEALTH_NANOS;
+    while (cluster.finding() == null && !condition.getAsBoolean()) {
+      if (scheduler.now() > deadline) {
+        cluster.found("healthy again", failure + " within " + HEALTH_NANOS / SECOND + " s:" + describe());
+      }
+      scheduler.runUntil(() -> cluster.finding() != null, scheduler.now() + SECOND / 4);
+    }
+  }
+
+  String describe() {
+    return cluster.nodes().stream()
+        .map(node -> "\n    %s %x %s, ready %b, %d voters, last step %s".formatted(
+            node.name(), node.id(), node.phase(), node.isReady(), node.configuration().voters().size(),
+            lastSteps.get(node)))
+        .collect(Collectors.joining());
+  }
+}

@@ -1,0 +1,126 @@
+package dev.kvorum.sim.cluster;
+
+import dev.kvorum.simdisk.SimDisk;
+import dev.kvorum.simdisk.Survival;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+
+/// Changes the files of one machine from outside, and records that in the [FaultLedger].
+record Volume(Cluster cluster, Node node) {
+  /// Ends the process. All that it has written becomes durable.
+  void stopMachine() {
+    node.kill();
+    node.powerBack(Survival.EVERYTHING);
+  }
+
+  void wipe() {
+    stopMachine();
+    cluster.healingJudge().wiping(node);
+    node.disk().become(new SimDisk());
+    cluster.ledger().lost(node.id());
+  }
+
+  /// Replaces the member directory by new files with the content of `backup`, as `cp` does.
+  void restoreFiles(SimDisk backup) {
+    stopMachine();
+    cluster.ledger().damaged(node.id());
+    try {
+      node.disk().deleteTree(node.config().memberDir());
+      node.powerBack(Survival.EVERYTHING);
+      for (Path file : Databases.filesBelow(backup, node.config().memberDir())) {
+        node.disk().store(file, backup.contents(file));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Puts an image of the whole volume back. The files keep their creation times.
+  void restoreImage(SimDisk image) {
+    stopMachine();
+    cluster.healingJudge().wiping(node);
+    cluster.ledger().damaged(node.id());
+    node.disk().become(image);
+  }
+
+  /// @return false if the database does not have the value
+  boolean changeCanary() {
+    try {
+      boolean isChanged = Canary.change(node.disk(), node.config().dbFile());
+      if (isChanged) {
+        cluster.ledger().changedCanary(node.id(), false);
+        cluster.damageJudge().changed(node);
+      }
+      return isChanged;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Stops the machine, changes the value, and deletes the checksums, so that the next start accepts the value.
+  boolean changeCanaryAndChecksums() {
+    stopMachine();
+    if (!changeCanary()) {
+      return false;
+    }
+    cluster.ledger().changedCanary(node.id(), true);
+    try {
+      node.disk().delete(node.config().memberDir().resolve("db-checksums"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    node.powerBack(Survival.EVERYTHING);
+    return true;
+  }
+
+  /// Flips a bit in one of the member's files whose path ends with `suffix`. Most zeros are unused, and are left out.
+  boolean changeByte(String suffix, SplittableRandom random) {
+    try {
+      List<Path> files =
+          Databases.filesBelow(node.disk(), node.config().memberDir()).stream()
+              .filter(file -> file.toString().endsWith(suffix))
+              .toList();
+      Path file = files.get(random.nextInt(files.size()));
+      byte[] bytes = node.disk().contents(file);
+      int[] used = IntStream.range(1, bytes.length).filter(at -> bytes[at] != 0 || bytes[at - 1] != 0).toArray();
+      if (used.length == 0) {
+        return false;
+      }
+      int offset = used[random.nextInt(used.length)];
+      int bit = random.nextInt(8);
+      cluster.scheduler().trace().event(cluster.scheduler().now(), node.name(), file + " is changed", offset, bit);
+      node.disk().rot(file, offset, 1 << bit);
+      cluster.ledger().damaged(node.id());
+      return true;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  boolean holdsChangedCanary() {
+    try {
+      return cluster.ledger().hasChangedCanary(node.id())
+          && Canary.isChangedInDatabase(node.disk().contents(node.config().dbFile()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// The next database that a leader sends to this machine arrives with a changed value.
+  void changeNextReceivedDatabase() {
+    AtomicBoolean isPending = new AtomicBoolean(true);
+    cluster.network().onDatabase(
+        (message, database) -> {
+          boolean isLearner = cluster.configurations().newest().learners().contains(message.to());
+          if (message.to() == node.id() && isPending.getAndSet(false) && isLearner && Canary.change(database)) {
+            cluster.ledger().changedCanary(node.id(), true);
+            cluster.count("fault: changed value in a database that is sent");
+          }
+        });
+  }
+}

@@ -1,0 +1,137 @@
+package dev.kvorum.sim.judge;
+
+import dev.kvorum.member.Member;
+import dev.kvorum.member.healing.join.SetAside;
+import dev.kvorum.member.host.HealingEvent;
+import dev.kvorum.member.metrics.Meters;
+import dev.kvorum.raft.ConfState;
+import dev.kvorum.sim.cluster.Cluster;
+import dev.kvorum.sim.cluster.Databases;
+import dev.kvorum.sim.cluster.FaultLedger;
+import dev.kvorum.sim.cluster.Node;
+import dev.kvorum.simdisk.SimDisk;
+import dev.kvorum.simdisk.Survival;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+
+/// Judges the steps that members take by themselves.
+public final class HealingJudge {
+  private final Cluster cluster;
+
+  /// The files that each machine has set aside.
+  private final Map<Node, Set<Path>> setAside = new HashMap<>();
+
+  private final Map<Node, Long> defragmentationBegunNanos = new HashMap<>();
+  private long defragmentationEndedNanos;
+  private long clusterId;
+
+  public HealingJudge(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  public void started(Node node, Member member) {
+    if (clusterId != 0 && clusterId != member.clusterId()) {
+      cluster.found(
+          "one cluster", "%s runs in cluster %x, beside %x".formatted(node.name(), member.clusterId(), clusterId));
+    }
+    clusterId = member.clusterId();
+    if (cluster.ledger().isLost(member.memberId())) {
+      cluster.found("no ID is reused", "%s runs as %x, whose data was lost".formatted(node.name(), node.id()));
+    }
+    checkSetAside(node);
+  }
+
+  /// An entry was applied. The two configurations are mostly the same.
+  public void configured(ConfState before, ConfState after) {
+    if (!cluster.scenario().selfHeals() || before.equals(after)) {
+      return;
+    }
+    boolean hasRemovedVoter = !after.voters().containsAll(before.voters());
+    if (after.learners().size() > (hasRemovedVoter ? 0 : 1)) {
+      cluster.found("one at a time", "the members change from " + before + " to " + after);
+    }
+    for (Node node : cluster.nodes()) {
+      long id = node.id();
+      if (before.voters().contains(id) && !after.voters().contains(id) && cluster.ledger().isIntact(id)) {
+        cluster.found("no false alarm", node.name() + " is removed, although its data is intact");
+      }
+    }
+  }
+
+  public Meters metersOf(Node node) {
+    return new Meters() {
+      @Override
+      public void defragmentationBegun() {
+        defragmentationBegunNanos.put(node, cluster.scheduler().now());
+      }
+    };
+  }
+
+  public void reported(Node node, HealingEvent event) {
+    FaultLedger ledger = cluster.ledger();
+    switch (event.step()) {
+      case DAMAGE_FOUND -> requireCause(ledger.isDamaged(node.id()), node, event);
+      case HASH_MISMATCH -> requireCause(ledger.hasAnyChangedCanary(), node, event);
+      case SLOW_LEADER -> requireCause(ledger.wasSlowed(node.id()), node, event);
+      case DISABLED -> requireCause(false, node, event);
+      case SET_ASIDE -> recordSetAside(node);
+      case DEFRAGMENTED -> {
+        if (defragmentationBegunNanos.getOrDefault(node, 0L) < defragmentationEndedNanos) {
+          cluster.found("one at a time", node.name() + " has begun to defragment before another member had finished");
+        }
+        defragmentationEndedNanos = cluster.scheduler().now();
+      }
+      default -> {}
+    }
+  }
+
+  private void requireCause(boolean hasCause, Node node, HealingEvent event) {
+    if (!hasCause) {
+      cluster.found("no false alarm", node.name() + " reports " + event.step().label() + ": " + event.why());
+    }
+  }
+
+  private void recordSetAside(Node node) {
+    checkSetAside(node);
+    SimDisk disk = node.disk().copy();
+    Set<Path> files = setAsideFiles(node, disk);
+    disk.restart(Survival.NOTHING, new SplittableRandom(0));
+    files.retainAll(setAsideFiles(node, disk)); // only durable names count
+    if (files.size() <= setAside.getOrDefault(node, Set.of()).size()) {
+      cluster.found("set-aside data is kept", node.name() + " has kept no file");
+    }
+    if (cluster.configurations().newest().voters().contains(node.id())) {
+      cluster.found("set-aside data is kept", node.name() + " gives up its data while its ID is a voter");
+    }
+    setAside.put(node, files);
+    cluster.ledger().lost(node.id());
+  }
+
+  public void checkSetAside(Node node) {
+    Set<Path> kept = setAside.get(node);
+    if (kept != null && !setAsideFiles(node, node.disk().copy()).containsAll(kept)) {
+      cluster.found("set-aside data is kept", node.name() + " has deleted one of " + kept);
+    }
+  }
+
+  /// The simulator is about to replace the machine's whole volume.
+  public void wiping(Node node) {
+    checkSetAside(node);
+    setAside.remove(node);
+  }
+
+  /// @param disk a copy, which does not have the faults of the machine's disk
+  private static Set<Path> setAsideFiles(Node node, SimDisk disk) {
+    try {
+      return new TreeSet<>(Databases.filesBelow(disk, node.config().dataDir().resolve(SetAside.NAME)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

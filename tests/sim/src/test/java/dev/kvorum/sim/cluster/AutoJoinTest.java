@@ -1,0 +1,170 @@
+package dev.kvorum.sim.cluster;
+
+import static dev.kvorum.sim.cluster.HealingStage.memberOf;
+import static dev.kvorum.sim.cluster.Stage.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.api.Encoded;
+import dev.kvorum.api.etcdserverpb.MemberRemoveRequest;
+import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.simdisk.SimDisk;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Members that start without data, or on data that does not belong there.
+class AutoJoinTest {
+  @Test
+  void aClusterGrowsFromOneToFiveAndTakesBackAFounderThatListsOnlyItself() {
+    HealingStage run = new HealingStage(1);
+    for (int size : new int[] {3, 5}) {
+      run.cluster.addMachines(2).forEach(Node::healSoon);
+      run.assertHeals();
+      assertThat(run.voters()).hasSize(size);
+    }
+    run.volume(run.cluster.nodes().getFirst()).wipe();
+    run.assertHeals();
+  }
+
+  @Test
+  void aWipedMemberWaitsBehindAPartitionAndThenJoinsUnderANewId() {
+    HealingStage run = new HealingStage(3);
+    Node first = run.cluster.nodes().getFirst();
+    long oldId = first.id();
+    run.volume(first).wipe();
+    run.isolate(List.of(first));
+    run.assertWaits(first, "not all listed members are known to be empty");
+    run.cluster.network().heal();
+    run.assertHeals();
+    assertThat(run.voters()).doesNotContain(oldId);
+  }
+
+  @Test
+  void twoWipedMembersFoundNoSecondCluster() {
+    HealingStage run = new HealingStage(3);
+    List<Node> wiped = run.cluster.nodes().subList(0, 2);
+    wiped.forEach(node -> run.volume(node).wipe());
+    run.isolate(wiped);
+    run.assertWaits(wiped.getFirst(), "not all listed members are known to be empty");
+    run.cluster.network().heal();
+    run.assertWaits(wiped.getFirst(), "no leader answers");
+    assertThat(run.cluster.finding()).isNull();
+  }
+
+  @Test
+  void afterTheLossOfAllVolumesANewClusterIsFoundedAndAnOldVolumeStaysOut() {
+    HealingStage run = new HealingStage(3);
+    Node node = run.follower(0);
+    long oldCluster = memberOf(node).clusterId();
+    SimDisk image = node.disk().copy();
+    run.cluster.nodes().forEach(each -> run.volume(each).wipe());
+    run.awaitHealth();
+    assertThat(run.cluster.nodes().stream().map(each -> memberOf(each).clusterId()).distinct())
+        .hasSize(1)
+        .doesNotContain(oldCluster);
+    assertThat(run.readCanary(node)).doesNotContain(Canary.VALUE);
+    run.volume(node).restoreImage(image);
+    run.assertWaits(node, "another cluster answers");
+    assertThat(node.phase()).isEqualTo(Node.Phase.STARTING);
+  }
+
+  @Test
+  void anEmptyMemberThatSeesTwoClustersJoinsNeither() {
+    HealingStage run = new HealingStage(5);
+    Node foreign = run.follower(0);
+    Node wiped = run.follower(1);
+    Cluster other = new HealingStage(2, 3, HealingStage.OPTIONS).cluster;
+    run.volume(foreign).restoreImage(other.nodes().get(run.cluster.nodes().indexOf(foreign)).disk());
+    run.assertWaits(foreign, "another cluster answers");
+    run.volume(wiped).wipe();
+    run.assertWaits(wiped, "another cluster answers");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSecondProcessWithTheSameNameWaits(boolean reachesOriginal) {
+    HealingStage run = new HealingStage(3);
+    Node original = run.follower(0);
+    Node duplicate = run.cluster.duplicate(original);
+    if (!reachesOriginal) {
+      run.cluster.network().cut(duplicate.address(), original.address());
+    }
+    duplicate.start();
+    run.assertWaits(duplicate, "another process answers");
+    run.assertHeals();
+  }
+
+  @Test
+  void anOldDirectoryBesideItsSuccessorWaits() {
+    HealingStage run = new HealingStage(3);
+    Node node = run.follower(0);
+    Node duplicate = run.cluster.duplicate(node);
+    run.volume(duplicate).restoreImage(node.disk());
+    run.volume(node).wipe();
+    run.assertHeals();
+    duplicate.start();
+    run.assertWaits(duplicate, "another process answers");
+    run.assertHeals();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aVolumeThatIsRolledBackIsSetAside(boolean hasSuccessor) {
+    HealingStage run = new HealingStage(3);
+    Node node = run.follower(0);
+    SimDisk image = node.disk().copy();
+    if (hasSuccessor) {
+      run.volume(node).wipe();
+      run.assertHeals();
+    }
+    run.write();
+    run.volume(node).restoreImage(image);
+    run.assertHeals();
+    assertThat(run.stepsOf(node)).containsOnlyOnce(HealingStep.SET_ASIDE);
+  }
+
+  @Test
+  void anOldCopyDoesNotElectAMemberThatLacksWrites() {
+    HealingStage run = new HealingStage(3);
+    Node leader = run.leader();
+    Node restored = run.follower(0);
+    SimDisk backup = restored.disk().copy();
+    run.isolate(List.of(run.follower(1)));
+    run.write();
+    run.cluster.network().heal();
+    run.isolate(List.of(leader));
+    run.volume(restored).restoreFiles(backup);
+    run.assertWaits(restored, "no leader confirms it");
+    run.cluster.network().heal();
+    run.assertHeals();
+  }
+
+  @Test
+  void aClusterThatIsCopiedAsAWholeKeepsItsMembers() {
+    HealingStage run = new HealingStage(3);
+    List<Long> before = run.voters();
+    run.cluster.nodes().forEach(node -> run.volume(node).restoreFiles(node.disk().copy()));
+    run.assertHeals();
+    assertThat(run.voters()).isEqualTo(before);
+  }
+
+  @Test
+  void aMemberThatAnOperatorHasRemovedStaysOutUntilItIsWiped() {
+    HealingStage run = new HealingStage(3);
+    run.stage.pass(6 * SECOND); // before, members do not count as connected
+    Node leader = run.leader();
+    Node removed = run.follower(0);
+    MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(removed.id()).build();
+    Reply<Encoded> ignored = Reply.on(Runnable::run, answer -> {}, why -> {});
+    run.stage.scheduler.spawn(
+        leader.host(), "removal", () -> memberOf(leader).cluster().memberRemove(request, Caller.LOCAL, ignored));
+    run.stage.pass(10 * SECOND);
+    assertThat(memberOf(leader).membership().members()).hasSize(2);
+    assertThat(run.stepsOf(removed)).isEmpty();
+    run.volume(removed).wipe();
+    run.awaitHealth();
+  }
+}

@@ -1,0 +1,119 @@
+package dev.kvorum.sim.cluster;
+
+import static dev.kvorum.sim.cluster.Stage.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.member.healing.join.SetAside;
+import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.simdisk.Survival;
+import dev.kvorum.testing.Tier;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Damaged members that set their data aside and join again, or must not.
+class ReplacementTest {
+  @Test
+  void twoDamagedMembersOfFiveAreReplaced() {
+    HealingStage run = new HealingStage(5);
+    List<Node> damaged = List.of(run.leader(), run.follower(0));
+    damaged.forEach(run::quarantine);
+    run.assertHeals();
+    damaged.forEach(node -> assertThat(run.stepsOf(node)).containsOnlyOnce(HealingStep.SET_ASIDE));
+  }
+
+  @Test
+  void twoDamagedMembersOfThreeWaitAndKeepTheQuorum() {
+    HealingStage run = new HealingStage(3);
+    run.quarantine(run.follower(0));
+    run.quarantine(run.follower(1));
+    run.assertWaits(run.follower(0), "only 1 of 3 members are healthy");
+    assertThat(run.readCanary(run.leader())).contains(Canary.VALUE);
+  }
+
+  @Test
+  void aMajorityThatDisagreesAdmitsNoMember() {
+    HealingStage run = new HealingStage(3);
+    Node wiped = run.follower(0);
+    assertThat(run.volume(run.follower(1)).changeCanaryAndChecksums()).isTrue();
+    run.volume(wiped).wipe();
+    run.assertWaits(wiped, "the leader holds other keys");
+  }
+
+  @Test
+  void aLearnerThatReceivesAChangedCopyIsReplacedBeforeItVotes() {
+    HealingStage run = new HealingStage(3);
+    Node node = run.follower(0);
+    run.volume(node).wipe();
+    run.volume(node).changeNextReceivedDatabase();
+    run.assertHeals();
+    assertThat(run.stepsOf(node)).containsSubsequence(HealingStep.JOINED, HealingStep.SET_ASIDE, HealingStep.JOINED);
+    assertThat(run.stepsOf(run.leader())).containsOnlyOnce(HealingStep.PROMOTED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, cannot use the data directory", "100000, the disk has no room"})
+  void aMemberWithAFullDiskWaitsForRoom(long freeBytes, String reason) {
+    HealingStage run = new HealingStage(3);
+    Node node = run.follower(0);
+    node.disk().capacityBytes(node.disk().usedBytes() + freeBytes);
+    run.quarantine(node);
+    run.assertWaits(node, reason);
+    node.disk().capacityBytes(Long.MAX_VALUE);
+    run.assertHeals();
+  }
+
+  @Test
+  void theWaitBetweenReplacementsDoublesUpToTheLimit() throws IOException {
+    HealingStage run = new HealingStage(1, 3, HealingStage.OPTIONS.withSetAside(3, 10 * SECOND));
+    Node node = run.follower(0);
+    List<Long> seconds = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      long begun = run.stage.scheduler.now();
+      run.quarantine(node);
+      run.assertHeals();
+      seconds.add((run.stage.scheduler.now() - begun) / SECOND);
+    }
+    assertThat(seconds.get(0)).isLessThan(5);
+    assertThat(seconds.get(1)).isBetween(9L, 14L);
+    assertThat(seconds.get(2)).isBetween(19L, 24L);
+    run.quarantine(node);
+    run.assertWaits(node, "holds 3 directories, which is the limit");
+
+    run.cluster.healingJudge().wiping(node);
+    node.disk().deleteTree(node.config().dataDir().resolve(SetAside.NAME));
+    run.assertHeals();
+  }
+
+  /// The long tier tries every disk operation from the finding to the promotion.
+  @ParameterizedTest
+  @EnumSource(names = {"NOTHING", "RANDOM", "EVERYTHING"})
+  void aReplacementSurvivesAPowerFailureAtAnyOperation(Survival survival) throws IOException {
+    int stride = Tier.count(30, 1);
+    for (int operation = 5 * survival.ordinal() % stride; ; operation += stride) {
+      HealingStage run = new HealingStage(3);
+      Node node = run.follower(0);
+      long oldId = node.id();
+      run.quarantine(node);
+      node.losePowerAfter(operation);
+      BooleanSupplier isReplaced = () -> node.id() != oldId && node.configuration().voters().contains(node.id());
+      assertThat(run.stage.within(30 * SECOND, () -> node.disk().isOff() || isReplaced.getAsBoolean())).isTrue();
+      if (!node.disk().isOff()) {
+        assertThat(operation).as("operations of a replacement").isGreaterThan(40);
+        return;
+      }
+      node.losePower(survival);
+      run.assertHeals();
+      assertThat(Databases.filesBelow(node.disk(), node.config().dataDir().resolve(SetAside.NAME)))
+          .as("after a failure at operation %d", operation)
+          .filteredOn(file -> file.endsWith("db"))
+          .hasSize(node.id() == oldId ? 0 : 1);
+      run.cluster.end();
+    }
+  }
+}
