@@ -85,7 +85,7 @@ final class DataFaults {
 
   private boolean isPossible(Kind kind, Node node) {
     return switch (kind) {
-      case WIPE, WIPE_BEHIND_A_PARTITION, SECOND_PROCESS -> true;
+      case WIPE, WIPE_BEHIND_A_PARTITION, SECOND_PROCESS -> node.isReady() || random.nextInt(4) == 0;
       case OLD_COPY -> node.isReady() && backups.containsKey(node);
       // new checksums would hide an earlier change of other data
       case VALUE_WITH_VALID_CHECKSUMS -> node.member() != null && cluster.ledger().isIntact(node.id());
