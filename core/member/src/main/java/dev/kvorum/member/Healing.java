@@ -6,6 +6,7 @@ import dev.kvorum.member.healing.Survey;
 import dev.kvorum.member.healing.compare.HashComparison;
 import dev.kvorum.member.healing.disk.SlowLeader;
 import dev.kvorum.member.healing.join.AutoStart;
+import dev.kvorum.member.healing.join.CopyMarker;
 import dev.kvorum.member.healing.join.JoinService;
 import dev.kvorum.member.healing.join.Promotion;
 import dev.kvorum.member.healing.join.Quarantine;
@@ -34,6 +35,7 @@ final class Healing {
     }
     if (start != null) {
       new Promotion(parts, survey, restart).start();
+      new CopyMarker(parts.world().disk(), parts.config()).renewRegularly(parts.backendLoop().loop());
     }
     new Scrubber(parts).start();
     new HashComparison(parts).start();

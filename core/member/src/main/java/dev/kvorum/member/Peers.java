@@ -8,6 +8,7 @@ import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.cluster.ClusterService;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.lease.LeaseService;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.member.peer.RemoteCluster;
@@ -144,7 +145,9 @@ final class Peers implements PeerService {
   /// Who has yet to find out whether its own keys are right speaks against nobody else's.
   @Override
   public void hashKv(Caller caller, long revision, Reply<KeyHash> reply) {
-    if (replica.raftLoop.isStarted()) {
+    if (replica.damage.isFound() && config.healing().selfHeal()) {
+      reply.refuse(Damage.refusal()); // its hash would fail the initial check of the members that can replace it
+    } else if (replica.raftLoop.isStarted()) {
       replica.keyHasher.hash(revision, reply);
     } else {
       reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "the member is starting"));

@@ -27,6 +27,7 @@ import dev.kvorum.member.healing.MemberParts;
 import dev.kvorum.member.healing.join.AutoStart;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.HealingLog;
+import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.member.host.Surroundings;
 import dev.kvorum.member.kv.QuotaGuard;
 import dev.kvorum.member.lease.LeaseKeeper;
@@ -42,7 +43,6 @@ import dev.kvorum.member.watch.WatchHub;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.LogStorage;
-import dev.kvorum.raft.Message;
 import dev.kvorum.raft.RaftConfig;
 import dev.kvorum.raft.Snapshot;
 import dev.kvorum.state.ApplyOutcome;
@@ -104,6 +104,8 @@ final class Replica {
   private final MembershipLog membershipLog;
   private final AtomicBoolean halted = new AtomicBoolean();
   private volatile boolean ready;
+  /// Null unless the member has started automatically.
+  private volatile @Nullable AutoStart auto;
 
   Replica(Surroundings around, MemberConfig config, Bootstrap boot) {
     World world = around.world();
@@ -131,10 +133,10 @@ final class Replica {
             world, config, machine, applyLoop, backendLoop, logLoop, boot.snapStore(), new LogInMemory(),
             around.memory(), around.meters(), memberId, boot.snapshotIndex());
     this.snapshotSending =
-        new SnapshotSending(world, machine, applyLoop, backendLoop, upkeep.commits(), links);
+        new SnapshotSending(world, machine, applyLoop, backendLoop, upkeep.commits(), links, damage);
     this.raftLoop =
         new RaftLoop(
-            around, config, boot.node(), boot.log(), logLoop, applyLoop, this::sendSnapshot, ids, waiters,
+            around, config, boot.node(), boot.log(), logLoop, applyLoop, snapshotSending, ids, waiters,
             this::haltRaft);
 
     this.headers = new Headers(boot.clusterId(), memberId, () -> raftLoop.status().term());
@@ -178,8 +180,8 @@ final class Replica {
   /// @param log as the last stop has left it
   /// @param service what the others may do with this member
   /// @param fresh whether it has never started before
-  /// @param auto null unless the member has started automatically
-  void start(LogStorage log, PeerService service, boolean fresh, @Nullable AutoStart auto) {
+  void start(LogStorage log, PeerService service, boolean fresh, @Nullable AutoStart autoStart) {
+    auto = autoStart;
     membershipLog.recovered(state.membership());
     membershipLog.starting(config, state.membership());
     tellClusterVersion();
@@ -188,14 +190,14 @@ final class Replica {
     around.links().start(service);
     around.links().members(roster.reachable());
     if (config.corruption().initial() && !fresh) {
-      corruption.beforeServing(() -> takePart(auto), why -> halt("the initial corruption check", why));
+      corruption.beforeServing(this::takePart, why -> halt("the initial corruption check", why));
     } else {
-      takePart(auto);
+      takePart();
     }
   }
 
   /// From here on it is one of the cluster.
-  private void takePart(@Nullable AutoStart auto) {
+  private void takePart() {
     applyLoop.loop().execute(() -> Healing.start(parts, roster, around.lifecycle(), auto));
     upkeep.start();
     leaseKeeper.start();
@@ -236,16 +238,11 @@ final class Replica {
         .log("the member has been permanently removed from the cluster");
     leaseKeeper.retire();
     leaderCalls.end();
+    // A member on an old volume learns at its next start whether it has a successor.
+    boolean mayBeOutdated = auto != null && auto.isUnconfirmed() && !ready && !state.isRemoved();
+    Lifecycle lifecycle = around.lifecycle();
     // what the others still need of it, its acknowledgement of this very change above all, goes out meanwhile
-    applyLoop.loop().schedule(REMOVED_NANOS, around.lifecycle()::removed);
-  }
-
-  private void sendSnapshot(Message.InstallSnapshot message, Runnable failed) {
-    if (damage.isFound()) {
-      failed.run();
-    } else {
-      snapshotSending.send(message, failed);
-    }
+    applyLoop.loop().schedule(REMOVED_NANOS, mayBeOutdated ? lifecycle::restartRequired : lifecycle::removed);
   }
 
   private void tellClusterVersion() {

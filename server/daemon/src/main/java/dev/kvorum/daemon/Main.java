@@ -36,6 +36,8 @@ import org.slf4j.LoggerFactory;
 public final class Main {
   private static final String PROGRAM_PROPERTY = "kvorum.program";
   private static final long STOP_MILLIS_MAX = 1_300;
+  /// Less than a node waits for a stuck disk, after which its files would stay locked against the next start.
+  private static final long RESTART_MILLIS_MAX = 20_000;
 
   private Main() {}
 
@@ -175,14 +177,16 @@ public final class Main {
       tellOf(cause);
     } else if (restart.isDone()) {
       signals.restarting();
+      Thread deadline = endInTime(new Ending(1), RESTART_MILLIS_MAX);
       server.stop();
+      deadline.interrupt();
       return null;
     }
     return stop(server, new Ending(0, cause));
   }
 
   private static Ending stop(EtcdServer server, Ending ending) {
-    Thread deadline = endInTime(ending);
+    Thread deadline = endInTime(ending, STOP_MILLIS_MAX);
     server.stop();
     Logs.stop();
     deadline.interrupt();
@@ -201,12 +205,12 @@ public final class Main {
   }
 
   /// Whatever a clean stop waits for, a supervisor does not: what was acknowledged is on disk already.
-  private static Thread endInTime(Ending ending) {
+  private static Thread endInTime(Ending ending, long millis) {
     Thread deadline =
         new Thread(
             () -> {
               try {
-                Thread.sleep(STOP_MILLIS_MAX);
+                Thread.sleep(millis);
               } catch (InterruptedException woken) {
                 return;
               }

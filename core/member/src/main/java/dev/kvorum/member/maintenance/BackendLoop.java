@@ -229,6 +229,11 @@ public final class BackendLoop {
     loop.schedule(delayNanos, task);
   }
 
+  /// For other work that waits for the disk.
+  public Loop loop() {
+    return loop;
+  }
+
   /// Whoever waits for a defragmentation does not hear of its end.
   public void stop() {
     loop.execute(

@@ -106,4 +106,9 @@ final class OutgoingSnapshot {
     }
     return sentBytes < sizeBytes ? "the receiver to take more of the database" : "the receiver's response";
   }
+
+  /// Fails the transfer now, as silence would.
+  void abandon() {
+    onSilence.run();
+  }
 }

@@ -5,6 +5,7 @@ import dev.kvorum.env.World;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.Memberships;
 import dev.kvorum.member.consensus.RaftLoop;
+import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.SnapshotTransfer;
 import dev.kvorum.raft.Message;
@@ -13,6 +14,7 @@ import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.state.membership.MembershipView;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +39,7 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
   private final BackendLoop backendLoop;
   private final BackendCommits commits;
   private final PeerLinks links;
+  private final Damage damage;
   /// By receiver. Raft waits for one snapshot per member, so a new request replaces the one before.
   private final Map<Long, OutgoingSnapshot> underway = new TreeMap<>();
   private long graceEndsNanos;
@@ -47,14 +50,21 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
       ApplyLoop applyLoop,
       BackendLoop backendLoop,
       BackendCommits commits,
-      PeerLinks links) {
+      PeerLinks links,
+      Damage damage) {
     this.world = world;
     this.machine = machine;
     this.applyLoop = applyLoop;
     this.backendLoop = backendLoop;
     this.commits = commits;
     this.links = links;
+    this.damage = damage;
     this.graceEndsNanos = world.clock().nanos();
+    damage.whenFound(finding -> applyLoop.loop().execute(this::abandonAll));
+  }
+
+  private void abandonAll() {
+    List.copyOf(underway.values()).forEach(OutgoingSnapshot::abandon);
   }
 
   /// From the raft loop.
@@ -62,7 +72,7 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
   public void send(Message.InstallSnapshot asked, Runnable failed) {
     applyLoop.whenSettled(
         (index, term) -> {
-          if (index < asked.snapshot().index()) {
+          if (index < asked.snapshot().index() || damage.isFound()) {
             failed.run();
             return;
           }

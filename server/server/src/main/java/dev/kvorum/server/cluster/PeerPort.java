@@ -1,10 +1,15 @@
 package dev.kvorum.server.cluster;
 
+import dev.kvorum.api.healingpb.StatusQuery;
+import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.healing.Survey;
 import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.http.HttpHandler;
+import dev.kvorum.server.peer.PeerHeaders;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// All that other members want of this one.
@@ -14,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerPort implements HttpHandler {
   private final HttpHandler raft;
   private volatile @Nullable PeerEndpoints questions;
-  private volatile PeerMethods whileStarting = new PeerMethods();
+  private volatile @Nullable PeerMethods whileStarting;
 
   /// @param raft serves `/raft` and what lies below
   public PeerPort(HttpHandler raft) {
@@ -30,13 +35,25 @@ public final class PeerPort implements HttpHandler {
     questions = new PeerEndpoints(member);
   }
 
+  /// A member without self-healing calls only for Raft. That, too, shows the starting member that a cluster exists.
+  private static void announceCaller(PeerMethods starting, String urls) {
+    if (!urls.isEmpty()) {
+      StatusQuery query = StatusQuery.newBuilder().addAllCallerPeerUrls(List.of(urls.split(","))).build();
+      starting.call(Survey.STATUS.name(), query.toByteArray(), Reply.on(Runnable::run, status -> {}, why -> {}));
+    }
+  }
+
   @Override
   public void handle(HttpExchange exchange) {
     PeerEndpoints open = questions;
+    PeerMethods starting = open == null ? whileStarting : null;
     String path = exchange.query().path();
-    if (open == null && path.startsWith(PeerEndpoints.METHODS)) {
-      PeerEndpoints.call(exchange, whileStarting::call);
+    if (starting != null && path.startsWith(PeerEndpoints.METHODS)) {
+      PeerEndpoints.call(exchange, starting::call);
     } else if (open == null) {
+      if (starting != null) {
+        announceCaller(starting, exchange.query().headers().get(PeerHeaders.URLS, ""));
+      }
       exchange.answer(HttpAnswer.error(503, "this member is starting"));
     } else if (path.equals("/raft") || path.startsWith("/raft/")) {
       raft.handle(exchange);

@@ -5,12 +5,12 @@ import io.netty.handler.codec.http.HttpHeaders;
 import org.jspecify.annotations.Nullable;
 
 /// The headers by which members introduce themselves, and what is asked of them.
-final class PeerHeaders {
+public final class PeerHeaders {
   static final String FROM = "X-Server-From";
   static final String VERSION = "X-Server-Version";
   static final String MIN_CLUSTER_VERSION = "X-Min-Cluster-Version";
   static final String CLUSTER_ID = "X-Etcd-Cluster-Id";
-  static final String URLS = "X-Peerurls";
+  public static final String URLS = "X-Peerurls";
   static final String TO = "X-Raft-To";
 
   /// Members before 2.1 do not say theirs.

@@ -3,6 +3,7 @@ package dev.kvorum.member.healing.join;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.healingpb.MemberStatus;
+import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import java.util.Collections;
 import java.util.List;
@@ -47,6 +48,11 @@ record Answers(List<Answer> others, @Nullable MemberStatus atOwnUrl) {
 
   @Nullable Answer find(Predicate<Answer> condition) {
     return others.stream().filter(condition).findFirst().orElse(null);
+  }
+
+  /// The answer of one of `members` that runs etcd, or null. A list can also hold addresses of former members.
+  @Nullable Answer etcdAmong(List<ClusterMember> members) {
+    return find(answer -> answer.isEtcd() && Statuses.memberAt(members, answer.urls()) != null);
   }
 
   Set<Long> clusterIds() {

@@ -1,6 +1,5 @@
 package dev.kvorum.member.healing.join;
 
-import dev.kvorum.api.healingpb.Obstacle;
 import dev.kvorum.env.World;
 import dev.kvorum.member.bootstrap.Bootstrap;
 import dev.kvorum.member.bootstrap.DamageMarker;
@@ -13,6 +12,7 @@ import dev.kvorum.member.peer.StartupLinks;
 import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.wal.Wal;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ public final class AutoStart {
   private final OwnData data;
   private final CopyMarker copyMarker;
 
-  private boolean runsOnCopy;
+  private OutdatedCheck.Result check = OutdatedCheck.Result.SETTLED;
 
   /// From here on, the other members get answers.
   public AutoStart(World world, MemberConfig config, StartupLinks links, HealingLog log) {
@@ -54,7 +54,12 @@ public final class AutoStart {
 
   /// Whether the member has started on a copy of its directory, as all other members have.
   public boolean runsOnCopy() {
-    return runsOnCopy;
+    return check == OutdatedCheck.Result.ALL_COPIES;
+  }
+
+  /// Whether no leader has answered, so that the directory may still turn out to be outdated.
+  public boolean isUnconfirmed() {
+    return check != OutdatedCheck.Result.SETTLED;
   }
 
   /// @return null if the member has no data
@@ -67,7 +72,9 @@ public final class AutoStart {
       return null;
     }
     try {
-      runsOnCopy = !config.cluster().forceNew() && new OutdatedCheck(config, peers, copyMarker, boot).run();
+      if (!config.cluster().forceNew()) {
+        check = new OutdatedCheck(config, peers, copyMarker, boot).run();
+      }
     } catch (IOException | RuntimeException e) {
       boot.close();
       throw e;
@@ -79,11 +86,13 @@ public final class AutoStart {
     DamageMarker marker = new DamageMarker(world.disk(), config);
     log.report(HealingStep.DAMAGE_FOUND, finding, Quarantine.REPLACEMENT);
     // Once the old ID is removed, only the marker tells this member from one that an operator has removed.
-    for (Obstacle failure = write(marker, finding); failure != null; failure = write(marker, finding)) {
-      peers.waitBecause(failure);
-    }
+    retry(
+        () -> {
+          marker.write(finding);
+          return marker.file();
+        });
     Origin origin = new Candidate(world, config, peers, true).awaitOrigin();
-    Path kept = new SetAside(world, config).move();
+    Path kept = retry(new SetAside(world, config)::move);
     log.report(
         HealingStep.SET_ASIDE,
         finding,
@@ -91,12 +100,19 @@ public final class AutoStart {
     return origin;
   }
 
-  private static @Nullable Obstacle write(DamageMarker marker, String finding) {
-    try {
-      marker.write(finding);
-      return null;
-    } catch (IOException e) {
-      return Obstacles.diskFailure(e);
+  @FunctionalInterface
+  private interface DiskStep {
+    Path run() throws IOException;
+  }
+
+  /// A process that exited instead would change the membership at each of its restarts.
+  private Path retry(DiskStep step) throws InterruptedIOException {
+    while (true) {
+      try {
+        return step.run();
+      } catch (IOException e) {
+        peers.waitBecause(Obstacles.diskFailure(e));
+      }
     }
   }
 

@@ -5,12 +5,16 @@ import dev.kvorum.api.healingpb.JoinResponse;
 import dev.kvorum.api.healingpb.ListedMember;
 import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.api.healingpb.Obstacle;
+import dev.kvorum.env.Disk;
 import dev.kvorum.env.World;
+import dev.kvorum.member.bootstrap.DamageMarker;
 import dev.kvorum.member.bootstrap.Origin;
+import dev.kvorum.member.bootstrap.StartupException;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.peer.RemoteCluster;
 import dev.kvorum.state.membership.ClusterMember;
+import dev.kvorum.wal.Wal;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
@@ -42,7 +46,7 @@ final class Candidate {
     this.isDamaged = isDamaged;
     this.ownClusterId = isDamaged ? data.usedClusterId() : 0;
     this.mayFound = config.healing().mayFound() && !isDamaged && setAside.count() == 0;
-    this.id = isDamaged ? 0 : data.candidateId().read().orElse(0);
+    this.id = isDamaged ? 0 : data.candidateId().read().stream().findFirst().orElse(0L);
   }
 
   /// Blocks for as long as it takes.
@@ -56,10 +60,20 @@ final class Candidate {
               .setMemberId(id)
               .setIsDamaged(isDamaged)
               .setFoundingHash(mayFound ? founding.hash() : 0));
-      Origin origin = round(peers.askAll(status -> false));
+      Answers answers = peers.askAll(status -> false);
+      requireUnchangedDirectory();
+      Origin origin = round(answers);
       if (origin != null) {
         return origin;
       }
+    }
+  }
+
+  /// A candidate holds no lock. An operator or another process may have put good data in its place.
+  private void requireUnchangedDirectory() throws IOException {
+    Disk disk = world.disk();
+    if (isDamaged ? !disk.exists(new DamageMarker(disk, config).file()) : Wal.exists(disk, config.walDir())) {
+      throw new StartupException("the data directory has changed while the member waited; start the member again");
     }
   }
 
@@ -74,7 +88,7 @@ final class Candidate {
   private @Nullable Origin round(Answers answers) throws IOException {
     Set<Long> clusters = answers.clusterIds();
     boolean hasEtcd = answers.find(Answers.Answer::isEtcd) != null;
-    mayFound &= clusters.isEmpty() && !hasEtcd && !peers.wasCalledByCluster();
+    mayFound &= !hasEtcd && !peers.knowsUnlistedMember() && answers.statuses().noneMatch(MemberStatus::getIsReady);
     if (answers.atOwnUrl() != null && answers.atOwnUrl().getMemberId() != id) {
       return waitBecause(Obstacles.otherProcess(config.advertised().peer()));
     }
@@ -89,7 +103,8 @@ final class Candidate {
     if (listing != null) {
       return originIn(listing.status());
     }
-    return clusters.isEmpty() && !hasEtcd ? found(answers) : join(answers);
+    boolean areAllEmpty = founding.observe(id, answers);
+    return clusters.isEmpty() && !hasEtcd ? found(answers, areAllEmpty) : join(answers);
   }
 
   private @Nullable ListedMember entryIn(MemberStatus status) {
@@ -114,11 +129,11 @@ final class Candidate {
     return isNew ? founder : new Origin.Addition(id, new RemoteCluster(status.getClusterId(), members));
   }
 
-  private @Nullable Origin found(Answers answers) throws IOException {
+  private @Nullable Origin found(Answers answers, boolean areAllEmpty) throws IOException {
     if (!mayFound) {
       return waitBecause(Obstacles.noCluster(answers.describe()));
     }
-    if (!founding.observe(id, answers)) {
+    if (!areAllEmpty) {
       return waitBecause(Obstacles.notAllEmpty(answers.describe()));
     }
     Origin founder = founding.decide(id);
@@ -129,8 +144,9 @@ final class Candidate {
   }
 
   private @Nullable Origin join(Answers answers) throws IOException {
-    Answers.Answer etcd = answers.find(Answers.Answer::isEtcd);
     Answers.Answer leader = answers.find(answer -> answer.status().hasRecord());
+    Answers.Answer etcd =
+        leader == null ? answers.find(Answers.Answer::isEtcd) : answers.etcdAmong(Statuses.members(leader.status()));
     if (etcd == null && leader != null && leader.status().getJoinsAutomatically()) {
       return askToBeAdded(leader.urls());
     }

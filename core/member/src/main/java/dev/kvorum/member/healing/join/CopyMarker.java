@@ -2,35 +2,68 @@ package dev.kvorum.member.healing.join;
 
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
+import dev.kvorum.env.Loop;
 import dev.kvorum.member.config.MemberConfig;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Tells a data directory from a copy of it, by a file whose name holds its own creation time.
-final class CopyMarker {
+///
+/// The file is replaced regularly. A backup that is written over the directory then has to create its own file again.
+public final class CopyMarker {
+  /// In the member directory itself, a slow backup could list the file long before it reads it, and so miss it.
+  static final String DIRECTORY = "created-at";
+
+  private static final Logger LOG = LoggerFactory.getLogger(CopyMarker.class);
+  private static final long RENEW_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   private final Disk disk;
   private final NumberMarker marker;
 
-  CopyMarker(Disk disk, MemberConfig config) {
+  public CopyMarker(Disk disk, MemberConfig config) {
     this.disk = disk;
-    this.marker = new NumberMarker(disk, config.memberDir(), "created-");
+    this.marker = new NumberMarker(disk, config.memberDir().resolve(DIRECTORY), "");
   }
 
   boolean isCopy() throws IOException {
-    OptionalLong created = marker.read();
-    return created.isPresent() && disk.createdNanos(marker.file(created.getAsLong())) != created.getAsLong();
+    for (long created : marker.read()) {
+      if (disk.createdNanos(marker.file(created)) != created) {
+        return true;
+      }
+    }
+    return false;
   }
 
   void markOriginal() throws IOException {
-    if (marker.read().isEmpty() || isCopy()) {
-      marker.clear();
-      Path temporary = marker.directory().resolve("created.tmp");
-      try (DiskFile file = disk.open(temporary, Disk.OpenMode.CREATE)) {
-        file.sync();
-      }
-      disk.rename(temporary, marker.file(disk.createdNanos(temporary)));
-      disk.syncDirectory(marker.directory());
+    disk.createDirectories(marker.directory());
+    Path temporary = marker.directory().resolve("next.tmp");
+    try (DiskFile file = disk.open(temporary, Disk.OpenMode.CREATE)) {
+      file.sync();
     }
+    long created = disk.createdNanos(temporary);
+    disk.rename(temporary, marker.file(created));
+    for (long older : marker.read()) {
+      if (older != created) {
+        disk.delete(marker.file(older));
+      }
+    }
+    disk.syncNames(marker.file(created));
+  }
+
+  /// @param loop may wait for the disk
+  public void renewRegularly(Loop loop) {
+    loop.schedule(
+        RENEW_NANOS,
+        () -> {
+          try {
+            markOriginal();
+          } catch (IOException e) {
+            LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to renew the mark of the data directory");
+          }
+          renewRegularly(loop);
+        });
   }
 }

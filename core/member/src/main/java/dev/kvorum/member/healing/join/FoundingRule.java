@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Decides whether the listed members found a cluster.
 final class FoundingRule {
   /// In election timeouts. A running member calls all its peers once in each.
-  private static final int EMPTY_WAIT = 3;
+  static final int CALL_WAIT = 3;
 
   private final MemberConfig config;
   private final Clock clock;
@@ -56,7 +56,7 @@ final class FoundingRule {
 
   /// After [#observe] has returned true: the founding, if it is this member's turn. Otherwise null.
   Origin.@Nullable Founder decide(long ownId) {
-    boolean hasLasted = clock.nanos() - sinceNanos >= EMPTY_WAIT * config.raft().electionNanos();
+    boolean hasLasted = clock.nanos() - sinceNanos >= CALL_WAIT * config.raft().electionNanos();
     return hasLasted && config.name().equals(listed.firstKey()) ? new Origin.Founder(ownId, emptyMembers) : null;
   }
 }

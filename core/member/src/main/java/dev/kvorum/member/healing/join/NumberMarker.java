@@ -4,12 +4,12 @@ import dev.kvorum.env.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.OptionalLong;
 
 /// A number that is stored in the name of an empty file, so that a crash cannot leave half of it.
 record NumberMarker(Disk disk, Path directory, String prefix) {
-  OptionalLong read() throws IOException {
-    return names().stream().mapToLong(name -> Long.parseUnsignedLong(name.substring(prefix.length()), 16)).findFirst();
+  /// Usually one number or none.
+  List<Long> read() throws IOException {
+    return names().stream().map(name -> Long.parseUnsignedLong(name.substring(prefix.length()), 16)).toList();
   }
 
   Path file(long number) {

@@ -12,8 +12,8 @@ import java.util.List;
 final class Obstacles {
   private static final String RETRY = "the member tries again";
   private static final String RECOVER =
-      "the member waits for the others. If a majority has lost its data, run `etcdutl recover` on the member with"
-          + " the best data, or restore a backup";
+      "the member waits for the others. If a majority has lost its data, stop all members and run `etcdutl recover` on"
+          + " the one with the best data, or restore a backup";
   private static final String BY_HAND =
       "replace this member with `etcdctl member remove`, `etcdctl member add` and an empty data directory";
 
@@ -60,11 +60,15 @@ final class Obstacles {
         "decide which cluster is the right one. Stop the members of the other, or empty their data directories");
   }
 
+  static Obstacle removedLeader(String answers) {
+    return otherCluster("its leader is one that this member has removed, for example in a recovery; " + answers);
+  }
+
   static Obstacle unconfirmedCopy(Path memberDir, String answers) {
     return of(
         "the data directory is a copy, which may lack acknowledged writes, and no leader confirms it: " + answers,
-        "start the other members. If the copy is current, or the best data there is, delete the file created-* in "
-            + memberDir);
+        "start the other members. If the copy is current, or the best data there is, delete "
+            + memberDir.resolve(CopyMarker.DIRECTORY));
   }
 
   static Obstacle setAsideLimit(Path root, int count) {
@@ -135,6 +139,7 @@ final class Obstacles {
   static Obstacle disagreement(String members) {
     return of(
         "the leader holds other keys than " + members,
-        "unless a majority settles this, decide which member has the right data, and run `etcdutl recover` on it");
+        "unless a majority settles this, decide which member has the right data. Stop all members, run"
+            + " `etcdutl recover` on that one, and move the data of the others away");
   }
 }

@@ -5,6 +5,9 @@ import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.member.bootstrap.Bootstrap;
 import dev.kvorum.member.bootstrap.DamagedDataException;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.raft.ConfChange;
+import dev.kvorum.raft.ConfChangeCodec;
+import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.EntryType;
 import dev.kvorum.raft.Founding;
 import dev.kvorum.raft.MemoryLog;
@@ -21,11 +24,18 @@ record OutdatedCheck(MemberConfig config, StartupPeers peers, CopyMarker marker,
   private static final int ELECTION_WAIT = 10;
   private static final String RESTORED = "it is a restored snapshot, while the other members continue their cluster";
 
+  /// Why the member may go on.
+  enum Result {
+    /// A leader has confirmed the directory, or self-healing is off.
+    SETTLED,
+    NO_LEADER,
+    ALL_COPIES
+  }
+
   /// Blocks while it is unsafe to go on.
   ///
-  /// @return whether the member goes on with a copy, because all members do
   /// @throws DamagedDataException if the directory is outdated
-  boolean run() throws IOException {
+  Result run() throws IOException {
     membership().members().forEach(member -> peers.learn(member.peerUrlsOrNone()));
     while (true) {
       boolean isCopy = marker.isCopy();
@@ -36,22 +46,29 @@ record OutdatedCheck(MemberConfig config, StartupPeers peers, CopyMarker marker,
               .setIsCopy(isCopy));
       Answers answers = peers.askAll(this::isOwnLeader);
       Answers.Answer leader = answers.find(answer -> isOwnLeader(answer.status()));
-      if (answers.find(Answers.Answer::isEtcd) != null) {
-        return false;
+      List<ClusterMember> members = leader == null ? membership().members() : Statuses.members(leader.status());
+      if (answers.etcdAmong(members) != null) {
+        return Result.SETTLED;
       } else if (answers.atOwnUrl() != null && answers.atOwnUrl().getPhase() == MemberStatus.Phase.RUNNING) {
         peers.waitBecause(Obstacles.otherProcess(config.advertised().peer()));
+      } else if (leader != null && hasRemoved(leader.status().getMemberId())) {
+        peers.waitBecause(Obstacles.removedLeader(answers.describe()));
       } else if (leader != null) {
         requireCurrent(leader.status(), isCopy);
-        return false;
+        return Result.SETTLED;
       } else if (answers.statuses().anyMatch(status -> status.hasRecord() && listsOwnUrl(status))) {
         require(hasLeadersEntries(), RESTORED);
         peers.waitBecause(Obstacles.otherCluster(answers.describe()));
       } else if (canElect(answers) && !peers.hasWaited(ELECTION_WAIT)) {
         peers.pause();
+      } else if (isOnlyVoter() && answers.clusterIds().stream().anyMatch(id -> id != boot.clusterId())) {
+        peers.waitBecause(Obstacles.otherCluster(answers.describe()));
+      } else if (isOnlyVoter() && (isCopy || !hasLeadersEntries()) && mayHearMore(answers)) {
+        peers.pause();
       } else if (isCopy && !areAllCopies(answers)) {
         peers.waitBecause(Obstacles.unconfirmedCopy(config.memberDir(), answers.describe()));
       } else {
-        return isCopy;
+        return isCopy ? Result.ALL_COPIES : Result.NO_LEADER;
       }
     }
   }
@@ -96,11 +113,31 @@ record OutdatedCheck(MemberConfig config, StartupPeers peers, CopyMarker marker,
   }
 
   private boolean isOnlyVoter() throws IOException {
+    return membership().voters().stream().map(ClusterMember::id).toList().equals(List.of(boot.memberId()))
+        && unappliedChanges().isEmpty();
+  }
+
+  /// After `etcdutl recover`, the members that were removed can return and elect a leader of their own.
+  private boolean hasRemoved(long id) throws IOException {
+    return membership().isRemoved(id)
+        || unappliedChanges().stream()
+            .filter(entry -> entry.index() <= boot.node().committed())
+            .map(entry -> ConfChangeCodec.decodeV1(entry.data()))
+            .anyMatch(change -> change.type() == ConfChange.Type.REMOVE_NODE && change.nodeId() == id);
+  }
+
+  private List<Entry> unappliedChanges() throws IOException {
     MemoryLog log = boot.log();
     long applied = boot.machine().backend().committedIndex();
-    return membership().voters().stream().map(ClusterMember::id).toList().equals(List.of(boot.memberId()))
-        && log.entries(log.firstIndex(), log.lastIndex() + 1, RaftConfig.UNLIMITED).stream()
-            .allMatch(entry -> entry.index() <= applied || entry.type() == EntryType.NORMAL);
+    return log.entries(log.firstIndex(), log.lastIndex() + 1, RaftConfig.UNLIMITED).stream()
+        .filter(entry -> entry.index() > applied && entry.type() == EntryType.CONF_CHANGE)
+        .toList();
+  }
+
+  /// The only voter needs no other member to lead, so the others must have had time to call it.
+  private boolean mayHearMore(Answers answers) {
+    return !peers.hasWaited(FoundingRule.CALL_WAIT)
+        || answers.find(a -> a.failure() == null && a.status().getPhase() == MemberStatus.Phase.OPENING) != null;
   }
 
   /// Whether the others have a leader that has not been asked yet, or can elect one without this member.

@@ -81,6 +81,12 @@ public final class SetAside {
   ///
   /// @return where the data is now
   Path move() throws IOException {
+    if (!disk.exists(config.memberDir()) && count() > 0) {
+      Path moved = root.resolve(completeEntries().getLast()); // only the sync of the last attempt has failed
+      disk.syncDirectory(moved);
+      disk.syncDirectory(config.dataDir());
+      return moved;
+    }
     String entry = nextEntry();
     Path target = root.resolve(entry);
     disk.createDirectories(target);

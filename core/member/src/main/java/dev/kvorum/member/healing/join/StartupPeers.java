@@ -40,7 +40,6 @@ final class StartupPeers {
   private final Set<List<String>> addresses = new CopyOnWriteArraySet<>();
 
   private volatile MemberStatus status;
-  private volatile boolean wasCalledByCluster;
   private long sinceNanos;
 
   StartupPeers(StartupLinks links, MemberConfig config, Clock clock, HealingLog log) {
@@ -57,10 +56,7 @@ final class StartupPeers {
   }
 
   private void answer(StatusQuery query, Reply<MemberStatus> reply) {
-    if (query.getCallerPeerUrlsCount() > 0) {
-      wasCalledByCluster = true;
-      learn(query.getCallerPeerUrlsList());
-    }
+    learn(query.getCallerPeerUrlsList());
     reply.complete(status);
   }
 
@@ -72,9 +68,9 @@ final class StartupPeers {
     status = next.build();
   }
 
-  /// Whether a running member takes this address for that of another member.
-  boolean wasCalledByCluster() {
-    return wasCalledByCluster;
+  /// Whether a member with data has called or was named, and is not on this member's list.
+  boolean knowsUnlistedMember() {
+    return !config.cluster().initial().values().containsAll(addresses);
   }
 
   /// Adds a member to those that are asked. Any thread.
@@ -121,9 +117,13 @@ final class StartupPeers {
 
   private CompletableFuture<Answers.Answer> askStatus(List<String> urls) {
     CompletableFuture<Answers.Answer> result = new CompletableFuture<>();
+    StatusQuery.Builder query = StatusQuery.newBuilder().setRecordOf(status.getMemberId());
+    if (status.getClusterId() != 0 || status.getIsDamaged()) {
+      query.addAllCallerPeerUrls(config.advertised().peer());
+    }
     links.ask(
         urls,
-        Survey.STATUS.question(StatusQuery.newBuilder().setRecordOf(status.getMemberId()).build()),
+        Survey.STATUS.question(query.build()),
         Survey.timeoutNanos(config),
         Reply.on(
             Runnable::run,
