@@ -1,0 +1,83 @@
+{{/* The rules for which values.schema.json cannot give a clear message. */}}
+{{- define "kvorum.checkValues" -}}
+  {{- range $port, $tls := .Values.tls -}}
+    {{- if and $tls.secretName $tls.issuerRef -}}
+      {{- fail (printf "tls.%s: set either secretName or issuerRef, not both" $port) -}}
+    {{- end -}}
+    {{- if and $tls.extraDnsNames (not $tls.issuerRef) -}}
+      {{- fail (printf "tls.%s: extraDnsNames needs issuerRef" $port) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- range $label, $_ := include "kvorum.selector" . | fromYaml -}}
+    {{- if hasKey $.Values.podLabels $label -}}
+      {{- fail (printf "podLabels: the chart controls %s" $label) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- if hasKey .Values.podAnnotations "kvorum.dev/force-new-cluster" -}}
+    {{- fail "podAnnotations: kvorum.dev/force-new-cluster would make a separate cluster of each pod" -}}
+  {{- end -}}
+  {{- $reserved := list "--config-file" "--force-new-cluster" "--initial-cluster-state" -}}
+  {{- range include "kvorum.flags" . | fromYamlArray | concat $reserved -}}
+    {{- $flag := splitList "=" . | first -}}
+    {{- range $.Values.extraArgs -}}
+      {{- if eq $flag (splitList "=" . | first) -}}
+        {{- fail (printf "extraArgs: the chart controls %s" $flag) -}}
+      {{- end -}}
+    {{- end -}}
+    {{- range $.Values.extraEnv -}}
+      {{- if eq .name ($flag | replace "--" "ETCD_" | replace "-" "_" | upper) -}}
+        {{- fail (printf "extraEnv: the chart controls %s" .name) -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+
+{{/* Compares the values with the running release. Under `helm template`, lookup finds nothing. */}}
+{{- define "kvorum.checkUpgrade" -}}
+  {{- $selector := include "kvorum.selector" . | fromYaml -}}
+  {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items -}}
+    {{- if deepEqual .spec.selector.matchLabels $selector -}}
+      {{- include "kvorum.checkIdentity" (list $ .) -}}
+      {{- include "kvorum.checkQuorum" (list $ .) -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+
+{{/* Takes the context and the running StatefulSet. */}}
+{{- define "kvorum.checkIdentity" -}}
+  {{- $flags := include "kvorum.flags" (first .) | fromYamlArray -}}
+  {{- range (first (last .).spec.template.spec.containers).args -}}
+    {{- if and (regexMatch "^--(data-dir|initial-advertise-peer-urls)=" .) (not (has . $flags)) -}}
+      {{- fail (print "peer TLS, clusterDomain, fullnameOverride and persistence.directory cannot change: "
+          "the members run with " .) -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+
+{{/* Takes the context and the running StatefulSet. */}}
+{{- define "kvorum.checkQuorum" -}}
+  {{- $values := (first .).Values -}}
+  {{- $set := last . -}}
+  {{- $old := int $set.spec.replicas -}}
+  {{- $new := int $values.replicas -}}
+  {{- $ready := list -}}
+  {{- range $ordinal := until $old -}}
+    {{- $pod := lookup "v1" "Pod" $set.metadata.namespace (printf "%s-%d" $set.metadata.name $ordinal) -}}
+    {{- range dig "status" "conditions" list $pod -}}
+      {{- if and (eq .type "Ready") (eq .status "True") -}}
+        {{- $ready = append $ready $ordinal -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
+  {{- if and (lt $new $old) (or (ne (int $values.confirmScaleDownTo) $new) (ge (int (last $ready)) $new)) -}}
+    {{- fail (print "scaling down removes no members, and can cost the quorum. Run `etcdctl member remove` for "
+        $set.metadata.name "-" $new " and all higher pods, wait until these pods are not ready, "
+        "and set confirmScaleDownTo=" $new) -}}
+  {{- end -}}
+  {{- /* With parallel pod management, a rolling update does not wait for pods with lower ordinals. */ -}}
+  {{- $quorum := div (min $old $new) 2 | add1 -}}
+  {{- if and (eq (len $ready) $quorum) (ge (int (last $ready)) $quorum) -}}
+    {{- fail (print "only the pods " $ready " of " $set.metadata.name " are ready, so a restart would cost the quorum. "
+        "Wait for the other pods, or set upgradeChecks=false") -}}
+  {{- end -}}
+{{- end -}}

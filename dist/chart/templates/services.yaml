@@ -1,0 +1,27 @@
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "kvorum.metadata" (list . "") | nindent 2 }}
+  {{- with .Values.service.annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
+spec:
+  type: {{ .Values.service.type }}
+  selector: {{- include "kvorum.selector" . | nindent 4 }}
+  ports:
+    - {name: client, port: 2379, targetPort: client}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "kvorum.metadata" (list . "-members") | nindent 2 }}
+    app.kubernetes.io/component: members
+spec:
+  clusterIP: None
+  # The members must find each other before they are ready.
+  publishNotReadyAddresses: true
+  selector: {{- include "kvorum.selector" . | nindent 4 }}
+  ports:
+    - {name: client, port: 2379, targetPort: client}
+    - {name: peer, port: 2380, targetPort: peer}
+    - {name: metrics, port: 2381, targetPort: metrics}

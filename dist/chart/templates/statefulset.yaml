@@ -1,0 +1,161 @@
+{{- include "kvorum.checkValues" . -}}
+{{- if and .Release.IsUpgrade .Values.upgradeChecks -}}
+  {{- include "kvorum.checkUpgrade" . -}}
+{{- end -}}
+{{- $name := include "kvorum.name" . -}}
+{{- $selector := include "kvorum.selector" . | fromYaml -}}
+{{- $secrets := dict -}}
+{{- range $port, $tls := .Values.tls -}}
+  {{- if eq (include "kvorum.scheme" $tls) "https" -}}
+    {{- $_ := set $secrets $port ($tls.secretName | default (printf "%s-%s-tls" $name $port)) -}}
+  {{- end -}}
+{{- end -}}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  {{- include "kvorum.metadata" (list . "") | nindent 2 }}
+spec:
+  replicas: {{ .Values.replicas }}
+  serviceName: {{ $name }}-members
+  # No member becomes ready without the others.
+  podManagementPolicy: Parallel
+  minReadySeconds: {{ int .Values.minReadySeconds }}
+  selector:
+    matchLabels: {{- toYaml $selector | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- merge dict $selector .Values.podLabels | toYaml | nindent 8 }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{- toYaml . | nindent 8 }}
+      {{- end }}
+    spec:
+      automountServiceAccountToken: false
+      # A service named "etcd" would set ETCD_* variables.
+      enableServiceLinks: false
+      securityContext: {{- toYaml .Values.podSecurityContext | nindent 8 }}
+      {{- with .Values.image.pullSecrets }}
+      imagePullSecrets:
+        {{- range . }}
+        - name: {{ quote . }}
+        {{- end }}
+      {{- end }}
+      {{- range $field, $value := pick .Values "nodeSelector" "tolerations" "priorityClassName" }}
+      {{- with $value }}
+      {{ $field }}: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- end }}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: {{ eq .Values.spread.zones "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
+          labelSelector:
+            matchLabels: {{- toYaml $selector | nindent 14 }}
+      affinity:
+        {{- with .Values.nodeAffinity }}
+        nodeAffinity: {{- toYaml . | nindent 10 }}
+        {{- end }}
+        {{- $sameNode := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $selector) }}
+        podAntiAffinity:
+          {{- if eq .Values.spread.nodes "required" }}
+          requiredDuringSchedulingIgnoredDuringExecution: {{- list $sameNode | toYaml | nindent 12 }}
+          {{- else }}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm: {{- toYaml $sameNode | nindent 16 }}
+          {{- end }}
+      containers:
+        - name: etcd
+          {{- with .Values.image }}
+          {{- if .digest }}
+          image: "{{ .repository }}@{{ .digest }}"
+          {{- else }}
+          image: "{{ .repository }}:{{ .tag | default $.Chart.AppVersion }}"
+          {{- end }}
+          imagePullPolicy: {{ .pullPolicy }}
+          {{- end }}
+          command: [etcd]
+          args:
+            {{- include "kvorum.flags" . | nindent 12 }}
+            {{- range .Values.extraArgs }}
+            - {{ quote . }}
+            {{- end }}
+          env:
+            - name: POD_NAME
+              valueFrom:
+                fieldRef: {fieldPath: metadata.name}
+            - name: INITIAL_CLUSTER
+              valueFrom:
+                configMapKeyRef: {name: {{ $name }}-members, key: initial-cluster}
+            # Empty, unless an operator annotates one pod to recover from a lost quorum.
+            - name: ETCD_FORCE_NEW_CLUSTER
+              valueFrom:
+                fieldRef: {fieldPath: "metadata.annotations['kvorum.dev/force-new-cluster']"}
+            {{- if $secrets.client }}
+            # For `kubectl exec POD -- etcdctl`.
+            - {name: ETCDCTL_ENDPOINTS, value: "https://$(POD_NAME).{{ include "kvorum.domain" . }}:2379"}
+            - {name: ETCDCTL_CACERT, value: /etc/etcd/client/ca.crt}
+            - {name: ETCDCTL_CERT, value: /etc/etcd/client/tls.crt}
+            - {name: ETCDCTL_KEY, value: /etc/etcd/client/tls.key}
+            {{- end }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          ports:
+            - {name: client, containerPort: 2379}
+            - {name: peer, containerPort: 2380}
+            - {name: metrics, containerPort: 2381}
+          # /livez also succeeds without a quorum, and while the member waits to enter the cluster.
+          startupProbe:
+            httpGet: {path: /livez, port: metrics}
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 900
+          livenessProbe:
+            httpGet: {path: /livez, port: metrics}
+            periodSeconds: 10
+            timeoutSeconds: 10
+            failureThreshold: 8
+          # /readyz fails on a learner.
+          readinessProbe:
+            httpGet: {path: /readyz, port: metrics}
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 3
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/etcd}
+            - {name: tmp, mountPath: /tmp}
+            {{- range $port, $_ := $secrets }}
+            - {name: {{ $port }}-tls, mountPath: /etc/etcd/{{ $port }}, readOnly: true}
+            {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+      volumes:
+        - name: tmp
+          emptyDir: {}
+        {{- range $port, $secret := $secrets }}
+        - name: {{ $port }}-tls
+          secret: {secretName: {{ quote $secret }}, defaultMode: 288} # 0440
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+  volumeClaimTemplates:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.persistence.storageClass }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ .Values.persistence.size }}

@@ -1,0 +1,113 @@
+# The manual is docs/operating/kubernetes.md.
+
+# The number of members: 1, 3, 5 or 7.
+replicas: 3
+# To lower `replicas`, remove the members with etcdctl first. Then set this value to the new number, too.
+confirmScaleDownTo: 0
+# Whether `helm upgrade` looks at the running pods, and refuses a change that would cost the quorum.
+upgradeChecks: true
+
+# The name of the StatefulSet and of the client service. By default, it is derived from the release name.
+fullnameOverride: ""
+clusterDomain: cluster.local
+
+image:
+  # The name that dist/image gives to the image.
+  repository: localhost/kvorum
+  # By default, the chart's appVersion.
+  tag: ""
+  # "sha256:…". It replaces the tag.
+  digest: ""
+  pullPolicy: IfNotPresent
+  # Names of secrets.
+  pullSecrets: []
+
+# A port uses TLS if it has either a secret (with tls.crt, tls.key and ca.crt) or an issuer of cert-manager.
+tls:
+  client:
+    secretName: ""
+    # For example {name: my-ca, kind: ClusterIssuer}.
+    issuerRef: {}
+    # More names for the certificate that the issuer signs.
+    extraDnsNames: []
+    # Whether clients need a certificate of the CA in ca.crt.
+    requireCertificate: true
+  # Peer TLS cannot be turned on or off after the installation.
+  peer:
+    secretName: ""
+    issuerRef: {}
+
+# These values cannot change after the installation.
+persistence:
+  # Room for the database, a copy during defragmentation, the WAL, and data that was set aside.
+  size: 10Gi
+  # By default, the cluster's default class.
+  storageClass: ""
+  # The data directory within the volume.
+  directory: data
+
+quotaBackendBytes: 2147483648
+autoCompaction:
+  # periodic or revision
+  mode: periodic
+  # A duration, or a number of revisions. 0 turns the compaction off.
+  retention: 1h
+
+# More flags, each as "--name" or "--name=value".
+extraArgs: []
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# A member derives its heap size from the memory limit. There is no CPU limit, because throttling delays heartbeats.
+resources:
+  requests:
+    cpu: 500m
+    memory: 1Gi
+  limits:
+    memory: 1Gi
+
+# The pause between two pods of a rolling update, in which cached DNS records of the old pod expire.
+minReadySeconds: 30
+
+# Each is "preferred" or "required".
+spread:
+  zones: preferred
+  nodes: preferred
+nodeSelector: {}
+nodeAffinity: {}
+tolerations: []
+priorityClassName: ""
+podLabels: {}
+podAnnotations: {}
+
+# Where the platform assigns the IDs, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 65534
+  runAsGroup: 65534
+  fsGroup: 65534
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+
+# The client service.
+service:
+  type: ClusterIP
+  annotations: {}
+
+podDisruptionBudget:
+  enabled: true
+
+# Only members may reach the peer port.
+networkPolicy:
+  enabled: true
+  # The `from` lists of the other two ports. An empty list allows all sources.
+  clientsFrom: []
+  metricsFrom: []
+
+# Needs the Prometheus operator.
+serviceMonitor:
+  enabled: false
+  interval: 15s
+  labels: {}
