@@ -1,0 +1,116 @@
+package chart
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"kvorum.dev/interop/harness"
+)
+
+const patience = 2 * time.Minute
+
+// object is a piece of JSON.
+type object = map[string]any
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func toJSON(t *testing.T, value any) []byte {
+	t.Helper()
+	text, err := json.Marshal(value)
+	must(t, err)
+	return text
+}
+
+// write creates a file, and returns its path.
+func write(t *testing.T, dir, name string, content []byte) string {
+	t.Helper()
+	path := filepath.Join(dir, name)
+	must(t, os.WriteFile(path, content, 0o644))
+	return path
+}
+
+// succeeded returns the output of a command that must not have failed.
+func succeeded(t *testing.T, o harness.Outcome) string {
+	t.Helper()
+	if o.Status != 0 {
+		t.Fatalf("status %d:\n%s%s", o.Status, o.Stdout, o.Stderr)
+	}
+	return o.Stdout
+}
+
+func refused(t *testing.T, o harness.Outcome, message string) {
+	t.Helper()
+	if o.Status == 0 || !strings.Contains(o.Stderr, message) {
+		t.Fatalf("want a failure with %q, got status %d:\n%s", message, o.Status, o.Stderr)
+	}
+}
+
+func sh(t *testing.T, script string, arguments ...string) string {
+	t.Helper()
+	return succeeded(t, harness.Run(patience, "", nil, append([]string{"sh", "-euc", script, "sh"}, arguments...)...))
+}
+
+// program finds a program where .ci/install puts it, or else on the PATH.
+func program(t *testing.T, prefix, name string) string {
+	t.Helper()
+	if path, err := exec.LookPath(filepath.Join(harness.Root(), "build", prefix, "bin", name)); err == nil {
+		return path
+	}
+	harness.Needs(t, name)
+	return name
+}
+
+func chartDir() string { return filepath.Join(harness.Root(), "dist", "chart") }
+
+// helm runs Helm without the user's environment, which may name a real cluster.
+func helm(t *testing.T, kubeconfig string, words ...string) harness.Outcome {
+	t.Helper()
+	command := []string{"env", "-i", "PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir(), program(t, "helm", "helm"), "--kubeconfig=" + kubeconfig}
+	return harness.Run(patience, "", nil, append(command, words...)...)
+}
+
+// isolated runs a test of the long tier in a child process with its own network
+// and process IDs. All processes of the test end with that child.
+func isolated(t *testing.T, test func()) {
+	harness.LongTier(t)
+	if os.Getenv("KVORUM_ISOLATED_TEST") == t.Name() {
+		sh(t, `ip link set lo up; ip link add name pods address 02:00:00:00:00:01 type bridge
+ip address add "$1/24" dev pods; ip link set pods up`, nodeIP)
+		test()
+		return
+	}
+	harness.NeedsNamespaces(t)
+	harness.Needs(t, "ip", "nsenter", "runc", "umoci", program(t, "helm", "helm"),
+		program(t, "kubernetes", "kube-apiserver"), program(t, "kubernetes", "kube-controller-manager"))
+	child := exec.Command("unshare", "--net", "--pid", "--kill-child", "--mount-proc",
+		os.Args[0], "-test.run=^"+t.Name()+"$", "-test.timeout=20m")
+	child.Env = []string{
+		"PATH=" + os.Getenv("PATH"), "TMPDIR=" + t.TempDir(), "KVORUM_TIER=long", "KVORUM_ISOLATED_TEST=" + t.Name(),
+		"KVORUM_ETCD=" + filepath.Join(harness.ReleaseBin(), "etcd"),
+		"KVORUM_IMAGE_DIR=" + unpackImage(t), "KVORUM_CRD_DIR=" + downloadCRDs(t),
+	}
+	child.Stdout, child.Stderr = os.Stdout, os.Stderr
+	child.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	must(t, child.Run())
+}
+
+// unpackImage returns a directory with the image's layout and its runtime bundle.
+func unpackImage(t *testing.T) string {
+	t.Helper()
+	dir := t.TempDir()
+	sh(t, `image=${KVORUM_IMAGE:-$("$1/dist/image" "$1"/dist/target/kvorum-*.tar.gz "$2/image.tar")}
+mkdir "$2/layout"; tar -xf "$image" -C "$2/layout"; cd "$2"
+umoci unpack --image "layout:$(umoci ls --layout layout)" bundle`, harness.Root(), dir)
+	return dir
+}

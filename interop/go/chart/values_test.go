@@ -1,0 +1,100 @@
+package chart
+
+import (
+	"encoding/xml"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"kvorum.dev/interop/harness"
+	"sigs.k8s.io/yaml"
+)
+
+const allValues = "--values=testdata/all-values.yaml"
+
+func template(t *testing.T, flags ...string) harness.Outcome {
+	return helm(t, os.DevNull, append([]string{"template", "kvorum", chartDir()}, flags...)...)
+}
+
+func podTemplate(t *testing.T, flags ...string) manifest {
+	var set struct{ Spec struct{ Template manifest } }
+	must(t, yaml.Unmarshal([]byte(succeeded(t, template(t, append(flags, "--show-only=templates/statefulset.yaml")...))), &set))
+	return set.Spec.Template
+}
+
+func TestTheChartPassesLint(t *testing.T) {
+	succeeded(t, helm(t, os.DevNull, "lint", "--strict", chartDir()))
+	succeeded(t, helm(t, os.DevNull, "lint", "--strict", chartDir(), allValues))
+}
+
+func TestAPodRunsOnlyTheServerOfThisVersion(t *testing.T) {
+	pom, err := os.ReadFile(filepath.Join(harness.Root(), "pom.xml"))
+	must(t, err)
+	var project struct {
+		Version string `xml:"version"`
+	}
+	must(t, xml.Unmarshal(pom, &project))
+	spec := podTemplate(t).Spec
+	c := spec.Containers[0]
+	if !strings.HasSuffix(c.Image, ":"+project.Version) {
+		t.Errorf("the image is %s: set the versions in Chart.yaml to %s", c.Image, project.Version)
+	}
+	if len(spec.Containers) != 1 || spec.InitContainers != nil || c.Lifecycle != nil || !slices.Equal(c.Command, []string{"etcd"}) {
+		t.Errorf("the pod runs more than the server: %+v", spec)
+	}
+	if !c.SecurityContext.ReadOnlyRootFilesystem {
+		t.Error("the root file system is writable")
+	}
+}
+
+func TestLargeNumbersHaveNoExponent(t *testing.T) {
+	flags := podTemplate(t, allValues).Spec.Containers[0].Args
+	for _, flag := range []string{"--quota-backend-bytes=8589934592", "--auto-compaction-retention=10000000"} {
+		if !slices.Contains(flags, flag) {
+			t.Errorf("%s is not in %v", flag, flags)
+		}
+	}
+}
+
+func TestBadValuesAreRefusedByName(t *testing.T) {
+	for _, c := range []struct{ values, message string }{
+		{"replicas=2", "replicas"},
+		{"replicaCount=3", "replicaCount"},
+		{"fullnameOverride=a.b", "fullnameOverride"},
+		{"image.repository=kvorum:1", "repository"},
+		{"quotaBackendBytes=2Gi", "quotaBackendBytes"},
+		{"autoCompaction.retention=1d", "retention"},
+		{"autoCompaction.mode=revision", "retention"},
+		{"resources.limits.memory=512m", "memory"},
+		{"persistence.directory=../tmp", "directory"},
+		{"tls.peer.issuerRef.kind=Issuer", "issuerRef"},
+		{"tls.peer.issuerRef.name=a,tls.peer.secretName=b", "either secretName or issuerRef"},
+		{"tls.client.extraDnsNames={a}", "needs issuerRef"},
+		{"extraArgs={--log-level debug}", "extraArgs"},
+		{"extraArgs={--data-dir=/tmp}", "the chart controls --data-dir"},
+		{"extraArgs={--force-new-cluster}", "the chart controls --force-new-cluster"},
+		{"extraEnv[0].name=ETCD_INITIAL_CLUSTER_STATE", "the chart controls ETCD_INITIAL_CLUSTER_STATE"},
+		{`podLabels.app\.kubernetes\.io/name=a`, "the chart controls app.kubernetes.io/name"},
+		{`podAnnotations.kvorum\.dev/force-new-cluster=t`, "a separate cluster"},
+	} {
+		t.Run(c.values, func(t *testing.T) { refused(t, template(t, "--set", c.values), c.message) })
+	}
+}
+
+func TestKubernetesCreatesPodsForAllValuesAndOddNames(t *testing.T) {
+	isolated(t, func() {
+		api := startAPIServer(t)
+		names := []string{"true", "123", strings.Repeat("x", 45), oddName, oddName[:52] + "y"}
+		for _, name := range names {
+			succeeded(t, helm(t, api.kubeconfig, "install", name, chartDir(), allValues))
+		}
+		for _, set := range list[statefulSet](api, inGroup("apps")+"/statefulsets") {
+			harness.Await(t, "the last pod", func() error { return api.call("GET", core+"/pods/"+set.Metadata.Name+"-6", nil, nil) })
+		}
+		if monitors := list[object](api, inGroup("monitoring.coreos.com")+"/servicemonitors"); len(monitors) != len(names) {
+			t.Errorf("%d releases have %d ServiceMonitors", len(names), len(monitors))
+		}
+	})
+}
