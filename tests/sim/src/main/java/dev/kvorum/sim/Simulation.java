@@ -287,6 +287,8 @@ public final class Simulation {
     }
     if (random.nextInt(4) == 0) {
       leaderHangs(core);
+    } else if (scenario.selfHeals() && !scenario.extras().hasQuota() && random.nextInt(6) == 0) {
+      leaderIsSlow();
     }
     waitFor("clients come to an end", PROGRESS_NANOS, () -> clients.stream().allMatch(KvClient::isDone));
     waitFor("leases end", leasesEndNanos() + PROGRESS_NANOS, () -> staying(core).stream().allMatch(node -> operator.countLeases(node) == 0));
@@ -334,6 +336,18 @@ public final class Simulation {
           TAKEOVER_NANOS,
           () -> operator.hearsOfALease(others.getFirst()));
     }
+  }
+
+  private void leaderIsSlow() {
+    Node leader = cluster.leader();
+    if (leader == null || cluster.members().size() < 2) {
+      return;
+    }
+    cluster.count("fault: slow disk of the leader");
+    leader.slowSyncs(30_000_000 + 10 * scenario.speed().syncNanos());
+    Request.Put put = Request.Put.of(Bytes.utf8("k00"), Bytes.utf8("while " + leader.name() + " is slow"));
+    waitFor("a slow leader hands over", PROGRESS_NANOS, () -> isAnswered(put, leader) && cluster.leader() != leader);
+    leader.slowSyncs(0);
   }
 
   /// The newest revision is a deletion, and compacted; then everybody starts from what is on disk.

@@ -18,6 +18,7 @@ import java.util.SplittableRandom;
 /// then disarms without having made room.
 public final class SpaceClient {
   private static final long TIMEOUT_NANOS = 10_000_000_000L;
+  private static final int UNAIDED_ROUNDS = 40;
 
   private final Cluster cluster;
   private final Scheduler scheduler;
@@ -80,9 +81,9 @@ public final class SpaceClient {
     again++;
   }
 
-  /// Members that heal themselves defragment and disarm. They wait longer each time, so act two does not rely on that.
+  /// Members that heal themselves defragment and disarm. They wait longer each time, so the operator helps in the end.
   private boolean leavesItToMembers() {
-    return cluster.scenario().selfHeals() && !cluster.isHealing();
+    return cluster.scenario().selfHeals() && again < UNAIDED_ROUNDS;
   }
 
   private void makeRoom(Node node) {

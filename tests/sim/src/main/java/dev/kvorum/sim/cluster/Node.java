@@ -431,7 +431,7 @@ public final class Node {
   }
 
   /// Each sync of this process takes so much longer.
-  void slowSyncs(long nanos) {
+  public void slowSyncs(long nanos) {
     LatentDisk view = latent;
     if (view != null) {
       view.slowSyncs(nanos);

@@ -52,11 +52,6 @@ public final class SelfHealing {
     cluster.network().weather(cluster.scenario().weather());
     scheduleGrowth();
     faults.scheduleNext();
-    Node leader = cluster.leader();
-    if (leader != null && random.nextInt(cluster.scenario().troubleEveryNanos() == 0 ? 2 : 10) == 0) {
-      cluster.count("fault: slow disk of the leader");
-      leader.slowSyncs(30_000_000);
-    }
   }
 
   private void interruptFounding(Node node) {

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// *No damaged value served once known.* A member may serve a changed [Canary] only until it reports the damage. If the
-/// change contradicts the checksums, the member must not serve it after a start, and must not send it to another member.
+/// change contradicts the checksums, the member must not serve it after a start, and must not send it to a peer.
 public final class DamageJudge {
   private static final String NAME = "no damaged value served once known";
 

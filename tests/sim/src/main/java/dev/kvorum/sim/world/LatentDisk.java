@@ -101,7 +101,6 @@ public final class LatentDisk implements Disk {
   /// It stalls no more. A leader whose disk stalls is soon none, and the next gives all leases their time again.
   public void beFair() {
     stalls = false;
-    slowNanos = 0;
     hangNanos = 0;
   }
 
