@@ -80,7 +80,8 @@ public final class RestoreCheck {
     this.loop = applyLoop;
     this.timeoutNanos = config.requestTimeoutNanos();
     this.memberId = memberId;
-    this.founding = founding;
+    // An automatic founding draws random IDs, so no restored member can be in that cluster.
+    this.founding = founding && !config.healing().autoJoin();
     this.versionAtStart = state.clusterVersion();
     this.state = state;
     this.readIndex = readIndex;

@@ -3,6 +3,7 @@ package dev.kvorum.sim.cluster;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.bootstrap.Origin;
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.config.ClusterOptions;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.HealingStep;
@@ -27,10 +28,10 @@ import dev.kvorum.state.membership.MembershipView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -106,9 +107,9 @@ public final class Node {
     return config;
   }
 
-  /// Sets `--initial-cluster` for the next start.
-  void list(Map<String, List<String>> listed) {
-    config = config.withCluster(options -> options.withInitial(listed));
+  /// Changes the flags for the next start.
+  void configure(UnaryOperator<ClusterOptions> change) {
+    config = config.withCluster(change);
   }
 
   /// The ID of the member that last ran here. Before the first start, it is the address.
@@ -310,6 +311,7 @@ public final class Node {
     @Override
     public void removed() {
       if (config.healing().autoJoin()) {
+        cluster.count("run: exit of a removed member");
         restartRequired(); // the process exits, and its supervisor starts it again
       } else {
         cluster.memberRemoved(Node.this);

@@ -92,7 +92,7 @@ public final class SelfHealing {
     List<Node> old = List.copyOf(cluster.nodes());
     List<Node> added = cluster.addMachines(count);
     if (old.size() < 3) {
-      old.forEach(node -> node.list(added.getFirst().config().cluster().initial()));
+      old.forEach(node -> node.configure(options -> added.getFirst().config().cluster()));
     }
     added.forEach(Node::start);
     cluster.count("run: growth to " + cluster.nodes().size());

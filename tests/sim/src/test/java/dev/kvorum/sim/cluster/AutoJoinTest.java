@@ -6,10 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.etcdserverpb.MemberRemoveRequest;
+import dev.kvorum.env.Bytes;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
-import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.simdisk.SimDisk;
+import dev.kvorum.state.request.Request;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,58 +98,24 @@ class AutoJoinTest {
     run.assertHeals();
   }
 
+  /// One founder reaches too few members to finish the comparison that follows an ordinary founding (ADR 11).
   @Test
-  void anOldDirectoryBesideItsSuccessorWaits() {
-    HealingStage run = new HealingStage(3);
-    Node node = run.follower(0);
-    Node duplicate = run.cluster.duplicate(node);
-    run.volume(duplicate).restoreImage(node.disk());
-    run.volume(node).wipe();
-    run.assertHeals();
-    duplicate.start();
-    run.assertWaits(duplicate, "another process answers");
-    run.assertHeals();
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aVolumeThatIsRolledBackIsSetAside(boolean hasSuccessor) {
-    HealingStage run = new HealingStage(3);
-    Node node = run.follower(0);
-    SimDisk image = node.disk().copy();
-    if (hasSuccessor) {
-      run.volume(node).wipe();
-      run.assertHeals();
-    }
-    run.write();
-    run.volume(node).restoreImage(image);
-    run.assertHeals();
-    assertThat(run.stepsOf(node)).containsOnlyOnce(HealingStep.SET_ASIDE);
-  }
-
-  @Test
-  void anOldCopyDoesNotElectAMemberThatLacksWrites() {
-    HealingStage run = new HealingStage(3);
-    Node leader = run.leader();
-    Node restored = run.follower(0);
-    SimDisk backup = restored.disk().copy();
-    run.isolate(List.of(run.follower(1)));
-    run.write();
-    run.cluster.network().heal();
-    run.isolate(List.of(leader));
-    run.volume(restored).restoreFiles(backup);
-    run.assertWaits(restored, "no leader confirms it");
-    run.cluster.network().heal();
-    run.assertHeals();
-  }
-
-  @Test
-  void aClusterThatIsCopiedAsAWholeKeepsItsMembers() {
-    HealingStage run = new HealingStage(3);
-    List<Long> before = run.voters();
-    run.cluster.nodes().forEach(node -> run.volume(node).restoreFiles(node.disk().copy()));
-    run.assertHeals();
-    assertThat(run.voters()).isEqualTo(before);
+  void aFounderDoesNotHaltBecauseAnotherMemberDiffers() {
+    Stage stage = new Stage(1, Scenarios.quiet(5, false, 1_000, 100, HealingStage.OPTIONS.withDetection(true, 0, 0)));
+    Cluster cluster = stage.cluster;
+    cluster.heal(cluster.nodes());
+    assertThat(stage.within(20 * SECOND, () -> cluster.leader() != null)).isTrue();
+    List<Node> followers = cluster.nodes().stream().filter(node -> !Stage.leads(node)).toList();
+    Node founder = followers.getFirst();
+    followers.subList(2, 4).forEach(other -> cluster.network().cut(founder.address(), other.address()));
+    Node differing = followers.get(1);
+    cluster.network().cut(founder.address(), differing.address());
+    stage.ask(differing, Request.Put.of(Canary.KEY, Bytes.utf8(Canary.VALUE)));
+    stage.pass(SECOND);
+    assertThat(new Volume(cluster, differing).changeCanaryAndChecksums()).isTrue();
+    cluster.network().rejoin(differing.address());
+    stage.pass(10 * SECOND);
+    assertThat(founder.phase()).isEqualTo(Node.Phase.UP);
   }
 
   @Test

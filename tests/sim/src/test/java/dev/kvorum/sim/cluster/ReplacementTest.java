@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.member.healing.join.SetAside;
 import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.simdisk.Fault;
+import dev.kvorum.simdisk.Faults;
+import dev.kvorum.simdisk.OperationKind;
 import dev.kvorum.simdisk.Survival;
 import dev.kvorum.testing.Tier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +70,39 @@ class ReplacementTest {
     run.assertWaits(node, reason);
     node.disk().capacityBytes(Long.MAX_VALUE);
     run.assertHeals();
+  }
+
+  @Test
+  void aLeaderThatIsQuarantinedWhileItSendsItsDatabaseSendsNoOther() {
+    HealingStage run = new HealingStage(5);
+    Node leader = run.leader();
+    long leaderId = leader.id();
+    AtomicInteger sent = new AtomicInteger();
+    run.cluster.network().onDatabase(
+        (message, database) -> {
+          if (message.from() == leaderId && sent.incrementAndGet() == 1) {
+            run.quarantine(leader);
+          }
+        });
+    run.volume(run.follower(0)).wipe();
+    run.assertHeals();
+    assertThat(sent).hasValue(1);
+    assertThat(run.voters()).doesNotContain(leaderId);
+  }
+
+  @Test
+  void aMoveThatFailsChangesTheMembershipOnlyOnce() {
+    HealingStage run = new HealingStage(3);
+    Node node = run.follower(0);
+    node.disk().faults(
+        (number, kind, path, bytes) ->
+            kind == OperationKind.RENAME && path.endsWith("member") ? Fault.IO_ERROR : Fault.NONE);
+    run.quarantine(node);
+    run.await(() -> run.voters().size() == 2);
+    run.assertWaits(node, "cannot use the data directory");
+    node.disk().faults(Faults.NONE);
+    run.assertHeals();
+    assertThat(run.stepsOf(run.leader())).containsOnlyOnce(HealingStep.MEMBER_REMOVED);
   }
 
   @Test
