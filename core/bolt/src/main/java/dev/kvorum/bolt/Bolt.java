@@ -45,24 +45,29 @@ public final class Bolt implements AutoCloseable {
 
   private volatile boolean proven;
   private Committed.MappedFile mapped;
+  private @Nullable Checksums checksums;
   private @Nullable WriteTx writer;
   private @Nullable Throwable failure;
 
-  private Bolt(BoltOptions options, DiskFile file, Meta meta, long fileBytes) throws IOException {
+  private Bolt(Disk disk, BoltOptions options, @Nullable ChecksumOptions checked, DiskFile file, Meta meta)
+      throws IOException {
     this.options = options;
     this.file = file;
     this.pageSize = meta.pageSize();
-    this.fileBytes = fileBytes;
+    this.fileBytes = file.size();
     this.mapped = map(Math.max(fileBytes, options.initialMapBytes()));
     try {
       Pages pages = new Pages(mapped.mapping, pageSize, meta.pageCount(), file.path());
       if (!options.readOnly()) {
         takeListedPages(pages, meta);
-        if (listSpan == 0 || meta.pageCount() < PROVEN_LATER_PAGES_MIN) {
+        if (checked != null) {
+          checksums = new Checksums(this, disk, checked, proveFreePages(pages, meta));
+          checksums.verifyOpened(pages, meta);
+        } else if (listSpan == 0 || meta.pageCount() < PROVEN_LATER_PAGES_MIN) {
           proveFreePages(pages, meta);
         }
       }
-      this.newest = new Committed(meta, pages, mapped, freePages.size(), 0);
+      this.newest = new Committed(meta, pages.verifyingLeaves(checksums), mapped, freePages.size(), 0);
       this.pageWriter = new PageWriter(this);
     } catch (IOException | RuntimeException e) {
       mapped.release();
@@ -75,6 +80,14 @@ public final class Bolt implements AutoCloseable {
   /// @throws FileLockedException when another holder excludes it; the caller may try again later
   /// @throws dev.kvorum.env.CorruptionException when neither meta page is valid, or pages contradict each other
   public static Bolt open(Disk disk, Path file, BoltOptions options) throws IOException {
+    return open(disk, file, options, null);
+  }
+
+  /// The same, with [Checksums] unless `checked` is null or the file is read-only. Then it reads all pages in use.
+  ///
+  /// @throws dev.kvorum.env.CorruptionException also when a page has changed since it was written
+  public static Bolt open(Disk disk, Path file, BoltOptions options, @Nullable ChecksumOptions checked)
+      throws IOException {
     DiskFile opened = disk.open(file, options.readOnly() ? Disk.OpenMode.READ : Disk.OpenMode.CREATE);
     try {
       if (!opened.tryFlock(!options.readOnly())) {
@@ -88,7 +101,7 @@ public final class Bolt implements AutoCloseable {
         }
       }
       Meta meta = MetaPages.find(opened);
-      Bolt bolt = new Bolt(options, opened, meta, opened.size());
+      Bolt bolt = new Bolt(disk, options, checked, opened, meta);
       bolt.recordFreelistIfWanted();
       return bolt;
     } catch (IOException | RuntimeException | Error e) {
@@ -105,13 +118,10 @@ public final class Bolt implements AutoCloseable {
 
   /// Free is what is not reachable, whether the file has a list or not: only the walk proves that a page has one use,
   /// and a list that contradicts it would have live pages overwritten.
-  private void proveFreePages(Pages pages, Meta meta) throws CorruptionException {
-    PageSet reached = PageWalk.reachable(pages, meta.root());
-    for (long id = meta.freelist(); id < meta.freelist() + listSpan; id++) {
-      if (!reached.add(id)) {
-        throw pages.corrupt(id * pageSize, "page " + id + ": multiple references");
-      }
-    }
+  ///
+  /// @return the pages in use
+  private PageSet proveFreePages(Pages pages, Meta meta) throws CorruptionException {
+    PageSet reached = PageWalk.used(pages, meta);
     for (long id = freePages.next(0); id >= 0; id = freePages.next(id + 1)) {
       if (reached.contains(id)) {
         throw pages.corrupt(id * pageSize, "page " + id + ": reachable freed");
@@ -123,6 +133,7 @@ public final class Bolt implements AutoCloseable {
       }
     }
     proven = true;
+    return reached;
   }
 
   private void recordFreelistIfWanted() throws IOException {
@@ -169,12 +180,23 @@ public final class Bolt implements AutoCloseable {
 
   /// A reader of the last committed state. From any thread; takes no lock.
   public ReadTx beginRead() {
+    Committed state = retainNewest();
+    return new ReadTx(this, state, state.pages);
+  }
+
+  /// Like [#beginRead], for a copy: it verifies branch pages, too. Ask [Checksums#requireUndamaged] afterwards.
+  public ReadTx beginVerifiedRead() {
+    Committed state = retainNewest();
+    return new ReadTx(this, state, state.pages.verifyingAll());
+  }
+
+  private Committed retainNewest() {
     while (true) {
       Invariant.check(!closed, "a closed database read");
       Committed state = newest;
       if (state.retain()) {
         openReaders.incrementAndGet();
-        return new ReadTx(this, state);
+        return state;
       }
     }
   }
@@ -208,6 +230,11 @@ public final class Bolt implements AutoCloseable {
     return openReaders.get();
   }
 
+  /// Null if the file was opened without checksums.
+  public @Nullable Checksums checksums() {
+    return checksums;
+  }
+
   public BoltOptions options() {
     return options;
   }
@@ -230,7 +257,30 @@ public final class Bolt implements AutoCloseable {
     }
     newest.release();
     mapped.release();
-    file.close();
+    try (file) {
+      if (checksums != null) {
+        checksums.close();
+      }
+    }
+  }
+
+  /// Reads a state that is written but not published.
+  long versionOf(Meta meta, ChecksumOptions.Content content) throws CorruptionException {
+    Pages pages = new Pages(mapped.mapping, pageSize, meta.pageCount(), file.path());
+    Committed state = new Committed(meta, pages, mapped, 0, 0);
+    try {
+      return content.version(new ReadTx(this, state, pages));
+    } finally {
+      state.release();
+    }
+  }
+
+  /// @param pages whole pages, from index 0 to the limit
+  void writePages(ByteBuffer pages, long position) throws IOException {
+    if (checksums != null) {
+      checksums.table().add(position / pageSize, pages);
+    }
+    file.write(pages, position);
   }
 
   DiskFile file() {
@@ -325,7 +375,7 @@ public final class Bolt implements AutoCloseable {
     Pages pages = new Pages(mapped.mapping, pageSize, meta.pageCount(), file.path());
     long pending = pendingPages.size();
     Committed old = newest;
-    Committed made = new Committed(meta, pages, mapped, freePages.size(), pending);
+    Committed made = new Committed(meta, pages.verifyingLeaves(checksums), mapped, freePages.size(), pending);
     newest = made;
     old.release();
     heldStates.add(old);

@@ -143,8 +143,17 @@ public final class Bucket {
         end = pages.end(at);
       }
     }
+    long verifiedEnd = pages.verifyElements(at);
     int i = pages.searchLeaf(at, end, key);
-    return i < 0 ? -1 : Pages.element(at, i);
+    if (i < 0) {
+      pages.verifyLeaf(verifiedEnd, end); // a changed key may be the reason
+      return -1;
+    }
+    long element = Pages.element(at, i);
+    long valueAt = valueAt(element);
+    pages.verifyLeaf(
+        Math.max(verifiedEnd, valueAt - pages.leafKeyLength(element)), valueAt + pages.leafValueLength(element));
+    return element;
   }
 
   /// Maps `key` to `value`, copying both.

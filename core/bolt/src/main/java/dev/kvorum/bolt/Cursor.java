@@ -60,6 +60,9 @@ public final class Cursor {
   private int leafCount;
   private int index;
 
+  /// The leaf is verified up to here. The rest is verified when it is read.
+  private long verifiedEnd;
+
   /// The bytes of the leaf, if it is [#copied].
   private byte[] copy = NO_KEY;
 
@@ -187,6 +190,9 @@ public final class Cursor {
   private void enterPage(long at, long end, Way way, byte[] key) throws CorruptionException {
     leafNode = null;
     copied = false;
+    if (at != leafAt) {
+      verifiedEnd = pages.verifyElements(at);
+    }
     leafAt = at;
     leafEnd = end;
     leafCount = pages.count(at);
@@ -319,6 +325,7 @@ public final class Cursor {
   /// Copies the key's bytes to `target` from `at` on.
   public void copyKey(byte[] target, int at) {
     checkOn();
+    verify(keyAt, keyLength);
     LeafNode node = leafNode;
     if (node != null) {
       System.arraycopy(node.data, (int) keyAt, target, at, keyLength);
@@ -332,6 +339,7 @@ public final class Cursor {
   /// Copies the value's bytes to `target` from `at` on.
   public void copyValue(byte[] target, int at) {
     checkOn();
+    verify(keyAt + keyLength, valueLength);
     LeafNode node = leafNode;
     if (node != null) {
       node.copyValue(index, pages, target, at);
@@ -339,6 +347,16 @@ public final class Cursor {
       System.arraycopy(copy, (int) (keyAt - leafAt) + keyLength, target, at, valueLength);
     } else {
       pages.map.copy(keyAt + keyLength, target, at, valueLength);
+    }
+  }
+
+  private void verify(long from, int length) {
+    long to = from + length;
+    if (to > verifiedEnd && leafNode == null) {
+      pages.verifyLeaf(Math.max(from, verifiedEnd), to);
+      if (from < verifiedEnd + pages.pageSize) {
+        verifiedEnd = pages.roundUp(to);
+      }
     }
   }
 

@@ -13,6 +13,14 @@ final class PageSet {
     return size;
   }
 
+  PageSet copy() {
+    PageSet copy = new PageSet();
+    copy.words = words.clone();
+    copy.filled = filled.clone();
+    copy.size = size;
+    return copy;
+  }
+
   boolean contains(long id) {
     return id >>> 6 < words.length && (words[(int) (id >>> 6)] & 1L << id) != 0;
   }

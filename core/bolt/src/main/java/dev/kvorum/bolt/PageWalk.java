@@ -44,6 +44,18 @@ final class PageWalk {
     return reached;
   }
 
+  /// The [#reachable] pages of a state, and the pages of its list of free pages.
+  static PageSet used(Pages pages, Meta meta) throws CorruptionException {
+    PageSet used = reachable(pages, meta.root());
+    int listSpan = meta.hasFreelist() ? FreelistPage.read(pages, meta.freelist(), free -> {}) : 0;
+    for (long id = meta.freelist(); id < meta.freelist() + listSpan; id++) {
+      if (!used.add(id)) {
+        throw pages.corrupt(id * pages.pageSize, "page " + id + ": multiple references");
+      }
+    }
+    return used;
+  }
+
   void walk(long root) throws CorruptionException {
     walk(root, 0, NO_KEY, NO_KEY);
   }

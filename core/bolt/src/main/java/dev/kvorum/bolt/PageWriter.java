@@ -69,7 +69,7 @@ final class PageWriter {
   /// Writes a leaf of large values through the buffer, as its size would be asked of memory in one piece.
   private void writeLongLeaf(Node node, Pages pages, int from, int to, long id, int span) throws IOException {
     flush();
-    fitBuffer(BUFFER_BYTES);
+    fitBuffer(Math.max(BUFFER_BYTES, pageSize));
     long end = (id + span) * pageSize;
     bolt.ensureFileBytes(end);
     ByteBuffer head =
@@ -125,7 +125,7 @@ final class PageWriter {
       return position;
     }
     int length = used;
-    bolt.file().write(buffer.slice(0, length), position);
+    bolt.writePages(buffer.slice(0, length), position);
     bytesWritten += length;
     writeCalls++;
     used = 0;
@@ -271,7 +271,7 @@ final class PageWriter {
       for (; i < last && ats[i] == end && end - from < WRITE_BYTES; i++) {
         end += spans[i] * pageSize;
       }
-      bolt.file().write(buffer.slice(from, end - from), position);
+      bolt.writePages(buffer.slice(from, end - from), position);
       position += end - from;
       bytesWritten += end - from;
       writeCalls++;

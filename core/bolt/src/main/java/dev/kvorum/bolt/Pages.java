@@ -3,6 +3,7 @@ package dev.kvorum.bolt;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.DiskFile;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /// The mapped pages of one committed state, and the only way to their bytes.
 ///
@@ -15,18 +16,63 @@ final class Pages {
   final int pageSize;
   final long pageCount;
   final Path file;
+  private final @Nullable Checksums checksums;
+  private final boolean verifiesAll;
 
   Pages(DiskFile.Mapping map, int pageSize, long pageCount, Path file) {
+    this(map, pageSize, pageCount, file, null, false);
+  }
+
+  private Pages(
+      DiskFile.Mapping map, int pageSize, long pageCount, Path file, @Nullable Checksums checksums,
+      boolean verifiesAll) {
+    this.checksums = checksums;
+    this.verifiesAll = verifiesAll;
     this.map = map;
     this.pageSize = pageSize;
     this.pageCount = pageCount;
     this.file = file;
   }
 
+  /// The same pages, on which [#verifyLeaf] takes effect.
+  Pages verifyingLeaves(@Nullable Checksums value) {
+    return new Pages(map, pageSize, pageCount, file, value, false);
+  }
+
+  /// The same pages, of which [#at] verifies each one completely.
+  Pages verifyingAll() {
+    return new Pages(map, pageSize, pageCount, file, checksums, true);
+  }
+
+  /// Verifies the physical pages that hold the bytes from `from` to `to`, exclusive. See [Checksums] for a mismatch.
+  void verifyLeaf(long from, long to) {
+    if (from < to && !verifiesAll && checksums != null && checksums.verifiesReads()) {
+      verify(from, to);
+    }
+  }
+
+  /// Verifies the header and the elements of the leaf at `at`. Returns the end of the last page that holds them.
+  long verifyElements(long at) {
+    long end = element(at, count(at));
+    verifyLeaf(at, end);
+    return roundUp(end);
+  }
+
+  /// The first page boundary that is not below `offset`.
+  long roundUp(long offset) {
+    return (offset + pageSize - 1) & -pageSize;
+  }
+
+  private void verify(long from, long to) {
+    for (long id = from / pageSize; checksums != null && id * pageSize < to && id < pageCount; id++) {
+      checksums.verifyPage(this, id);
+    }
+  }
+
   /// Where page `id`, a branch or a leaf, begins.
   long at(long id) throws CorruptionException {
     if (id < 2 || id >= pageCount) {
-      throw new CorruptionException(file, 0, "reference to page " + id + ", out of bounds: " + pageCount);
+      throw corrupt(0, "reference to page " + id + ", out of bounds: " + pageCount);
     }
     long at = id * pageSize;
     long found = map.getLong(at);
@@ -54,6 +100,9 @@ final class Pages {
         != elementsEnd - Page.HEADER_BYTES) {
       // all writers put the first key right behind the elements, so a wrong count shows before it hides any
       throw corrupt(at, "page " + id + ": " + Page.count(word) + " elements do not end where keys begin");
+    }
+    if (verifiesAll) {
+      verify(at, at + span * pageSize);
     }
     return at;
   }
@@ -183,6 +232,9 @@ final class Pages {
   }
 
   CorruptionException corrupt(long offset, String what) {
+    if (checksums != null) {
+      checksums.report(checksums.damage(offset, what));
+    }
     return new CorruptionException(file, offset, what);
   }
 }

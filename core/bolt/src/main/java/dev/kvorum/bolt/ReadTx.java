@@ -18,10 +18,10 @@ public final class ReadTx implements Tx {
   private boolean closed;
 
   /// Takes over the caller's hold on `state`.
-  ReadTx(Bolt bolt, Committed state) {
+  ReadTx(Bolt bolt, Committed state, Pages pages) {
     this.bolt = bolt;
     this.state = state;
-    this.root = Bucket.root(this, state.pages, state.meta);
+    this.root = Bucket.root(this, pages, state.meta);
   }
 
   @Override

@@ -96,7 +96,7 @@ public final class WriteTx implements Tx {
       bolt.sync();
     }
     Meta meta = new Meta(bolt.pageSize(), rootId, root.sequence(), freelist, pageCount, id());
-    bolt.writeMeta(meta);
+    writeMeta(meta);
     steps.written();
     Committed made = bolt.publish(meta, freed, allocated);
     return new CommitStats(
@@ -109,6 +109,17 @@ public final class WriteTx implements Tx {
         made.freePages,
         made.pendingPages,
         made.sizeBytes());
+  }
+
+  private void writeMeta(Meta meta) throws IOException {
+    Checksums checksums = bolt.checksums();
+    if (checksums == null) {
+      bolt.writeMeta(meta);
+    } else {
+      checksums.beforeMetaPage(base.pages, freed, meta);
+      bolt.writeMeta(meta);
+      checksums.afterMetaPage();
+    }
   }
 
   private void freeOldFreelist() throws CorruptionException {

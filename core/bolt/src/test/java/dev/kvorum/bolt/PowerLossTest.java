@@ -7,6 +7,7 @@ import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.simdisk.Survival;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.TreeMap;
 /// `-Dkvorum.seed=` replays a run, and with `-Dkvorum.crashPoints=1` the one sequence whose seed a failure named; a
 /// larger number asks for more crash points than a build has time for.
 class PowerLossTest {
-  private static final Path FILE = Path.of("/data/db");
+  static final Path FILE = Path.of("/data/db");
   static final int CRASH_POINTS = Tier.count("kvorum.crashPoints", 3_000, 60_000);
   private static final int RANDOM_SURVIVALS = 6;
 
@@ -48,6 +49,11 @@ class PowerLossTest {
   /// The disk through which a process uses `disk`.
   Disk above(SimDisk disk) {
     return disk;
+  }
+
+  /// Opens the database for a sequence of transactions, and after a crash.
+  Bolt open(SimDisk disk, BoltOptions options) throws IOException {
+    return Bolt.open(above(disk), FILE, options);
   }
 
   int crashPoints() {
@@ -105,7 +111,7 @@ class PowerLossTest {
     Contents state = new Contents();
     RandomChanges changes = new RandomChanges(random, 1 << random.nextInt(4, 10), 1 << random.nextInt(11, 17));
     int operations = 1 << random.nextInt(0, 8);
-    Bolt bolt = Bolt.open(above(disk), FILE, options);
+    Bolt bolt = open(disk, options);
     List<ReadTx> readers = new ArrayList<>();
     int transactions = random.nextInt(4, 16);
     for (int i = 0; i < transactions; i++) {
@@ -128,7 +134,7 @@ class PowerLossTest {
         readers.forEach(ReadTx::close);
         readers.clear();
         bolt.close();
-        bolt = Bolt.open(above(disk), FILE, options.withSyncFreelist(random.nextBoolean()));
+        bolt = open(disk, options.withSyncFreelist(random.nextBoolean()));
       }
     }
     readers.forEach(ReadTx::close);
@@ -191,7 +197,7 @@ class PowerLossTest {
   private void check(SimDisk disk, BoltOptions options, List<Contents> possible, SplittableRandom random)
       throws Exception {
     Contents found;
-    try (Bolt bolt = Bolt.open(above(disk), FILE, options)) {
+    try (Bolt bolt = open(disk, options)) {
       found = read(bolt);
       assertThat(possible).as("what is found, %s: %s", found, difference(found, possible)).contains(found);
       found = found.copy();

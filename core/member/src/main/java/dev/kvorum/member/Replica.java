@@ -25,6 +25,7 @@ import dev.kvorum.member.corruption.CorruptionChecks;
 import dev.kvorum.member.corruption.RestoreCheck;
 import dev.kvorum.member.healing.MemberParts;
 import dev.kvorum.member.healing.join.AutoStart;
+import dev.kvorum.member.healing.scrub.ChecksumReports;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.Lifecycle;
@@ -182,6 +183,7 @@ final class Replica {
   /// @param fresh whether it has never started before
   void start(LogStorage log, PeerService service, boolean fresh, @Nullable AutoStart autoStart) {
     auto = autoStart;
+    backendLoop.listen(new ChecksumReports(config.checksumFile(), damage));
     membershipLog.recovered(state.membership());
     membershipLog.starting(config, state.membership());
     tellClusterVersion();

@@ -37,7 +37,8 @@ class IndexFileJobTest {
   private IndexOrigin origin() throws IOException {
     IndexFile file = new IndexFile(Disks.ofThisMachine(), config().indexFile());
     try (StateMachine machine =
-        StateMachine.open(Disks.ofThisMachine(), config().dbFile(), StateOptions.defaults(), nobody -> {}, file)) {
+        StateMachine.open(
+            Disks.ofThisMachine(), config().dbFile(), StateOptions.defaults(), nobody -> {}, file, null)) {
       return machine.keys().indexOrigin();
     }
   }
@@ -129,6 +130,6 @@ class IndexFileJobTest {
       live.compact(live.put("c", "value"), true);
       assertThat(live.halts).isEmpty();
     }
-    assertThat(Disks.ofThisMachine().list(config().memberDir())).containsExactly("snap", "wal");
+    assertThat(Disks.ofThisMachine().list(config().memberDir())).containsExactly("db-checksums", "snap", "wal");
   }
 }

@@ -42,6 +42,7 @@ public final class StateMachine implements AutoCloseable {
   private final StateOptions options;
   private final Executor helpers;
   private final @Nullable IndexFile indexFile;
+  private final @Nullable Path checksumFile;
   private volatile Loaded loaded;
 
   /// What one file holds, and what changes it.
@@ -60,7 +61,10 @@ public final class StateMachine implements AutoCloseable {
     }
   }
 
-  private StateMachine(StateOptions options, Executor helpers, @Nullable IndexFile indexFile, Loaded loaded) {
+  private StateMachine(
+      StateOptions options, Executor helpers, @Nullable IndexFile indexFile, @Nullable Path checksumFile,
+      Loaded loaded) {
+    this.checksumFile = checksumFile;
     this.indexFile = indexFile;
     this.options = options;
     this.helpers = helpers;
@@ -74,13 +78,18 @@ public final class StateMachine implements AutoCloseable {
   /// @throws dev.kvorum.bolt.FileLockedException when another process has it open
   /// @param helpers who may take part in reading a large file; it is fine if nobody does
   public static StateMachine open(Disk disk, Path file, StateOptions options, Executor helpers) throws IOException {
-    return open(disk, file, options, helpers, null);
+    return open(disk, file, options, helpers, null, null);
   }
 
   /// The same, but takes the key index from `indexFile` if that file exists and fits the db.
+  ///
+  /// @param checksumFile null for no checksums
   public static StateMachine open(
-      Disk disk, Path file, StateOptions options, Executor helpers, @Nullable IndexFile indexFile) throws IOException {
-    return new StateMachine(options, helpers, indexFile, load(disk, file, options, helpers, indexFile));
+      Disk disk, Path file, StateOptions options, Executor helpers, @Nullable IndexFile indexFile,
+      @Nullable Path checksumFile)
+      throws IOException {
+    Loaded loaded = load(disk, file, options, helpers, indexFile, checksumFile);
+    return new StateMachine(options, helpers, indexFile, checksumFile, loaded);
   }
 
   /// The same, reading alone.
@@ -90,7 +99,7 @@ public final class StateMachine implements AutoCloseable {
 
   /// As [#open], for another file under the same options: what a leader sent to replace everything there is. Any thread.
   public StateMachine openReceived(Disk disk, Path file) throws IOException {
-    return open(disk, file, options, helpers, indexFile);
+    return open(disk, file, options, helpers, indexFile, checksumFile);
   }
 
   /// Becomes what `received` is, which must not be used any more. What is here is let go: views that readers hold stay
@@ -103,8 +112,10 @@ public final class StateMachine implements AutoCloseable {
   }
 
   private static Loaded load(
-      Disk disk, Path file, StateOptions options, Executor helpers, @Nullable IndexFile indexFile) throws IOException {
-    Backend backend = Backend.open(disk, file, options.bolt(), options.failpoints());
+      Disk disk, Path file, StateOptions options, Executor helpers, @Nullable IndexFile indexFile,
+      @Nullable Path checksumFile)
+      throws IOException {
+    Backend backend = Backend.open(disk, file, options.bolt(), options.failpoints(), checksumFile);
     try {
       Schema schema = Schema.load(backend);
       checkSupported(backend, schema);

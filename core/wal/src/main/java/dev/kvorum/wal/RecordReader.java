@@ -40,7 +40,7 @@ final class RecordReader {
   /// No batch of ours or etcd's comes near; beyond it an array could not hold the record.
   private static final long RECORD_BYTES_MAX = Integer.MAX_VALUE - 64;
 
-  private final List<DiskFile> files;
+  private List<DiskFile> files;
   private final RollingCrc crc = new RollingCrc();
   private int current;
   private long fileSize;
@@ -63,6 +63,20 @@ final class RecordReader {
     this.files = files;
     fileSize = files.getFirst().size();
     window = new byte[(int) Math.clamp(fileSize, HEAD_BYTES, WINDOW_BYTES)];
+  }
+
+  /// Continues the checksum chain in `segment` alone, and reads no record beyond `size`.
+  ///
+  /// @param offset 0 in the next segment, or [#validOffset] in a new opening of the current one
+  void resume(DiskFile segment, long offset, long size) {
+    files = List.of(segment);
+    current = 0;
+    fileSize = Math.max(offset, size);
+    validOffset = offset;
+    if (offset == 0) {
+      recordsInSegment = 0;
+      windowLength = 0;
+    }
   }
 
   int type() {

@@ -64,7 +64,12 @@ final class Replay {
 
   /// Reads to the end. @return END or TORN
   RecordReader.Outcome run() throws IOException {
-    while (true) {
+    return runTo(Long.MAX_VALUE);
+  }
+
+  /// Like [#run], but returns RECORD once a record ends at or behind `offset` of its segment.
+  RecordReader.Outcome runTo(long offset) throws IOException {
+    while (reader.validOffset() < offset) {
       RecordReader.Outcome outcome = reader.next();
       if (outcome != RecordReader.Outcome.RECORD) {
         return outcome;
@@ -75,6 +80,7 @@ final class Replay {
         throw reader.corrupt("wal: record of type " + reader.type() + ": " + e.getMessage());
       }
     }
+    return RecordReader.Outcome.RECORD;
   }
 
   private void take() throws CorruptionException, WireFormatException {

@@ -175,6 +175,12 @@ public final class SnapStore {
     return new Receipt(index, disk.open(building, Disk.OpenMode.CREATE_NEW));
   }
 
+  /// Examines a received database, and throws to refuse it.
+  @FunctionalInterface
+  public interface DatabaseCheck {
+    void verify(Disk disk, Path file) throws IOException;
+  }
+
   /// A database on its way in. Closed before [#keep], it leaves nothing behind.
   public final class Receipt implements AutoCloseable {
     private final long index;
@@ -200,6 +206,11 @@ public final class SnapStore {
 
     public long size() {
       return size;
+    }
+
+    /// Call it after the last write and before [#keep].
+    public void verify(DatabaseCheck check) throws IOException {
+      check.verify(disk, file.path());
     }
 
     /// Makes the database durable under its name; one that is there already stays, and this one goes.

@@ -72,6 +72,8 @@ public final class Wal implements AutoCloseable {
   /// In the tail segment.
   private long syncedTo;
 
+  private volatile SyncedExtent syncedExtent;
+
   /// Up to where the tail segment's blocks were written with zeros; never less than what a step covers.
   private long zeroWrittenTo;
 
@@ -91,6 +93,7 @@ public final class Wal implements AutoCloseable {
         segments.getLast().file(), tail.offset(), tail.crc(), options.bufferBytes(), this::beforeWrite);
     spare = new SpareSegment(disk, directory, options);
     syncedTo = tail.offset();
+    syncedExtent = extent();
   }
 
   /// Whether `directory` holds a log.
@@ -218,6 +221,7 @@ public final class Wal implements AutoCloseable {
     writer.flush();
     sync(segments.getLast().file());
     syncedTo = writer.offset();
+    syncedExtent = extent();
     needsSync = false;
   }
 
@@ -255,6 +259,7 @@ public final class Wal implements AutoCloseable {
     segments.addLast(new Segment(name, next.file()));
     zeroWrittenTo = next.zeroWritten() ? options.segmentBytes() : 0;
     syncedTo = writer.offset();
+    syncedExtent = extent();
     needsSync = false;
     onNewSegment.accept(directory.resolve(name.file()));
   }
@@ -264,7 +269,9 @@ public final class Wal implements AutoCloseable {
     requireUsable();
     try {
       while (segments.size() > 1 && Long.compareUnsigned(second().name().index(), index) < 0) {
-        segments.removeFirst().file().close();
+        Segment released = segments.removeFirst();
+        syncedExtent = extent();
+        released.file().close();
       }
     } catch (Throwable e) {
       failed(e);
@@ -336,6 +343,15 @@ public final class Wal implements AutoCloseable {
   /// @param listener hears, on the writer's thread, of each segment that follows a full one
   public void onNewSegment(Consumer<Path> listener) {
     onNewSegment = listener;
+  }
+
+  /// Any thread.
+  public SyncedExtent syncedExtent() {
+    return syncedExtent;
+  }
+
+  private SyncedExtent extent() {
+    return new SyncedExtent(segments.getFirst().name().sequence(), segments.getLast().name().sequence(), syncedTo);
   }
 
   /// Bytes of frames written since opening.

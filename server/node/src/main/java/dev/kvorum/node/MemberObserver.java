@@ -3,6 +3,7 @@ package dev.kvorum.node;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.Lifecycle;
+import dev.kvorum.member.metrics.Counter;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.member.metrics.WatchMetrics;
@@ -24,12 +25,16 @@ final class MemberObserver implements Lifecycle, Meters, WatchMetrics {
   private final Consumer<HealingEvent> onHealing;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> removed = new CompletableFuture<>();
+  private final Counter scrubbedBytes;
+  private final Counter scrubPasses;
   private volatile Runnable onLeaderLost = () -> {};
 
   MemberObserver(EtcdMetrics metrics, BiConsumer<String, Throwable> onHalt, Consumer<HealingEvent> onHealing) {
     this.metrics = metrics;
     this.onHalt = onHalt;
     this.onHealing = onHealing;
+    this.scrubbedBytes = metrics.registry().counter("kvorum_scrub_bytes_total", "Bytes that the scrub has verified.");
+    this.scrubPasses = metrics.registry().counter("kvorum_scrub_passes_total", "Passes of the scrub over all files.");
   }
 
   /// Completes when the cluster knows this member.
@@ -201,6 +206,16 @@ final class MemberObserver implements Lifecycle, Meters, WatchMetrics {
     metrics.backendRebalanceDuration.observeNanos(rebalanceNanos);
     metrics.backendSpillDuration.observeNanos(spillNanos);
     metrics.backendWriteDuration.observeNanos(writeNanos);
+  }
+
+  @Override
+  public void scrubbed(long bytes) {
+    scrubbedBytes.add(bytes);
+  }
+
+  @Override
+  public void scrubPassEnded() {
+    scrubPasses.increment();
   }
 
   @Override

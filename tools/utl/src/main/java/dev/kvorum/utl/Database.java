@@ -1,14 +1,19 @@
 package dev.kvorum.utl;
 
+import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.bolt.FileLockedException;
 import dev.kvorum.cli.Invocation;
+import dev.kvorum.env.Disk;
+import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.FailureReason;
 import dev.kvorum.server.config.GoPath;
 import dev.kvorum.server.config.ValueException;
+import dev.kvorum.state.backend.Backend;
 import dev.kvorum.wal.WalException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 
 /// A member's database as the command line names it, and the wait for whoever has it open.
 ///
@@ -63,6 +68,13 @@ record Database(Path file, long patienceNanos) {
       throw new IOException("read " + file + ": is a directory");
     }
     return new Database(file, call.flags().duration("timeout").toNanos());
+  }
+
+  /// Opens the database of a data directory for writing. Checksums that the directory has are verified and updated.
+  Backend openInDirectory(Disk disk) throws IOException, InterruptedException {
+    Path checksumFile = Objects.requireNonNull(file.getParent()).resolveSibling("db-checksums");
+    Path existing = disk.exists(checksumFile) ? checksumFile : null;
+    return whenFree(() -> Backend.open(disk, file, BoltOptions.defaults(), Failpoints.NONE, existing));
   }
 
   /// Waits until nobody has it open who is in the way.

@@ -1,6 +1,5 @@
 package dev.kvorum.utl;
 
-import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.Progress;
@@ -32,8 +31,7 @@ final class Defragmenter {
   }
 
   private static void defragment(Disk disk, Database database) throws IOException, InterruptedException {
-    try (Backend backend =
-        database.whenFree(() -> Backend.open(disk, database.file(), BoltOptions.defaults()))) {
+    try (Backend backend = database.openInDirectory(disk)) {
       long before = backend.size().bytes();
       LOG.atInfo()
           .addKeyValue("path", database.file().toString())

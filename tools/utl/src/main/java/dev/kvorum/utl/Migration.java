@@ -1,6 +1,5 @@
 package dev.kvorum.utl;
 
-import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.cli.BadValueException;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.GoText;
@@ -33,8 +32,7 @@ final class Migration {
   static void run(Disk disk, Invocation call) throws IOException, ToolException, InterruptedException {
     Version target = target(call.text("target-version"));
     Database database = Database.ofDirectory(call);
-    try (Backend backend =
-        database.whenFree(() -> Backend.open(disk, database.file(), BoltOptions.defaults()))) {
+    try (Backend backend = database.openInDirectory(disk)) {
       Schema schema = Schema.load(backend);
       Version current = schema.detect(backend.batch().term());
       if (current == null) {

@@ -1,13 +1,16 @@
 package dev.kvorum.member.bootstrap;
 
 import dev.kvorum.bolt.BoltOptions;
+import dev.kvorum.bolt.Checksums;
 import dev.kvorum.env.World;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingLog;
+import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.maintenance.BackendLog;
 import dev.kvorum.state.Quota;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.StateOptions;
+import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BackendCommit;
 import dev.kvorum.state.backend.BackendSize;
 import dev.kvorum.state.keys.IndexFile;
@@ -30,17 +33,29 @@ final class Database {
     long begun = world.clock().nanos();
     IndexFile indexFile = new IndexFile(world.disk(), config.indexFile());
     StateMachine machine =
-        StateMachine.open(world.disk(), config.dbFile(), options(world, config), world.loops().workers(), indexFile);
+        StateMachine.open(
+            world.disk(), config.dbFile(), options(world, config), world.loops().workers(), indexFile,
+            config.healing().checksums() ? config.checksumFile() : null);
     LOG.atInfo()
         .addKeyValue("path", config.dbFile().toString())
         .addKeyValue("took", Duration.ofNanos(world.clock().nanos() - begun))
         .log("opened backend db");
     try {
+      reportRebuild(machine.backend(), healing);
       defragment(world, config, machine);
       return machine;
     } catch (IOException | RuntimeException e) {
       machine.close();
       throw e;
+    }
+  }
+
+  private static void reportRebuild(Backend backend, HealingLog healing) throws IOException {
+    Checksums checksums = backend.checksums();
+    String reason = checksums == null ? null : checksums.rebuildReason();
+    if (reason != null && backend.committedIndex() > 0) {
+      healing.report(
+          HealingStep.CHECKSUMS_REBUILT, reason, "the member accepts the database as it is, and finds later changes");
     }
   }
 

@@ -76,6 +76,10 @@ public record MemberConfig(
     return memberDir().resolve("key-index");
   }
 
+  public Path checksumFile() {
+    return memberDir().resolve("db-checksums");
+  }
+
   /// How long a request may wait: 5 s and two election timeouts.
   public long requestTimeoutNanos() {
     return REQUEST_NANOS + 2 * raft.electionNanos();

@@ -11,6 +11,7 @@ import dev.kvorum.raft.HardState;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.Snapshot;
 import dev.kvorum.wal.SnapStore;
+import dev.kvorum.wal.SyncedExtent;
 import dev.kvorum.wal.Wal;
 import dev.kvorum.wal.WalSnapshot;
 import java.io.IOException;
@@ -169,6 +170,11 @@ public final class LogLoop {
   private void countSync(long tookNanos) {
     SyncTotals before = syncTotals;
     syncTotals = new SyncTotals(before.count() + 1, before.nanos() + tookNanos, wal.writtenBytes());
+  }
+
+  /// Any thread.
+  public SyncedExtent syncedExtent() {
+    return wal.syncedExtent();
   }
 
   /// The syncs since the start. Any thread.

@@ -1,5 +1,7 @@
 package dev.kvorum.member.maintenance;
 
+import dev.kvorum.bolt.Checksums;
+import dev.kvorum.bolt.PageScrub;
 import dev.kvorum.env.Failpoint;
 import dev.kvorum.env.Loop;
 import dev.kvorum.env.World;
@@ -37,6 +39,7 @@ public final class BackendLoop {
   private final Loop loop;
   private Backend backend;
   private @Nullable Defragmenting defragmenting;
+  private Checksums.@Nullable Listener checksumListener;
   private boolean stopped;
   private boolean written;
   private long writtenNanos;
@@ -191,11 +194,38 @@ public final class BackendLoop {
           StateMachine fresh = machine.openReceived(world.disk(), config.dbFile());
           world.failpoints().reachDisk(Failpoint.APPLY_AFTER_OPEN_SNAPSHOT);
           backend = fresh.backend();
+          connectChecksums();
           loaded.accept(fresh);
           if (overtaken != null) {
             overtaken.end().overtaken();
           }
         });
+  }
+
+  /// Connects `listener` to the checksums of this database and of each later one. Call it before the loops have work.
+  public void listen(Checksums.Listener listener) {
+    checksumListener = listener;
+    connectChecksums();
+  }
+
+  private void connectChecksums() {
+    Checksums checksums = backend.checksums();
+    if (checksums != null && checksumListener != null) {
+      checksums.listen(checksumListener);
+      onDisk("save the checksums", this::saveRebuiltChecksums);
+    }
+  }
+
+  private void saveRebuiltChecksums() throws IOException {
+    Checksums checksums = backend.checksums();
+    if (checksums != null) {
+      checksums.saveIfRebuilt();
+    }
+  }
+
+  /// See [PageScrub#step]. On this loop.
+  public long scrub(PageScrub pass, int bytesMax) throws IOException {
+    return backend.scrub(pass, bytesMax);
   }
 
   /// The file's hash, on this loop.

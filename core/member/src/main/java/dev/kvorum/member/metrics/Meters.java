@@ -82,6 +82,12 @@ public interface Meters {
   /// The backend's file was given to a client as a whole.
   default void backendSent(long tookNanos) {}
 
+  /// The scrub has verified so many more bytes.
+  default void scrubbed(long bytes) {}
+
+  /// The scrub has verified all files, and found no damage.
+  default void scrubPassEnded() {}
+
   default void defragmentationBegun() {}
 
   /// @param tookNanos also when it has failed

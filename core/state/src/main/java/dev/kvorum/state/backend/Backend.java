@@ -3,8 +3,11 @@ package dev.kvorum.state.backend;
 import dev.kvorum.bolt.Bolt;
 import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.bolt.Bucket;
+import dev.kvorum.bolt.ChecksumOptions;
+import dev.kvorum.bolt.Checksums;
 import dev.kvorum.bolt.CommitSteps;
 import dev.kvorum.bolt.Cursor;
+import dev.kvorum.bolt.PageScrub;
 import dev.kvorum.bolt.ReadTx;
 import dev.kvorum.bolt.WriteTx;
 import dev.kvorum.env.Bytes;
@@ -48,6 +51,7 @@ public final class Backend implements AutoCloseable {
   private final Path file;
   private final BoltOptions options;
   private final Failpoints failpoints;
+  private final @Nullable ChecksumOptions checked;
 
   // Apply loop.
   private final ArrayDeque<WriteBatch> underway = new ArrayDeque<>();
@@ -61,8 +65,11 @@ public final class Backend implements AutoCloseable {
   // Published by the backend loop.
   private volatile BackendSize size;
 
-  private Backend(Disk disk, Path file, BoltOptions options, Failpoints failpoints, BoltFile bolt)
+  private Backend(
+      Disk disk, Path file, BoltOptions options, Failpoints failpoints, @Nullable ChecksumOptions checked,
+      BoltFile bolt)
       throws IOException {
+    this.checked = checked;
     this.failpoints = failpoints;
     this.disk = disk;
     this.file = file;
@@ -83,13 +90,21 @@ public final class Backend implements AutoCloseable {
 
   /// The same, with what a test has planted.
   public static Backend open(Disk disk, Path file, BoltOptions options, Failpoints failpoints) throws IOException {
-    Bolt bolt = Bolt.open(disk, file, options);
+    return open(disk, file, options, failpoints, null);
+  }
+
+  /// The same, with [Checksums] unless `checksumFile` is null.
+  public static Backend open(
+      Disk disk, Path file, BoltOptions options, Failpoints failpoints, @Nullable Path checksumFile)
+      throws IOException {
+    var checked = checksumFile == null ? null : new ChecksumOptions(checksumFile, file, new BackendContent());
+    Bolt bolt = Bolt.open(disk, file, options, checked);
     try {
       if (!options.readOnly()) {
         removeTemporaries(disk, file); // ours, now that the file is
         createBuckets(bolt);
       }
-      return new Backend(disk, file, options, failpoints, new BoltFile(bolt));
+      return new Backend(disk, file, options, failpoints, checked, new BoltFile(bolt));
     } catch (IOException | RuntimeException e) {
       bolt.close();
       throw e;
@@ -278,6 +293,16 @@ public final class Backend implements AutoCloseable {
 
   // ---- Backend loop ----
 
+  /// Those of the present file, or null. A defragmentation passes their listener on.
+  public @Nullable Checksums checksums() {
+    return bolt.bolt().checksums();
+  }
+
+  /// See [PageScrub#step].
+  public long scrub(PageScrub pass, int bytesMax) throws IOException {
+    return pass.step(bolt.bolt(), bytesMax);
+  }
+
   /// Writes a batch and commits it. Durable when it returns.
   ///
   /// @throws IOException final: the member must stop
@@ -361,7 +386,7 @@ public final class Backend implements AutoCloseable {
   /// @throws IOException when the copy cannot be created; the backend goes on with its file
   public Defragmentation beginDefragmentation() throws IOException {
     Invariant.check(defragmentation == null, "two defragmentations at once");
-    Defragmentation begun = new Defragmentation(this, disk, file, options);
+    Defragmentation begun = new Defragmentation(this, disk, file, options, checked);
     defragmentation = begun;
     return begun;
   }

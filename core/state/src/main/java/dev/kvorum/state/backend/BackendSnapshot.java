@@ -1,12 +1,16 @@
 package dev.kvorum.state.backend;
 
+import dev.kvorum.bolt.Checksums;
 import dev.kvorum.bolt.ReadTx;
+import dev.kvorum.bolt.SnapshotCheck;
 import dev.kvorum.bolt.SnapshotReader;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
+import dev.kvorum.env.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /// The backend's file at one moment, read front to back: what Maintenance.Snapshot streams and a follower is sent.
@@ -16,6 +20,7 @@ public final class BackendSnapshot implements AutoCloseable {
   private final BoltFile file;
   private final ReadTx tx;
   private final SnapshotReader reader;
+  private final @Nullable SnapshotCheck check;
   private boolean closed;
 
   BackendSnapshot(BoltFile file) {
@@ -23,6 +28,18 @@ public final class BackendSnapshot implements AutoCloseable {
     this.file = file;
     this.tx = file.bolt().beginRead();
     this.reader = tx.snapshot();
+    Checksums checksums = file.bolt().checksums();
+    this.check = checksums == null ? null : new SnapshotCheck(checksums, tx);
+  }
+
+  /// What a receiver gives to [#verifyCopy]. Null if the backend has no checksums.
+  public @Nullable String digest() {
+    return check == null ? null : check.digest();
+  }
+
+  /// @throws CorruptionException unless `copy` holds the snapshot that has this [#digest]
+  public static void verifyCopy(Disk disk, Path copy, String digest) throws IOException {
+    SnapshotCheck.verifyCopy(disk, copy, digest);
   }
 
   public long sizeBytes() {
@@ -35,7 +52,11 @@ public final class BackendSnapshot implements AutoCloseable {
 
   /// Reads the next bytes, as many as fit. @return their number, or -1 at the end
   public int read(ByteBuffer target) throws IOException {
-    return reader.read(target);
+    int length = reader.read(target);
+    if (check != null && length > 0) {
+      check.verifyNext(target.slice(target.position() - length, length));
+    }
+    return length;
   }
 
   /// The `storageVersion` the file records, such as `3.7.0`; empty when it records none.

@@ -3,6 +3,8 @@ package dev.kvorum.state.backend;
 import dev.kvorum.bolt.Bolt;
 import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.bolt.Bucket;
+import dev.kvorum.bolt.ChecksumOptions;
+import dev.kvorum.bolt.Checksums;
 import dev.kvorum.bolt.Cursor;
 import dev.kvorum.bolt.ReadTx;
 import dev.kvorum.bolt.WriteTx;
@@ -12,6 +14,7 @@ import dev.kvorum.env.Failpoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Copies the backend's file into a fresh one, without its free pages, while the file goes on being read and written;
@@ -42,13 +45,14 @@ public final class Defragmentation implements AutoCloseable {
   private boolean ended;
   private boolean swapped;
 
-  Defragmentation(Backend backend, Disk disk, Path file, BoltOptions options) throws IOException {
+  Defragmentation(Backend backend, Disk disk, Path file, BoltOptions options, @Nullable ChecksumOptions checked)
+      throws IOException {
     this.backend = backend;
     this.disk = disk;
     this.file = file;
     this.copy = unusedName(disk, file);
     backend.failpoints().reachDisk(Failpoint.DEFRAG_OPEN_FILE_ERROR);
-    this.target = Bolt.open(disk, copy, options);
+    this.target = Bolt.open(disk, copy, options, checked);
     try (WriteTx tx = target.beginWrite()) {
       for (BucketName name : BucketName.values()) {
         tx.createBucket(name.bytes());
@@ -78,11 +82,17 @@ public final class Defragmentation implements AutoCloseable {
   /// @throws IOException when it failed and was abandoned. Unless [#hasSwapped], the backend goes on with its old file
   ///     as if nothing had been; if it has, the failure is final
   public @Nullable BackendCommit step(int keysMax, long bytesMax) throws IOException {
+    Checksums old = backend.checksums();
     try {
       backend.failpoints().reachDisk(Failpoint.DEFRAG_BEFORE_COPY);
       backend.failpoints().reachDisk(Failpoint.DEFRAG_DB_FAIL);
       if (!copySome(keysMax, bytesMax)) {
         return null;
+      }
+      if (old != null) {
+        old.requireUndamaged();
+        copyChecksums().requireUndamaged();
+        old.beforeReplacement(copyChecksums());
       }
       backend.failpoints().reachDisk(Failpoint.DEFRAG_BEFORE_RENAME);
       disk.rename(copy, file);
@@ -95,14 +105,21 @@ public final class Defragmentation implements AutoCloseable {
     backend.endDefragmentation();
     backend.swap(new BoltFile(target));
     disk.syncDirectory(Backend.directoryOf(file));
+    if (old != null) {
+      old.afterReplacement(copyChecksums());
+    }
     return backend.commitOf(null);
+  }
+
+  private Checksums copyChecksums() {
+    return Objects.requireNonNull(target.checksums());
   }
 
   private boolean copySome(int keysMax, long bytesMax) throws IOException {
     WriteTx tx = open == null ? target.beginWrite() : open;
     open = tx;
     boolean reachedEnd;
-    try (ReadTx source = backend.bolt().bolt().beginRead()) {
+    try (ReadTx source = backend.bolt().bolt().beginVerifiedRead()) {
       reachedEnd = copyKeys(source, tx, keysMax, bytesMax);
       if (reachedEnd) {
         copySmallBuckets(source, tx);

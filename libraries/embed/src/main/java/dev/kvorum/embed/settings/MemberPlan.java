@@ -36,6 +36,10 @@ public record MemberPlan(
     if (manualClock) {
       member = member.withCompaction(compaction -> compaction.withPauseNanos(0)); // a caller may wait for its end
     }
+    if (inMemory || manualClock) {
+      // No disk can damage the heap, and a clock that jumps by a day would run thousands of passes.
+      member = member.withHealing(old -> old.withDetection(old.checksums() && !inMemory, 0, old.compareNanos()));
+    }
     return settings.withMember(member);
   }
 }

@@ -1,5 +1,6 @@
 package dev.kvorum.server.peer;
 
+import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.wal.SnapStore;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
@@ -22,6 +23,7 @@ final class DatabaseFile {
   private static final int BATCH_BYTES = 1 << 20;
 
   private final Opening opening;
+  private final @Nullable String digest;
   private final Executor workers;
   private final Executor home;
   private final Consumer<IOException> onFailure;
@@ -53,11 +55,14 @@ final class DatabaseFile {
     void run() throws IOException;
   }
 
+  /// @param digest the checksum that the sender has given, or null
   /// @param workers may wait for the disk
   /// @param home the loop that owns this
   /// @param onFailure heard there, once; nothing else is afterwards
-  DatabaseFile(Opening opening, Executor workers, Executor home, Consumer<IOException> onFailure) {
+  DatabaseFile(
+      Opening opening, @Nullable String digest, Executor workers, Executor home, Consumer<IOException> onFailure) {
     this.opening = opening;
+    this.digest = digest;
     this.workers = workers;
     this.home = home;
     this.onFailure = onFailure;
@@ -137,6 +142,10 @@ final class DatabaseFile {
           size[0] = opened().size();
           if (size[0] == 0) {
             throw new IOException("no database behind the message");
+          }
+          String expected = digest;
+          if (expected != null) {
+            opened().verify((disk, copy) -> BackendSnapshot.verifyCopy(disk, copy, expected));
           }
           long begun = System.nanoTime();
           opened().keep();

@@ -20,6 +20,9 @@ import org.slf4j.spi.LoggingEventBuilder;
 /// Takes a posted snapshot: its message, and the database behind it, which goes to disk as it comes. On the
 /// connection's loop.
 final class DatabaseReceipt implements HttpExchange.BodyReader {
+  /// Holds the checksum of the database. etcd neither sends nor reads it.
+  static final String DIGEST_HEADER = "X-Kvorum-Db-Digest";
+
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseReceipt.class);
 
   /// Of the message, which lists the members: a damaged length must not cost memory. As etcd.
@@ -90,7 +93,8 @@ final class DatabaseReceipt implements HttpExchange.BodyReader {
     long index = message.snapshot().index();
     DatabaseFile file =
         new DatabaseFile(
-            () -> local.member().receiveDatabase(index), local.workers(), exchange.query().home(), this::notSaved);
+            () -> local.member().receiveDatabase(index), exchange.query().headers().get(DIGEST_HEADER),
+            local.workers(), exchange.query().home(), this::notSaved);
     transfer = new Transfer(message, sender, file);
     metrics.snapshotReceivesInflight.labels(sender).increment();
     describe(LOG.atInfo(), transfer)

@@ -81,12 +81,18 @@ final class DatabaseUpload implements SnapshotTransfer {
   void begin() {
     describe(LOG.atInfo()).log("sending database snapshot");
     local.metrics().snapshotSendsInflight.labels(remote).increment();
-    PeerRequest request =
-        PeerRequest.upload(urls.pick(), "/raft/snapshot", "application/octet-stream").with(local.introduction());
+    PeerRequest request = request();
     PeerClient.Deadlines deadlines = local.settings().deadlines().untilConnected();
     CompletableFuture<PeerAnswer> answer = client.ask(request, deadlines, ANSWER_BYTES_MAX, this::send);
     answer.whenComplete((whole, failure) -> onLoop(() -> end(request, whole, failure)));
     canceled.thenRun(() -> onLoop(() -> answer.completeExceptionally(new IOException("the transfer was canceled"))));
+  }
+
+  private PeerRequest request() {
+    PeerRequest request =
+        PeerRequest.upload(urls.pick(), "/raft/snapshot", "application/octet-stream").with(local.introduction());
+    String digest = database.digest();
+    return digest == null ? request : request.with(DatabaseReceipt.DIGEST_HEADER, digest);
   }
 
   /// Once the loop has ended, nothing else uses this upload, and the database must still be closed.

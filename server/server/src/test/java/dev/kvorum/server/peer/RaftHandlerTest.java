@@ -2,7 +2,9 @@ package dev.kvorum.server.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.env.Bytes;
+import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.World;
 import dev.kvorum.member.call.MemoryBudget;
@@ -16,6 +18,8 @@ import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpStream;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.simdisk.SimDisk;
+import dev.kvorum.state.backend.Backend;
+import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.DowngradeInfo;
 import dev.kvorum.state.membership.MembershipView;
@@ -36,6 +40,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -358,6 +363,27 @@ class RaftHandlerTest {
     assertThat(member.received.poll(20, TimeUnit.SECONDS)).isInstanceOf(Message.InstallSnapshot.class);
     assertThat(files()).containsExactly("0000000000000009.snap.db");
     assertThat(Files.readAllBytes(directory.resolve("0000000000000009.snap.db"))).isEqualTo(database);
+  }
+
+  @Test
+  void aDatabaseIsKeptOnlyIfItMatchesItsDigest(@TempDir Path sender) throws Exception {
+    try (Backend backend =
+            Backend.open(
+                world.disk(), sender.resolve("db"), BoltOptions.defaults(), Failpoints.NONE, sender.resolve("sums"));
+        BackendSnapshot sent = backend.openSnapshot()) {
+      byte[] database = new byte[(int) sent.sizeBytes()];
+      sent.read(ByteBuffer.wrap(database));
+      byte[] damaged = database.clone();
+      damaged[damaged.length - 1] ^= 1;
+      Map<String, String> digest = Map.of(DatabaseReceipt.DIGEST_HEADER, Objects.requireNonNull(sent.digest()));
+
+      PeerAnswer refusal = ask(post("/raft/snapshot", snapshot(PEER, damaged)).with(digest));
+      assertThat(refusal.text()).contains("does not match the checksum of its sender");
+      awaitNoFiles();
+      assertThat(member.received).isEmpty();
+
+      expect(ask(post("/raft/snapshot", snapshot(PEER, database)).with(digest)), 204, "");
+    }
   }
 
   @Test

@@ -1,11 +1,93 @@
 package dev.kvorum.member.healing.scrub;
 
+import dev.kvorum.bolt.PageScrub;
+import dev.kvorum.env.CorruptionException;
 import dev.kvorum.member.healing.MemberParts;
+import dev.kvorum.wal.WalScrub;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Verifies this member's files in the background.
+/// Verifies the database and then the WAL, again and again, at a bounded rate (ADR 18). Owned by the backend loop,
+/// where each step is a short task between two commits.
 public final class Scrubber {
-  public Scrubber(MemberParts parts) {}
+  private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
+  private static final int STEP_BYTES_MAX = 256 << 10;
 
-  /// On the apply loop, whatever the options are.
-  public void start() {}
+  /// The pause before a pass is the time for so many bytes, which is 32 s at the default rate.
+  private static final long PAUSE_BYTES = 128 << 20;
+
+  private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long PAUSE_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+
+  private final MemberParts parts;
+  private final long bytesPerSecond;
+  private final int stepBytes;
+
+  @FunctionalInterface
+  private interface Step {
+    void run() throws IOException;
+  }
+
+  public Scrubber(MemberParts parts) {
+    this.parts = parts;
+    this.bytesPerSecond = parts.config().healing().scrubBytesPerSecond();
+    this.stepBytes = (int) Math.min(STEP_BYTES_MAX, bytesPerSecond);
+  }
+
+  /// Begins with a pause, because the start has verified all files. Any thread.
+  public void start() {
+    if (bytesPerSecond > 0) {
+      schedulePass();
+    }
+  }
+
+  private void schedulePass() {
+    schedule(Math.clamp(nanosFor(PAUSE_BYTES), PAUSE_NANOS_MIN, PAUSE_NANOS_MAX), () -> scrubPages(new PageScrub()));
+  }
+
+  private void scrubPages(PageScrub pass) throws IOException {
+    if (pass.isDone()) {
+      scrubLog(new WalScrub(parts.world().disk(), parts.config().walDir(), parts.logLoop()::syncedExtent));
+    } else {
+      continueAfter(parts.backendLoop().scrub(pass, stepBytes), () -> scrubPages(pass));
+    }
+  }
+
+  private void scrubLog(WalScrub pass) throws IOException {
+    if (pass.isDone()) {
+      parts.meters().scrubPassEnded();
+      schedulePass();
+    } else {
+      continueAfter(pass.step(stepBytes), () -> scrubLog(pass));
+    }
+  }
+
+  private void continueAfter(long bytes, Step next) {
+    parts.meters().scrubbed(bytes);
+    schedule(nanosFor(bytes), next);
+  }
+
+  private long nanosFor(long bytes) {
+    return TimeUnit.SECONDS.toNanos(bytes) / bytesPerSecond;
+  }
+
+  private void schedule(long delayNanos, Step step) {
+    parts.backendLoop().loop().schedule(delayNanos, () -> run(step));
+  }
+
+  private void run(Step step) {
+    if (parts.damage().isFound()) {
+      return;
+    }
+    try {
+      step.run();
+    } catch (CorruptionException e) {
+      parts.damage().found(String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      LOG.atWarn().addKeyValue("error", e.toString()).log("failed to scrub files; the next pass tries again");
+      schedulePass();
+    }
+  }
 }

@@ -1,0 +1,111 @@
+package dev.kvorum.bolt;
+
+import dev.kvorum.env.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+
+/// The CRC-32C of each physical page in use, in memory.
+///
+/// Owned by the writer. Any thread may call `matches` for a page of a state that it holds open, because the entry of
+/// such a page does not change.
+final class ChecksumTable {
+  private static final int CHUNK_PAGES = 4096;
+  private static final int READ_BYTES = 256 << 10;
+  private static final ThreadLocal<byte[]> SCRATCH = ThreadLocal.withInitial(() -> new byte[4096]);
+
+  private final int pageSize;
+  private final PageSet used;
+  private volatile int[][] chunks = new int[0][];
+  private PageDigest digest = PageDigest.EMPTY;
+
+  private ChecksumTable(int pageSize, PageSet used) {
+    this.pageSize = pageSize;
+    this.used = used;
+  }
+
+  /// Reads all pages of `used`, and takes over that set.
+  static ChecksumTable read(DiskFile file, int pageSize, PageSet used) throws IOException {
+    ChecksumTable table = new ChecksumTable(pageSize, used);
+    ByteBuffer buffer = ByteBuffer.allocate((int) Math.max(pageSize, Math.min(READ_BYTES, used.size() * pageSize)));
+    long id = used.next(0);
+    while (id >= 0) {
+      int count = table.readRun(file, id, buffer, buffer.capacity() / pageSize);
+      table.add(id, buffer);
+      id = used.next(id + count);
+    }
+    return table;
+  }
+
+  /// Fills `buffer` with the consecutive pages in use from `id` on, and flips it. Returns their number.
+  int readRun(DiskFile file, long id, ByteBuffer buffer, int countMax) throws IOException {
+    int count = (int) Math.min(countMax, used.runFrom(id, countMax));
+    file.readFully(buffer.clear().limit(count * pageSize), id * pageSize);
+    buffer.flip();
+    return count;
+  }
+
+  /// @param pages whole pages, from index 0 to the limit
+  void add(long firstId, ByteBuffer pages) {
+    for (int i = 0; i < pages.limit() / pageSize; i++) {
+      long id = firstId + i;
+      int checksum = checksum(pages, i);
+      chunkFor(id)[(int) (id % CHUNK_PAGES)] = checksum;
+      digest = digest.plus(id, checksum);
+      used.add(id);
+    }
+  }
+
+  /// Keeps the entry, for the readers of older states.
+  void remove(long id) {
+    if (used.contains(id)) {
+      used.remove(id);
+      digest = digest.minus(id, get(id));
+    }
+  }
+
+  private int[] chunkFor(long id) {
+    int index = (int) (id / CHUNK_PAGES);
+    if (index >= chunks.length) {
+      int[][] longer = Arrays.copyOf(chunks, index + 1);
+      for (int i = chunks.length; i <= index; i++) {
+        longer[i] = new int[CHUNK_PAGES];
+      }
+      chunks = longer;
+    }
+    return chunks[index];
+  }
+
+  /// 0 for a page that was never in use.
+  int get(long id) {
+    int[][] all = chunks;
+    return id / CHUNK_PAGES < all.length ? all[(int) (id / CHUNK_PAGES)][(int) (id % CHUNK_PAGES)] : 0;
+  }
+
+  /// The checksum of the page with that index in `pages`.
+  int checksum(ByteBuffer pages, int index) {
+    CRC32C crc = new CRC32C();
+    crc.update(pages.slice(index * pageSize, pageSize));
+    return (int) crc.getValue();
+  }
+
+  boolean matches(DiskFile.Mapping map, long id) {
+    byte[] scratch = SCRATCH.get();
+    int length = Math.min(scratch.length, pageSize);
+    CRC32C crc = new CRC32C();
+    for (int done = 0; done < pageSize; done += length) {
+      map.copy(id * pageSize + done, scratch, 0, length);
+      crc.update(scratch, 0, length);
+    }
+    return (int) crc.getValue() == get(id);
+  }
+
+  PageSet used() {
+    return used;
+  }
+
+  PageDigest digest() {
+    return digest;
+  }
+}
