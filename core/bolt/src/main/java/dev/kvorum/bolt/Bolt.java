@@ -67,7 +67,7 @@ public final class Bolt implements AutoCloseable {
           proveFreePages(pages, meta);
         }
       }
-      this.newest = new Committed(meta, pages.verifyingLeaves(checksums), mapped, freePages.size(), 0);
+      this.newest = new Committed(meta, pages.verifyingReads(checksums), mapped, freePages.size(), 0);
       this.pageWriter = new PageWriter(this);
     } catch (IOException | RuntimeException e) {
       mapped.release();
@@ -184,7 +184,7 @@ public final class Bolt implements AutoCloseable {
     return new ReadTx(this, state, state.pages);
   }
 
-  /// Like [#beginRead], for a copy: it verifies branch pages, too. Ask [Checksums#requireUndamaged] afterwards.
+  /// Like [#beginRead], for a copy: it verifies each page that it enters. See [Checksums#requireUndamaged].
   public ReadTx beginVerifiedRead() {
     Committed state = retainNewest();
     return new ReadTx(this, state, state.pages.verifyingAll());
@@ -375,7 +375,7 @@ public final class Bolt implements AutoCloseable {
     Pages pages = new Pages(mapped.mapping, pageSize, meta.pageCount(), file.path());
     long pending = pendingPages.size();
     Committed old = newest;
-    Committed made = new Committed(meta, pages.verifyingLeaves(checksums), mapped, freePages.size(), pending);
+    Committed made = new Committed(meta, pages.verifyingReads(checksums), mapped, freePages.size(), pending);
     newest = made;
     old.release();
     heldStates.add(old);

@@ -146,12 +146,14 @@ public final class Bucket {
     long verifiedEnd = pages.verifyElements(at);
     int i = pages.searchLeaf(at, end, key);
     if (i < 0) {
-      pages.verifyLeaf(verifiedEnd, end); // a changed key may be the reason
+      if (pages.verifiesReads()) {
+        cursor().seek(key); // verifies the path, because a changed key on it may be the reason
+      }
       return -1;
     }
     long element = Pages.element(at, i);
     long valueAt = valueAt(element);
-    pages.verifyLeaf(
+    pages.verifyRead(
         Math.max(verifiedEnd, valueAt - pages.leafKeyLength(element)), valueAt + pages.leafValueLength(element));
     return element;
   }

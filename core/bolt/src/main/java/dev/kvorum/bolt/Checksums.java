@@ -83,7 +83,7 @@ public final class Checksums {
     return rebuildReason;
   }
 
-  /// From now on, readers verify the leaf pages that they read. Any thread.
+  /// From now on, readers verify the pages that their results depend on. Any thread.
   public void listen(Listener value) {
     listener = value;
   }

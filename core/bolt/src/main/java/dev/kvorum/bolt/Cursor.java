@@ -48,6 +48,9 @@ public final class Cursor {
   /// The branches above, root first: a node, or the offset of a page.
   private int depth;
 
+  /// How many of these branches are verified.
+  private int verifiedDepth;
+
   private @Nullable BranchNode[] branchNodes = new BranchNode[8];
   private long[] branchAts = new long[8];
   private int[] branchIndexes = new int[8];
@@ -171,6 +174,9 @@ public final class Cursor {
       branchAts = Arrays.copyOf(branchAts, depth * 2);
       branchIndexes = Arrays.copyOf(branchIndexes, depth * 2);
     }
+    if (branchAts[depth] != at) {
+      verifiedDepth = Math.min(verifiedDepth, depth);
+    }
     branchNodes[depth] = node;
     branchAts[depth] = at;
     branchIndexes[depth++] = i;
@@ -199,12 +205,29 @@ public final class Cursor {
     if (way == Way.KEY) {
       int found = pages.searchLeaf(at, end, key);
       index = found >= 0 ? found : -1 - found;
+      if (found < 0) {
+        verifyBranches();
+        verify(at, end - at);
+      } else {
+        verify(pages.leafKeyAt(Pages.element(at, found), end), key.length);
+      }
     } else {
+      verifyBranches();
       index = way == Way.FIRST ? 0 : leafCount - 1;
     }
   }
 
+  /// A key that was found in a verified leaf is right in any case. Each other position depends on the branches.
+  private void verifyBranches() {
+    for (; verifiedDepth < depth; verifiedDepth++) {
+      if (branchNodes[verifiedDepth] == null) {
+        pages.verifyRead(branchAts[verifiedDepth], pages.end(branchAts[verifiedDepth]));
+      }
+    }
+  }
+
   private boolean nextLeaf() throws CorruptionException {
+    verifyBranches();
     while (depth > 0) {
       int top = depth - 1;
       BranchNode node = branchNodes[top];
@@ -223,6 +246,7 @@ public final class Cursor {
   }
 
   private boolean previousLeaf() throws CorruptionException {
+    verifyBranches();
     while (depth > 0) {
       int top = depth - 1;
       int i = branchIndexes[top] - 1;
@@ -350,10 +374,10 @@ public final class Cursor {
     }
   }
 
-  private void verify(long from, int length) {
+  private void verify(long from, long length) {
     long to = from + length;
     if (to > verifiedEnd && leafNode == null) {
-      pages.verifyLeaf(Math.max(from, verifiedEnd), to);
+      pages.verifyRead(Math.max(from, verifiedEnd), to);
       if (from < verifiedEnd + pages.pageSize) {
         verifiedEnd = pages.roundUp(to);
       }

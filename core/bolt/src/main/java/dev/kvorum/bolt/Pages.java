@@ -34,8 +34,8 @@ final class Pages {
     this.file = file;
   }
 
-  /// The same pages, on which [#verifyLeaf] takes effect.
-  Pages verifyingLeaves(@Nullable Checksums value) {
+  /// The same pages, on which [#verifyRead] takes effect.
+  Pages verifyingReads(@Nullable Checksums value) {
     return new Pages(map, pageSize, pageCount, file, value, false);
   }
 
@@ -44,9 +44,13 @@ final class Pages {
     return new Pages(map, pageSize, pageCount, file, checksums, true);
   }
 
+  boolean verifiesReads() {
+    return !verifiesAll && checksums != null && checksums.verifiesReads();
+  }
+
   /// Verifies the physical pages that hold the bytes from `from` to `to`, exclusive. See [Checksums] for a mismatch.
-  void verifyLeaf(long from, long to) {
-    if (from < to && !verifiesAll && checksums != null && checksums.verifiesReads()) {
+  void verifyRead(long from, long to) {
+    if (from < to && verifiesReads()) {
       verify(from, to);
     }
   }
@@ -54,7 +58,7 @@ final class Pages {
   /// Verifies the header and the elements of the leaf at `at`. Returns the end of the last page that holds them.
   long verifyElements(long at) {
     long end = element(at, count(at));
-    verifyLeaf(at, end);
+    verifyRead(at, end);
     return roundUp(end);
   }
 

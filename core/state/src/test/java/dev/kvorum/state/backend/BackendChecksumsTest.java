@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.bolt.Checksums;
+import dev.kvorum.bolt.Cursor;
 import dev.kvorum.bolt.PageScrub;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
@@ -12,6 +13,7 @@ import dev.kvorum.env.Failpoints;
 import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.simdisk.Survival;
 import dev.kvorum.testing.SeededTest;
+import dev.kvorum.testing.Tier;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -243,6 +245,53 @@ class BackendChecksumsTest {
       }
       assertThat(findings.getFirst()).hasMessageContainingAll("revision 115", DB + " at offset " + offset);
     }
+  }
+
+  @SeededTest
+  void noReadHasAWrongResultWithoutAReport(long seed) throws IOException {
+    SplittableRandom random = new SplittableRandom(seed);
+    try (Backend backend = open()) {
+      commit(backend, 200);
+      int pageCount = (int) (backend.size().bytes() / PAGE_BYTES);
+      List<List<Bytes>> expected = List.of(getAll(backend), seekAll(backend), scanAll(backend));
+      for (int i = 0; i < Tier.count(600, 60_000); i++) {
+        int at = random.nextInt(pageCount) * PAGE_BYTES + random.nextInt(random.nextBoolean() ? 80 : PAGE_BYTES);
+        int mask = 1 << random.nextInt(8);
+        findings.clear();
+        disk.rot(DB, at, mask);
+        try {
+          List<Bytes> result = i % 3 == 0 ? getAll(backend) : i % 3 == 1 ? seekAll(backend) : scanAll(backend);
+          assertThat(result.equals(expected.get(i % 3)) || !findings.isEmpty()).as("offset %d", at).isTrue();
+        } catch (CorruptionException e) {
+          assertThat(findings).isNotEmpty();
+        }
+        disk.rot(DB, at, mask);
+      }
+    }
+  }
+
+  private List<Bytes> getAll(Backend backend) throws IOException {
+    List<Bytes> values = new ArrayList<>();
+    for (long main = 100; main < revision; main++) {
+      byte[] value = backend.read().keys().get(RevisionKey.encode(main, 0));
+      values.add(value == null ? Bytes.EMPTY : Bytes.wrap(value));
+    }
+    return values;
+  }
+
+  private List<Bytes> seekAll(Backend backend) throws IOException {
+    List<Bytes> values = new ArrayList<>();
+    Cursor cursor = backend.read().keys().cursor();
+    for (long main = 100; main < revision && cursor.seek(RevisionKey.encode(main, 0)); main++) {
+      values.add(Bytes.wrap(cursor.value()));
+    }
+    return values;
+  }
+
+  private static List<Bytes> scanAll(Backend backend) throws IOException {
+    List<Bytes> pairs = new ArrayList<>();
+    backend.forEach(BucketName.KEY, (key, value) -> pairs.addAll(List.of(key, value)));
+    return pairs;
   }
 
   private void scrub(Backend backend, int commits) throws IOException {
