@@ -119,7 +119,7 @@ public final class MaintenanceClient {
           new Memory.KeyHash(
               node.name(), response.getHashRevision(), response.getCompactRevision(), response.getHash());
       scheduler.trace().event(scheduler.now(), "operator", hash);
-      if (!cluster.ledger().hasChangedCanary(response.getHeader().getMemberId())) {
+      if (!cluster.ledger().differs(response.getHeader().getMemberId())) {
         memory.hashes().add(hash);
       }
       return hash;

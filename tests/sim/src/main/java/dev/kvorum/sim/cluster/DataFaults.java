@@ -8,10 +8,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 
-/// The faults of act one that only a self-healing cluster survives. A majority always keeps its data.
+/// The faults that only a self-healing cluster survives. A majority always keeps its data.
 final class DataFaults {
-  /// In one run. The wait between two replacements of a member doubles.
+  /// In act one. The wait between two replacements of a member doubles.
   static final int FAULTS_MAX = 7;
+
+  /// How long a second process with a member's name runs.
+  static final long DUPLICATE_NANOS = 3_000_000_000L;
 
   private final Cluster cluster;
   private final Trouble trouble;
@@ -24,6 +27,7 @@ final class DataFaults {
     WIPE_BEHIND_A_PARTITION,
     OLD_COPY,
     DB_BYTE_WHILE_STOPPED,
+    DB_BYTE_WHILE_RUNNING,
     WAL_BYTE_WHILE_STOPPED,
     WAL_BYTE_WHILE_RUNNING,
     VALUE_WHILE_STOPPED,
@@ -65,17 +69,14 @@ final class DataFaults {
     return all.stream().filter(other -> other != node && isIntactVoter(other)).count() > all.size() / 2;
   }
 
-  private void injectSomewhere() {
+  void injectSomewhere() {
     List<Node> targets =
         cluster.nodes().stream().filter(node -> hasMajorityWithout(node) && !node.isDiskSpoilt()).toList();
     if (targets.isEmpty()) {
       return;
     }
     Node node = targets.get(random.nextInt(targets.size()));
-    Kind kind = Kind.values()[random.nextInt(Kind.values().length)];
-    if (!Boolean.getBoolean("sums") && (kind == Kind.DB_BYTE_WHILE_STOPPED || kind.name().startsWith("VALUE_WH"))) {
-      return;
-    }
+    Kind kind = random.nextInt(8) == 0 ? Kind.OLD_COPY : Kind.values()[random.nextInt(Kind.values().length)];
     if (isPossible(kind, node) && inject(kind, node)) {
       faults++;
       cluster.count("fault: " + kind.name().toLowerCase(Locale.ROOT).replace('_', ' '));
@@ -85,7 +86,8 @@ final class DataFaults {
 
   private boolean isPossible(Kind kind, Node node) {
     return switch (kind) {
-      case WIPE, WIPE_BEHIND_A_PARTITION, SECOND_PROCESS -> node.isReady() || random.nextInt(4) == 0;
+      case WIPE_BEHIND_A_PARTITION -> node.isReady() && !cluster.isHealing();
+      case WIPE, SECOND_PROCESS -> node.isReady() || random.nextInt(4) == 0;
       case OLD_COPY -> node.isReady() && backups.containsKey(node);
       // new checksums would hide an earlier change of other data
       case VALUE_WITH_VALID_CHECKSUMS -> node.member() != null && cluster.ledger().isIntact(node.id());
@@ -100,14 +102,14 @@ final class DataFaults {
       volume.stopMachine();
     }
     return switch (kind) {
-      case DB_BYTE_WHILE_STOPPED -> volume.changeByte("/db", random);
+      case DB_BYTE_WHILE_STOPPED, DB_BYTE_WHILE_RUNNING -> volume.changeByte("/db", random);
       case WAL_BYTE_WHILE_STOPPED, WAL_BYTE_WHILE_RUNNING -> volume.changeByte(".wal", random);
       case VALUE_WHILE_STOPPED, VALUE_WHILE_RUNNING -> volume.changeCanary();
       case VALUE_WITH_VALID_CHECKSUMS -> volume.changeCanaryAndChecksums();
       case WIPE -> {
         volume.wipe();
         if (random.nextBoolean()) {
-          volume.changeNextReceivedDatabase();
+          volume.changeNextReceivedDatabase(random.nextBoolean());
         }
         yield true;
       }
@@ -133,6 +135,6 @@ final class DataFaults {
       cluster.network().cut(duplicate.address(), original.address()); // only the leader can notice the original
     }
     duplicate.start();
-    cluster.scheduler().after(random.nextLong(6_000_000_000L), duplicate::remove);
+    cluster.scheduler().after(DUPLICATE_NANOS, duplicate::remove);
   }
 }

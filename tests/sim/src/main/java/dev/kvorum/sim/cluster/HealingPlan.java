@@ -19,7 +19,7 @@ public record HealingPlan(HealingOptions options, int finalMembers, long faultEv
     long compareNanos = 2_000_000_000L << random.nextInt(selfHeals ? 3 : 6);
     HealingOptions options =
         HealingOptions.DEFAULT
-            .withDetection(true, HealingOptions.DEFAULT.scrubBytesPerSecond(), compareNanos)
+            .withDetection(true, 4L << (20 + random.nextInt(6)), compareNanos)
             .withSetAside(4 * DataFaults.FAULTS_MAX, 100_000_000)
             .withDefragmentation(10 + random.nextInt(50), 4_096L << random.nextInt(5));
     int target = random.nextInt(4) == 0 ? 5 : random.nextInt(4) == 0 ? founders : 3;

@@ -1,6 +1,7 @@
 package dev.kvorum.sim.cluster;
 
 import dev.kvorum.member.Member;
+import dev.kvorum.member.bootstrap.DamagedDataException;
 import dev.kvorum.member.bootstrap.Origin;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.config.ClusterOptions;
@@ -300,7 +301,11 @@ public final class Node {
     @Override
     public void halted(String what, Throwable cause) {
       scheduler.trace().event(scheduler.now(), process.name(), "halts: " + what + ": " + cause);
-      if (!isTheDisks(cause)) {
+      if (config.healing().selfHeal() && cluster.ledger().isDamaged(id) && DamagedDataException.isDamage(cause)) {
+        cluster.count("run: halt on a damaged page");
+        startsAgain = true;
+        scheduler.after(0, () -> process.kill("exits"));
+      } else if (!isTheDisks(cause)) {
         cluster.found("runs", name + " halts (" + what + "): " + Finding.stackOf(cause));
       }
       if (host == process && phase != Phase.DOWN) {
@@ -379,7 +384,13 @@ public final class Node {
       ConfState before = cluster.configurations().newest();
       cluster.configurations().applied(entry, outcome);
       cluster.healingJudge().configured(before, cluster.configurations().newest());
-      cluster.logs().applied(name, entry, outcome, scheduler.now());
+      // A quarantined member may have read a damaged value for this entry. It serves none of the results.
+      boolean isQuarantined = member != null && member.damage().isFound();
+      if (isQuarantined) {
+        cluster.logs().appliedUnjudged(name, entry);
+      } else {
+        cluster.logs().applied(name, entry, outcome, scheduler.now());
+      }
     }
   }
 

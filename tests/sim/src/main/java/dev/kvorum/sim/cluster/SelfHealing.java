@@ -105,6 +105,13 @@ public final class SelfHealing {
   public boolean awaitHealth() {
     BooleanSupplier isSettled = () -> hasSpreadToMajority() || isHealthy();
     await("the cluster does not heal", isSettled);
+    if (cluster.finding() == null && isHealthy()) {
+      // Without other faults, no crash or election can make up for a missing step.
+      faults.injectSomewhere();
+      faults.injectSomewhere();
+      scheduler.runUntil(this::hasSpreadToMajority, scheduler.now() + DataFaults.DUPLICATE_NANOS);
+      await("the cluster does not heal from the last faults", isSettled);
+    }
     // some damage is found only by a start
     cluster.nodes().stream().filter(node -> cluster.ledger().isDamaged(node.id())).forEach(Node::kill);
     await("the cluster does not heal after a restart", isSettled);

@@ -54,7 +54,6 @@ record Volume(Cluster cluster, Node node) {
       boolean isChanged = Canary.change(node.disk(), node.config().dbFile());
       if (isChanged) {
         cluster.ledger().changedCanary(node.id(), false);
-        cluster.damageJudge().changed(node);
       }
       return isChanged;
     } catch (IOException e) {
@@ -111,15 +110,19 @@ record Volume(Cluster cluster, Node node) {
     }
   }
 
-  /// The next database that a leader sends to this machine arrives with a changed value.
-  void changeNextReceivedDatabase() {
+  /// The next database that this machine receives as a learner arrives with a changed value.
+  void changeNextReceivedDatabase(boolean hasDigest) {
     AtomicBoolean isPending = new AtomicBoolean(true);
     cluster.network().onDatabase(
-        (message, database) -> {
-          boolean isLearner = cluster.configurations().newest().learners().contains(message.to());
-          if (message.to() == node.id() && isPending.getAndSet(false) && isLearner && Canary.change(database)) {
-            cluster.ledger().changedCanary(node.id(), true);
-            cluster.count("fault: changed value in a database that is sent");
+        sent -> {
+          boolean isNext = sent.message().to() == node.id() && isPending.getAndSet(false);
+          boolean isLearner = cluster.configurations().newest().learners().contains(node.id());
+          if (isNext && isLearner && Canary.change(sent.bytes())) {
+            cluster.count("fault: value in a sent database " + (hasDigest ? "with" : "without") + " a digest");
+            if (!hasDigest) {
+              sent.dropDigest();
+              cluster.ledger().changedCanary(node.id(), true);
+            }
           }
         });
   }

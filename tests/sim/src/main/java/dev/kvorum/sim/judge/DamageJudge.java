@@ -6,27 +6,22 @@ import dev.kvorum.raft.Message;
 import dev.kvorum.sim.cluster.Canary;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Node;
+import dev.kvorum.sim.net.SentDatabase;
 import dev.kvorum.sim.world.SimHost;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// *No damaged value served once known.* A member may serve a changed [Canary] only until it reports the damage. If the
-/// change contradicts the checksums, the member must not serve it after a start, and must not send it to a peer.
+/// *No damaged value served once known.* A member serves no data after it has reported damage. Before that, it may
+/// serve or send a changed [Canary] only if its checksums fit the change.
 public final class DamageJudge {
   private static final String NAME = "no damaged value served once known";
 
   private final Cluster cluster;
   private final Set<@Nullable SimHost> informed = new HashSet<>();
-  private final Set<@Nullable SimHost> changedWhileRunning = new HashSet<>();
 
   public DamageJudge(Cluster cluster) {
     this.cluster = cluster;
-  }
-
-  /// The canary was changed in the machine's database.
-  public void changed(Node node) {
-    changedWhileRunning.add(node.host());
   }
 
   public void reported(Node node, HealingEvent event) {
@@ -42,15 +37,16 @@ public final class DamageJudge {
     if (informed.contains(node.host())) {
       cluster.found(NAME, node.name() + " serves data after it has reported damage");
     } else if (Canary.isChangedIn(answer)) {
-      cluster.count("read: changed value before the damage is known");
-      if (!cluster.ledger().differs(node.id()) && !changedWhileRunning.contains(node.host())) {
-        cluster.found(NAME, node.name() + " serves a value that was changed before its start");
+      cluster.count("read: changed value with valid checksums, not yet found");
+      if (!cluster.ledger().differs(node.id())) {
+        cluster.found(NAME, node.name() + " serves a value that contradicts its checksums");
       }
     }
   }
 
-  public void sent(Message snapshot, byte[] database) {
-    if (!cluster.ledger().hasChangedCanary(snapshot.from()) || !Canary.isChangedInDatabase(database)) {
+  public void sent(SentDatabase database) {
+    Message snapshot = database.message();
+    if (!cluster.ledger().hasChangedCanary(snapshot.from()) || !Canary.isChangedInDatabase(database.bytes())) {
       return;
     }
     if (cluster.ledger().differs(snapshot.from())) {

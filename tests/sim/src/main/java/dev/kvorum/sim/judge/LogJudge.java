@@ -213,6 +213,10 @@ public final class LogJudge {
     }
   }
 
+  public void appliedUnjudged(String member, Entry entry) {
+    appliedBy.merge(member, entry.index(), Math::max);
+  }
+
   public void applied(String member, Entry entry, ApplyOutcome outcome, long nowNanos) {
     appliedBy.merge(member, entry.index(), Math::max);
     for (Effect effect : outcome.effects()) {

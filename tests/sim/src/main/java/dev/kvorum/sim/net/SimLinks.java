@@ -179,6 +179,7 @@ public final class SimLinks implements PeerLinks {
         host.name() + "/snapshot",
         () -> {
           ByteArrayOutputStream content = new ByteArrayOutputStream();
+          String digest = database.digest();
           try (database) {
             ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
             while (database.read(chunk.clear()) >= 0) {
@@ -190,9 +191,10 @@ public final class SimLinks implements PeerLinks {
             return;
           }
           trace("sends its database", message);
-          byte[] bytes = content.toByteArray();
-          network.sentDatabase(message, bytes);
-          scheduler.after(network.delay(), () -> arrive(transfer, chunksOf(bytes)));
+          SentDatabase sent = new SentDatabase(message, content.toByteArray(), digest);
+          network.sentDatabase(sent);
+          transfer.check = sent::verify;
+          scheduler.after(network.delay(), () -> arrive(transfer, chunksOf(sent.bytes())));
         });
     return transfer;
   }
@@ -208,6 +210,7 @@ public final class SimLinks implements PeerLinks {
   /// A canceled transfer is not reported, but may still arrive.
   private final class Transfer implements SnapshotTransfer {
     private final Message.InstallSnapshot message;
+    private SnapStore.DatabaseCheck check = (disk, file) -> {};
     private long sentBytes;
 
     Transfer(Message.InstallSnapshot message) {
@@ -318,6 +321,7 @@ public final class SimLinks implements PeerLinks {
       if (number >= breaksAt) {
         return false;
       }
+      receipt.verify(transfer.check);
       receipt.keep();
       return true;
     } catch (IOException e) {

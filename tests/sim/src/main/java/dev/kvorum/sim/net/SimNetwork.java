@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +40,7 @@ public final class SimNetwork {
   }
 
   private Consumer<Message> witness = message -> {};
-  private BiConsumer<Message, byte[]> databaseListener = (message, database) -> {};
+  private Consumer<SentDatabase> databaseListener = database -> {};
 
   public SimNetwork(Scheduler scheduler, SplittableRandom random) {
     this.scheduler = scheduler;
@@ -58,12 +57,12 @@ public final class SimNetwork {
   }
 
   /// @param listener gets each database that a leader sends, and may change its bytes
-  public void onDatabase(BiConsumer<Message, byte[]> listener) {
+  public void onDatabase(Consumer<SentDatabase> listener) {
     databaseListener = databaseListener.andThen(listener);
   }
 
-  void sentDatabase(Message message, byte[] database) {
-    databaseListener.accept(message, database);
+  void sentDatabase(SentDatabase database) {
+    databaseListener.accept(database);
   }
 
   /// Every member with these peer URLs is reached at `address`, whatever its ID is.

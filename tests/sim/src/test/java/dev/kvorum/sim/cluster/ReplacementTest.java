@@ -50,11 +50,31 @@ class ReplacementTest {
   }
 
   @Test
-  void aLearnerThatReceivesAChangedCopyIsReplacedBeforeItVotes() {
+  void aCopyThatContradictsItsDigestIsSentAgain() {
     HealingStage run = new HealingStage(3);
     Node node = run.follower(0);
     run.volume(node).wipe();
-    run.volume(node).changeNextReceivedDatabase();
+    run.volume(node).changeNextReceivedDatabase(true);
+    run.assertHeals();
+    assertThat(run.cluster.counts()).containsKey("fault: value in a sent database with a digest");
+  }
+
+  @Test
+  void aLoneMemberFindsAChangedValueWithoutAReadAndKeepsItsData() {
+    HealingStage run = new HealingStage(1);
+    Node node = run.leader();
+    assertThat(run.volume(node).changeCanary()).isTrue();
+    run.assertWaits(node, "no other member leads");
+    node.kill();
+    run.assertWaits(node, "this member founds none");
+  }
+
+  @Test
+  void aLearnerThatReceivesAChangedCopyWithoutADigestIsReplacedBeforeItVotes() {
+    HealingStage run = new HealingStage(3);
+    Node node = run.follower(0);
+    run.volume(node).wipe();
+    run.volume(node).changeNextReceivedDatabase(false);
     run.assertHeals();
     assertThat(run.stepsOf(node)).containsSubsequence(HealingStep.JOINED, HealingStep.SET_ASIDE, HealingStep.JOINED);
     assertThat(run.stepsOf(run.leader())).containsOnlyOnce(HealingStep.PROMOTED);
@@ -79,8 +99,8 @@ class ReplacementTest {
     long leaderId = leader.id();
     AtomicInteger sent = new AtomicInteger();
     run.cluster.network().onDatabase(
-        (message, database) -> {
-          if (message.from() == leaderId && sent.incrementAndGet() == 1) {
+        database -> {
+          if (database.message().from() == leaderId && sent.incrementAndGet() == 1) {
             run.quarantine(leader);
           }
         });
