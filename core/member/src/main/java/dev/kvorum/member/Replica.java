@@ -9,6 +9,7 @@ import dev.kvorum.member.apply.RequestTimes;
 import dev.kvorum.member.apply.Waiters;
 import dev.kvorum.member.auth.AuthLog;
 import dev.kvorum.member.bootstrap.Bootstrap;
+import dev.kvorum.member.bootstrap.DamageMarker;
 import dev.kvorum.member.call.Headers;
 import dev.kvorum.member.cluster.MembershipLog;
 import dev.kvorum.member.cluster.Readiness;
@@ -105,6 +106,7 @@ final class Replica {
   private final MembershipLog membershipLog;
   private final AtomicBoolean halted = new AtomicBoolean();
   private volatile boolean ready;
+  private volatile boolean isReplaceable;
   /// Null unless the member has started automatically.
   private volatile @Nullable AutoStart auto;
 
@@ -170,7 +172,8 @@ final class Replica {
         new WatchHub(
             world, state::view, state::rights, headers, around.meters().watches(), around.memory(),
             config.requests().bytesMax() + WatchHub.FRAGMENT_OVERHEAD_BYTES, config.requests().progressNanos(),
-            config.batches(), machine.keys().currentRevision(), failure -> halt("watch loop", failure));
+            config.batches(), machine.keys().currentRevision(), damage::isFound,
+            failure -> halt("watch loop", failure));
     this.parts =
         new MemberParts(
             world, config, boot.clusterId(), memberId, state, machine, raftLoop, logLoop, applyLoop, backendLoop,
@@ -183,6 +186,7 @@ final class Replica {
   /// @param fresh whether it has never started before
   void start(LogStorage log, PeerService service, boolean fresh, @Nullable AutoStart autoStart) {
     auto = autoStart;
+    isReplaceable = auto != null && config.healing().selfHeal();
     backendLoop.listen(new ChecksumReports(config.checksumFile(), damage));
     membershipLog.recovered(state.membership());
     membershipLog.starting(config, state.membership());
@@ -267,7 +271,28 @@ final class Replica {
           .log("{} failed; the member stops", what);
       raftLoop.stop(); // what comes now is refused, and who waits need not wait out his time
       waiters.refuseAll(EtcdError.STOPPED);
-      around.lifecycle().halted(what, cause);
+      if (recordDamage() && isReplaceable) {
+        around.lifecycle().restartRequired();
+      } else {
+        around.lifecycle().halted(what, cause);
+      }
+    }
+  }
+
+  /// A damaged page can end a loop before the quarantine has written the marker.
+  ///
+  /// @return whether the marker keeps the next start from using the data
+  private boolean recordDamage() {
+    String finding = damage.finding();
+    if (finding == null) {
+      return false;
+    }
+    try {
+      new DamageMarker(around.world().disk(), config).write(finding);
+      return true;
+    } catch (IOException e) {
+      LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to record the damage");
+      return false;
     }
   }
 

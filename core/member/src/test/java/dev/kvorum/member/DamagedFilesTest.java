@@ -3,7 +3,10 @@ package dev.kvorum.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kvorum.api.Encoded;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
+import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
+import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disks;
 import dev.kvorum.member.bootstrap.DamagedDataException;
@@ -14,6 +17,7 @@ import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.rpc.DamageGuard;
 import dev.kvorum.member.rpc.Rpc;
+import dev.kvorum.member.watch.WatchSession;
 import dev.kvorum.state.request.Request;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
@@ -29,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -128,6 +133,28 @@ class DamagedFilesTest {
       assertThatThrownBy(() -> LiveMember.await(LiveMember.call(reply -> guarded.call(range, Caller.LOCAL, reply))))
           .hasMessage(Damage.refusal().getMessage());
       assertThat(awaitFinding(live)).contains("\"account\" at revision 2");
+    }
+  }
+
+  @Test
+  void aWatchDoesNotGetTheChangedValueThatItHasRead() throws Exception {
+    fill();
+    try (LiveMember live = start(0)) {
+      changeAmount(config(0).dbFile());
+      CountDownLatch flushed = new CountDownLatch(1);
+      Runnable outlet =
+          () -> {
+            if (live.member.damage().isFound()) {
+              flushed.countDown();
+            }
+          };
+      WatchSession session = live.member.watches().openForClient(outlet);
+      session.create(WatchCreateRequest.newBuilder().setKey(LiveMember.bytes("account")).setStartRevision(1).build());
+
+      assertThat(flushed.await(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
+      for (Encoded response = session.poll(); response != null; response = session.poll()) {
+        assertThat(WatchResponse.parseFrom(response.toByteArray()).getEventsList()).isEmpty();
+      }
     }
   }
 

@@ -119,7 +119,7 @@ public sealed interface Rpc<Q> {
       implements Rpc<WatchRequest> {
     /// @param outlet see [WatchHub#open]
     public WatchSession open(Runnable outlet) {
-      return hub.open(outlet);
+      return hub.openForClient(outlet);
     }
 
     /// Asks `session` for a watcher, then runs `done`, at once or on the caller's loop.

@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -65,6 +66,7 @@ public final class WatchHub {
   private final long progressNotifyNanos;
   private final BatchSizes batches;
   private final RandomGenerator random;
+  private final BooleanSupplier isDamaged;
 
   private final IntervalTree<Watcher> current = new IntervalTree<>();
   private final Set<WatchSession> sessions = new LinkedHashSet<>();
@@ -97,6 +99,7 @@ public final class WatchHub {
       long progressNotifyNanos,
       BatchSizes batches,
       long startRevision,
+      BooleanSupplier isDamaged,
       Consumer<Throwable> onFailure) {
     this.clock = world.clock();
     this.failpoints = world.failpoints();
@@ -108,6 +111,7 @@ public final class WatchHub {
     this.responses = new WatchResponses(headers, fragmentBytesMax);
     this.progressNotifyNanos = progressNotifyNanos;
     this.batches = batches;
+    this.isDamaged = isDamaged;
     this.random = new SplittableRandom(world.random().nextLong());
     this.revision = startRevision;
     this.loop = world.loops().loop("watch", Integer.MAX_VALUE, this::afterBatch, onFailure);
@@ -119,7 +123,17 @@ public final class WatchHub {
 
   /// @param outlet called from the watch loop whenever the session has something to poll; must not block
   public WatchSession open(Runnable outlet) {
-    WatchSession session = new WatchSession(this, room, batches.watchResponses(), outlet);
+    return open(outlet, () -> false);
+  }
+
+  /// Like [#open], but the session drops all responses once damage is known. The read of an event can be what finds
+  /// the damage, and the transport ends the stream only later.
+  public WatchSession openForClient(Runnable outlet) {
+    return open(outlet, isDamaged);
+  }
+
+  private WatchSession open(Runnable outlet, BooleanSupplier dropsResponses) {
+    WatchSession session = new WatchSession(this, room, batches.watchResponses(), outlet, dropsResponses);
     streams.incrementAndGet(); // before the view is asked: what the apply loop passed over by then is in it
     loop.execute(
         () -> {

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,7 @@ public final class WatchSession {
   private final WatchRoom room;
   private final int responsesMax;
   private final Runnable outlet;
+  private final BooleanSupplier dropsResponses;
   private final ConcurrentLinkedQueue<Encoded> outbox = new ConcurrentLinkedQueue<>();
   private final AtomicInteger queued = new AtomicInteger();
   private final AtomicLong queuedBytes = new AtomicLong();
@@ -55,11 +57,12 @@ public final class WatchSession {
 
   /// @param responsesMax in the outbox, beyond which no more events are put there
   /// @param outlet called from the watch loop when there is something to [#poll]; must not block
-  WatchSession(WatchHub hub, WatchRoom room, int responsesMax, Runnable outlet) {
+  WatchSession(WatchHub hub, WatchRoom room, int responsesMax, Runnable outlet, BooleanSupplier dropsResponses) {
     this.hub = hub;
     this.room = room;
     this.responsesMax = responsesMax;
     this.outlet = outlet;
+    this.dropsResponses = dropsResponses;
   }
 
   /// Asks for a watcher; the answer comes through the outbox, as does everything else.
@@ -137,7 +140,7 @@ public final class WatchSession {
 
   /// Puts a response out, whether there is room or not: control responses and the batch that found room.
   void send(Encoded response) {
-    if (closed) {
+    if (closed || dropsResponses.getAsBoolean()) {
       return;
     }
     room.take(response.size());

@@ -81,7 +81,7 @@ class BackendChecksumsTest {
   private long damage(Path file, long ofRevision) throws IOException {
     int at = new String(disk.contents(file), StandardCharsets.ISO_8859_1).indexOf("value" + ofRevision);
     disk.rot(file, at, 1);
-    return at - at % PAGE_BYTES;
+    return (long) at - at % PAGE_BYTES;
   }
 
   private boolean isVerifiedAtStart() throws IOException {
