@@ -9,10 +9,10 @@ import java.security.KeyStore;
 import java.util.Base64;
 
 /// The PEM files of a self-signed certificate for 127.0.0.1.
-record SelfSigned(Path certificate, Path privateKey) {
+public record SelfSigned(Path certificate, Path privateKey) {
   private static final String PASSWORD = "password";
 
-  static SelfSigned create(Path directory) throws Exception {
+  public static SelfSigned create(Path directory) throws Exception {
     Path store = directory.resolve("store");
     Process keytool =
         new ProcessBuilder(

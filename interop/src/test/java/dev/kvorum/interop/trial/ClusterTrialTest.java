@@ -64,6 +64,12 @@ class ClusterTrialTest {
     passes(Kind.CRASHES, 3, Tier.count(2, Kind.CRASHES.times), "etcd");
   }
 
+  @CiTier
+  @SeededTest
+  void membersReplaceLostDamagedAndOutdatedData() {
+    passes(Kind.HEALING, 3, Tier.count(2, Kind.HEALING.times), "etcd");
+  }
+
   /// Its leases of 4 s expire on a machine that is too slow to renew them.
   @LongTier
   @SeededTest

@@ -1,14 +1,23 @@
 package dev.kvorum.interop.trial;
 
+import dev.kvorum.api.etcdserverpb.AuthGrpc;
+import dev.kvorum.api.etcdserverpb.AuthenticateRequest;
 import dev.kvorum.api.etcdserverpb.MaintenanceGrpc;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
 import dev.kvorum.interop.ServerVariables;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.testing.Ports;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -35,6 +44,8 @@ final class Node implements AutoCloseable {
   private Program program;
   private List<String> flags = List.of();
   private @Nullable Relay relay;
+  private boolean hasPeerTls;
+  private volatile Metadata credentials = new Metadata();
   private volatile @Nullable Process process;
   private volatile boolean paused;
   private volatile long id;
@@ -52,7 +63,15 @@ final class Node implements AutoCloseable {
         NettyChannelBuilder.forAddress(host.address(), clientPort)
             .usePlaintext()
             .maxInboundMessageSize(1 << 30)
+            .intercept(new CredentialsInterceptor())
             .build();
+  }
+
+  private final class CredentialsInterceptor implements ClientInterceptor {
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+      return MetadataUtils.newAttachHeadersInterceptor(credentials).interceptCall(method, options, next);
+    }
   }
 
   String name() {
@@ -73,13 +92,19 @@ final class Node implements AutoCloseable {
   }
 
   private String listenPeerUrl() {
-    return (relay == null ? "http://" : "https://") + host.address() + ":" + peerPort;
+    return (hasPeerTls ? "https://" : "http://") + host.address() + ":" + peerPort;
   }
 
   /// Before its first start: the other members reach it through a relay, and over TLS. The relay is closed with it.
   Relay putBehindRelay() {
+    usePeerTls();
     relay = new Relay(peerPort);
     return relay;
+  }
+
+  /// Before the first start: the peer URL has the scheme `https`.
+  void usePeerTls() {
+    hasPeerTls = true;
   }
 
   Host host() {
@@ -94,6 +119,17 @@ final class Node implements AutoCloseable {
   ManagedChannel channel() {
     channel.resetConnectBackoff();
     return channel;
+  }
+
+  /// From now on, requests carry a token of this user.
+  void logIn(String user, String password) {
+    credentials = new Metadata();
+    AuthenticateRequest request = AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
+    String token =
+        AuthGrpc.newBlockingStub(channel()).withDeadlineAfter(10, TimeUnit.SECONDS).authenticate(request).getToken();
+    Metadata headers = new Metadata();
+    headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+    credentials = headers;
   }
 
   /// The member's id in its cluster; 0 before it was first heard of.
@@ -235,7 +271,7 @@ final class Node implements AutoCloseable {
     }
   }
 
-  private Path log() {
+  Path log() {
     return directory.resolve("log");
   }
 

@@ -36,6 +36,7 @@ record Options(
     REPLACEMENTS(new Walk(Walk.Way.REPLACE), 3, 6, "members of etcd are removed and ours added, and back"),
     DOWNGRADES(new Downgrades(), 3, 2, "down to the etcd 3.6 of --etcd and up again, beside the etcd of --tools"),
     RESTORES(new Restores(), 3, 1, "a snapshot becomes a new cluster, by etcd's own tools"),
+    HEALING(new Healing(), 3, 30, "with --self-heal, data is deleted, damaged or replaced by an old backup"),
     PARTITIONS(new Partitions(), 3, 21, "the leader's network fails, both ways, one way, or again and again"),
     CLIENTS(new Clients(false), 3, 20, "members are killed and stand still while our Java client is in use"),
     CUTS(new Clients(true), 3, 30, "the same, and they are cut off from each other, too");
@@ -149,7 +150,7 @@ record Options(
   /// Who is to be tried, one after the other.
   List<Program> sides() {
     List<Program> sides = new ArrayList<>(List.of(server));
-    if (etcd != null && !kind.isMixed()) {
+    if (etcd != null && !kind.isMixed() && kind != Kind.HEALING) {
       sides.add(etcd);
     }
     return sides;

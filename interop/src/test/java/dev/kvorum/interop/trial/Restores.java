@@ -32,7 +32,7 @@ final class Restores implements Trial {
     }
   }
 
-  private static void restore(Path etcdutl, String snapshot, Node node, Cluster cluster) {
+  static void restore(Path etcdutl, String snapshot, Node node, Cluster cluster) {
     Commands.run(
         etcdutl.toString(),
         "snapshot",

@@ -1,0 +1,99 @@
+package dev.kvorum.interop.trial;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.kvorum.interop.SelfSigned;
+import dev.kvorum.testing.CiTier;
+import dev.kvorum.testing.LongTier;
+import dev.kvorum.testing.Repository;
+import dev.kvorum.testing.Tier;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Processes with `--self-heal` that start without data.
+class AutoJoinTest {
+  private static final Program SERVER = new Program("ours", Repository.server());
+
+  /// Twice the time after which empty members found a cluster.
+  private static final long FOUNDING_NANOS = 6_000_000_000L;
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  @CiTier
+  @Test
+  void aClusterWithUsersAndPeerCertificatesGrowsAndReplacesALostVolume() throws Exception {
+    try (HealingCluster healing = new HealingCluster(directory, SERVER, "--bcrypt-cost=4")) {
+      healing.requirePeerCertificate(SelfSigned.create(directory));
+      Node founder = healing.growTo(1).getFirst();
+      Etcdctl.run(founder, "put amount 1000");
+      Etcdctl.run(founder, "user add root:secret");
+      Etcdctl.run(founder, "user grant-role root root");
+      Etcdctl.run(founder, "auth enable");
+      healing.useRootPassword("secret");
+
+      healing.growTo(3);
+      List<Node> nodes = healing.growTo(Tier.count(3, 5));
+      // The founder's --initial-cluster lists no other member.
+      long oldId = founder.id();
+      founder.kill();
+      HealingCluster.deleteData(founder);
+      founder.start();
+      healing.awaitReplaced(founder, oldId);
+
+      assertThat(healing.cluster().hashes(2)).hasSameSizeAs(nodes);
+      for (Node node : nodes) {
+        assertThat(Etcdctl.run(node, "--user=root:secret get amount")).isEqualTo("amount\n1000");
+        assertThatThrownBy(() -> Etcdctl.run(node, "get amount")).hasMessageContaining("user name is empty");
+      }
+    }
+  }
+
+  @LongTier
+  @Test
+  void twoWipedMembersWaitAndFoundNoCluster() {
+    try (HealingCluster healing = new HealingCluster(directory, SERVER)) {
+      List<Node> nodes = healing.growTo(3);
+      List<Node> wiped = nodes.subList(0, 2); // the first member is the one that may found
+      Node survivor = nodes.getLast();
+      Etcdctl.run(survivor, "put amount 1000");
+      Set<Long> voters = HealingCluster.voters(survivor);
+      survivor.pause();
+      wiped.forEach(Node::kill);
+      for (Node node : wiped) {
+        HealingCluster.deleteData(node);
+        healing.reports(node).clear();
+        node.start();
+      }
+      assertWaiting(healing, wiped, "not all listed members are known to be empty");
+
+      survivor.resume();
+      assertWaiting(healing, wiped, "the cluster exists, but no leader answers");
+
+      assertThat(HealingCluster.voters(survivor)).isEqualTo(voters);
+      assertThat(Etcdctl.run(survivor, "get amount --consistency=s")).isEqualTo("amount\n1000");
+    }
+  }
+
+  private static void assertWaiting(HealingCluster healing, List<Node> wiped, String why) {
+    wiped.forEach(node -> healing.reports(node).await("waiting", why));
+    long begunNanos = System.nanoTime();
+    while (System.nanoTime() - begunNanos < FOUNDING_NANOS) {
+      for (Node node : wiped) {
+        HealingReports reports = healing.reports(node);
+        HealingReports.Response readiness = reports.get("/readyz");
+        assertThat(readiness.status()).isEqualTo(503);
+        assertThat(readiness.body()).contains(why);
+        assertThat(reports.get("/livez").status()).isEqualTo(200);
+        assertThat(reports.logged()).extracting(HealingReports.Step::name).containsOnly("waiting");
+        assertThat(node.data().resolve("member/wal")).doesNotExist();
+      }
+      Patience.pause(FOUNDING_NANOS / 20);
+    }
+  }
+}

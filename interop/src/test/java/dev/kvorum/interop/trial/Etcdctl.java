@@ -1,0 +1,24 @@
+package dev.kvorum.interop.trial;
+
+import dev.kvorum.interop.RealPrograms;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The real `etcdctl`, pointed at one member.
+final class Etcdctl {
+  private Etcdctl() {}
+
+  /// @param arguments separated by spaces
+  /// @throws IllegalStateException if the command fails
+  static String run(Node node, String arguments) {
+    List<String> words = new ArrayList<>();
+    words.add(RealPrograms.directory().resolve("etcdctl").toString());
+    words.addAll(List.of("--endpoints=" + node.clientUrl(), "--dial-timeout=30s", "--command-timeout=30s"));
+    words.addAll(List.of(arguments.split(" ")));
+    return Commands.run(words).strip();
+  }
+
+  static long revision(Node node) {
+    return Long.parseLong(run(node, "get any -w fields").replaceFirst("(?s).*?\"Revision\" : (\\d+).*", "$1"));
+  }
+}

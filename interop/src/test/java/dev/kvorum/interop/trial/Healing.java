@@ -1,0 +1,185 @@
+package dev.kvorum.interop.trial;
+
+import dev.kvorum.interop.RealPrograms;
+import dev.kvorum.interop.trial.HealingReports.Step;
+import dev.kvorum.sim.Finding;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// In each round, the data of one member is deleted, damaged or replaced by an old backup. With an unchanged command
+/// line, the member must return as a voter with a new ID and the same keys as the others.
+final class Healing implements Trial {
+  /// The default limits stop a member that is damaged as often as here. The faster scrub shortens the rounds.
+  private static final String[] FLAGS = {
+    "--self-heal-backoff=0s", "--self-heal-max-set-aside=100000", "--scrub-bytes-per-second=16777216"
+  };
+
+  private static final int WRITES_PER_ROUND = 50;
+  private static final int LEASE_SECONDS = 30;
+
+  /// The number of faults is odd, so that each fault hits leaders and followers in turn.
+  private enum Fault {
+    DATABASE_BYTE("a byte of the database changed"),
+    DELETION("directory deleted"),
+    WAL_BYTE("a byte of the WAL changed"),
+    RECENT_COPY("a recent copy of the directory put back"),
+    SNAPSHOT("restored from an old snapshot"),
+    LIVE_DATABASE_BYTE("a byte of the database changed"),
+    FIRST_COPY("the first copy of the directory put back"),
+    LIVE_WAL_BYTE("a byte of the WAL changed"),
+    OVERWRITE("a recent copy written over the files");
+
+    final String description;
+
+    Fault(String description) {
+      this.description = description;
+    }
+
+    boolean isLive() {
+      return this == LIVE_DATABASE_BYTE || this == LIVE_WAL_BYTE;
+    }
+  }
+
+  @Override
+  public String run(Stage stage) {
+    if (stage.members() < 3) {
+      throw new IllegalArgumentException("this trial takes at least three members");
+    }
+    try (HealingCluster healing = new HealingCluster(stage.directory(), stage.program(), FLAGS)) {
+      healing.growTo(stage.members());
+      try (Load load = Load.begin(healing.cluster(), stage.random(), LEASE_SECONDS)) {
+        return new Rounds(stage, healing, healing.cluster(), load).run();
+      }
+    }
+  }
+
+  private record Rounds(Stage stage, HealingCluster healing, Cluster cluster, Load load) {
+    String run() {
+      Commands.run(
+          tool("etcdctl").toString(), "--endpoints=" + cluster.leader().clientUrl(), "snapshot", "save", snapshot());
+      cluster.nodes().forEach(node -> backUp(node, Fault.FIRST_COPY));
+      List<Long> healingNanos = new ArrayList<>();
+      for (int round = 1; round <= stage.times(); round++) {
+        Fault fault = Fault.values()[(round - 1) % Fault.values().length];
+        healingNanos.add(play(round, fault, round % 2 == 1));
+      }
+      return "%d members replaced; healthy after %s; %s"
+          .formatted(stage.times(), Outages.of(healingNanos), load.judge());
+    }
+
+    /// @return the time from the restart, or from the damage of a running member, until the cluster is healthy
+    private long play(int round, Fault fault, boolean hitsLeader) {
+      Node leader = cluster.leader();
+      List<Node> followers = allExcept(leader);
+      Node victim = hitsLeader ? leader : followers.get(stage.random().nextInt(followers.size()));
+      if (fault == Fault.RECENT_COPY || fault == Fault.OVERWRITE) {
+        backUp(victim, fault);
+      }
+      load.awaitWrites(WRITES_PER_ROUND);
+      load.requireEqualMembers();
+
+      long oldId = victim.id();
+      List<Long> otherIds = allExcept(victim).stream().map(Node::id).toList();
+      int oldSteps = healing.reports(victim).logged().size();
+      String role = victim == cluster.leader() ? "leader" : "follower";
+      String state = interrupt(victim, fault);
+      System.out.printf("round %d: %s %s, %s: %s%n", round, role, victim.name(), state, fault.description);
+      inject(fault, victim);
+      long expectedSetAside = fault == Fault.DELETION ? 0 : countSetAside(victim) + 1;
+      long startNanos = System.nanoTime();
+      if (fault.isLive()) {
+        victim.resume();
+      } else {
+        victim.start();
+      }
+      healing.awaitReplaced(victim, oldId);
+      long tookNanos = System.nanoTime() - startNanos;
+
+      load.requireEqualMembers();
+      if (!HealingCluster.voters(victim).containsAll(otherIds)) {
+        throw new Finding.Found("no false alarm", "a member without a fault was replaced");
+      }
+      if (countSetAside(victim) != expectedSetAside) {
+        throw new Finding.Found(
+            "data is kept", countSetAside(victim) + " directories are set aside, not " + expectedSetAside);
+      }
+      for (Step step : healing.reports(victim).logged().stream().skip(oldSteps).distinct().toList()) {
+        System.out.printf("  %s: %s%n", step.name(), step.why());
+      }
+      System.out.printf("  %d healthy voters after %.1f s, equal hashes%n", stage.members(), tookNanos / 1e9);
+      return tookNanos;
+    }
+
+    private List<Node> allExcept(Node excluded) {
+      return cluster.nodes().stream().filter(node -> node != excluded).toList();
+    }
+
+    /// @return the state in which the fault hits the member
+    private String interrupt(Node node, Fault fault) {
+      if (fault.isLive()) {
+        node.pause(); // the file must not change while it is parsed
+        return "running";
+      }
+      if (stage.random().nextBoolean()) {
+        node.kill();
+        return "killed";
+      }
+      node.stop();
+      return "stopped";
+    }
+
+    private void inject(Fault fault, Node node) {
+      switch (fault) {
+        case DELETION -> HealingCluster.deleteData(node);
+        case DATABASE_BYTE, LIVE_DATABASE_BYTE -> ByteFlips.inDatabase(node.data(), stage.random());
+        case WAL_BYTE, LIVE_WAL_BYTE -> ByteFlips.inWal(node.data(), stage.random());
+        case OVERWRITE -> Commands.run("cp", "-aT", backup(node, fault).toString(), node.data().toString());
+        case RECENT_COPY, FIRST_COPY -> copy(backup(node, fault), node.data());
+        case SNAPSHOT -> {
+          HealingCluster.deleteData(node);
+          Restores.restore(tool("etcdutl"), snapshot(), node, cluster);
+        }
+      }
+    }
+
+    /// The copy of a paused member is consistent, like a snapshot of its volume.
+    private static void backUp(Node node, Fault fault) {
+      node.pause();
+      copy(node.data(), backup(node, fault));
+      node.resume();
+    }
+
+    private static Path backup(Node node, Fault fault) {
+      return node.data().resolveSibling(fault.name().toLowerCase(Locale.ROOT));
+    }
+
+    private static void copy(Path from, Path to) {
+      Commands.run("rm", "-rf", to.toString());
+      Commands.run("cp", "-a", from.toString(), to.toString());
+    }
+
+    private static long countSetAside(Node node) {
+      Path root = node.data().resolve("set-aside");
+      try (Stream<Path> entries = Files.exists(root) ? Files.list(root) : Stream.empty()) {
+        return entries.filter(entry -> Files.exists(entry.resolve("member/snap/db"))).count();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    private String snapshot() {
+      return stage.directory().resolve("snapshot.db").toString();
+    }
+
+    private Path tool(String name) {
+      return Objects.requireNonNullElseGet(stage.tools(), RealPrograms::directory).resolve(name);
+    }
+  }
+}

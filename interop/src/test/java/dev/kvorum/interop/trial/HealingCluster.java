@@ -1,0 +1,169 @@
+package dev.kvorum.interop.trial;
+
+import dev.kvorum.api.etcdserverpb.Member;
+import dev.kvorum.api.etcdserverpb.MemberListRequest;
+import dev.kvorum.api.etcdserverpb.StatusResponse;
+import dev.kvorum.interop.SelfSigned;
+import dev.kvorum.sim.Finding;
+import dev.kvorum.testing.Ports;
+import io.grpc.StatusRuntimeException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A cluster whose members run with `--self-heal`. Each member keeps its first command line, and nothing here asks
+/// for a change of the membership.
+final class HealingCluster implements AutoCloseable {
+  private static final long POLL_NANOS = 100_000_000;
+
+  private final Cluster cluster;
+  private final Program program;
+  private final List<String> flags = new ArrayList<>(List.of("--self-heal"));
+  private final Map<Node, HealingReports> reports = new HashMap<>();
+  private final Map<Node, List<String>> memberFlags = new HashMap<>();
+  private boolean hasPeerTls;
+  private @Nullable String rootPassword;
+
+  HealingCluster(Path directory, Program program, String... flags) {
+    this.cluster = new Cluster(directory, List.of(), _ -> Host.LOOPBACK);
+    this.program = program;
+    this.flags.addAll(List.of(flags));
+  }
+
+  Cluster cluster() {
+    return cluster;
+  }
+
+  HealingReports reports(Node node) {
+    return Objects.requireNonNull(reports.get(node));
+  }
+
+  /// Call this before the first member starts.
+  void requirePeerCertificate(SelfSigned files) {
+    hasPeerTls = true;
+    flags.add("--peer-client-cert-auth");
+    flags.add("--peer-trusted-ca-file=" + files.certificate());
+    flags.add("--peer-cert-file=" + files.certificate());
+    flags.add("--peer-key-file=" + files.privateKey());
+  }
+
+  /// Call this after authentication has been enabled.
+  void useRootPassword(String password) {
+    rootPassword = password;
+  }
+
+  /// Starts all missing members at once, and waits until the cluster is healthy.
+  ///
+  /// @return all members, oldest first
+  List<Node> growTo(int size) {
+    List<Node> added = Stream.generate(() -> cluster.next(program)).limit(size - reports.size()).toList();
+    if (hasPeerTls) {
+      added.forEach(Node::usePeerTls);
+    }
+    cluster.nodes().addAll(added);
+    for (Node node : added) {
+      reports.put(node, new HealingReports(node, Ports.reserve()));
+      List<String> all = new ArrayList<>(flags);
+      all.add("--initial-cluster=" + cluster.initialCluster());
+      all.addAll(reports(node).flags());
+      memberFlags.put(node, all);
+      startKvorum(node);
+    }
+    awaitHealthy();
+    return List.copyOf(cluster.nodes());
+  }
+
+  void startKvorum(Node node) {
+    node.exchange(program);
+    node.configure(Objects.requireNonNull(memberFlags.get(node)));
+    node.start();
+  }
+
+  /// Starts etcd on the directory of a stopped member, and waits until it serves.
+  void startEtcd(Node node, Program etcd) {
+    node.exchange(etcd);
+    node.configure(List.of());
+    node.start();
+    node.awaitReady();
+  }
+
+  static void deleteData(Node node) {
+    Commands.run("rm", "-r", node.data().toString());
+  }
+
+  /// Waits until every member is ready, and lists exactly the running members as voters.
+  void awaitHealthy() {
+    await("all members are healthy voters", this::isHealthy);
+  }
+
+  /// Waits until the cluster is healthy, and `node` has another ID than `oldId`.
+  void awaitReplaced(Node node, long oldId) {
+    await(node + " is a healthy voter with a new ID", () -> isHealthy() && node.id() != oldId);
+  }
+
+  private void await(String what, Patience.Look condition) {
+    try {
+      Patience.until(
+          what,
+          Patience.LONG,
+          () -> {
+            Patience.pause(POLL_NANOS);
+            cluster.nodes().forEach(HealingCluster::requireRunning);
+            return condition.isSo();
+          });
+    } catch (Finding.Found e) {
+      StringBuilder message = new StringBuilder(e.finding().message());
+      for (Node node : cluster.nodes()) {
+        message.append("%n%s: %s".formatted(node, reports(node).get("/readyz")));
+      }
+      throw new Finding.Found("healthy again", message.toString());
+    }
+  }
+
+  private static void requireRunning(Node node) {
+    if (node.hasEnded()) {
+      throw new Finding.Found("runs", node + " has ended:\n" + node.logTail());
+    }
+  }
+
+  private boolean isHealthy() {
+    if (cluster.nodes().stream().anyMatch(node -> reports(node).get("/readyz").status() != 200)) {
+      return false;
+    }
+    try {
+      for (Node node : cluster.nodes()) {
+        if (rootPassword != null) {
+          node.logIn("root", rootPassword);
+        }
+        StatusResponse status = node.status();
+        if (status == null || status.getIsLearner() || status.getErrorsCount() > 0) {
+          return false;
+        }
+      }
+      Set<Long> running = cluster.nodes().stream().map(Node::id).collect(Collectors.toSet());
+      return cluster.nodes().stream().allMatch(node -> voters(node).equals(running));
+    } catch (StatusRuntimeException _) {
+      return false;
+    }
+  }
+
+  /// The IDs of the voters that `node` lists. This needs no quorum.
+  static Set<Long> voters(Node node) {
+    return Cluster.operator(node).memberList(MemberListRequest.getDefaultInstance()).getMembersList().stream()
+        .filter(member -> !member.getIsLearner())
+        .map(Member::getID)
+        .collect(Collectors.toSet());
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}

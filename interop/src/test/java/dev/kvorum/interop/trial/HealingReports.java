@@ -1,0 +1,97 @@
+package dev.kvorum.interop.trial;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// What one member tells its operator about self-healing: in the log, the audit log, the metrics and the probes.
+record HealingReports(Node node, int metricsPort) {
+  private static final Pattern STEP = Pattern.compile("\"healing-step\":\"(\\w+)\",\"why\":\"(.*?)\",\"next\":\"");
+  private static final int TIMEOUT_MILLIS = 10_000;
+
+  record Step(String name, String why) {}
+
+  /// @param status 0 if the member does not answer
+  record Response(int status, String body) {}
+
+  /// The flags that turn these reports on.
+  List<String> flags() {
+    return List.of("--listen-metrics-urls=" + metricsUrl(), "--audit-log-path=" + auditLog());
+  }
+
+  private String metricsUrl() {
+    return "http://" + node.host().address() + ":" + metricsPort;
+  }
+
+  private Path auditLog() {
+    return node.log().resolveSibling("audit");
+  }
+
+  /// The steps of all processes of this member, oldest first.
+  List<Step> logged() {
+    return stepsIn(node.log());
+  }
+
+  private static List<Step> stepsIn(Path file) {
+    try {
+      String text = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+      return STEP.matcher(text).results().map(match -> new Step(match.group(1), match.group(2))).toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Deletes both logs of a stopped member.
+  void clear() {
+    Commands.run("rm", node.log().toString(), auditLog().toString());
+  }
+
+  long count(String step) {
+    return logged().stream().filter(each -> each.name().equals(step)).count();
+  }
+
+  /// Waits until the log, the audit log and the metrics show the step.
+  ///
+  /// @param why a part of the reason
+  void await(String step, String why) {
+    for (Path file : List.of(node.log(), auditLog())) {
+      Patience.until(
+          file + " has the step " + step + ": " + why,
+          Patience.LONG,
+          () -> stepsIn(file).stream().anyMatch(each -> each.name().equals(step) && each.why().contains(why)));
+    }
+    String series = "kvorum_healing_steps_total{step=\"" + step + "\"}";
+    Patience.until(node + " counts " + series, Patience.LONG, () -> metric(series) > 0);
+  }
+
+  /// NaN if the member does not answer, or has no such series.
+  double metric(String series) {
+    return get("/metrics").body().lines()
+        .filter(line -> line.startsWith(series + " "))
+        .mapToDouble(line -> Double.parseDouble(line.substring(series.length())))
+        .findAny()
+        .orElse(Double.NaN);
+  }
+
+  Response get(String path) {
+    try {
+      var connection = (HttpURLConnection) URI.create(metricsUrl() + path).toURL().openConnection(Proxy.NO_PROXY);
+      connection.setConnectTimeout(TIMEOUT_MILLIS);
+      connection.setReadTimeout(TIMEOUT_MILLIS);
+      int status = connection.getResponseCode();
+      try (InputStream body = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+        return new Response(status, body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8));
+      }
+    } catch (IOException e) {
+      return new Response(0, e.toString());
+    }
+  }
+}
