@@ -88,10 +88,14 @@ final class Cluster implements Server {
   }
 
   private static boolean leads(ServerProcess member) throws IOException {
+    StatusResponse status = status(member);
+    return status.getLeader() == status.getHeader().getMemberId();
+  }
+
+  static StatusResponse status(ServerProcess member) throws IOException {
     try (LoadLoop loop = new LoadLoop(member.port())) {
       byte[] request = StatusRequest.getDefaultInstance().toByteArray();
-      StatusResponse status = StatusResponse.parseFrom(loop.call(loop.connect(), STATUS, request));
-      return status.getLeader() == status.getHeader().getMemberId();
+      return StatusResponse.parseFrom(loop.call(loop.connect(), STATUS, request));
     }
   }
 

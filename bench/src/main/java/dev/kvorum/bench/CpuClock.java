@@ -28,6 +28,28 @@ final class CpuClock {
     return nanos / 1e6;
   }
 
+  /// Leaves out the JIT compilers of a JVM, whose work does not grow with the number of requests.
+  double millisWithoutCompilers() throws IOException {
+    long nanos = 0;
+    for (Map.Entry<String, Long> thread : nanosByThread().entrySet()) {
+      if (!isCompilerOrGone(tasks.resolve(thread.getKey()))) {
+        nanos += thread.getValue() - before.getOrDefault(thread.getKey(), 0L);
+      }
+    }
+    return nanos / 1e6;
+  }
+
+  private static boolean isCompilerOrGone(Path thread) throws IOException {
+    try {
+      return Files.readString(thread.resolve("comm")).contains(" Compiler");
+    } catch (IOException e) {
+      if (Files.exists(thread)) {
+        throw e;
+      }
+      return true;
+    }
+  }
+
   private Map<String, Long> nanosByThread() throws IOException {
     Map<String, Long> nanos = new HashMap<>();
     try (Stream<Path> threads = Files.list(tasks)) {

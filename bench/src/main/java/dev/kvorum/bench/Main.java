@@ -41,6 +41,7 @@ public final class Main {
             case Steady.COMMAND, Steady.CROWD_COMMAND -> new Steady(root, Steady.Options.parse(root, words)).run();
             case Heartbeat.COMMAND -> new Heartbeat(Heartbeat.Options.parse(root, words)).run();
             case Laggard.COMMAND -> new Laggard(Laggard.Options.parse(root, words)).run();
+            case Healing.COMMAND -> new Healing(Healing.Options.parse(root, words)).run();
             case Large.PAUSES, Large.RESTART, Large.VALUES -> new Large(Large.Options.parse(root, words)).run();
             case ListStorm.COMMAND -> new ListStorm(ListStorm.Options.parse(root, words)).run();
             default -> measureRows(Options.parse(root, words));

@@ -39,7 +39,7 @@ record Options(
   static final String USAGE =
       """
       usage: bench/run ROW[,ROW...]|steady|crowd|cold|million|heartbeat|laggard|list-storm [options]
-             bench/run pauses|restart|large-values [options]
+             bench/run pauses|restart|large-values|healing [options]
 
       rows: put, txn, range, range-many, watch, lease-keepalive, mixed; all
 
@@ -109,6 +109,15 @@ record Options(
         --rate N           puts per second meanwhile (default 500)
         --seconds N        for which they are timed before, when nothing happens (default 15)
         --rounds N         runs per cluster, in turns (default 1)
+
+      healing: the time until a wiped member votes again, and the CPU cost of checksums and scrub (Kvorum only)
+
+        --parts LIST       of rejoin,cost (default both)
+        --megabytes N      size of the database (default 100)
+        --rate N           steady puts per second (default 1000)
+        --rounds N         wiped members, and pairs of new clusters for the cost (default 3)
+        --turns N          of each cluster in a round, for each load (default 6)
+        --members N        of the clusters for the cost (default 1)
 
       list-storm: clients that list everything in one answer from a server below a memory ceiling
 

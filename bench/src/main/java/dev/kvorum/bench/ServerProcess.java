@@ -45,6 +45,7 @@ final class ServerProcess implements Server {
   private final int peerPort;
   private @Nullable Ceiling ceiling;
   private final Protection protection;
+  private final List<String> flags = new ArrayList<>();
   private Endpoint endpoint;
   private boolean hasUsers;
   private boolean isLarge;
@@ -140,6 +141,11 @@ final class ServerProcess implements Server {
     jvmOptions += " " + option;
   }
 
+  /// From the next start on.
+  void addFlags(List<String> more) {
+    flags.addAll(more);
+  }
+
   /// From the next start on, another server runs on the same data.
   void useProgram(Path program) {
     binary = program;
@@ -207,6 +213,7 @@ final class ServerProcess implements Server {
             "--initial-advertise-peer-urls=" + peer,
             "--initial-cluster=" + founders,
             "--quota-backend-bytes=" + (isLarge ? LARGE_QUOTA_BYTES : QUOTA_BYTES)));
+    commandLine.addAll(flags);
     if (protection.tls()) {
       commandLine.add("--auto-tls");
     }
@@ -329,6 +336,19 @@ final class ServerProcess implements Server {
     return ended == null || ended.isAlive() ? -1 : ended.exitValue();
   }
 
+  /// Deletes the data directory of a server that does not run.
+  void wipe() throws IOException {
+    delete(directory.resolve("data"));
+  }
+
+  private static void delete(Path tree) throws IOException {
+    try (Stream<Path> paths = Files.walk(tree)) {
+      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(path);
+      }
+    }
+  }
+
   /// The size of the backend's file.
   long dbBytes() throws IOException {
     return Files.size(directory.resolve("data/member/snap/db"));
@@ -405,10 +425,8 @@ final class ServerProcess implements Server {
     if (!Files.exists(directory)) {
       return;
     }
-    try (Stream<Path> paths = Files.walk(directory)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
+    try {
+      delete(directory);
     } catch (IOException | UncheckedIOException e) {
       System.err.println(directory + " could not be deleted: " + e);
     }

@@ -1,0 +1,121 @@
+package dev.kvorum.bench;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Compares the CPU time of a put with the default checks for damage and without any.
+///
+/// Two clusters take short turns, so that both see the same changes in the machine's speed. Each round has new
+/// processes, because the JIT compilers do not produce the same code every time.
+final class ChecksumRounds {
+  private static final List<String> OFF =
+      List.of("--db-checksums=false", "--scrub-bytes-per-second=0", "--hash-compare-interval=0");
+
+  private static final String SCRUBBED_BYTES = "kvorum_scrub_bytes_total";
+  private static final int WARM_UP_TURNS_MAX = 60;
+  private static final long STEADY_MILLIS = 1_000;
+
+  private interface Turn {
+    /// @return the number of answered puts
+    long run(Cluster cluster) throws IOException, InterruptedException;
+  }
+
+  private final Healing.Options options;
+
+  ChecksumRounds(Healing.Options options) {
+    this.options = options;
+  }
+
+  /// @return whether both loads have met the target
+  boolean run() throws IOException, InterruptedException {
+    CostRatios bursts = new CostRatios();
+    CostRatios steady = new CostRatios();
+    for (int round = 0; round < options.rounds(); round++) {
+      try (Cluster checked = new Cluster("defaults", options.binary(), options.dataDir(), options.members());
+          Cluster unchecked = new Cluster("off", options.binary(), options.dataDir(), options.members())) {
+        HealingLoad.startAndFill(checked, List.of(), options.megabytes());
+        HealingLoad.startAndFill(unchecked, OFF, options.megabytes());
+        warmUp(checked, unchecked);
+        compare(checked, unchecked, this::steady, steady);
+        compare(checked, unchecked, ChecksumRounds::burst, bursts);
+      }
+    }
+    System.out.println("\n" + CostRatios.HEADER);
+    System.out.println(bursts.row("100x10"));
+    System.out.println(steady.row("%,d puts/s".formatted(options.rate())));
+    return bursts.meetsTarget() && steady.meetsTarget();
+  }
+
+  /// Lasts until the first pass of the scrub begins.
+  private void warmUp(Cluster checked, Cluster unchecked) throws IOException, InterruptedException {
+    for (int i = 0; i < WARM_UP_TURNS_MAX && scrubbedBytes(checked.leader()) == 0; i++) {
+      steady(checked);
+      steady(unchecked);
+    }
+  }
+
+  private void compare(Cluster checked, Cluster unchecked, Turn turn, CostRatios ratios)
+      throws IOException, InterruptedException {
+    turn.run(checked); // a change of the load makes the JVM compile again
+    turn.run(unchecked);
+    double scrubbedBefore = scrubbedBytes(checked.leader());
+    long begunNanos = System.nanoTime();
+    System.out.print("  CPU-us/put, defaults/off:");
+    for (int i = 0; i < options.turns(); i++) {
+      boolean isCheckedFirst = i % 2 == 0;
+      double first = microsPerPut(isCheckedFirst ? checked : unchecked, turn);
+      double second = microsPerPut(isCheckedFirst ? unchecked : checked, turn);
+      double with = isCheckedFirst ? first : second;
+      double without = isCheckedFirst ? second : first;
+      ratios.add(with, without);
+      System.out.printf(" %.1f/%.1f", with, without);
+    }
+    double scrubbed = scrubbedBytes(checked.leader()) - scrubbedBefore;
+    System.out.printf("; scrub %.1f MB/s%n", scrubbed * 1e3 / (System.nanoTime() - begunNanos));
+    if (scrubbed == 0) {
+      throw new IOException("the scrub did not run during the measurement");
+    }
+  }
+
+  private static double microsPerPut(Cluster cluster, Turn turn) throws IOException, InterruptedException {
+    List<CpuClock> clocks = new ArrayList<>();
+    for (ServerProcess member : cluster.members()) {
+      clocks.add(new CpuClock(member.pid()));
+    }
+    long puts = turn.run(cluster);
+    double millis = 0;
+    for (CpuClock clock : clocks) {
+      millis += clock.millisWithoutCompilers();
+    }
+    return millis * 1e3 / puts;
+  }
+
+  private static long burst(Cluster cluster) throws IOException, InterruptedException {
+    HealingLoad.burst(cluster, 0);
+    return HealingLoad.BURST_PUTS;
+  }
+
+  private long steady(Cluster cluster) throws IOException, InterruptedException {
+    try (SteadyPuts puts = HealingLoad.steady(cluster, options.rate())) {
+      Tally tally = puts.count();
+      Thread.sleep(STEADY_MILLIS);
+      if (tally.refused() > 0 || tally.answered() == 0) {
+        throw new IOException("puts were refused or not answered: " + tally.firstError());
+      }
+      return tally.answered();
+    }
+  }
+
+  private static double scrubbedBytes(ServerProcess member) throws IOException {
+    try (InputStream metrics = URI.create(member.clientUrl() + "/metrics").toURL().openStream()) {
+      return new String(metrics.readAllBytes(), StandardCharsets.UTF_8).lines()
+          .filter(line -> line.startsWith(SCRUBBED_BYTES))
+          .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+          .sum();
+    }
+  }
+}
