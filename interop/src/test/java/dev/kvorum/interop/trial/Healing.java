@@ -70,7 +70,7 @@ final class Healing implements Trial {
         Fault fault = Fault.values()[(round - 1) % Fault.values().length];
         healingNanos.add(play(round, fault, round % 2 == 1));
       }
-      return "%d members replaced; healthy after %s; %s"
+      return "%d rounds; healthy after %s; %s"
           .formatted(stage.times(), Outages.of(healingNanos), load.judge());
     }
 
@@ -88,24 +88,32 @@ final class Healing implements Trial {
       long oldId = victim.id();
       List<Long> otherIds = allExcept(victim).stream().map(Node::id).toList();
       int oldSteps = healing.reports(victim).logged().size();
-      String role = victim == cluster.leader() ? "leader" : "follower";
+      boolean wasLeader = victim == cluster.leader();
+      String role = wasLeader ? "leader" : "follower";
       String state = interrupt(victim, fault);
       System.out.printf("round %d: %s %s, %s: %s%n", round, role, victim.name(), state, fault.description);
       inject(fault, victim);
-      long expectedSetAside = fault == Fault.DELETION ? 0 : countSetAside(victim) + 1;
+      long oldSetAside = countSetAside(victim);
       long startNanos = System.nanoTime();
       if (fault.isLive()) {
         victim.resume();
       } else {
         victim.start();
       }
-      healing.awaitReplaced(victim, oldId);
+      if (fault == Fault.OVERWRITE && wasLeader) {
+        // ADR 17: this copy can go unnoticed, because a new leader knows no earlier acknowledgements.
+        healing.awaitHealthy();
+      } else {
+        healing.awaitReplaced(victim, oldId);
+      }
       long tookNanos = System.nanoTime() - startNanos;
 
       load.requireEqualMembers();
       if (!HealingCluster.voters(victim).containsAll(otherIds)) {
         throw new Finding.Found("no false alarm", "a member without a fault was replaced");
       }
+      boolean isReplaced = victim.id() != oldId;
+      long expectedSetAside = oldSetAside + (isReplaced && fault != Fault.DELETION ? 1 : 0);
       if (countSetAside(victim) != expectedSetAside) {
         throw new Finding.Found(
             "data is kept", countSetAside(victim) + " directories are set aside, not " + expectedSetAside);
@@ -113,7 +121,9 @@ final class Healing implements Trial {
       for (Step step : healing.reports(victim).logged().stream().skip(oldSteps).distinct().toList()) {
         System.out.printf("  %s: %s%n", step.name(), step.why());
       }
-      System.out.printf("  %d healthy voters after %.1f s, equal hashes%n", stage.members(), tookNanos / 1e9);
+      System.out.printf(
+          "  %s ID; %d healthy voters after %.1f s, equal hashes%n",
+          isReplaced ? "new" : "same", stage.members(), tookNanos / 1e9);
       return tookNanos;
     }
 
