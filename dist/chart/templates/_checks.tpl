@@ -9,11 +9,11 @@
     {{- end -}}
   {{- end -}}
   {{- range $label, $_ := include "kvorum.selector" . | fromYaml -}}
-    {{- if hasKey $.Values.podLabels $label -}}
+    {{- if hasKey (default dict $.Values.podLabels) $label -}}
       {{- fail (printf "podLabels: the chart controls %s" $label) -}}
     {{- end -}}
   {{- end -}}
-  {{- if hasKey .Values.podAnnotations "kvorum.dev/force-new-cluster" -}}
+  {{- if hasKey (default dict .Values.podAnnotations) "kvorum.dev/force-new-cluster" -}}
     {{- fail "podAnnotations: kvorum.dev/force-new-cluster would make a separate cluster of each pod" -}}
   {{- end -}}
   {{- $reserved := list "--config-file" "--force-new-cluster" "--initial-cluster-state" -}}

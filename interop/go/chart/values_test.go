@@ -49,6 +49,13 @@ func TestAPodRunsOnlyTheServerOfThisVersion(t *testing.T) {
 	}
 }
 
+func TestOptionalValuesMayBeNull(t *testing.T) {
+	nulls := "podLabels=null,podAnnotations=null,extraArgs=null,image.tag=null,persistence.storageClass=null,tls.peer.issuerRef=null"
+	if got, want := succeeded(t, template(t, "--set", nulls)), succeeded(t, template(t)); got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
 func TestLargeNumbersHaveNoExponent(t *testing.T) {
 	flags := podTemplate(t, allValues).Spec.Containers[0].Args
 	for _, flag := range []string{"--quota-backend-bytes=8589934592", "--auto-compaction-retention=10000000"} {
@@ -61,6 +68,7 @@ func TestLargeNumbersHaveNoExponent(t *testing.T) {
 func TestBadValuesAreRefusedByName(t *testing.T) {
 	for _, c := range []struct{ values, message string }{
 		{"replicas=2", "replicas"},
+		{"spread=null", "schema"},
 		{"replicaCount=3", "replicaCount"},
 		{"fullnameOverride=a.b", "fullnameOverride"},
 		{"image.repository=kvorum:1", "repository"},
