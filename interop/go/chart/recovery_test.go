@@ -19,7 +19,9 @@ func TestAfterTwoLostVolumesThePodsWaitForTheOperator(t *testing.T) {
 		r.loseVolume(0)
 		r.loseVolume(1)
 		survivor := r.pod(2)
-		waits := func(p *pod) bool { return p != nil && strings.Contains(p.process.Output(), "waiting to enter the cluster") }
+		waits := func(p *pod) bool {
+			return p != nil && strings.Contains(p.process.Output(), "waiting to enter the cluster")
+		}
 		r.awaitTrue("waiting members", func() bool { return waits(r.pod(0)) && waits(r.pod(1)) && !survivor.ready })
 		for name, p := range r.pods {
 			must(t, p.prober.run(p.prober.container.StartupProbe))

@@ -105,12 +105,27 @@ ip address add "$1/24" dev pods; ip link set pods up`, nodeIP)
 	must(t, child.Run())
 }
 
+// imageDir is shared by the tests, because building the image is slow.
+var imageDir string
+
+func TestMain(m *testing.M) {
+	m.Run()
+	os.RemoveAll(imageDir)
+}
+
 // unpackImage returns a directory with the image's layout and its runtime bundle.
 func unpackImage(t *testing.T) string {
 	t.Helper()
+	if imageDir != "" {
+		return imageDir
+	}
 	dir := t.TempDir()
 	sh(t, `image=${KVORUM_IMAGE:-$("$1/dist/image" "$1"/dist/target/kvorum-*.tar.gz "$2/image.tar")}
 mkdir "$2/layout"; tar -xf "$image" -C "$2/layout"; cd "$2"
 umoci unpack --image "layout:$(umoci ls --layout layout)" bundle`, harness.Root(), dir)
-	return dir
+	shared, err := os.MkdirTemp("", "kvorum-image")
+	must(t, err)
+	sh(t, `mv "$1/layout" "$1/bundle" "$2"`, dir, shared)
+	imageDir = shared
+	return imageDir
 }
