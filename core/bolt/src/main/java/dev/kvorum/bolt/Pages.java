@@ -236,9 +236,11 @@ final class Pages {
   }
 
   CorruptionException corrupt(long offset, String what) {
-    if (checksums != null) {
-      checksums.report(checksums.damage(offset, what));
+    if (checksums == null) {
+      return new CorruptionException(file, offset, what);
     }
-    return new CorruptionException(file, offset, what);
+    CorruptionException damage = checksums.damage(offset, what);
+    checksums.report(damage);
+    return damage;
   }
 }

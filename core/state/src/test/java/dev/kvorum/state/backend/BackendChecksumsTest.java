@@ -252,6 +252,7 @@ class BackendChecksumsTest {
     SplittableRandom random = new SplittableRandom(seed);
     try (Backend backend = open()) {
       commit(backend, 200);
+      backend.committed(backend.defragment());
       int pageCount = (int) (backend.size().bytes() / PAGE_BYTES);
       List<List<Bytes>> expected = List.of(getAll(backend), seekAll(backend), scanAll(backend));
       for (int i = 0; i < Tier.count(600, 60_000); i++) {
@@ -264,6 +265,7 @@ class BackendChecksumsTest {
           assertThat(result.equals(expected.get(i % 3)) || !findings.isEmpty()).as("offset %d", at).isTrue();
         } catch (CorruptionException e) {
           assertThat(findings).isNotEmpty();
+          assertThat(e.file()).isEqualTo(DB);
         }
         disk.rot(DB, at, mask);
       }
