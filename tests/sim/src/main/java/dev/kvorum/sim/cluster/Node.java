@@ -154,6 +154,10 @@ public final class Node {
     return running != null && running.isLearner();
   }
 
+  private boolean isQuarantined() {
+    return member != null && member.damage().isFound();
+  }
+
   /// What raft goes by.
   ConfState configuration() {
     return configuration;
@@ -301,7 +305,8 @@ public final class Node {
     @Override
     public void halted(String what, Throwable cause) {
       scheduler.trace().event(scheduler.now(), process.name(), "halts: " + what + ": " + cause);
-      if (config.healing().selfHeal() && cluster.ledger().isDamaged(id) && DamagedDataException.isDamage(cause)) {
+      boolean knowsDamage = isQuarantined() || DamagedDataException.isDamage(cause);
+      if (config.healing().selfHeal() && cluster.ledger().isDamaged(id) && knowsDamage) {
         cluster.count("run: halt on a damaged page");
         startsAgain = true;
         scheduler.after(0, () -> process.kill("exits"));
@@ -385,8 +390,7 @@ public final class Node {
       cluster.configurations().applied(entry, outcome);
       cluster.healingJudge().configured(before, cluster.configurations().newest());
       // A quarantined member may have read a damaged value for this entry. It serves none of the results.
-      boolean isQuarantined = member != null && member.damage().isFound();
-      if (isQuarantined) {
+      if (isQuarantined()) {
         cluster.logs().appliedUnjudged(name, entry);
       } else {
         cluster.logs().applied(name, entry, outcome, scheduler.now());
