@@ -37,8 +37,9 @@ final class ChecksumRounds {
     for (int round = 0; round < options.rounds(); round++) {
       try (Cluster checked = new Cluster("defaults", options.binary(), options.dataDir(), options.members());
           Cluster unchecked = new Cluster("off", options.binary(), options.dataDir(), options.members())) {
-        HealingLoad.startAndFill(checked, List.of(), options.megabytes());
-        HealingLoad.startAndFill(unchecked, OFF, options.megabytes());
+        for (Cluster cluster : round % 2 == 0 ? List.of(checked, unchecked) : List.of(unchecked, checked)) {
+          HealingLoad.startAndFill(cluster, cluster == checked ? List.of() : OFF, options.megabytes());
+        }
         warmUp(checked, unchecked);
         compare(checked, unchecked, this::steady, steady);
         compare(checked, unchecked, ChecksumRounds::burst, bursts);
@@ -50,11 +51,13 @@ final class ChecksumRounds {
     return bursts.meetsTarget() && steady.meetsTarget();
   }
 
-  /// Lasts until the first pass of the scrub begins.
+  /// Sends both loads until the first pass of the scrub begins.
   private void warmUp(Cluster checked, Cluster unchecked) throws IOException, InterruptedException {
     for (int i = 0; i < WARM_UP_TURNS_MAX && scrubbedBytes(checked.leader()) == 0; i++) {
       steady(checked);
       steady(unchecked);
+      burst(checked);
+      burst(unchecked);
     }
   }
 

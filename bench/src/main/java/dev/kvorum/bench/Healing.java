@@ -27,7 +27,7 @@ final class Healing {
               arguments.number("--megabytes", 100, 1, 8_000),
               arguments.number("--rate", 1_000, 16, 1_000_000),
               arguments.number("--rounds", 3, 1, 100),
-              arguments.number("--turns", 6, 1, 100),
+              arguments.number("--turns", 8, 1, 100),
               arguments.number("--members", 1, 1, 9),
               sides.ours(),
               sides.dataDir());

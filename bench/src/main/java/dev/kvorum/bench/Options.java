@@ -116,7 +116,7 @@ record Options(
         --megabytes N      size of the database (default 100)
         --rate N           steady puts per second (default 1000)
         --rounds N         wiped members, and pairs of new clusters for the cost (default 3)
-        --turns N          of each cluster in a round, for each load (default 6)
+        --turns N          of each cluster in a round, for each load (default 8)
         --members N        of the clusters for the cost (default 1)
 
       list-storm: clients that list everything in one answer from a server below a memory ceiling
