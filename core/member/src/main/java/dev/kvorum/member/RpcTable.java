@@ -56,14 +56,13 @@ import dev.kvorum.state.RpcRequests;
 import dev.kvorum.state.request.AuthRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 
 /// Every method of the API on one page, each with who may call it. A method that is not here is served to nobody.
 public final class RpcTable {
   /// What a damaged member still serves, besides the membership: an operator needs these to examine it.
-  private static final Set<String> SERVED_WHEN_DAMAGED =
-      Set.of(
+  private static final List<String> SERVED_WHEN_DAMAGED =
+      List.of(
           "Maintenance/Alarm", "Maintenance/Status", "Maintenance/Hash", "Maintenance/HashKV", "Maintenance/MoveLeader",
           "Auth/AuthStatus", "Auth/Authenticate");
 
