@@ -9,8 +9,10 @@ import dev.kvorum.api.etcdserverpb.MemberRemoveRequest;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.state.request.Request;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,6 +98,26 @@ class AutoJoinTest {
     duplicate.start();
     run.assertWaits(duplicate, "another process answers");
     run.assertHeals();
+  }
+
+  /// With only the first entry of the leader's log, a founder could take itself for the only voter.
+  @Test
+  void aLateFounderWritesAllFoundingEntriesItself() {
+    Stage stage = new Stage(1, Scenarios.quiet(3, false, 1_000, 100, HealingStage.OPTIONS));
+    Cluster cluster = stage.cluster;
+    Node late = cluster.nodes().getLast();
+    List<Node> early = cluster.nodes().subList(0, 2);
+    List<HealingStep> steps = new ArrayList<>();
+    cluster.onHealingStep((node, event) -> steps.add(event.step()));
+    cluster.heal(cluster.nodes());
+    assertThat(stage.within(20 * SECOND, () -> steps.contains(HealingStep.FOUNDED))).isTrue();
+    cluster.network().partition(List.of(late.address()), early.stream().map(Node::address).toList());
+    assertThat(stage.within(20 * SECOND, () -> early.stream().allMatch(Node::isReady))).isTrue();
+
+    steps.clear();
+    cluster.network().heal();
+    assertThat(stage.within(20 * SECOND, late::isReady)).isTrue();
+    assertThat(steps).contains(HealingStep.FOUNDED).doesNotContain(HealingStep.JOINED);
   }
 
   /// One founder reaches too few members to finish the comparison that follows an ordinary founding (ADR 11).

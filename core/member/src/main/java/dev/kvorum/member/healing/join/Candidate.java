@@ -119,14 +119,23 @@ final class Candidate {
         || (entry != null && entry.getClientUrlsCount() > 0);
   }
 
-  /// In a new cluster, each member writes the first entries itself, because the founder may not have synced them.
-  private Origin originIn(MemberStatus status) {
+  /// A founder writes the first entries itself. If it received them one by one, it could take the first founders for
+  /// all voters, and lead without a majority.
+  private @Nullable Origin originIn(MemberStatus status) throws InterruptedIOException {
     List<ClusterMember> members = Statuses.members(status);
-    Origin.Founder founder = new Origin.Founder(id, members);
-    boolean isNew =
-        founder.clusterId() == status.getClusterId()
-            && members.stream().allMatch(member -> member.clientUrls().isEmpty());
-    return isNew ? founder : new Origin.Addition(id, new RemoteCluster(status.getClusterId(), members));
+    Origin.Founder founder =
+        new Origin.Founder(id, members.stream().map(each -> each.withAttributes(each.name(), List.of())).toList());
+    if (founder.clusterId() == status.getClusterId()) {
+      return founder;
+    }
+    // Only a founder has a name before its first start.
+    if (members.stream().noneMatch(member -> member.id() == id && member.isStarted())) {
+      return new Origin.Addition(id, new RemoteCluster(status.getClusterId(), members));
+    }
+    if (status.getIsReady()) {
+      id = 0; // the members have changed since the founding, so this member joins as a learner
+    }
+    return waitBecause(Obstacles.temporary("the list of the founders is not available"));
   }
 
   private @Nullable Origin found(Answers answers, boolean areAllEmpty) throws IOException {
