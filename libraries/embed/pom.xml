@@ -179,6 +179,10 @@
                       <shadedPattern>dev.kvorum.embed.internal.api.etcdserverpb</shadedPattern>
                     </relocation>
                     <relocation>
+                      <pattern>dev.kvorum.api.healingpb</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.api.healingpb</shadedPattern>
+                    </relocation>
+                    <relocation>
                       <pattern>dev.kvorum.api.leasepb</pattern>
                       <shadedPattern>dev.kvorum.embed.internal.api.leasepb</shadedPattern>
                     </relocation>
