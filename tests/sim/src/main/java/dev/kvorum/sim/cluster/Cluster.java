@@ -20,6 +20,7 @@ import dev.kvorum.simdisk.Survival;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -158,7 +159,13 @@ public final class Cluster {
 
   /// For how much of the time between the two all members stood still.
   public long stalledNanos(long from, long until) {
-    return stalls.stream().mapToLong(stall -> stall.within(from, until)).sum();
+    long total = 0;
+    long countedUntil = from; // stalls can overlap
+    for (Stall stall : stalls.stream().sorted(Comparator.comparingLong(Stall::fromNanos)).toList()) {
+      total += stall.within(countedUntil, until);
+      countedUntil = Math.max(countedUntil, stall.untilNanos());
+    }
+    return total;
   }
 
   public Scenario scenario() {
