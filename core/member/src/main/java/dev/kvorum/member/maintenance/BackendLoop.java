@@ -2,6 +2,7 @@ package dev.kvorum.member.maintenance;
 
 import dev.kvorum.bolt.Checksums;
 import dev.kvorum.bolt.PageScrub;
+import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Failpoint;
 import dev.kvorum.env.Loop;
 import dev.kvorum.env.World;
@@ -16,6 +17,7 @@ import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.state.backend.Defragmentation;
 import dev.kvorum.state.backend.WriteBatch;
 import dev.kvorum.state.keys.Compaction;
+import dev.kvorum.wal.SnapStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -183,7 +185,7 @@ public final class BackendLoop {
   ///
   /// @param received its file; it takes the name `db`
   /// @param loaded hears what it holds, on this loop
-  void replace(StateMachine machine, Path received, Consumer<StateMachine> loaded) {
+  void replace(StateMachine machine, Path received, SnapStore.DatabaseCheck check, Consumer<StateMachine> loaded) {
     onDisk(
         "take over the leader's database",
         () -> {
@@ -191,6 +193,7 @@ public final class BackendLoop {
           Defragmenting overtaken = giveUpDefragmentation();
           world.disk().rename(received, config.dbFile());
           world.disk().syncDirectory(config.snapDir());
+          verifyReceived(check);
           StateMachine fresh = machine.openReceived(world.disk(), config.dbFile());
           world.failpoints().reachDisk(Failpoint.APPLY_AFTER_OPEN_SNAPSHOT);
           backend = fresh.backend();
@@ -200,6 +203,18 @@ public final class BackendLoop {
             overtaken.end().overtaken();
           }
         });
+  }
+
+  /// The file can have changed since its receipt, and is about to get new checksums.
+  private void verifyReceived(SnapStore.DatabaseCheck check) throws IOException {
+    try {
+      check.verify(world.disk(), config.dbFile());
+    } catch (CorruptionException e) {
+      if (checksumListener == null) {
+        throw e;
+      }
+      checksumListener.damaged(e);
+    }
   }
 
   /// Connects `listener` to the checksums of this database and of each later one. Call it before the loops have work.

@@ -186,6 +186,7 @@ public final class Upkeep {
     backendLoop.replace(
         machine,
         snapStore.databaseFile(index),
+        snapStore.repeatedCheck(index),
         fresh -> {
           BackendLog.receivedOpened();
           arriving = fresh;

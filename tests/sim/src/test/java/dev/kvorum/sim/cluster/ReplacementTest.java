@@ -11,6 +11,8 @@ import dev.kvorum.simdisk.OperationKind;
 import dev.kvorum.simdisk.Survival;
 import dev.kvorum.testing.Tier;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -57,6 +59,28 @@ class ReplacementTest {
     run.volume(node).changeNextReceivedDatabase(true);
     run.assertHeals();
     assertThat(run.cluster.counts()).containsKey("fault: value in a sent database with a digest");
+  }
+
+  @Test
+  void aCopyThatChangesBeforeItsInstallationIsFoundByItsDigest() throws IOException {
+    HealingStage run = new HealingStage(3);
+    Node node = run.follower(0);
+    run.volume(node).wipe();
+    assertThat(run.stage.within(30 * Stage.SECOND, () -> !receivedDatabases(node).isEmpty())).isTrue();
+    assertThat(Canary.change(node.disk(), receivedDatabases(node).getFirst())).isTrue();
+    run.cluster.ledger().changedCanary(node.id(), false);
+    run.assertHeals();
+    assertThat(run.stepsOf(node)).contains(HealingStep.DAMAGE_FOUND).doesNotContain(HealingStep.HASH_MISMATCH);
+  }
+
+  private static List<Path> receivedDatabases(Node node) {
+    Path directory = node.config().snapDir();
+    try {
+      List<String> names = node.disk().exists(directory) ? node.disk().list(directory) : List.of();
+      return names.stream().filter(name -> name.matches("[0-9a-f]+[.]snap[.]db")).map(directory::resolve).toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Test
