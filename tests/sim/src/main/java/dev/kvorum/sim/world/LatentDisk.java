@@ -194,6 +194,9 @@ public final class LatentDisk implements Disk {
 
   @Override
   public DiskFile open(Path file, OpenMode mode) throws IOException {
+    if (mode == OpenMode.WRITE && isWriteAhead(new Deed("open", file, 0))) {
+      return new LatentFile(guarded(() -> disk.open(file, mode)));
+    }
     DiskFile opened =
         mode == OpenMode.CREATE || mode == OpenMode.CREATE_NEW
             ? changing(new Deed("open", file, 0), 0, speed.writeNanos, () -> disk.open(file, mode))
