@@ -96,6 +96,13 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} found that members hold different data. Its log names the keys."
+      - alert: KvorumDataDeleted
+        expr: >-
+          time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",
+            step="data_deleted"}[3m]) < 3 * 60
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} runs on deleted files. Save a snapshot before you stop it."
       - alert: KvorumMemberWaiting
         expr: >-
           time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",

@@ -10,6 +10,8 @@ tests:
         values: 0x100 6060+60x19 7200x80
       - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="damage_found"}'
         values: 0x118 7140x80
+      - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="data_deleted"}'
+        values: 0x118 7140x80
       - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="member_removed"}'
         values: 0x118 7140x80
       - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="set_aside"}'
@@ -40,6 +42,7 @@ tests:
         eval_time: 120m
         exp_samples:
           - {labels: '{alertname="KvorumHashMismatch", step="hash_mismatch"}', value: 1}
+          - {labels: '{alertname="KvorumDataDeleted", step="data_deleted"}', value: 1}
           - {labels: '{alertname="KvorumMemberWaiting", step="waiting"}', value: 1}
           - {labels: '{alertname="KvorumDamageFound", step="damage_found"}', value: 1}
           - {labels: '{alertname="KvorumMemberReplaced", step="member_removed"}', value: 1}

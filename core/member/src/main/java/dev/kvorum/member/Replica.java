@@ -106,7 +106,6 @@ final class Replica {
   private final MembershipLog membershipLog;
   private final AtomicBoolean halted = new AtomicBoolean();
   private volatile boolean ready;
-  private volatile boolean isReplaceable;
   /// Null unless the member has started automatically.
   private volatile @Nullable AutoStart auto;
 
@@ -177,7 +176,7 @@ final class Replica {
     this.parts =
         new MemberParts(
             world, config, boot.clusterId(), memberId, state, machine, raftLoop, logLoop, applyLoop, backendLoop,
-            upkeep, proposals, links, new PeerMethods(), around.meters(),
+            upkeep, proposals, keyHasher, links, new PeerMethods(), around.meters(),
             new HealingLog(world.clock(), around.lifecycle()), damage, () -> ready && !halted.get());
   }
 
@@ -186,7 +185,6 @@ final class Replica {
   /// @param fresh whether it has never started before
   void start(LogStorage log, PeerService service, boolean fresh, @Nullable AutoStart autoStart) {
     auto = autoStart;
-    isReplaceable = auto != null && config.healing().selfHeal();
     backendLoop.listen(new ChecksumReports(config.checksumFile(), damage));
     membershipLog.recovered(state.membership());
     membershipLog.starting(config, state.membership());
@@ -271,7 +269,7 @@ final class Replica {
           .log("{} failed; the member stops", what);
       raftLoop.stop(); // what comes now is refused, and who waits need not wait out his time
       waiters.refuseAll(EtcdError.STOPPED);
-      if (recordDamage() && isReplaceable) {
+      if (recordDamage() && auto != null && auto.replacesData()) {
         around.lifecycle().restartRequired();
       } else {
         around.lifecycle().halted(what, cause);

@@ -24,7 +24,6 @@ final class Healing implements Trial {
   private static final int WRITES_PER_ROUND = 50;
   private static final int LEASE_SECONDS = 30;
 
-  /// The number of faults is odd, so that each fault hits leaders and followers in turn.
   private enum Fault {
     DATABASE_BYTE("a byte of the database changed"),
     DELETION("directory deleted"),
@@ -34,7 +33,8 @@ final class Healing implements Trial {
     LIVE_DATABASE_BYTE("a byte of the database changed"),
     FIRST_COPY("the first copy of the directory put back"),
     LIVE_WAL_BYTE("a byte of the WAL changed"),
-    OVERWRITE("a recent copy written over the files");
+    OVERWRITE("a recent copy written over the files"),
+    LIVE_DELETION("directory deleted");
 
     final String description;
 
@@ -43,7 +43,7 @@ final class Healing implements Trial {
     }
 
     boolean isLive() {
-      return this == LIVE_DATABASE_BYTE || this == LIVE_WAL_BYTE;
+      return this == LIVE_DATABASE_BYTE || this == LIVE_WAL_BYTE || this == LIVE_DELETION;
     }
   }
 
@@ -67,8 +67,9 @@ final class Healing implements Trial {
       cluster.nodes().forEach(node -> backUp(node, Fault.FIRST_COPY));
       List<Long> healingNanos = new ArrayList<>();
       for (int round = 1; round <= stage.times(); round++) {
+        int cycle = (round - 1) / Fault.values().length; // each fault hits leaders and followers in turn
         Fault fault = Fault.values()[(round - 1) % Fault.values().length];
-        healingNanos.add(play(round, fault, round % 2 == 1));
+        healingNanos.add(play(round, fault, (fault.ordinal() + cycle) % 2 == 0));
       }
       return "%d rounds; healthy after %s; %s"
           .formatted(stage.times(), Outages.of(healingNanos), load.judge());
@@ -113,7 +114,8 @@ final class Healing implements Trial {
         throw new Finding.Found("no false alarm", "a member without a fault was replaced");
       }
       boolean isReplaced = victim.id() != oldId;
-      long expectedSetAside = oldSetAside + (isReplaced && fault != Fault.DELETION ? 1 : 0);
+      boolean hadData = fault != Fault.DELETION && fault != Fault.LIVE_DELETION;
+      long expectedSetAside = oldSetAside + (isReplaced && hadData ? 1 : 0);
       if (countSetAside(victim) != expectedSetAside) {
         throw new Finding.Found(
             "data is kept", countSetAside(victim) + " directories are set aside, not " + expectedSetAside);
@@ -147,7 +149,7 @@ final class Healing implements Trial {
 
     private void inject(Fault fault, Node node) {
       switch (fault) {
-        case DELETION -> HealingCluster.deleteData(node);
+        case DELETION, LIVE_DELETION -> HealingCluster.deleteData(node);
         case DATABASE_BYTE, LIVE_DATABASE_BYTE -> ByteFlips.inDatabase(node.data(), stage.random());
         case WAL_BYTE, LIVE_WAL_BYTE -> ByteFlips.inWal(node.data(), stage.random());
         case OVERWRITE -> Commands.run("cp", "-aT", backup(node, fault).toString(), node.data().toString());

@@ -120,11 +120,14 @@ public final class Main {
     Logs.write(notes);
     StartupCache.warnIfUnused();
     try {
-      Ending ending = serveUntilToldToStop(config, signals, true);
+      ServerConfig located = FallbackDataDirectory.apply(config);
+      Ending ending = serveUntilToldToStop(located, signals, true);
       while (ending == null) {
-        ending = serveUntilToldToStop(config, signals, false);
+        ending = serveUntilToldToStop(located, signals, false);
       }
       return ending;
+    } catch (IOException e) {
+      return failStart(e);
     } catch (Error e) {
       // no thread is to be had, or no class: what has begun would keep its ports and directory, and serve nobody
       Logs.fatal(logger(), e).log("cannot go on");
@@ -145,10 +148,9 @@ public final class Main {
         };
     EtcdServer server;
     try {
-      server = EtcdServer.start(FallbackDataDirectory.apply(config), onHalt);
+      server = EtcdServer.start(config, onHalt);
     } catch (IOException | RuntimeException e) {
-      Logs.fatal(logger(), e).log("discovery failed");
-      return new Ending(1);
+      return failStart(e);
     }
     signals.started();
     if (isFirstStart) {
@@ -183,6 +185,12 @@ public final class Main {
       return null;
     }
     return stop(server, new Ending(0, cause));
+  }
+
+  /// etcd has this message for every start that fails.
+  private static Ending failStart(Exception cause) {
+    Logs.fatal(logger(), cause).log("discovery failed");
+    return new Ending(1);
   }
 
   private static Ending stop(EtcdServer server, Ending ending) {

@@ -69,8 +69,7 @@ final class Recovery {
             () -> {
               throw new StartupException("the log in " + member.walDir() + " holds nothing");
             });
-    alone.machine().close();
-    alone.wal().close();
+    alone.close();
     return alone.memberId();
   }
 

@@ -41,7 +41,7 @@ record Purge(Disk disk, MemberConfig config, SnapStore snapStore) {
       tell(config.walDir(), WalReading.purge(disk, config.walDir(), config.log().walFilesMax()));
       tell(config.snapDir(), snapStore.purge(config.log().snapshotFilesMax(), startIndex));
     } catch (IOException e) {
-      LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to purge files; the next pass tries again");
+      LOG.atWarn().addKeyValue("error", e.toString()).log("failed to purge files; the next pass tries again");
     }
   }
 

@@ -14,6 +14,7 @@ import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.maintenance.BackendLoop;
+import dev.kvorum.member.maintenance.KeyHasher;
 import dev.kvorum.member.maintenance.Upkeep;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.member.peer.PeerLinks;
@@ -39,6 +40,7 @@ public record MemberParts(
     BackendLoop backendLoop,
     Upkeep upkeep,
     Proposals proposals,
+    KeyHasher keyHasher,
     PeerLinks links,
     PeerMethods methods,
     Meters meters,

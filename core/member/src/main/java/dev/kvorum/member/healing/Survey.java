@@ -48,20 +48,7 @@ public final class Survey {
             .toList();
     answers.keySet().retainAll(others);
     etcdMembers.retainAll(others);
-    Set<Long> pending = new HashSet<>(others);
-    for (long id : others) {
-      ask(
-          id,
-          () -> {
-            pending.remove(id);
-            if (pending.isEmpty()) {
-              then.run();
-            }
-          });
-    }
-    if (others.isEmpty()) {
-      then.run();
-    }
+    Gather.all(others, this::ask, then);
   }
 
   private void ask(long id, Runnable done) {
@@ -108,7 +95,7 @@ public final class Survey {
   /// Whether the member is ready and knows of no damage. `id` may be this member's.
   public boolean isHealthy(long id) {
     if (id == parts.memberId()) {
-      return parts.isReady().getAsBoolean() && !parts.damage().isFound();
+      return parts.isReady().getAsBoolean() && !parts.damage().needsReplacement();
     }
     MemberStatus status = answers.get(id);
     return status != null

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class Damage {
   private final CompletableFuture<String> finding = new CompletableFuture<>();
+  private volatile boolean areFilesDeleted;
 
   /// Does not block.
   ///
@@ -20,6 +21,16 @@ public final class Damage {
 
   public boolean isFound() {
     return finding.isDone();
+  }
+
+  /// The member runs on open files that have lost their names. That is no reason for a quarantine.
+  public void filesDeleted() {
+    areFilesDeleted = true;
+  }
+
+  /// Whether the member must not count towards a healthy majority.
+  public boolean needsReplacement() {
+    return areFilesDeleted || isFound();
   }
 
   /// The first finding, or null.

@@ -11,6 +11,7 @@ public enum HealingStep {
   PROMOTED(Level.INFO, "promoted a learner"),
   CHECKSUMS_REBUILT(Level.INFO, "rebuilt the checksums of the database"),
   DAMAGE_FOUND(Level.ERROR, "the data of this member is damaged"),
+  DATA_DELETED(Level.ERROR, "the files of this running member were deleted"),
   HASH_MISMATCH(Level.ERROR, "members hold different data"),
   SET_ASIDE(Level.WARN, "set the data of this member aside"),
   DEFRAGMENTED(Level.INFO, "defragmented the database automatically"),

@@ -63,7 +63,7 @@ final class Allowed {
 
   private static List<String> words(Flag flag) {
     return switch (flag.type()) {
-      case CLUSTER_STATE -> List.of("new", "existing", "auto");
+      case CLUSTER_STATE -> FlagType.CLUSTER_STATES;
       case FALLBACK -> List.of("exit");
       case V2_DEPRECATION -> FlagType.V2_PHASES;
       default -> flag.words();

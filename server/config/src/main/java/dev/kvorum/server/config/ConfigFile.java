@@ -179,7 +179,7 @@ final class ConfigFile {
       }
       case CLUSTER_STATE -> {
         String state = said.text().isEmpty() ? "new" : said.text();
-        if (!List.of("new", "existing", "auto").contains(state)) {
+        if (!FlagType.CLUSTER_STATES.contains(state)) {
           throw new ValueException(
               "unexpected clusterState " + GoQuote.of(state), Allowed.hint(flag, said));
         }

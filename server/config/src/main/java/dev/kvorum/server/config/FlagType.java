@@ -46,6 +46,8 @@ enum FlagType {
   static final BigInteger INT64_MAX = BigInteger.valueOf(Long.MAX_VALUE);
   static final BigInteger INT64_MIN = BigInteger.valueOf(Long.MIN_VALUE);
 
+  static final List<String> CLUSTER_STATES = List.of("new", "existing", "auto");
+
   static final List<String> V2_PHASES =
       List.of("write-only", "write-only-skip-check", "write-only-drop-data", "gone");
 
@@ -103,7 +105,7 @@ enum FlagType {
       case ORIGINS -> text.equals("*") ? List.of("*") : GoUrl.texts(GoUrl.parseList(text));
       case SET -> text.isEmpty() ? List.of() : List.copyOf(new TreeSet<>(split(text)));
       case LIST -> text.isEmpty() ? List.of() : split(text);
-      case CLUSTER_STATE -> oneOf(List.of("new", "existing", "auto"), text, "invalid value");
+      case CLUSTER_STATE -> oneOf(CLUSTER_STATES, text, "invalid value");
       case FALLBACK -> oneOf(List.of("exit", "proxy"), text, "invalid value");
       case V2_DEPRECATION -> oneOf(V2_PHASES, text, "invalid value " + GoQuote.of(text));
     };

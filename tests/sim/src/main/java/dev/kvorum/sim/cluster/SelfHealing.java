@@ -141,7 +141,7 @@ public final class SelfHealing {
     Member member = node.member();
     return member != null
         && node.isReady()
-        && !member.damage().isFound()
+        && !member.damage().needsReplacement()
         && node.configuration().learners().isEmpty()
         && node.configuration().voters().stream().sorted().toList().equals(ids)
         && !new Volume(cluster, node).holdsChangedCanary();

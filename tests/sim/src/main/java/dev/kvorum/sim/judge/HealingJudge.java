@@ -76,7 +76,7 @@ public final class HealingJudge {
   public void reported(Node node, HealingEvent event) {
     FaultLedger ledger = cluster.ledger();
     switch (event.step()) {
-      case DAMAGE_FOUND -> requireCause(ledger.isDamaged(node.id()), node, event);
+      case DAMAGE_FOUND, DATA_DELETED -> requireCause(ledger.isDamaged(node.id()), node, event);
       case HASH_MISMATCH -> requireCause(ledger.hasAnyChangedCanary(), node, event);
       case SLOW_LEADER -> requireCause(ledger.wasSlowed(node.id()), node, event);
       case DISABLED -> requireCause(false, node, event);

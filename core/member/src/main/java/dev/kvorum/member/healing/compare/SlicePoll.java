@@ -1,22 +1,19 @@
 package dev.kvorum.member.healing.compare;
 
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.healingpb.SliceAnswer;
 import dev.kvorum.api.healingpb.SliceQuery;
 import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.healing.Gather;
 import dev.kvorum.member.healing.MemberParts;
 import dev.kvorum.state.keys.Revision;
 import dev.kvorum.state.membership.ClusterMember;
 import java.util.Comparator;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Asks all members for the first slice of a range. Owned by the apply loop.
 final class SlicePoll {
@@ -25,7 +22,6 @@ final class SlicePoll {
   private final Position reference;
   private final RevisionRange range;
   private final boolean listsRecords;
-  private final Set<Long> pending = new HashSet<>();
   private final Map<Long, SliceAnswer> answers = new TreeMap<>();
 
   /// @param reference gives the index that all members must have applied, and the compaction that all assume
@@ -54,16 +50,19 @@ final class SlicePoll {
   }
 
   private void askAll(Runnable done) {
-    List<Long> members = parts.state().membership().members().stream().map(ClusterMember::id).toList();
-    pending.addAll(members);
-    for (long id : members) {
-      Consumer<EtcdException> failed = why -> receive(id, null, done);
-      Consumer<SliceAnswer> answered = answer -> receive(id, answer, done);
-      if (id == parts.memberId()) {
-        service.answer(query(id), Reply.on(parts.loop(), answered, failed));
-      } else {
-        parts.ask(id, SliceService.METHOD, query(id), answered, failed);
-      }
+    Gather.all(parts.state().membership().members().stream().map(ClusterMember::id).toList(), this::ask, done);
+  }
+
+  private void ask(long id, Runnable done) {
+    Consumer<SliceAnswer> answered =
+        answer -> {
+          answers.put(id, answer);
+          done.run();
+        };
+    if (id == parts.memberId()) {
+      service.answer(query(id), Reply.on(parts.loop(), answered, why -> done.run()));
+    } else {
+      parts.ask(id, SliceService.METHOD, query(id), answered, why -> done.run());
     }
   }
 
@@ -77,15 +76,6 @@ final class SlicePoll {
         .setTo(RevisionRange.encode(range.to()))
         .setListsRecords(listsRecords)
         .build();
-  }
-
-  private void receive(long id, @Nullable SliceAnswer answer, Runnable done) {
-    if (answer != null) {
-      answers.put(id, answer);
-    }
-    if (pending.remove(id) && pending.isEmpty()) {
-      done.run();
-    }
   }
 
   private Set<Revision> ends() {

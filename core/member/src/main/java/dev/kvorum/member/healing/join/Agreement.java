@@ -3,9 +3,9 @@ package dev.kvorum.member.healing.join;
 import dev.kvorum.api.healingpb.Obstacle;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.healing.Gather;
 import dev.kvorum.member.healing.MemberParts;
 import dev.kvorum.member.healing.Survey;
-import dev.kvorum.member.maintenance.KeyHasher;
 import dev.kvorum.member.peer.PeerApi.KeyHash;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.membership.ClusterMember;
@@ -27,13 +27,11 @@ final class Agreement {
 
   private final MemberParts parts;
   private final Survey survey;
-  private final KeyHasher hasher;
   private final Map<List<ClusterMember>, Obstacle> disagreements = new HashMap<>();
 
   Agreement(MemberParts parts, Survey survey) {
     this.parts = parts;
     this.survey = survey;
-    this.hasher = new KeyHasher(parts.state(), parts.world(), parts.meters());
   }
 
   /// Passes if no member differs, and `quorum` members, with all learners among them, are equal to this member.
@@ -44,20 +42,18 @@ final class Agreement {
       return;
     }
     long revision = commonRevision(members);
-    Map<Long, Optional<KeyHash>> hashes = new HashMap<>();
-    for (ClusterMember member : members) {
-      Consumer<Optional<KeyHash>> collect =
-          hash -> {
-            hashes.put(member.id(), hash);
-            if (hashes.size() == members.size()) {
-              judge(members, quorum, hashes).ifPresentOrElse(failed, passed);
-            }
-          };
-      hash(
-          member.id(),
-          revision,
-          Reply.on(parts.loop(), hash -> collect.accept(Optional.of(hash)), why -> collect.accept(Optional.empty())));
-    }
+    Map<Long, KeyHash> hashes = new HashMap<>();
+    Gather.all(
+        members,
+        (member, done) -> {
+          Consumer<KeyHash> answered =
+              hash -> {
+                hashes.put(member.id(), hash);
+                done.run();
+              };
+          hash(member.id(), revision, Reply.on(parts.loop(), answered, why -> done.run()));
+        },
+        () -> judge(members, quorum, hashes).ifPresentOrElse(failed, passed));
   }
 
   /// 0, for the newest, if the store is compacted up to there. For a compacted revision, members answer with the hash
@@ -75,19 +71,19 @@ final class Agreement {
 
   private void hash(long id, long revision, Reply<KeyHash> reply) {
     if (id == parts.memberId()) {
-      hasher.hash(revision, reply);
+      parts.keyHasher().hash(revision, reply);
     } else {
       long timeout = parts.config().requestTimeoutNanos() + NANOS_PER_BYTE * parts.state().backendSize().bytes();
       parts.links().ask(id, (peer, answer) -> peer.hashKv(Caller.LOCAL, revision, answer), timeout, reply);
     }
   }
 
-  private Optional<Obstacle> judge(List<ClusterMember> members, int quorum, Map<Long, Optional<KeyHash>> hashes) {
-    KeyHash own = hashes.getOrDefault(parts.memberId(), Optional.empty()).orElse(null);
+  private Optional<Obstacle> judge(List<ClusterMember> members, int quorum, Map<Long, KeyHash> hashes) {
+    KeyHash own = hashes.get(parts.memberId());
     List<ClusterMember> equal = new ArrayList<>();
     List<ClusterMember> different = new ArrayList<>();
     for (ClusterMember member : members) {
-      KeyHash other = hashes.getOrDefault(member.id(), Optional.empty()).orElse(null);
+      KeyHash other = hashes.get(member.id());
       if (own != null && other != null && areComparable(own, other)) {
         (other.hash() == own.hash() ? equal : different).add(member);
       }

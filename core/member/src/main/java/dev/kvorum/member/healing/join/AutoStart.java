@@ -44,12 +44,17 @@ public final class AutoStart {
     try {
       resumed = resume();
     } catch (IOException e) {
-      if (!config.healing().selfHeal() || !DamagedDataException.isDamage(e)) {
+      if (!replacesData() || !DamagedDataException.isDamage(e)) {
         throw e;
       }
       return enter(replaceData(String.valueOf(e.getMessage())));
     }
     return resumed != null ? resumed : enter(new Candidate(world, config, peers, false).awaitOrigin());
+  }
+
+  /// Whether a start on damaged data leads to a replacement of that data.
+  public boolean replacesData() {
+    return config.healing().selfHeal();
   }
 
   /// Whether the member has started on a copy of its directory, as all other members have.

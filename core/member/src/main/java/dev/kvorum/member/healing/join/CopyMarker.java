@@ -39,6 +39,11 @@ public final class CopyMarker {
 
   void markOriginal() throws IOException {
     disk.createDirectories(marker.directory());
+    renew();
+    disk.syncNames(marker.directory());
+  }
+
+  private void renew() throws IOException {
     Path temporary = marker.directory().resolve("next.tmp");
     try (DiskFile file = disk.open(temporary, Disk.OpenMode.CREATE)) {
       file.sync();
@@ -50,7 +55,7 @@ public final class CopyMarker {
         disk.delete(marker.file(older));
       }
     }
-    disk.syncNames(marker.file(created));
+    disk.syncDirectory(marker.directory());
   }
 
   /// @param loop may wait for the disk
@@ -59,9 +64,9 @@ public final class CopyMarker {
         RENEW_NANOS,
         () -> {
           try {
-            markOriginal();
+            renew();
           } catch (IOException e) {
-            LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to renew the mark of the data directory");
+            LOG.atWarn().addKeyValue("error", e.toString()).log("failed to renew the mark of the data directory");
           }
           renewRegularly(loop);
         });

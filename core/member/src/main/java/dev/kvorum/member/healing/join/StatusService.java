@@ -52,7 +52,7 @@ public record StatusService(MemberParts parts, Supplier<MembershipView> members,
         Statuses.of(parts.config(), MemberStatus.Phase.RUNNING)
             .setClusterId(parts.clusterId())
             .setMemberId(parts.memberId())
-            .setIsDamaged(parts.damage().isFound())
+            .setIsDamaged(parts.damage().needsReplacement())
             .setIsCopy(runsOnCopy)
             .setIsLeader(parts.raftLoop().status().leader())
             .addAllMembers(members.get().members().stream().map(Statuses::listed).toList());

@@ -2,6 +2,7 @@ package dev.kvorum.member.healing.space;
 
 import com.google.protobuf.MessageLite;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.member.healing.Gather;
 import dev.kvorum.member.healing.MemberParts;
 import dev.kvorum.member.peer.PeerMethod;
 import dev.kvorum.state.membership.ClusterMember;
@@ -26,31 +27,27 @@ record PeerAnswers<A>(Map<ClusterMember, A> answers, List<ClusterMember> missing
     List<ClusterMember> others =
         parts.state().membership().members().stream().filter(member -> member.id() != parts.memberId()).toList();
     Map<ClusterMember, A> answers = new TreeMap<>(Comparator.comparingInt(others::indexOf));
-    List<GrpcCode> results = new ArrayList<>();
-    Runnable finishIfComplete =
+    List<GrpcCode> failures = new ArrayList<>();
+    Gather.all(
+        others,
+        (member, done) ->
+            parts.ask(
+                member.id(),
+                method,
+                request,
+                answer -> {
+                  if (sender.applyAsLong(answer) == member.id()) {
+                    answers.put(member, answer);
+                  }
+                  done.run();
+                },
+                why -> {
+                  failures.add(why.code());
+                  done.run();
+                }),
         () -> {
-          if (results.size() == others.size()) {
-            List<ClusterMember> missing = others.stream().filter(member -> !answers.containsKey(member)).toList();
-            then.accept(new PeerAnswers<>(answers, missing, results.contains(GrpcCode.UNIMPLEMENTED)));
-          }
-        };
-    finishIfComplete.run();
-    for (ClusterMember member : others) {
-      parts.ask(
-          member.id(),
-          method,
-          request,
-          answer -> {
-            if (sender.applyAsLong(answer) == member.id()) {
-              answers.put(member, answer);
-            }
-            results.add(GrpcCode.OK);
-            finishIfComplete.run();
-          },
-          why -> {
-            results.add(why.code());
-            finishIfComplete.run();
-          });
-    }
+          List<ClusterMember> missing = others.stream().filter(member -> !answers.containsKey(member)).toList();
+          then.accept(new PeerAnswers<>(answers, missing, failures.contains(GrpcCode.UNIMPLEMENTED)));
+        });
   }
 }
