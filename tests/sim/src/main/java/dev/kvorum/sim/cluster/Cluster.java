@@ -5,6 +5,7 @@ import dev.kvorum.member.Member;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.peer.RemoteCluster;
+import dev.kvorum.raft.Message;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.judge.ConfigurationJudge;
 import dev.kvorum.sim.judge.DamageJudge;
@@ -200,11 +201,11 @@ public final class Cluster {
     return nodes.stream().filter(node -> node.id() == id).findFirst().orElse(null);
   }
 
-  /// What it asks for votes may be on its way when it follows somebody already.
-  private long committedByCandidate(long id) {
-    Node node = nodeOf(id);
+  /// A request for votes waits for a sync. A leader of that term or a later one can raise the commit index meanwhile.
+  private long committedByCandidate(Message.Vote request) {
+    Node node = nodeOf(request.from());
     Member member = node == null ? null : node.member();
-    return member == null || member.hasLeader() ? 0 : member.committedIndex();
+    return node == null || member == null || node.lastLeaderTerm() >= request.term() ? 0 : member.committedIndex();
   }
 
   Damage damage() {

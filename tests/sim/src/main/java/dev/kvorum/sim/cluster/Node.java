@@ -74,6 +74,7 @@ public final class Node {
   private boolean healed;
   private boolean startsAgain;
   private long id;
+  private long lastLeaderTerm;
   private int lives;
 
   Node(
@@ -116,6 +117,11 @@ public final class Node {
   /// The ID of the member that last ran here. Before the first start, it is the address.
   public long id() {
     return id;
+  }
+
+  /// The term of the last leader that this machine has known.
+  long lastLeaderTerm() {
+    return lastLeaderTerm;
   }
 
   public Phase phase() {
@@ -348,6 +354,9 @@ public final class Node {
     public void leaderChanged(long from, long to, long term) {
       scheduler.trace().event(scheduler.now(), process.name(), "leader", to, term);
       cluster.sawLeader(Node.this, to, term);
+      if (to != 0) {
+        lastLeaderTerm = term;
+      }
       if (to == id) {
         cluster.logs().leads(name, term);
       }

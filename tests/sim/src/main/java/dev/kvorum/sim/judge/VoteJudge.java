@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.LongFunction;
-import java.util.function.LongUnaryOperator;
+import java.util.function.ToLongFunction;
 
 /// Listens to the votes that members send.
 ///
@@ -17,7 +17,7 @@ public final class VoteJudge {
   private final BiConsumer<String, String> found;
   private final LogJudge logs;
   private final LongFunction<String> names;
-  private final LongUnaryOperator committed;
+  private final ToLongFunction<Message.Vote> committed;
 
   /// By voter and term: for whom it votes.
   private final Map<Long, Map<Long, Long>> votes = new HashMap<>();
@@ -28,9 +28,10 @@ public final class VoteJudge {
   /// @param found hears the promise that was broken, and how
   /// @param logs knows what voters hold
   /// @param names of members, by id
-  /// @param committed up to where a member knows the log to be so, by id; 0 for who is no candidate any more
+  /// @param committed the commit index that the candidate had when it made the request; 0 if that is unknown
   public VoteJudge(
-      BiConsumer<String, String> found, LogJudge logs, LongFunction<String> names, LongUnaryOperator committed) {
+      BiConsumer<String, String> found, LogJudge logs, LongFunction<String> names,
+      ToLongFunction<Message.Vote> committed) {
     this.found = found;
     this.logs = logs;
     this.names = names;
@@ -65,7 +66,7 @@ public final class VoteJudge {
 
   private void judgeConfiguration(Message.Vote asks) {
     String candidate = names.apply(asks.from());
-    Long change = logs.changeToApply(candidate, committed.applyAsLong(asks.from()));
+    Long change = logs.changeToApply(candidate, committed.applyAsLong(asks));
     if (change != null) {
       found.accept(
           "candidates go by the configuration",
