@@ -397,7 +397,7 @@ public final class Node {
       }
       ConfState before = cluster.configurations().newest();
       cluster.configurations().applied(entry, outcome);
-      cluster.healingJudge().configured(before, cluster.configurations().newest());
+      cluster.healingJudge().configured(id, before, cluster.configurations().newest());
       // A quarantined member may have read a damaged value for this entry. It serves none of the results.
       if (isQuarantined()) {
         cluster.logs().appliedUnjudged(name, entry);

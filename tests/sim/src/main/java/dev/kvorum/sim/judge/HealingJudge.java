@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -26,6 +27,9 @@ public final class HealingJudge {
 
   /// The files that each machine has set aside.
   private final Map<Node, Set<Path>> setAside = new HashMap<>();
+
+  /// A founder that loses power before its first entry is durable has no data, and may return under a new ID.
+  private final Set<Long> idsWithData = new HashSet<>();
 
   private final Map<Node, Long> defragmentationBegunNanos = new HashMap<>();
   private long defragmentationEndedNanos;
@@ -47,8 +51,9 @@ public final class HealingJudge {
     checkSetAside(node);
   }
 
-  /// An entry was applied. The two configurations are mostly the same.
-  public void configured(ConfState before, ConfState after) {
+  /// Member `applier` has applied an entry. The two configurations are mostly the same.
+  public void configured(long applier, ConfState before, ConfState after) {
+    idsWithData.add(applier);
     if (!cluster.scenario().selfHeals() || before.equals(after)) {
       return;
     }
@@ -58,7 +63,8 @@ public final class HealingJudge {
     }
     for (Node node : cluster.nodes()) {
       long id = node.id();
-      if (before.voters().contains(id) && !after.voters().contains(id) && cluster.ledger().isIntact(id)) {
+      boolean hasIntactData = idsWithData.contains(id) && cluster.ledger().isIntact(id);
+      if (before.voters().contains(id) && !after.voters().contains(id) && hasIntactData) {
         cluster.found("no false alarm", node.name() + " is removed, although its data is intact");
       }
     }
