@@ -175,6 +175,10 @@
                       <shadedPattern>dev.kvorum.embed.internal.api.authpb</shadedPattern>
                     </relocation>
                     <relocation>
+                      <pattern>dev.kvorum.api.backuppb</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.api.backuppb</shadedPattern>
+                    </relocation>
+                    <relocation>
                       <pattern>dev.kvorum.api.etcdserverpb</pattern>
                       <shadedPattern>dev.kvorum.embed.internal.api.etcdserverpb</shadedPattern>
                     </relocation>

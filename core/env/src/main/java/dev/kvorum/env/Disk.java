@@ -32,6 +32,12 @@ public interface Disk {
 
   boolean isDirectory(Path path);
 
+  default long size(Path file) throws IOException {
+    try (DiskFile opened = open(file, OpenMode.READ)) {
+      return opened.size();
+    }
+  }
+
   /// A number that changes whenever `file` is written or replaced, by any process. 0 when this disk cannot tell.
   default long changeStamp(Path file) throws IOException {
     return 0;

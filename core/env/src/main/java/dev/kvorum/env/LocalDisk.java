@@ -64,6 +64,11 @@ public abstract class LocalDisk implements Disk {
     return Files.isDirectory(path);
   }
 
+  @Override
+  public long size(Path file) throws IOException {
+    return Files.size(file);
+  }
+
   /// From the inode number and the inode's change time, which no program can set.
   @Override
   public long changeStamp(Path file) throws IOException {

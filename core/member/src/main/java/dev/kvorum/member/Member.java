@@ -6,6 +6,7 @@ import dev.kvorum.env.World;
 import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.apply.AppliedState;
 import dev.kvorum.member.auth.AuthService;
+import dev.kvorum.member.backup.ship.BackupStatus;
 import dev.kvorum.member.bootstrap.Bootstrap;
 import dev.kvorum.member.bootstrap.DamageMarker;
 import dev.kvorum.member.bootstrap.DamagedDataException;
@@ -178,6 +179,11 @@ public final class Member {
   /// Who may call them: what others are served by comes through [dev.kvorum.member.RpcTable].
   public Admission admission() {
     return admission;
+  }
+
+  /// Null if the member keeps no backup.
+  public @Nullable BackupStatus backup() {
+    return replica.backup == null ? null : replica.backup.status();
   }
 
   public KvService kv() {

@@ -8,6 +8,7 @@ import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.RequestTimes;
 import dev.kvorum.member.apply.Waiters;
 import dev.kvorum.member.auth.AuthLog;
+import dev.kvorum.member.backup.ship.ContinuousBackup;
 import dev.kvorum.member.bootstrap.Bootstrap;
 import dev.kvorum.member.bootstrap.DamageMarker;
 import dev.kvorum.member.call.Headers;
@@ -52,6 +53,7 @@ import dev.kvorum.state.Effect;
 import dev.kvorum.state.Quota;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.auth.AuthView;
+import dev.kvorum.state.keys.Changes;
 import dev.kvorum.state.keys.Event;
 import dev.kvorum.state.lease.LeaseExpiry;
 import dev.kvorum.state.membership.MemberIds;
@@ -95,6 +97,7 @@ final class Replica {
   final WatchHub watchHub;
   final Damage damage = new Damage();
   final MemberParts parts;
+  final @Nullable ContinuousBackup backup;
 
   private final MemberConfig config;
   private final Surroundings around;
@@ -178,6 +181,7 @@ final class Replica {
             world, config, boot.clusterId(), memberId, state, machine, raftLoop, logLoop, applyLoop, backendLoop,
             upkeep, proposals, keyHasher, links, new PeerMethods(), around.meters(),
             new HealingLog(world.clock(), around.lifecycle()), damage, () -> ready && !halted.get());
+    this.backup = around.backup() == null ? null : new ContinuousBackup(parts, around.backup(), around.memory());
   }
 
   /// @param log as the last stop has left it
@@ -215,6 +219,9 @@ final class Replica {
 
   private void becomeReady() {
     ready = true;
+    if (backup != null) {
+      applyLoop.loop().execute(backup::start);
+    }
     around.lifecycle().ready();
   }
 
@@ -360,6 +367,16 @@ final class Replica {
     @Override
     public void applied(Entry entry, ApplyOutcome outcome) {
       around.tap().applied(entry, outcome);
+      if (backup != null) {
+        backup.applied(entry, outcome.changes());
+      }
+    }
+
+    @Override
+    public void appliedEmpty(Entry entry) {
+      if (backup != null) {
+        backup.applied(entry, Changes.NONE);
+      }
     }
 
     @Override
@@ -394,6 +411,9 @@ final class Replica {
       roster.changed(machine.membership().view());
       membershipLog.recovered(state.membership());
       versions.replaced();
+      if (backup != null) {
+        backup.stateReplaced();
+      }
       tellClusterVersion();
       around.meters().installingSnapshot(false);
       tell(snapshot, "applied snapshot");
@@ -415,6 +435,9 @@ final class Replica {
       autoCompactor.leads(true);
       versions.leads(true);
       corruption.leads(true);
+      if (backup != null) {
+        backup.leads(true);
+      }
     }
 
     @Override
@@ -423,6 +446,9 @@ final class Replica {
       autoCompactor.leads(false);
       versions.leads(false);
       corruption.leads(false);
+      if (backup != null) {
+        backup.leads(false);
+      }
     }
   }
 
@@ -447,6 +473,9 @@ final class Replica {
     }
     backendLoop.stop();
     boolean written = backendLoop.awaitStopped(timeoutNanos);
+    if (backup != null) {
+      backup.stop(applied);
+    }
     watchHub.stop();
     ended &= watchHub.awaitStopped(timeoutNanos);
     try {

@@ -5,7 +5,8 @@
 /// committed), `consensus` (the log and raft) and `maintenance` (the file, and jobs that follow from what is applied);
 /// then what clients ask: `kv`, `watch`, `lease`, `cluster` and `auth`, and what `concurrency` makes of them.
 /// `bootstrap` finds out what a start has to go on with, `corruption` whether members hold the same.
-/// `healing` comes last: it finds damage, and repairs the member and the cluster.
+/// `healing` finds damage, and repairs the member and the cluster. `backup.ship` comes last;
+/// `backup.format` and `backup.restore` need nothing else of a member.
 @NullMarked
 package dev.kvorum.member;
 

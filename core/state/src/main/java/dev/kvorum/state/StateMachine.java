@@ -140,6 +140,10 @@ public final class StateMachine implements AutoCloseable {
     }
   }
 
+  public StateOptions options() {
+    return options;
+  }
+
   public Applier applier() {
     return loaded.applier();
   }

@@ -21,6 +21,7 @@ import dev.kvorum.node.call.RpcMetrics;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -67,6 +68,9 @@ public final class Node implements AutoCloseable {
     observer.onLeaderLost(calls::leaderLost);
     member.damage().whenFound(finding -> calls.endStreams(Damage.refusal()));
     describeMember();
+    if (settings.backup() != null) {
+      BackupMetrics.addTo(metrics.registry(), Objects.requireNonNull(member.backup()), settings.backup().options());
+    }
   }
 
   /// Opens the data directory and starts the member. A failed start leaves nothing running.
@@ -106,7 +110,8 @@ public final class Node implements AutoCloseable {
       Surroundings around =
           new Surroundings(
               environment.world(), environment.memory(), environment.links(), credentials(settings.auth(), environment),
-              observer, observer, RaftTap.NONE, audit == null ? Witness.NONE : audit);
+              observer, observer, RaftTap.NONE, audit == null ? Witness.NONE : audit,
+              settings.backup() == null ? null : settings.backup().open());
       member = DataDirectoryLock.whenFree(environment.world().disk(), settings, () -> start.start(around));
       return new Node(settings, environment, audit, observer, member);
     } catch (IOException | RuntimeException e) {

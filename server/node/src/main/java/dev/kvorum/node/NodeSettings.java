@@ -1,21 +1,31 @@
 package dev.kvorum.node;
 
+import dev.kvorum.env.Disk;
+import dev.kvorum.env.Disks;
+import dev.kvorum.env.store.StoreUrl;
+import dev.kvorum.member.backup.format.BackupKeys;
+import dev.kvorum.member.config.BackupOptions;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.host.BackupTarget;
 import dev.kvorum.node.call.RpcDispatcher;
 import dev.kvorum.node.log.Rotation;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of a [Node].
 ///
 /// @param audit null for no audit log
+/// @param backup null for no continuous backup
 /// @param extensiveMetrics whether each RPC has a latency histogram
 /// @param waitsForLock whether the start waits for a data directory that is in use, as etcd does, or fails at once
 public record NodeSettings(
     MemberConfig member,
     Auth auth,
     @Nullable Audit audit,
+    @Nullable Backup backup,
     RpcDispatcher.Limits calls,
     boolean extensiveMetrics,
     boolean waitsForLock) {
@@ -33,18 +43,29 @@ public record NodeSettings(
   /// @param file a path in the machine's file system, whichever disk the member has
   public record Audit(Path file, Rotation rotation) {}
 
+  /// Paths are in the machine's file system, whichever disk the member has.
+  ///
+  /// @param keyFile null for no encryption
+  public record Backup(StoreUrl url, @Nullable Path keyFile, BackupOptions options) {
+    BackupTarget open() throws IOException {
+      Disk disk = Disks.ofThisMachine();
+      BackupKeys keys = keyFile == null ? BackupKeys.NONE : BackupKeys.read(disk, keyFile);
+      return new BackupTarget(url.open(disk), keys, options, new SecureRandom());
+    }
+  }
+
   /// `member`, and etcd's defaults for the rest.
   public static NodeSettings of(MemberConfig member) {
     RpcDispatcher.Limits calls = new RpcDispatcher.Limits(member.requests().bytesMax(), SLOW_CALL_NANOS, STALL_NANOS);
-    return new NodeSettings(member, Auth.DEFAULT, null, calls, false, true);
+    return new NodeSettings(member, Auth.DEFAULT, null, null, calls, false, true);
   }
 
   public NodeSettings withMember(MemberConfig changed) {
-    return new NodeSettings(changed, auth, audit, calls, extensiveMetrics, waitsForLock);
+    return new NodeSettings(changed, auth, audit, backup, calls, extensiveMetrics, waitsForLock);
   }
 
   /// A data directory that is in use makes the start fail with an `IOException` that names the directory.
   public NodeSettings withoutLockWait() {
-    return new NodeSettings(member, auth, audit, calls, extensiveMetrics, false);
+    return new NodeSettings(member, auth, audit, backup, calls, extensiveMetrics, false);
   }
 }

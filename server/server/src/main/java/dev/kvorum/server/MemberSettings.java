@@ -1,6 +1,8 @@
 package dev.kvorum.server;
 
+import dev.kvorum.env.store.StoreUrl;
 import dev.kvorum.member.config.AutoCompaction;
+import dev.kvorum.member.config.BackupOptions;
 import dev.kvorum.member.config.ClusterOptions;
 import dev.kvorum.member.config.HealingOptions;
 import dev.kvorum.member.config.MemberConfig;
@@ -14,6 +16,7 @@ import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.ValueException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.text.ParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,7 +29,7 @@ public final class MemberSettings {
 
   private MemberSettings() {}
 
-  /// @throws IOException when the audit log's path is not valid
+  /// @throws IOException when a path or the backup URL is not valid
   public static NodeSettings ofNode(ServerConfig config) throws IOException {
     return ofNode(config, NodeSettings.STALL_NANOS);
   }
@@ -39,6 +42,7 @@ public final class MemberSettings {
         of(config),
         new NodeSettings.Auth(auth.token(), TimeUnit.SECONDS.toNanos(auth.tokenTtlSeconds()), auth.bcryptCost()),
         audit.path().isEmpty() ? null : new NodeSettings.Audit(auditFile(audit), rotation(audit.rotation())),
+        config.backup().url().isEmpty() ? null : backupOf(config.backup()),
         new RpcDispatcher.Limits(requestBytesMax(config), config.limits().warningUnaryRequestNanos(), stallNanos),
         config.monitoring().extensive(),
         true);
@@ -103,6 +107,19 @@ public final class MemberSettings {
         flags.autoJoin(), !config.bootstrap().existing(), flags.selfHeal(), toInt(flags.setAsideMax()),
         flags.backoffNanos(), toInt(flags.defragmentPercent()), flags.defragmentBytesMin(), flags.checksums(),
         flags.scrubBytesPerSecond(), flags.compareNanos());
+  }
+
+  private static NodeSettings.Backup backupOf(ServerConfig.Backup flags) throws IOException {
+    BackupOptions options =
+        new BackupOptions(
+            flags.intervalNanos(), BackupOptions.IDLE_NANOS, flags.snapshotNanos(), flags.retentionNanos(),
+            toInt(flags.retentionCount()), flags.bufferBytes());
+    try {
+      Path keyFile = flags.keyFile().isEmpty() ? null : GoPath.of(flags.keyFile());
+      return new NodeSettings.Backup(StoreUrl.parse(flags.url()), keyFile, options);
+    } catch (ParseException | ValueException e) {
+      throw new IOException("cannot open the backup: " + e.getMessage(), e);
+    }
   }
 
   private static Path auditFile(ServerConfig.Audit audit) throws IOException {

@@ -5,7 +5,7 @@ import dev.kvorum.cli.Flag;
 import dev.kvorum.cli.Program;
 import java.util.List;
 
-/// The commands of `etcdutl` as their users see them. Names, flags and defaults are etcd's; `recover` is ours.
+/// The commands of `etcdutl` as their users see them. All except `backup` and `recover` are etcd's.
 final class Commands {
   private static final Flag DATA_DIR = Flag.text("data-dir", "", "the data directory; no server may use it").required();
 
@@ -54,18 +54,11 @@ final class Commands {
           "restore",
           "<filename> --data-dir {output dir} [options]",
           "Makes a member's data directory of a saved database",
-          Flag.text("data-dir", "", "the directory to make; NAME.etcd if empty"),
-          Flag.text("wal-dir", "", "the directory for the log, if not in the data directory"),
-          Flag.text("name", "default", "the member's name, one of --initial-cluster"),
-          Flag.text(
-              "initial-cluster", "default=http://localhost:2380", "peer URLs of all members, as in a=URL,b=URL"),
-          Flag.text("initial-cluster-token", "etcd-cluster", "sets clusters apart that have the same URLs"),
-          Flag.text("initial-advertise-peer-urls", "http://localhost:2380", "this member's peer URLs"),
-          Flag.truth("skip-hash-check", "takes a database without a checksum, as data directories have it"),
-          Flag.unsigned("initial-memory-map-size", 10L << 30, "address space to begin with, in bytes"),
-          Flag.unsigned(
-              "bump-revision", 0, "by how much the next revision is higher than that of the saved database"),
-          Flag.truth("mark-compacted", "ends all watches of older revisions; goes with --bump-revision"));
+          Restore.flagsAnd(
+              Flag.truth("skip-hash-check", "takes a database without a checksum, as data directories have it"),
+              Flag.unsigned(
+                  "bump-revision", 0, "by how much the next revision is higher than that of the saved database"),
+              Flag.truth("mark-compacted", "ends all watches of older revisions; goes with --bump-revision")));
 
   private static final Command STATUS =
       new Command(
@@ -85,6 +78,7 @@ final class Commands {
                   .offering("fields", "json", "protobuf", "simple", "table")),
           new Command.Group(
               "Available Commands:",
+              BackupCommands.BACKUP,
               Program.COMPLETION,
               DEFRAG,
               HASHKV,

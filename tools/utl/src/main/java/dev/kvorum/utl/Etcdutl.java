@@ -29,6 +29,10 @@ final class Etcdutl {
   private static void dispatch(Invocation call) throws IOException, ToolException, InterruptedException {
     LinuxDisk disk = new LinuxDisk();
     switch (call.path()) {
+      case "backup export" -> BackupRestore.toSnapshot(disk, call);
+      case "backup list" -> BackupList.run(disk, call);
+      case "backup restore" -> BackupRestore.toDirectory(disk, call);
+      case "backup verify" -> BackupVerify.run(disk, call);
       case "defrag" -> Defragmenter.run(disk, call);
       case "hashkv" -> KeysHash.run(disk, call);
       case "migrate" -> Migration.run(disk, call);

@@ -52,14 +52,29 @@ enum Format {
         }
       }
       case JSON -> json(items, text);
-      case TABLE ->
-          text.append(
-              new Table(items.stream().map(Item::heading).toArray(String[]::new))
-                  .row(items.stream().map(Item::text).toArray(String[]::new))
-                  .text());
+      case TABLE -> text.append(table(List.of(items)));
       case PROTOBUF -> throw new ToolException(ExitStatus.BAD_FEATURE, "protobuf not supported as output format");
     }
     call.out().text(text.toString());
+  }
+
+  /// One table, or one line or block for each row.
+  ///
+  /// @param rows at least one
+  void writeRows(List<List<Item>> rows, Invocation call) throws ToolException {
+    if (this == TABLE) {
+      call.out().text(table(rows));
+      return;
+    }
+    for (List<Item> row : rows) {
+      write(row, call);
+    }
+  }
+
+  private static String table(List<List<Item>> rows) {
+    Table table = new Table(rows.getFirst().stream().map(Item::heading).toArray(String[]::new));
+    rows.forEach(row -> table.row(row.stream().map(Item::text).toArray(String[]::new)));
+    return table.text();
   }
 
   private static void json(List<Item> items, StringBuilder text) {

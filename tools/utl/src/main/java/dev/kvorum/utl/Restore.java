@@ -2,6 +2,7 @@ package dev.kvorum.utl;
 
 import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.cli.ExitStatus;
+import dev.kvorum.cli.Flag;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.ToolException;
 import dev.kvorum.env.CorruptionException;
@@ -18,6 +19,8 @@ import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -29,12 +32,36 @@ import org.slf4j.spi.LoggingEventBuilder;
 final class Restore {
   private static final Logger LOG = LoggerFactory.getLogger(Restore.class);
 
+  private static final List<Flag> FLAGS =
+      List.of(
+          Flag.text("data-dir", "", "the directory to make; NAME.etcd if empty"),
+          Flag.text("wal-dir", "", "the directory for the log, if not in the data directory"),
+          Flag.text("name", "default", "the member's name, one of --initial-cluster"),
+          Flag.text(
+              "initial-cluster", "default=http://localhost:2380", "peer URLs of all members, as in a=URL,b=URL"),
+          Flag.text("initial-cluster-token", "etcd-cluster", "sets clusters apart that have the same URLs"),
+          Flag.text("initial-advertise-peer-urls", "http://localhost:2380", "this member's peer URLs"),
+          Flag.unsigned("initial-memory-map-size", 10L << 30, "address space to begin with, in bytes"));
+
   private final Disk disk;
   private final Invocation call;
 
-  private Restore(Disk disk, Invocation call) {
+  /// Where the state comes from.
+  @FunctionalInterface
+  interface Source {
+    void writeDatabase(Path file) throws IOException;
+  }
+
+  Restore(Disk disk, Invocation call) {
     this.disk = disk;
     this.call = call;
+  }
+
+  /// The flags that describe the new member, and `others`.
+  static Flag[] flagsAnd(Flag... others) {
+    List<Flag> all = new ArrayList<>(FLAGS);
+    all.addAll(List.of(others));
+    return all.toArray(new Flag[0]);
   }
 
   static void run(Disk disk, Invocation call) throws IOException, ToolException {
@@ -42,10 +69,16 @@ final class Restore {
     if ((call.number("bump-revision") != 0) != call.truth("mark-compacted")) {
       throw new ToolException(ExitStatus.BAD_ARGUMENTS, "--mark-compacted required if --revision-bump > 0");
     }
-    new Restore(disk, call).restore(source);
+    SnapshotFile snapshot = new SnapshotFile(Database.path(source), call.truth("skip-hash-check"));
+    try {
+      new Restore(disk, call).restore(source, db -> snapshot.copyTo(disk, db, call.terminal()));
+    } catch (CorruptionException e) { // in the copy, which is gone by the time that anybody looks
+      throw new CorruptionException(snapshot.path(), e.offset(), e.what());
+    }
   }
 
-  private void restore(String source) throws IOException {
+  /// @param source the name of `state`, for the log
+  void restore(String source, Source state) throws IOException {
     Origin.Founder founder = founder();
     String name = call.text("data-dir").isEmpty() ? call.text("name") + ".etcd" : call.text("data-dir");
     Path dataDir = Database.path(name);
@@ -54,17 +87,12 @@ final class Restore {
             ? dataDir.resolve("member").resolve("wal")
             : Database.path(call.text("wal-dir"));
     try (DirectoryDraft draft = DirectoryDraft.begin(disk, dataDir, walDir)) {
-      SnapshotFile snapshot = new SnapshotFile(Database.path(source), call.truth("skip-hash-check"));
       describe(source, dataDir, walDir).log("restoring snapshot");
       draft.create();
       Path db = draft.snapDir().resolve("db");
-      snapshot.copyTo(disk, db, call.terminal());
+      state.writeDatabase(db);
       Genesis genesis = new Genesis(founder);
-      try {
-        refound(db, genesis);
-      } catch (CorruptionException e) { // in the copy, which is gone by the time that anybody looks
-        throw new CorruptionException(snapshot.path(), e.offset(), e.what());
-      }
+      refound(db, genesis);
       genesis.write(disk, draft.walDir(), draft.snapDir());
       draft.finish();
       logMembers(founder);
@@ -113,7 +141,7 @@ final class Restore {
     try (Refounding state = Refounding.begin(disk, db, boltOptions())) {
       LOG.info("Trimming membership information from the backend...");
       state.members(genesis.founder().members());
-      if (call.truth("mark-compacted")) {
+      if (call.number("bump-revision") != 0) {
         skip(state, call.number("bump-revision"));
       }
       state.position(genesis.index(), genesis.term());

@@ -1,5 +1,6 @@
 package dev.kvorum.utl;
 
+import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.bolt.ReadTx;
 import dev.kvorum.bolt.SnapshotReader;
 import dev.kvorum.cli.Progress;
@@ -8,7 +9,11 @@ import dev.kvorum.env.ByteSize;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.FailureReason;
+import dev.kvorum.env.store.FileStreams;
+import dev.kvorum.state.backend.Backend;
+import dev.kvorum.state.backend.BackendSnapshot;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -60,6 +65,22 @@ record SnapshotFile(Path path, boolean isTrusted) {
       if (hasChecksum(source.size()) && !isTrusted) {
         read(source, (chunk, offset) -> {}, "verified ", terminal);
       }
+    }
+  }
+
+  /// Writes the database `db` to this file, which must not exist, as `etcdctl snapshot save` would.
+  void saveFrom(Disk disk, Path db) throws IOException {
+    try (Backend backend = Backend.open(disk, db, BoltOptions.reading());
+        BackendSnapshot pages = backend.openSnapshot();
+        DiskFile target = disk.open(path, Disk.OpenMode.CREATE_NEW)) {
+      MessageDigest digest = sha256();
+      OutputStream out = FileStreams.writing(target);
+      for (ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES); pages.read(chunk) >= 0; chunk.clear()) {
+        digest.update(chunk.array(), 0, chunk.position());
+        out.write(chunk.array(), 0, chunk.position());
+      }
+      out.write(digest.digest());
+      target.sync();
     }
   }
 

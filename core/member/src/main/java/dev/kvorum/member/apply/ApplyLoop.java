@@ -81,6 +81,9 @@ public final class ApplyLoop {
 
     void applied(Entry entry, ApplyOutcome outcome);
 
+    /// An entry without data was applied.
+    void appliedEmpty(Entry entry);
+
     /// Proposes the NOSPACE alarm of this member, then runs `then`.
     void raiseNoSpace(Runnable then);
 
@@ -289,6 +292,7 @@ public final class ApplyLoop {
         failpoints.reach(Failpoint.BEFORE_APPLY_ONE_ENTRY_NORMAL);
         if (entry.data().isEmpty()) {
           machine.applier().applyEmpty(entry.index(), entry.term());
+          effects.appliedEmpty(entry);
         } else {
           applyRequest(entry);
         }

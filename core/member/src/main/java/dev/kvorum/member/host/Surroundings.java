@@ -5,6 +5,7 @@ import dev.kvorum.member.access.Credentials;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.member.peer.PeerLinks;
+import org.jspecify.annotations.Nullable;
 
 /// What a member is put into, beside its settings.
 ///
@@ -12,6 +13,7 @@ import dev.kvorum.member.peer.PeerLinks;
 /// @param links to the other members of its cluster
 /// @param credentials how users prove who they are
 /// @param witness hears what clients ask
+/// @param backup null for none
 public record Surroundings(
     World world,
     MemoryBudget memory,
@@ -20,15 +22,20 @@ public record Surroundings(
     Lifecycle lifecycle,
     Meters meters,
     RaftTap tap,
-    Witness witness) {
+    Witness witness,
+    @Nullable BackupTarget backup) {
   /// Where nobody signs in, and no account is kept of what clients ask.
   public Surroundings(
       World world, MemoryBudget memory, PeerLinks links, Lifecycle lifecycle, Meters meters, RaftTap tap) {
-    this(world, memory, links, Credentials.WITHOUT_PASSWORDS, lifecycle, meters, tap, Witness.NONE);
+    this(world, memory, links, Credentials.WITHOUT_PASSWORDS, lifecycle, meters, tap, Witness.NONE, null);
   }
 
   /// The same, where nobody counts.
   public Surroundings(World world, MemoryBudget memory, PeerLinks links, Lifecycle lifecycle) {
     this(world, memory, links, lifecycle, Meters.NONE, RaftTap.NONE);
+  }
+
+  public Surroundings withBackup(@Nullable BackupTarget target) {
+    return new Surroundings(world, memory, links, credentials, lifecycle, meters, tap, witness, target);
   }
 }

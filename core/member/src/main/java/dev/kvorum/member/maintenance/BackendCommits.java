@@ -5,8 +5,10 @@ import dev.kvorum.member.config.BackendOptions;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BackendCommit;
+import dev.kvorum.state.backend.BackendSnapshot;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 
 /// Hands what the state has changed to [BackendLoop], in time, and installs what comes back. Owned by the apply loop.
 public final class BackendCommits {
@@ -53,6 +55,12 @@ public final class BackendCommits {
   void commit() {
     Backend backend = machine.backend();
     backendLoop.write(backend, backend.take(), commit -> comeBack(backend, commit, () -> install(commit)));
+  }
+
+  /// Hands out, on the backend loop, the file with exactly the entries that are applied now.
+  public void openSnapshot(Consumer<BackendSnapshot> opened) {
+    commit();
+    backendLoop.openSnapshot(opened);
   }
 
   private void install(BackendCommit commit) {

@@ -44,6 +44,7 @@ final class ConfigCheck {
     check.name();
     check.tlsVersions();
     HealingFlags.check(values);
+    BackupFlags.check(values);
   }
 
   private void urls() throws ValueException {

@@ -129,6 +129,7 @@ final class FlagTable {
     logging();
     distributedTracing();
     features();
+    backup();
     unsafe();
     general();
     close();
@@ -417,6 +418,19 @@ final class FlagTable {
     add("scrub-bytes-per-second", INT64, "4194304", "Rate at which files are verified in the background, 0 for never.")
         .unit("bytes");
     add("hash-compare-interval", DURATION, "1m0s", "Time between comparisons with the other members, 0 for never.");
+  }
+
+  private void backup() {
+    group("Continuous backup");
+    add("backup-url", STRING, "",
+        "Where the cluster keeps snapshots and its log: file:///PATH or s3://BUCKET/PREFIX. The same on all members.");
+    add("backup-key-file", STRING, "", "File with the keys that encrypt the backup; empty for no encryption.");
+    add("backup-interval", DURATION, "2s", "Time between two uploads of the log.");
+    add("backup-snapshot-interval", DURATION, "6h0m0s", "Time between two full snapshots.");
+    add("backup-retention", DURATION, "168h0m0s", "How far back the backup reaches; 0 to keep by count alone.");
+    add("backup-retention-count", UINT32, "3", "Snapshots that are kept with their log, whatever their age.");
+    add("backup-buffer-bytes", INT64, "67108864", "Memory for log entries while the store is slow or unavailable.")
+        .unit("bytes");
   }
 
   private void unsafe() {

@@ -149,6 +149,7 @@ final class Resolution {
         values.bool("unsafe-no-fsync"),
         values.number("warm-up-timeout"),
         HealingFlags.read(values),
+        BackupFlags.read(values),
         pendingFlags());
   }
 

@@ -37,13 +37,14 @@ public record ServerConfig(
     boolean unsafeNoSync,
     long warmUpNanos,
     Healing healing,
+    Backup backup,
     List<String> pendingFlags) {
 
   public ServerConfig withListeners(Listeners changed) {
     return new ServerConfig(
         name, dataDir, walDir, walDirGiven, changed, bootstrap, raft, backend, limits, compaction, security, auth,
         logging, audit, monitoring, tracing, checks, discovery, gates, maxLearners, unsafeNoSync, warmUpNanos,
-        healing, pendingFlags);
+        healing, backup, pendingFlags);
   }
 
   /// Sockets: where we listen, and what we tell others.
@@ -211,6 +212,11 @@ public record ServerConfig(
       boolean checksums,
       long scrubBytesPerSecond,
       long compareNanos) {}
+
+  /// The continuous backup, which is off if `url` is empty.
+  public record Backup(
+      String url, String keyFile, long intervalNanos, long snapshotNanos, long retentionNanos, long retentionCount,
+      long bufferBytes) {}
 
   /// The discovery service, and DNS.
   public record Discovery(

@@ -3,6 +3,7 @@ package dev.kvorum.member.healing.join;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.Loop;
+import dev.kvorum.member.bootstrap.NumberMarker;
 import dev.kvorum.member.config.MemberConfig;
 import java.io.IOException;
 import java.nio.file.Path;

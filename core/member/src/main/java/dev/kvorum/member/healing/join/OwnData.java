@@ -1,6 +1,7 @@
 package dev.kvorum.member.healing.join;
 
 import dev.kvorum.env.Disk;
+import dev.kvorum.member.bootstrap.NumberMarker;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.raft.Founding;
 import dev.kvorum.wal.WalReading;

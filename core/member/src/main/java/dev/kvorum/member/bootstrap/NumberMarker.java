@@ -1,4 +1,4 @@
-package dev.kvorum.member.healing.join;
+package dev.kvorum.member.bootstrap;
 
 import dev.kvorum.env.Disk;
 import java.io.IOException;
@@ -6,24 +6,24 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// A number that is stored in the name of an empty file, so that a crash cannot leave half of it.
-record NumberMarker(Disk disk, Path directory, String prefix) {
+public record NumberMarker(Disk disk, Path directory, String prefix) {
   /// Usually one number or none.
-  List<Long> read() throws IOException {
+  public List<Long> read() throws IOException {
     return names().stream().map(name -> Long.parseUnsignedLong(name.substring(prefix.length()), 16)).toList();
   }
 
-  Path file(long number) {
+  public Path file(long number) {
     return directory.resolve(prefix + Long.toHexString(number));
   }
 
-  void write(long number) throws IOException {
+  public void write(long number) throws IOException {
     clear();
     disk.createDirectories(directory);
     disk.open(file(number), Disk.OpenMode.CREATE).close();
     disk.syncNames(file(number));
   }
 
-  void clear() throws IOException {
+  public void clear() throws IOException {
     for (String name : names()) {
       disk.delete(directory.resolve(name));
       disk.syncDirectory(directory);

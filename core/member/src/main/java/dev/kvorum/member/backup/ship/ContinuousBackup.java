@@ -1,0 +1,226 @@
+package dev.kvorum.member.backup.ship;
+
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.backuppb.BackupProgress;
+import dev.kvorum.api.backuppb.ProgressQuery;
+import dev.kvorum.env.Clock;
+import dev.kvorum.member.backup.format.Position;
+import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.healing.MemberParts;
+import dev.kvorum.member.host.BackupTarget;
+import dev.kvorum.member.peer.PeerMethod;
+import dev.kvorum.raft.Entry;
+import dev.kvorum.state.StateMachine;
+import dev.kvorum.state.keys.Changes;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// A member's part in the backup. Every member buffers the entries that it applies. In each *round*, the leader ships
+/// its buffer, and a follower asks the leader how much it may forget. Owned by the apply loop.
+public final class ContinuousBackup {
+  private static final PeerMethod<ProgressQuery, BackupProgress> PROGRESS =
+      new PeerMethod<>("backup", ProgressQuery.parser(), BackupProgress.parser());
+  private static final String SHIP = "ship the log";
+  private static final String FOLLOW = "get the progress from the leader";
+  private static final long STOP_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+
+  private final MemberParts parts;
+  private final BackupTarget target;
+  private final Clock clock;
+  private final long bufferBytesMax;
+  private final BackupStatus status;
+  private final StoreLoop storeLoop;
+  private final HistoryMarker marker;
+  private final LogShipper shipper;
+  private final SnapshotSchedule snapshots;
+
+  private LogBuffer buffer;
+  private boolean isLeader;
+  private boolean isShipping;
+  private boolean isFlushing;
+
+  /// Whether the store may hold objects that the shipper does not know.
+  private boolean mustList = true;
+
+  private long listedAtNanos;
+
+  public ContinuousBackup(MemberParts parts, BackupTarget target, MemoryBudget memory) {
+    this.parts = parts;
+    this.target = target;
+    this.clock = parts.world().clock();
+    this.bufferBytesMax = Math.min(target.options().bufferBytesMax(), memory.partBytes() / 2);
+    this.status = new BackupStatus(clock);
+    this.storeLoop = new StoreLoop("backup-log", parts, status);
+    this.marker = new HistoryMarker(parts.world().disk(), parts.config());
+    this.shipper = new LogShipper(parts, target, status, marker);
+    this.snapshots = new SnapshotSchedule(parts, target, status, () -> mustList = true);
+    this.buffer = emptyBuffer();
+  }
+
+  private LogBuffer emptyBuffer() {
+    StateMachine machine = parts.machine();
+    Position start = new Position(machine.applier().appliedIndex(), 0, machine.keys().currentRevision(), 0);
+    return new LogBuffer(bufferBytesMax, parts.applyLoop().appliedIndex(), start);
+  }
+
+  /// Any thread.
+  public BackupStatus status() {
+    return status;
+  }
+
+  /// Begins the rounds, once the member is ready.
+  public void start() {
+    parts.methods().answer(
+        PROGRESS,
+        (query, reply) ->
+            reply.complete(
+                query.getClusterId() == parts.clusterId() ? status.progress() : BackupProgress.getDefaultInstance()));
+    tick();
+  }
+
+  public void applied(Entry entry, Changes changes) {
+    buffer.add(entry, clock.wallMillis(), parts.machine().keys().currentRevision(), changes);
+    if (isLeader && !mustList && buffer.isFilling()) {
+      beginRound();
+    }
+  }
+
+  /// A snapshot from the leader has replaced the state.
+  public void stateReplaced() {
+    buffer = emptyBuffer();
+  }
+
+  public void leads(boolean leads) {
+    if (!leads) {
+      flush();
+    }
+    isLeader = leads;
+    mustList = true;
+    beginRound();
+  }
+
+  private void tick() {
+    status.buffered(buffer.heldBytes());
+    if (isLeader) {
+      beginRound();
+    } else {
+      askLeader();
+    }
+    parts.loop().schedule(target.options().intervalNanos(), this::tick);
+  }
+
+  private boolean mayShip() {
+    return isLeader && parts.isReady().getAsBoolean() && !parts.damage().isFound();
+  }
+
+  private void beginRound() {
+    if (isShipping || !mayShip()) {
+      return;
+    }
+    isShipping = true;
+    if (!mustList && clock.nanos() - listedAtNanos < target.options().idleNanos()) {
+      catchUp(null);
+      return;
+    }
+    mustList = false;
+    listedAtNanos = clock.nanos();
+    StoreLoop.Work listing =
+        () -> {
+          List<LogShipper.Tail> tails = shipper.readTails();
+          return () -> catchUp(tails);
+        };
+    storeLoop.submit(SHIP, listing, this::abortRound);
+  }
+
+  /// After the read index, this member has applied every entry that another member can have shipped.
+  private void catchUp(@Nullable List<LogShipper.Tail> tails) {
+    Runnable ship = () -> parts.applyLoop().whenSettled((index, term) -> ship(tails));
+    parts.raftLoop().readIndex().await(parts.loop(), ship, why -> parts.loop().execute(this::abortRound));
+  }
+
+  private void ship(@Nullable List<LogShipper.Tail> tails) {
+    if (!mayShip()) {
+      abortRound();
+      return;
+    }
+    BufferedLog log = buffer.view(clock.wallMillis());
+    long viewedAtNanos = clock.nanos();
+    StoreLoop.Work work =
+        () -> {
+          Shipment shipment = shipper.ship(tails, log);
+          status.succeeded(SHIP);
+          return () -> parts.applyLoop().whenSettled((index, term) -> endRound(shipment, tails != null, viewedAtNanos));
+        };
+    storeLoop.submit(SHIP, work, this::abortRound);
+  }
+
+  private void endRound(Shipment shipment, boolean hasListed, long viewedAtNanos) {
+    isShipping = false;
+    buffer.release(shipment.tail().index());
+    status.update(
+        BackupProgress.newBuilder()
+            .setHistoryId(shipment.history().id())
+            .setIndex(shipment.tail().index())
+            .setLagNanos(shipment.isRestorable() ? clock.nanos() - viewedAtNanos : status.progress().getLagNanos())
+            .setSnapshotMillis(shipment.snapshot() == null ? 0 : shipment.snapshot().end().timeMillis())
+            .build());
+    if (mayShip() && !mustList) {
+      snapshots.proceed(shipment, hasListed, buffer.end(clock.wallMillis()));
+    }
+  }
+
+  private void abortRound() {
+    isShipping = false;
+    mustList = true;
+  }
+
+  private void askLeader() {
+    long leader = parts.raftLoop().status().lead();
+    if (leader != 0 && leader != parts.memberId()) {
+      ProgressQuery query = ProgressQuery.newBuilder().setClusterId(parts.clusterId()).build();
+      parts.ask(leader, PROGRESS, query, this::follow, this::unanswered);
+    }
+  }
+
+  private void unanswered(EtcdException why) {
+    if (status.progress().getLagNanos() > target.options().idleNanos()) {
+      status.warn(FOLLOW, why.text() + "; the leader must be Kvorum with --backup-url");
+    }
+  }
+
+  private void follow(BackupProgress progress) {
+    status.succeeded(FOLLOW);
+    if (progress.getHistoryId() == 0 || isLeader) {
+      return;
+    }
+    if (progress.getHistoryId() != status.progress().getHistoryId()) {
+      storeLoop.attempt("note its history", () -> marker.write(progress.getHistoryId()), () -> {});
+    }
+    status.update(progress);
+    buffer.release(progress.getIndex());
+  }
+
+  private void flush() {
+    if (isLeader && !isFlushing && !parts.damage().isFound()) {
+      isFlushing = true;
+      BufferedLog log = buffer.view(clock.wallMillis());
+      storeLoop.attempt("ship its last entries", () -> shipper.flush(log), () -> isFlushing = false);
+    }
+  }
+
+  /// Waits briefly for the store to take the last entries. Any thread, after the backend loop was told to stop.
+  ///
+  /// @param hasApplyLoopEnded whether the caller now owns the buffer
+  public void stop(boolean hasApplyLoopEnded) throws InterruptedException {
+    try {
+      if (hasApplyLoopEnded) {
+        flush();
+      }
+      snapshots.stop(STOP_NANOS);
+      storeLoop.stop(STOP_NANOS);
+    } finally {
+      target.store().close();
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package dev.kvorum.member.backup.ship;
+
+import dev.kvorum.env.Disk;
+import dev.kvorum.member.bootstrap.NumberMarker;
+import dev.kvorum.member.config.MemberConfig;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// The file `member/backup-history-<id>`. By it, a member knows its history after a gap in the log. A restored
+/// directory does not have it. Owned by the log's [StoreLoop].
+final class HistoryMarker {
+  private final NumberMarker file;
+  private @Nullable Integer id;
+
+  HistoryMarker(Disk disk, MemberConfig config) {
+    this.file = new NumberMarker(disk, config.memberDir(), "backup-history-");
+  }
+
+  /// 0 if there is none.
+  int read() throws IOException {
+    if (id == null) {
+      id = file.read().stream().findFirst().orElse(0L).intValue();
+    }
+    return id;
+  }
+
+  void write(int historyId) throws IOException {
+    if (historyId != read()) {
+      file.write(historyId);
+      id = historyId;
+    }
+  }
+}

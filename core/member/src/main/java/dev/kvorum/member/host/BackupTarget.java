@@ -1,0 +1,11 @@
+package dev.kvorum.member.host;
+
+import dev.kvorum.env.store.ObjectStore;
+import dev.kvorum.member.backup.format.BackupKeys;
+import dev.kvorum.member.config.BackupOptions;
+import java.util.random.RandomGenerator;
+
+/// Where and how a member keeps its cluster's backup. The member closes the store when it stops.
+///
+/// @param random for names and salts. It must be thread-safe and, outside a simulation, secure
+public record BackupTarget(ObjectStore store, BackupKeys keys, BackupOptions options, RandomGenerator random) {}

@@ -1,0 +1,34 @@
+package dev.kvorum.node;
+
+import dev.kvorum.member.backup.ship.BackupStatus;
+import dev.kvorum.member.config.BackupOptions;
+import dev.kvorum.member.metrics.MetricsRegistry;
+
+/// The metrics of the continuous backup. Only a member with `--backup-url` has them.
+final class BackupMetrics {
+  private BackupMetrics() {}
+
+  static void addTo(MetricsRegistry registry, BackupStatus status, BackupOptions options) {
+    registry
+        .gauge("kvorum_backup_lag_seconds", "The age of the newest moment that the backup can restore.")
+        .readFrom(() -> status.progress().getLagNanos() / 1e9);
+    registry
+        .gauge("kvorum_backup_index", "The last log entry in the backup.")
+        .readFrom(() -> (double) status.progress().getIndex());
+    registry
+        .gauge("kvorum_backup_last_snapshot_timestamp_seconds", "When the newest snapshot was taken; 0 if unknown.")
+        .readFrom(() -> status.progress().getSnapshotMillis() / 1e3);
+    registry
+        .gauge("kvorum_backup_snapshot_interval_seconds", "The value of --backup-snapshot-interval.")
+        .readFrom(() -> options.snapshotNanos() / 1e9);
+    registry
+        .gauge("kvorum_backup_buffer_bytes", "The memory of the log entries that wait for the store.")
+        .readFrom(() -> (double) status.bufferBytes());
+    registry
+        .counter("kvorum_backup_failures_total", "This member's failed operations on the store.")
+        .readFrom(status::failures);
+    registry
+        .counter("kvorum_backup_gaps_total", "The gaps in the backup that this member has recorded.")
+        .readFrom(status::gaps);
+  }
+}

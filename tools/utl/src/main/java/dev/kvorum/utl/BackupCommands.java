@@ -1,0 +1,50 @@
+package dev.kvorum.utl;
+
+import dev.kvorum.cli.Command;
+import dev.kvorum.cli.Flag;
+
+/// The commands for a continuous backup, as their users see them.
+final class BackupCommands {
+  private static final Flag HISTORY =
+      Flag.text("history", "", "which backup at the URL: its name in `backup list`, or its cluster ID");
+  private static final Flag KEY_FILE = Flag.text("key-file", "", "the file with the keys of an encrypted backup");
+  private static final Flag REVISION = Flag.number("revision", 0, "the last revision to include");
+  private static final Flag TIME = Flag.text("time", "", "the last time to include, as in 2026-03-01T14:30:00Z");
+
+  static final Command BACKUP =
+      Command.parent(
+          "backup",
+          "Lists, verifies and restores a continuous backup",
+          new Command(
+                  "export", "<url> <filename>", "Saves one moment as a snapshot file", HISTORY, KEY_FILE, REVISION,
+                  TIME)
+              .taking(2),
+          new Command("list", "<url>", "Lists the spans of time that can be restored", HISTORY).taking(1),
+          new Command(
+                  "restore",
+                  "<url> --data-dir {output dir} [options]",
+                  "Makes a member's data directory as of one moment",
+                  Restore.flagsAnd(
+                      HISTORY,
+                      KEY_FILE,
+                      REVISION,
+                      TIME,
+                      Flag.unsigned("bump-revision", 1_000_000_000, "added to the revision; 0 keeps the history"),
+                      Flag.trueUnlessDenied("mark-compacted", "ends all watches of older revisions after a bump")))
+              .taking(1)
+              .withDetails(
+                  """
+                  Without --revision or --time, it restores the latest moment. All members of the new cluster must be
+                  restored to the same moment, so stop the old cluster first, or give all of them the same --revision.
+                  """),
+          new Command(
+                  "verify",
+                  "<url>",
+                  "Replays the whole backup, and names each damaged or missing object",
+                  HISTORY,
+                  KEY_FILE,
+                  Flag.text("temp-dir", "", "where there is room for one database; $TMPDIR or /tmp if empty"))
+              .taking(1));
+
+  private BackupCommands() {}
+}
