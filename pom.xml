@@ -34,6 +34,7 @@
     <module>server/server</module>
     <module>server/proxy</module>
     <module>server/daemon</module>
+    <module>server/s3</module>
     <module>libraries</module>
     <module>libraries/bom</module>
     <module>libraries/client</module>
@@ -183,6 +184,11 @@
       <dependency>
         <groupId>dev.kvorum</groupId>
         <artifactId>proxy</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>s3</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

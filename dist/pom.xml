@@ -38,6 +38,18 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <!-- not in kvorum.jar: dist/pack copies the module's kvorum-s3.jar -->
+      <groupId>dev.kvorum</groupId>
+      <artifactId>s3</artifactId>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>

@@ -46,6 +46,7 @@ class TidyTest {
           Map.entry("server", coreAnd("config", "node", "client")),
           Map.entry("proxy", coreAnd("config", "node", "server")),
           Map.entry("daemon", coreAnd("env-linux", "config", "node", "client", "server", "proxy")),
+          Map.entry("s3", Set.of("env", "api")),
           Map.entry("client", Set.of("api")),
           Map.entry("embed", coreAnd("config", "node", "server", "client")),
           Map.entry("junit", Set.of("api", "client", "embed")),
@@ -57,7 +58,7 @@ class TidyTest {
           Map.entry("jar-tests", Set.of()),
           Map.entry("ctl", Set.of("env", "env-linux", "cli", "api", "client")),
           Map.entry("utl", coreAnd("env-linux", "cli", "config")),
-          Map.entry("dist", Set.of("ctl", "utl", "daemon")),
+          Map.entry("dist", Set.of("ctl", "utl", "daemon", "s3")),
           Map.entry("interop", Set.of("env", "api", "protos", "state", "sim", "client", "embed", "junit")),
           Map.entry("interop/beside", Set.of("client")),
           Map.entry("bench", Set.of("api", "protos")),
@@ -130,8 +131,9 @@ class TidyTest {
         for (String line : Files.readAllLines(file)) {
           // the package of the module `config` has the name under which it was released
           String named = line.replace("dev.kvorum.server.config", "dev.kvorum.config");
-          // env looks for the optional env-linux at run time
+          // env looks for the optional env-linux and s3 at run time
           named = named.replace("Class.forName(\"dev.kvorum.env.linux.NativeLinux\")", "");
+          named = named.replace("\"dev.kvorum.s3.S3Store\"", "");
           Matcher matcher = use.matcher(named.replace(".env.linux", ".env-linux").replace(".simdisk", ".sim-disk"));
           while (matcher.find()) {
             String used = matcher.group(2) == null ? matcher.group(1) : "protos";

@@ -3,17 +3,17 @@ package dev.kvorum.env.store;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.NativeText;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.text.ParseException;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 
 /// The address of an [ObjectStore]. Its `toString` is the URL, which holds no secret.
 public sealed interface StoreUrl {
-  /// @throws ParseException with a reason for the user
+  /// @throws ParseException with a reason for the user, which quotes no part of `text`
   static StoreUrl parse(String text) throws ParseException {
-    if (!text.startsWith("file:///")) {
-      throw new ParseException("a backup URL must begin with file:/// or s3://", 0);
-    }
-    return new Directory(NativeText.path(text.substring("file://".length())));
+    return StoreUrlSyntax.parse(text);
   }
 
   /// Quick, and makes no request to the store.
@@ -28,7 +28,42 @@ public sealed interface StoreUrl {
 
     @Override
     public String toString() {
-      return "file://" + NativeText.text(path);
+      return "file://" + StoreUrlSyntax.escape(NativeText.text(path));
+    }
+  }
+
+  /// `s3://name/prefix?endpoint=…&region=…&path-style=…`. A parameter that the URL does not have is null.
+  ///
+  /// @param prefix empty, or ends with `/`
+  record Bucket(
+      String name, String prefix, @Nullable URI endpoint, @Nullable String region, @Nullable Boolean pathStyle)
+      implements StoreUrl {
+    /// Applies the rules of the parameter `endpoint` to a value from another source.
+    ///
+    /// @param source the name of the setting, for the error
+    public static URI parseEndpoint(String source, String text) throws ParseException {
+      return StoreUrlSyntax.endpoint(source, text);
+    }
+
+    @Override
+    public ObjectStore open(Disk disk) throws IOException {
+      return S3Module.open(this);
+    }
+
+    @Override
+    public String toString() {
+      StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
+      if (endpoint != null) {
+        query.add("endpoint=" + StoreUrlSyntax.escape(endpoint.toString()).replace("&", "%26"));
+      }
+      if (region != null) {
+        query.add("region=" + region);
+      }
+      if (pathStyle != null) {
+        query.add("path-style=" + pathStyle);
+      }
+      String path = ("/" + prefix).substring(0, prefix.length());
+      return ("s3://" + name + StoreUrlSyntax.escape(path) + query).replace("@", "%40");
     }
   }
 }
