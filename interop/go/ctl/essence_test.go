@@ -14,6 +14,9 @@ var (
 	helpOffers = regexp.MustCompile(`(?m)^  ([a-z][\w-]*) |^ *(?:(-\w), )?(--[\w-]+)`)
 )
 
+// ownCommands are those that etcd's etcdctl does not have.
+var ownCommands = []string{"diff", "history", "revert"}
+
 // essence is what the outcomes of two different tools must share: their logs
 // and the sentences of their help are their own. Of help there remain the
 // commands and flags that it offers.
@@ -34,6 +37,7 @@ func offers(help string) string {
 	for _, match := range helpOffers.FindAllStringSubmatch(help, -1) {
 		found = append(found, strings.Join(match[1:], ""))
 	}
+	found = slices.DeleteFunc(found, func(name string) bool { return slices.Contains(ownCommands, name) })
 	slices.Sort(found)
 	return "\nhelp offers " + strings.Join(slices.Compact(found), " ") // each example begins with the tool's name
 }

@@ -30,14 +30,19 @@ public record Command(
   static final Flag HELP_FLAG = Flag.truth("help", "shows this help").withLetter('h');
 
   /// Commands under one heading.
-  public record Group(String title, List<Command> commands) {
+  public record Group(String title, List<Command> commands, boolean allowsAbbreviations) {
     public Group(String title, Command... commands) {
-      this(title, List.of(commands));
+      this(title, List.of(commands), true);
+    }
+
+    /// Commands that only their full names call, so that the abbreviations of etcd's commands stay unambiguous.
+    public static Group unabbreviated(String title, Command... commands) {
+      return new Group(title, List.of(commands), false);
     }
 
     /// Commands that only their full names call. Help and completion do not list them.
     public static Group hidden(Command... commands) {
-      return new Group("", commands);
+      return unabbreviated("", commands);
     }
 
     boolean isHidden() {
@@ -99,7 +104,7 @@ public record Command(
         if (command.name.equals(word)) {
           return command;
         }
-        if (command.name.startsWith(word) && !group.isHidden()) {
+        if (command.name.startsWith(word) && group.allowsAbbreviations()) {
           byPrefix = command;
           matches++;
         }

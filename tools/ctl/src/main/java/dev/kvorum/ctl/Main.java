@@ -25,6 +25,7 @@ public final class Main {
             "Speaks to an etcd cluster: reads and writes its keys, and looks after its members.",
             GlobalFlags.all(),
             KeyCommands.group(),
+            UndoCommands.group(),
             MaintenanceCommands.group(),
             ConcurrencyCommands.group(),
             AuthenticationCommands.group(),
@@ -52,6 +53,9 @@ public final class Main {
       case "txn" -> TxnCommand.run(call);
       case "compaction" -> CompactionCommand.run(call);
       case "watch" -> WatchCommand.run(call);
+      case "history" -> HistoryCommand.run(call);
+      case "diff" -> DiffCommand.run(call);
+      case "revert" -> RevertCommand.run(call);
       case "lease grant" -> LeaseCommands.grant(call);
       case "lease revoke" -> LeaseCommands.revoke(call);
       case "lease timetolive" -> LeaseCommands.timeToLive(call);

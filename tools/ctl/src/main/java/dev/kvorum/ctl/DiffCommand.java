@@ -1,0 +1,35 @@
+package dev.kvorum.ctl;
+
+import dev.kvorum.cli.Invocation;
+import dev.kvorum.cli.ToolException;
+import dev.kvorum.client.Bytes;
+import dev.kvorum.client.KeyValue;
+import java.io.IOException;
+
+/// `diff`.
+final class DiffCommand {
+  private DiffCommand() {}
+
+  static void run(Invocation call) throws ToolException, IOException, InterruptedException {
+    long from = UndoCommands.revision(call, "from");
+    long to = UndoCommands.revision(call, "to");
+    KeyHistory.open(call, to == 0, (history, display) -> show(history, from, to, display));
+  }
+
+  private static void show(KeyHistory history, long from, long to, UndoDisplay display)
+      throws ToolException, IOException, InterruptedException {
+    history.requireReached(Math.max(from, to));
+    KeyCursor left = history.keysAt(from);
+    KeyCursor right = to == 0 ? history.currentKeys() : history.keysAt(to);
+    for (Bytes key = KeyCursor.lowestKey(left, right); key != null; key = KeyCursor.lowestKey(left, right)) {
+      KeyValue before = left.take(key);
+      KeyValue after = right.take(key);
+      if (to == 0) {
+        history.checkSameCluster(from, before, after);
+      }
+      if (!KeyValues.haveSameContent(before, after)) {
+        display.difference(before, after);
+      }
+    }
+  }
+}

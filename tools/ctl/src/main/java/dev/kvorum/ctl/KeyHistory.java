@@ -1,0 +1,195 @@
+package dev.kvorum.ctl;
+
+import dev.kvorum.api.ProtoWriter;
+import dev.kvorum.cli.ExitStatus;
+import dev.kvorum.cli.GoText;
+import dev.kvorum.cli.Invocation;
+import dev.kvorum.cli.ToolException;
+import dev.kvorum.client.Bytes;
+import dev.kvorum.client.Etcd;
+import dev.kvorum.client.KeyRange;
+import dev.kvorum.client.KeyValue;
+import dev.kvorum.client.Keys;
+import dev.kvorum.client.RequestException;
+import dev.kvorum.env.NativeText;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The history of the key range that a command names. With `--backup-url`, the revisions up to the end of the backup
+/// come from the backup. All other revisions come from the server.
+final class KeyHistory {
+  /// An empty cluster has revision 1.
+  private static final long FIRST_CHANGE = 2;
+
+  private final Invocation call;
+  private final Session session;
+  private final Etcd etcd;
+  private final KeyRange range;
+  private final @Nullable BackupReader reader;
+  private @Nullable BackupHistory backup;
+  private boolean isOfAnotherCluster;
+  private long lastRevision;
+
+  /// The work of a command.
+  interface Action {
+    void run(KeyHistory history, UndoDisplay display) throws ToolException, IOException, InterruptedException;
+  }
+
+  private KeyHistory(Invocation call, Session session, Etcd etcd, KeyRange range, @Nullable BackupReader reader) {
+    this.call = call;
+    this.session = session;
+    this.etcd = etcd;
+    this.range = range;
+    this.reader = reader;
+  }
+
+  /// @param needsServer false if a backup alone is enough for the action
+  static void open(Invocation call, boolean needsServer, Action action)
+      throws ToolException, IOException, InterruptedException {
+    KeyRange range = range(call);
+    boolean hasBackup = !call.text("backup-url").isEmpty();
+    if (!hasBackup && !(call.text("backup-key-file").isEmpty() && call.text("backup-history").isEmpty())) {
+      throw new ArgumentsException("--backup-key-file and --backup-history need --backup-url");
+    }
+    try (Session session = Session.open(call);
+        Etcd etcd = Etcd.over(session.calls(), timeout(call));
+        BackupReader reader = hasBackup ? new BackupReader(call, range) : null) {
+      UndoDisplay display = new UndoDisplay(session.display(), call.number("value-bytes"));
+      KeyHistory history = new KeyHistory(call, session, etcd, range, reader);
+      history.connect(needsServer || !hasBackup);
+      action.run(history, display);
+    } catch (RequestException e) {
+      throw Recipe.failure(e);
+    }
+  }
+
+  private static KeyRange range(Invocation call) throws ToolException {
+    Bytes key = Bytes.of(NativeText.encode(call.words().getFirst()));
+    if (call.truth("prefix")) {
+      return key.isEmpty() ? KeyRange.all() : KeyRange.prefix(key);
+    }
+    if (key.isEmpty()) {
+      throw new ArgumentsException("the key is empty; with --prefix, an empty key stands for all keys");
+    }
+    return KeyRange.of(key);
+  }
+
+  private static Duration timeout(Invocation call) {
+    return Collections.max(List.of(Recipe.PATIENCE, call.flags().duration("command-timeout")));
+  }
+
+  /// The backup is listed first, so that a backup of this cluster cannot be ahead of the server's response.
+  private void connect(boolean needsServer) throws ToolException, IOException, InterruptedException {
+    List<BackupHistory> histories = reader == null ? List.of() : reader.histories();
+    Message header = responseHeader(needsServer);
+    long clusterId = header.number(1);
+    lastRevision = header.number(3);
+    if (reader == null) {
+      return;
+    }
+    BackupHistory chosen = BackupHistory.choose(histories, clusterId);
+    backup = chosen;
+    if (lastRevision == 0) {
+      warn("the cluster does not answer. Reading only the backup " + chosen.name() + ", up to " + chosen.end());
+    } else if (!chosen.isOf(clusterId)) {
+      reportAnotherCluster(chosen, "this cluster has the ID " + HexFormat.of().toHexDigits(clusterId));
+    } else if (chosen.lastRevision() > lastRevision) {
+      reportAnotherCluster(chosen, "it reaches " + chosen.end() + ", and this cluster is at " + lastRevision);
+    }
+    if (lastRevision == 0 || isOfAnotherCluster) {
+      lastRevision = chosen.lastRevision();
+    }
+  }
+
+  /// Reads the first key of the range, because the user may have no other permission.
+  private Message responseHeader(boolean needsServer) throws ToolException, IOException, InterruptedException {
+    ProtoWriter request = new ProtoWriter(64);
+    request.bytes(1, range.key().toByteArray());
+    request.flag(9, true); // count_only
+    try {
+      return session.ask("KV/Range", request).message(1);
+    } catch (ToolException e) {
+      if (needsServer) {
+        throw e;
+      }
+      if (!e.text().equals(TimeoutFailure.TEXT)) {
+        session.log(e);
+      }
+      return Message.EMPTY;
+    }
+  }
+
+  /// Two clusters can have the same ID. But a key that has not changed since a revision must be in the backup of that
+  /// revision.
+  void checkSameCluster(long revision, @Nullable KeyValue past, @Nullable KeyValue current) throws ToolException {
+    if (backup != null && current != null && current.modRevision() <= revision && !current.equals(past)) {
+      String key = GoText.quote(NativeText.decode(current.key().toByteArray()));
+      reportAnotherCluster(backup, "it disagrees with this cluster about " + key + " at revision " + revision);
+    }
+  }
+
+  private void reportAnotherCluster(BackupHistory history, String evidence) throws ToolException {
+    String finding = "the backup " + history.name() + " is of another cluster: " + evidence;
+    if (call.text("backup-history").isEmpty()) {
+      throw new ToolException(ExitStatus.ERROR, finding + ". To use it anyway, name it with --backup-history");
+    }
+    if (!isOfAnotherCluster) {
+      warn(finding);
+    }
+    isOfAnotherCluster = true;
+  }
+
+  private void warn(String text) {
+    call.out().flush();
+    call.err().line("Warning: " + text).flush();
+  }
+
+  Session session() {
+    return session;
+  }
+
+  Keys keys() {
+    return etcd.keys();
+  }
+
+  /// The newest revision at the start of the command.
+  long lastRevision() {
+    return lastRevision;
+  }
+
+  void requireReached(long revision) throws ToolException {
+    if (revision > lastRevision) {
+      throw new ToolException(
+          ExitStatus.ERROR, "revision " + revision + " is a future revision; the newest is " + lastRevision);
+    }
+  }
+
+  KeyCursor currentKeys() throws ToolException, IOException, InterruptedException {
+    return new KeyCursor(new ServerKeys(etcd.keys(), range, 0));
+  }
+
+  KeyCursor keysAt(long revision) throws ToolException, IOException, InterruptedException {
+    if (reader != null && backup != null && revision <= backup.lastRevision()) {
+      return reader.keysAt(backup, revision);
+    }
+    return new KeyCursor(new ServerKeys(etcd.keys(), range, revision));
+  }
+
+  /// Visits the revisions `from` to `to`, both included, until the visitor returns false.
+  void changes(long from, long to, Predicate<HistoryEntry> visitor)
+      throws ToolException, IOException, InterruptedException {
+    long next = Math.max(from, FIRST_CHANGE);
+    if (reader != null && backup != null && next <= backup.lastRevision()) {
+      if (!reader.changes(backup, next, Math.min(to, backup.lastRevision()), visitor)) {
+        return;
+      }
+      next = backup.lastRevision() + 1;
+    }
+    new ServerChanges(session, etcd, range, visitor).read(next, to);
+  }
+}

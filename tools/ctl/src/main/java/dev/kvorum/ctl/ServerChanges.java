@@ -1,0 +1,144 @@
+package dev.kvorum.ctl;
+
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.ProtoWriter;
+import dev.kvorum.api.WireFormatException;
+import dev.kvorum.cli.ExitStatus;
+import dev.kvorum.cli.ToolException;
+import dev.kvorum.client.Etcd;
+import dev.kvorum.client.Get;
+import dev.kvorum.client.KeyRange;
+import dev.kvorum.client.KeyValue;
+import dev.kvorum.client.rpc.CallException;
+import dev.kvorum.client.rpc.CallStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.Predicate;
+
+/// Reads the past changes of a key range from the server, with a watch that ends at a given revision.
+///
+/// A server answers a progress request only after it has sent all past events, and otherwise drops the request. So the
+/// request is repeated until a response shows the end.
+final class ServerChanges {
+  private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(50);
+  private static final int HEADER = 1;
+  private static final int CREATED = 3;
+  private static final int CANCELED = 4;
+  private static final int COMPACT_REVISION = 5;
+  private static final int CANCEL_REASON = 6;
+  private static final int FRAGMENT = 7;
+  private static final int EVENTS = 11;
+
+  private final Session session;
+  private final Etcd etcd;
+  private final KeyRange range;
+  private final Predicate<HistoryEntry> visitor;
+  private long nextRevision;
+  private boolean isStopped;
+
+  /// @param visitor returns whether to go on
+  ServerChanges(Session session, Etcd etcd, KeyRange range, Predicate<HistoryEntry> visitor) {
+    this.session = session;
+    this.etcd = etcd;
+    this.range = range;
+    this.visitor = visitor;
+  }
+
+  /// @param to included; not above the server's revision
+  void read(long from, long to) throws ToolException, IOException, InterruptedException {
+    nextRevision = from;
+    while (!isStopped && nextRevision <= to) {
+      try (CallStream stream = session.stream("Watch/Watch", Session.WITH_LEADER)) {
+        stream.send(createRequest());
+        readUntilCanceled(stream, to);
+      } catch (CallException e) {
+        throw Session.refused(e);
+      }
+    }
+  }
+
+  private byte[] createRequest() {
+    ProtoWriter request = new ProtoWriter(64);
+    int create = request.open(1);
+    request.bytes(1, range.key().toByteArray());
+    request.bytes(2, range.end().toByteArray());
+    request.number(3, nextRevision);
+    request.flag(8, true); // fragments, because etcd puts up to 1,000 revisions of any size into one response
+    request.close(create);
+    return request.toByteArray();
+  }
+
+  private void readUntilCanceled(CallStream stream, long to)
+      throws CallException, ToolException, IOException, InterruptedException {
+    while (!isStopped && nextRevision <= to) {
+      Message response = nextResponse(stream);
+      if (response.number(COMPACT_REVISION) != 0) {
+        visitGap(response.number(COMPACT_REVISION), to);
+        return;
+      }
+      if (response.truth(CANCELED)) {
+        if (session.calls().renewToken(response.text(CANCEL_REASON))) {
+          return;
+        }
+        throw new ToolException(ExitStatus.ERROR, response.text(CANCEL_REASON));
+      }
+      if (!response.truth(CREATED)) {
+        visitEvents(response, to);
+      }
+    }
+  }
+
+  private Message nextResponse(CallStream stream) throws CallException, ToolException, InterruptedException {
+    for (long left = etcd.timeout().dividedBy(PROGRESS_INTERVAL); left > 0; left--) {
+      try {
+        byte[] response = stream.next(PROGRESS_INTERVAL);
+        if (response == null) {
+          throw new ToolException(ExitStatus.ERROR, "the server has ended the watch before revision " + nextRevision);
+        }
+        return new Message(response);
+      } catch (CallException e) {
+        if (e.code() != GrpcCode.DEADLINE_EXCEEDED) {
+          throw e;
+        }
+        session.display().out().flush();
+        ProtoWriter progress = new ProtoWriter(8);
+        progress.close(progress.open(3));
+        stream.send(progress.toByteArray());
+      }
+    }
+    throw new ToolException(
+        ExitStatus.ERROR,
+        "timed out waiting for the changes from revision " + nextRevision
+            + "; raise --command-timeout, or connect to a member instead of a proxy");
+  }
+
+  private void visitEvents(Message response, long to) throws WireFormatException {
+    long reached = response.message(HEADER).number(3);
+    for (Message event : response.messages(EVENTS)) {
+      KeyValue keyValue = KeyValues.decode(event.message(2));
+      reached = keyValue.modRevision();
+      if (reached <= to) {
+        visit(new HistoryEntry.Change(event.truth(1), keyValue, 0));
+      }
+    }
+    nextRevision = Math.max(nextRevision, response.truth(FRAGMENT) ? reached : reached + 1);
+  }
+
+  /// For a single key, the put that has survived the compaction follows the gap.
+  private void visitGap(long compactRevision, long to) {
+    long end = Math.min(to, compactRevision - 1);
+    visit(new HistoryEntry.Gap(nextRevision, end, "compacted on the server; --backup-url reads a backup"));
+    if (range.end().isEmpty()) {
+      for (KeyValue kept : etcd.keys().run(Get.of(range).atRevision(compactRevision)).keyValues()) {
+        if (nextRevision <= kept.modRevision() && kept.modRevision() <= end) {
+          visit(new HistoryEntry.Change(false, kept, 0));
+        }
+      }
+    }
+    nextRevision = end + 1;
+  }
+
+  private void visit(HistoryEntry entry) {
+    isStopped = isStopped || !visitor.test(entry);
+  }
+}
