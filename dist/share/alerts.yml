@@ -188,3 +188,39 @@ groups:
         labels: {severity: info}
         annotations:
           summary: "{{ $labels.instance }} defragmented its database."
+
+  # Only members with --backup-url have these metrics.
+  - name: kvorum-backup
+    rules:
+      - alert: KvorumBackupLagging
+        # The leader's value counts, if there is one. The value of a follower also grows while it is disconnected.
+        expr: >-
+          (max by (job) (kvorum_backup_lag_seconds{job=~".*etcd.*"} and on (job, instance) etcd_server_is_leader == 1)
+            or max by (job) (kvorum_backup_lag_seconds{job=~".*etcd.*"})) > 60
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The backup of {{ $labels.job }} is {{ $value | humanizeDuration }} behind. Read the leader's log."
+      - alert: KvorumBackupSnapshotOld
+        expr: >-
+          time() - max by (job) (kvorum_backup_last_snapshot_timestamp_seconds{job=~".*etcd.*"})
+            > 2 * max by (job) (kvorum_backup_snapshot_interval_seconds)
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "The backup of {{ $labels.job }} has no recent snapshot. Read the leader's log."
+      - alert: KvorumBackupFailing
+        expr: sum by (job) (increase(kvorum_backup_failures_total{job=~".*etcd.*"}[10m])) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Operations on the backup store of {{ $labels.job }} keep failing. Read the leader's log."
+      - alert: KvorumBackupGap
+        # increase() misses a gap that a member records between its start and the first scrape.
+        expr: >-
+          count by (job) (increase(kvorum_backup_gaps_total{job=~".*etcd.*"}[60m]) > 0
+            or (kvorum_backup_gaps_total{job=~".*etcd.*"} > 0
+              and on (job, instance) time() - process_start_time_seconds < 60 * 60))
+        labels: {severity: warning}
+        annotations:
+          summary: "The backup of {{ $labels.job }} has a gap. `etcdutl backup list` shows what can be restored."

@@ -8,7 +8,7 @@ import (
 
 // StartSubjects starts a fresh cluster of n servers under test. Unlike a
 // member that is alone, each advertises where it listens.
-func StartSubjects(tb testing.TB, n int) []*Member {
+func StartSubjects(tb testing.TB, n int, flags ...string) []*Member {
 	tb.Helper()
 	var members []*Member
 	var peers []string
@@ -20,6 +20,7 @@ func StartSubjects(tb testing.TB, n int) []*Member {
 	}
 	for _, m := range members {
 		m.Flags = append(m.Flags, "--initial-cluster="+strings.Join(peers, ","))
+		m.Flags = append(m.Flags, flags...)
 		m.Launch(tb)
 	}
 	for _, m := range members {

@@ -70,7 +70,7 @@ func TestEveryQueryOfEtcdsDashboardAndOfOursHasData(t *testing.T) {
 	harness.LongTier(t)
 	harness.Needs(t, "prometheus")
 	t.Parallel()
-	members := harness.StartSubjects(t, 3)
+	members := startMembers(t)
 	p, client := scrape(t, members), members[0].Client(t)
 	for _, query := range append(queriesOfOurs(t), queriesOfEtcd...) {
 		if harness.SubjectIsReal() && strings.Contains(query, "kvorum_") {

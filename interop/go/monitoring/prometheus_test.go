@@ -39,6 +39,15 @@ func must(t *testing.T, err error) {
 // shipped is the path of a file that the archive has in share.
 func shipped(name string) string { return filepath.Join(harness.Root(), "dist", "share", name) }
 
+// startMembers starts three members. Kvorum gets a backup, without which it lacks some metrics.
+func startMembers(t *testing.T) []*harness.Member {
+	t.Helper()
+	if harness.SubjectIsReal() {
+		return harness.StartSubjects(t, 3)
+	}
+	return harness.StartSubjects(t, 3, "--backup-url=file://"+t.TempDir())
+}
+
 // scrape starts a Prometheus with our alerts, and waits until it has reached all members.
 func scrape(t *testing.T, members []*harness.Member) prometheus {
 	t.Helper()
