@@ -53,6 +53,28 @@ autoCompaction:
   # A duration, or a number of revisions. 0 turns the compaction off.
   retention: 1h
 
+# The continuous backup. It is off without a URL.
+backup:
+  # s3://BUCKET/PREFIX?endpoint=…&region=…&path-style=true, or file:///backup with claimName.
+  url: ""
+  # A secret whose entry `key` is the key file. Without it, the backup is not encrypted.
+  keySecretName: ""
+  interval: 2s
+  snapshotInterval: 6h
+  # How far back the backup reaches. With 0, only retentionCount applies.
+  retention: 168h
+  # Snapshots that are kept with their log, whatever their age.
+  retentionCount: 3
+  # For file://, an existing ReadWriteMany claim. All pods mount it at /backup.
+  claimName: ""
+  # For s3://, a secret whose entries become variables, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+  credentialsSecretName: ""
+  # For web identity, either the annotations of a service account that the chart creates, or an existing account.
+  serviceAccountAnnotations: {}
+  serviceAccountName: ""
+  # A ConfigMap whose entry `ca.crt` has the CAs of the S3 endpoint.
+  caConfigMapName: ""
+
 # More flags, each as "--name" or "--name=value".
 extraArgs: []
 extraEnv: []

@@ -8,6 +8,7 @@
       {{- fail (printf "tls.%s: extraDnsNames needs issuerRef" $port) -}}
     {{- end -}}
   {{- end -}}
+  {{- include "kvorum.checkBackup" (default dict .Values.backup) -}}
   {{- range $label, $_ := include "kvorum.selector" . | fromYaml -}}
     {{- if hasKey (default dict $.Values.podLabels) $label -}}
       {{- fail (printf "podLabels: the chart controls %s" $label) -}}

@@ -17,6 +17,7 @@
 - --quota-backend-bytes={{ int64 .Values.quotaBackendBytes }}
 - --auto-compaction-mode={{ .Values.autoCompaction.mode }}
 - --auto-compaction-retention={{ kindIs "string" $retention | ternary $retention (int64 $retention) }}
+{{- include "kvorum.backupFlags" (default dict .Values.backup) }}
 {{- if eq $client "https" }}
 - --cert-file=/etc/etcd/client/tls.crt
 - --key-file=/etc/etcd/client/tls.key

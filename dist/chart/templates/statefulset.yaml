@@ -4,6 +4,7 @@
 {{- end -}}
 {{- $name := include "kvorum.name" . -}}
 {{- $selector := include "kvorum.selector" . | fromYaml -}}
+{{- $backup := default dict .Values.backup -}}
 {{- $secrets := dict -}}
 {{- range $port, $tls := .Values.tls -}}
   {{- if eq (include "kvorum.scheme" $tls) "https" -}}
@@ -29,6 +30,9 @@ spec:
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
+      {{- if or $backup.serviceAccountName $backup.serviceAccountAnnotations }}
+      serviceAccountName: {{ $backup.serviceAccountName | default $name | quote }}
+      {{- end }}
       automountServiceAccountToken: false
       # A service named "etcd" would set ETCD_* variables.
       enableServiceLinks: false
@@ -79,6 +83,10 @@ spec:
             {{- range .Values.extraArgs }}
             - {{ quote . }}
             {{- end }}
+          {{- with $backup.credentialsSecretName }}
+          envFrom:
+            - secretRef: {name: {{ quote . }}}
+          {{- end }}
           env:
             - name: POD_NAME
               valueFrom:
@@ -96,6 +104,9 @@ spec:
             - {name: ETCDCTL_CACERT, value: /etc/etcd/client/ca.crt}
             - {name: ETCDCTL_CERT, value: /etc/etcd/client/tls.crt}
             - {name: ETCDCTL_KEY, value: /etc/etcd/client/tls.key}
+            {{- end }}
+            {{- if $backup.caConfigMapName }}
+            - {name: AWS_CA_BUNDLE, value: /etc/etcd/backup-ca/ca.crt}
             {{- end }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
@@ -133,6 +144,15 @@ spec:
             {{- range $port, $_ := $secrets }}
             - {name: {{ $port }}-tls, mountPath: /etc/etcd/{{ $port }}, readOnly: true}
             {{- end }}
+            {{- if $backup.claimName }}
+            - {name: backup, mountPath: /backup}
+            {{- end }}
+            {{- if $backup.keySecretName }}
+            - {name: backup-key, mountPath: /etc/etcd/backup-key, readOnly: true}
+            {{- end }}
+            {{- if $backup.caConfigMapName }}
+            - {name: backup-ca, mountPath: /etc/etcd/backup-ca, readOnly: true}
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -142,6 +162,18 @@ spec:
         {{- range $port, $secret := $secrets }}
         - name: {{ $port }}-tls
           secret: {secretName: {{ quote $secret }}, defaultMode: 288} # 0440
+        {{- end }}
+        {{- with $backup.claimName }}
+        - name: backup
+          persistentVolumeClaim: {claimName: {{ quote . }}}
+        {{- end }}
+        {{- with $backup.keySecretName }}
+        - name: backup-key
+          secret: {secretName: {{ quote . }}, defaultMode: 288, items: [{key: key, path: key}]}
+        {{- end }}
+        {{- with $backup.caConfigMapName }}
+        - name: backup-ca
+          configMap: {name: {{ quote . }}, items: [{key: ca.crt, path: ca.crt}]}
         {{- end }}
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}

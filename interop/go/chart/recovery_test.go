@@ -56,20 +56,24 @@ func TestASnapshotIsRestoredWithTheToolsOfTheImage(t *testing.T) {
 		r.pod(1).run("etcdctl", "del", "--prefix", "w/")
 
 		r.step("the restore")
-		first := r.pod(0)
-		url := "http://" + first.host() + ":2380"
-		succeeded(t, first.exec(archive, "tar", "-xmf", "-", "-C", "/"))
-		first.run("etcdutl", "snapshot", "restore", file, "--data-dir=/var/lib/etcd/restore-1", "--name=kvorum-0",
-			"--initial-advertise-peer-urls="+url, "--initial-cluster=kvorum-0="+url, "--initial-cluster-token=restore-1",
-			"--bump-revision=1000000000", "--mark-compacted")
-		succeeded(t, helm(t, r.api.kubeconfig, "uninstall", r.name))
-		r.awaitTrue("the end of all pods", func() bool { return len(r.pods) == 0 })
-		r.install("persistence.directory=restore-1")
-		r.awaitRollout(3)
+		succeeded(t, r.pod(0).exec(archive, "tar", "-xmf", "-", "-C", "/"))
+		r.restore("replicas=3", "snapshot", "restore", file, "--bump-revision=1000000000", "--mark-compacted")
 		w.verifyStored()
 		r.pod(1).run("rm", "-r", "/var/lib/etcd/data")
 		if files := r.pod(1).run("ls", "/var/lib/etcd"); files != "lost+found\nrestore-1\n" {
 			t.Fatalf("the volume holds %q", files)
 		}
 	})
+}
+
+// restore runs a restore command of etcdutl on pod 0, and installs the release again on the new directory.
+func (r *release) restore(values string, command ...string) {
+	url := "http://" + r.pod(0).host() + ":2380"
+	command = append(command, "--data-dir=/var/lib/etcd/restore-1", "--name=kvorum-0",
+		"--initial-advertise-peer-urls="+url, "--initial-cluster=kvorum-0="+url, "--initial-cluster-token=restore-1")
+	r.pod(0).run(append([]string{"etcdutl"}, command...)...)
+	succeeded(r.t, helm(r.t, r.api.kubeconfig, "uninstall", r.name))
+	r.awaitTrue("the end of all pods", func() bool { return len(r.pods) == 0 })
+	r.install(values + ",persistence.directory=restore-1")
+	r.awaitRollout(3)
 }

@@ -50,7 +50,7 @@ func TestAPodRunsOnlyTheServerOfThisVersion(t *testing.T) {
 }
 
 func TestOptionalValuesMayBeNull(t *testing.T) {
-	nulls := "podLabels=null,podAnnotations=null,extraArgs=null,image.tag=null,persistence.storageClass=null,tls.peer.issuerRef=null"
+	nulls := "backup=null,podLabels=null,podAnnotations=null,extraArgs=null,image.tag=null,persistence.storageClass=null,tls.peer.issuerRef=null"
 	if got, want := succeeded(t, template(t, "--set", nulls)), succeeded(t, template(t)); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
@@ -80,6 +80,16 @@ func TestBadValuesAreRefusedByName(t *testing.T) {
 		{"tls.peer.issuerRef.kind=Issuer", "issuerRef"},
 		{"tls.peer.issuerRef.name=a,tls.peer.secretName=b", "either secretName or issuerRef"},
 		{"tls.client.extraDnsNames={a}", "needs issuerRef"},
+		{"backup.url=gs://bucket", "url"},
+		{"backup.url=s3://key:secret@bucket", "url"},
+		{"backup.retention=7d", "retention"},
+		{"backup.interval=0s", "interval"},
+		{"backup.keySecretName=a", "needs backup.url"},
+		{"backup.url=file:///backup", "needs backup.claimName"},
+		{"backup.url=file:///backup/../tmp,backup.claimName=a", "must be file:///backup"},
+		{fileBackup + ",backup.credentialsSecretName=a", "credentialsSecretName needs"},
+		{fileBackup + ",extraArgs={--backup-url=s3://bucket}", "the chart controls --backup-url"},
+		{"backup.url=s3://bucket,backup.serviceAccountName=a,backup.serviceAccountAnnotations.a=b", "not both"},
 		{"extraArgs={--log-level debug}", "extraArgs"},
 		{"extraArgs={--data-dir=/tmp}", "the chart controls --data-dir"},
 		{"extraArgs={--force-new-cluster}", "the chart controls --force-new-cluster"},

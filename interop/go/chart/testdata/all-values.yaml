@@ -32,3 +32,13 @@ networkPolicy:
   clientsFrom: [{podSelector: {}}]
   metricsFrom: [{namespaceSelector: {matchLabels: {team: monitoring}}}]
 serviceMonitor: {enabled: true, labels: {release: prometheus}}
+backup:
+  url: s3://bucket/prefix?endpoint=https://127.0.0.1:9000&region=test&path-style=true
+  credentialsSecretName: "5"
+  keySecretName: "6"
+  caConfigMapName: "7"
+  serviceAccountAnnotations: {role: backup}
+  interval: 500ms
+  snapshotInterval: 1h30m
+  retention: 0
+  retentionCount: 10000000
