@@ -35,6 +35,11 @@ final class Arguments {
     return words.remove(at);
   }
 
+  /// An option without a value.
+  boolean isGiven(String option) {
+    return words.remove(option);
+  }
+
   int number(String option, int otherwise, int min, int max) {
     String text = text(option, "");
     return text.isEmpty() ? otherwise : parseNumber(option, text, min, max);

@@ -90,6 +90,15 @@ final class Ceiling implements AutoCloseable {
         });
   }
 
+  long bytes() {
+    return bytes;
+  }
+
+  /// Whether there is a control group.
+  boolean isEnforced() {
+    return group != null;
+  }
+
   /// What the server's command line begins with: a shell that enters the group and becomes the server.
   List<String> commandPrefix() {
     return group == null

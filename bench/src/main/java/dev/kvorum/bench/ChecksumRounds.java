@@ -1,10 +1,6 @@
 package dev.kvorum.bench;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Compares the CPU time of a put with the default checks for damage and without any.
@@ -15,6 +11,7 @@ final class ChecksumRounds {
   private static final List<String> OFF =
       List.of("--db-checksums=false", "--scrub-bytes-per-second=0", "--hash-compare-interval=0");
 
+  private static final double TARGET = 1.05;
   private static final String SCRUBBED_BYTES = "kvorum_scrub_bytes_total";
   private static final int WARM_UP_TURNS_MAX = 60;
   private static final long STEADY_MILLIS = 1_000;
@@ -32,20 +29,20 @@ final class ChecksumRounds {
 
   /// @return whether both loads have met the target
   boolean run() throws IOException, InterruptedException {
-    CostRatios bursts = new CostRatios();
-    CostRatios steady = new CostRatios();
+    CostRatios bursts = new CostRatios(TARGET);
+    CostRatios steady = new CostRatios(TARGET);
     for (int round = 0; round < options.rounds(); round++) {
       try (Cluster checked = new Cluster("defaults", options.binary(), options.dataDir(), options.members());
           Cluster unchecked = new Cluster("off", options.binary(), options.dataDir(), options.members())) {
         for (Cluster cluster : round % 2 == 0 ? List.of(checked, unchecked) : List.of(unchecked, checked)) {
-          HealingLoad.startAndFill(cluster, cluster == checked ? List.of() : OFF, options.megabytes());
+          LeaderPuts.startAndFill(cluster, cluster == checked ? List.of() : OFF, options.megabytes());
         }
         warmUp(checked, unchecked);
         compare(checked, unchecked, this::steady, steady);
         compare(checked, unchecked, ChecksumRounds::burst, bursts);
       }
     }
-    System.out.println("\n" + CostRatios.HEADER);
+    System.out.println("\n" + CostRatios.header("defaults", TARGET));
     System.out.println(bursts.row("100x10"));
     System.out.println(steady.row("%,d puts/s".formatted(options.rate())));
     return bursts.meetsTarget() && steady.meetsTarget();
@@ -85,40 +82,25 @@ final class ChecksumRounds {
   }
 
   private static double microsPerPut(Cluster cluster, Turn turn) throws IOException, InterruptedException {
-    List<CpuClock> clocks = new ArrayList<>();
-    for (ServerProcess member : cluster.members()) {
-      clocks.add(new CpuClock(member.pid()));
-    }
-    long puts = turn.run(cluster);
-    double millis = 0;
-    for (CpuClock clock : clocks) {
-      millis += clock.millisWithoutCompilers();
-    }
-    return millis * 1e3 / puts;
+    ClusterCpuClock clock = new ClusterCpuClock(cluster);
+    return clock.microsPer(turn.run(cluster));
   }
 
   private static long burst(Cluster cluster) throws IOException, InterruptedException {
-    HealingLoad.burst(cluster, 0);
-    return HealingLoad.BURST_PUTS;
+    LeaderPuts.burst(cluster);
+    return LeaderPuts.BURST_PUTS;
   }
 
   private long steady(Cluster cluster) throws IOException, InterruptedException {
-    try (SteadyPuts puts = HealingLoad.steady(cluster, options.rate())) {
+    try (SteadyPuts puts = LeaderPuts.steady(cluster, options.rate())) {
       Tally tally = puts.count();
       Thread.sleep(STEADY_MILLIS);
-      if (tally.refused() > 0 || tally.answered() == 0) {
-        throw new IOException("puts were refused or not answered: " + tally.firstError());
-      }
+      puts.requireSuccess(tally);
       return tally.answered();
     }
   }
 
   private static double scrubbedBytes(ServerProcess member) throws IOException {
-    try (InputStream metrics = URI.create(member.clientUrl() + "/metrics").toURL().openStream()) {
-      return new String(metrics.readAllBytes(), StandardCharsets.UTF_8).lines()
-          .filter(line -> line.startsWith(SCRUBBED_BYTES))
-          .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-          .sum();
-    }
+    return member.metric(SCRUBBED_BYTES);
   }
 }

@@ -99,6 +99,22 @@ final class Cluster implements Server {
     }
   }
 
+  long revision() throws IOException {
+    return status(leader()).getHeader().getRevision();
+  }
+
+  /// Sends SIGKILL to all members before it waits for any.
+  ///
+  /// @return the `System.nanoTime` of the last signal
+  long kill() throws InterruptedException {
+    members.forEach(ServerProcess::sendKill);
+    long killedNanos = System.nanoTime();
+    for (ServerProcess member : members) {
+      member.kill();
+    }
+    return killedNanos;
+  }
+
   @Override
   public void restart() throws IOException, InterruptedException {
     members.forEach(ServerProcess::stop);

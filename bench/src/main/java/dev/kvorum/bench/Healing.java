@@ -18,9 +18,6 @@ final class Healing {
     static Options parse(Path root, String[] args) {
       Arguments arguments = new Arguments(args);
       Sides sides = Sides.parse(root, arguments);
-      if (sides.ours() == null || sides.other() != null) {
-        throw new IllegalArgumentException("healing measures only Kvorum, and takes no --against");
-      }
       Options options =
           new Options(
               arguments.choices("--parts", "rejoin,cost"),
@@ -29,7 +26,7 @@ final class Healing {
               arguments.number("--rounds", 3, 1, 100),
               arguments.number("--turns", 8, 1, 100),
               arguments.number("--members", 1, 1, 9),
-              sides.ours(),
+              sides.onlyOurs(COMMAND),
               sides.dataDir());
       arguments.mustBeUsedUp();
       return options;

@@ -43,15 +43,20 @@ final class Load {
 
   /// Puts at random keys for a while, as hard as 1,000 clients can.
   void burst(Endpoint endpoint, long nanos) throws IOException {
-    Template put = Template.put(valueBytes);
+    burst(endpoint, Template.put(valueBytes), nanos);
+  }
+
+  Meter burst(Endpoint endpoint, Template put, long nanos) throws IOException {
     Meter meter = new Meter();
+    meter.start();
     try (LoadLoop loop = new LoadLoop(endpoint)) {
       startCalls(loop, 100, 10, atRandomKey(put), meter);
       loop.run(nanos, () -> meter.errors() > 0);
     }
     if (meter.errors() > 0) {
-      throw new IOException("a put of the preparation failed: " + meter.firstError());
+      throw new IOException("a put of a burst failed: " + meter.firstError());
     }
+    return meter;
   }
 
   /// Starts the clients of `row`; what they do is metered by `meter`.

@@ -39,7 +39,7 @@ record Options(
   static final String USAGE =
       """
       usage: bench/run ROW[,ROW...]|steady|crowd|cold|million|heartbeat|laggard|list-storm [options]
-             bench/run pauses|restart|large-values|healing [options]
+             bench/run pauses|restart|large-values|healing|backup [options]
 
       rows: put, txn, range, range-many, watch, lease-keepalive, mixed; all
 
@@ -118,6 +118,22 @@ record Options(
         --rounds N         wiped members, and pairs of new clusters for the cost (default 3)
         --turns N          of each cluster in a round, for each load (default 8)
         --members N        of the clusters for the cost (default 1)
+
+      backup: the writes lost with all members, the cost of a put, and a large restore (Kvorum only)
+
+        --parts LIST       of loss,cost,restore (default all)
+        --values LIST      of json,random (default both); loss and restore use the first
+        --value-size N     bytes per value in the log (default 256)
+        --encrypt          with a key file
+        --rate N           steady puts per second (default 1000)
+        --kills N          loss: killed clusters (default 5)
+        --rounds N         cost: pairs of new clusters (default 1)
+        --warmup-turns N   cost: unmeasured turns of each cluster, steady and saturated (default 2)
+        --turns N          cost: of each cluster in a round, for each load (default 4)
+        --seconds N        cost: of puts in a turn (default 3)
+        --megabytes N      restore: size of the snapshot's database (default 1000)
+        --entries N        restore: log entries after the snapshot (default 1000000)
+        --keep DIR         restore: keeps the backup there, and reuses it
 
       list-storm: clients that list everything in one answer from a server below a memory ceiling
 

@@ -1,7 +1,6 @@
 package dev.kvorum.bench;
 
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -21,11 +20,11 @@ final class RejoinRounds {
   boolean run() throws IOException, InterruptedException {
     double[] seconds = new double[options.rounds()];
     try (Cluster cluster = new Cluster("rejoin", options.binary(), options.dataDir(), 3)) {
-      HealingLoad.startAndFill(cluster, List.of("--self-heal"), options.megabytes());
+      LeaderPuts.startAndFill(cluster, List.of("--self-heal"), options.megabytes());
       for (int round = 0; round < seconds.length; round++) {
         cluster.findLeader();
         double megabytes = Cluster.status(cluster.leader()).getDbSizeInUse() / 1e6;
-        try (SteadyPuts puts = HealingLoad.steady(cluster, options.rate())) {
+        try (SteadyPuts puts = LeaderPuts.steady(cluster, options.rate())) {
           Tally tally = puts.count();
           seconds[round] = rejoinSeconds(cluster.follower());
           System.out.printf(
@@ -34,13 +33,7 @@ final class RejoinRounds {
         }
       }
     }
-    Arrays.sort(seconds);
-    double longest = seconds[seconds.length - 1];
-    boolean isMet = longest <= TARGET_SECONDS;
-    System.out.printf(
-        "a wiped member votes after %.1f s (%.1f to %.1f); target %d s: %s%n%n",
-        Report.median(seconds), seconds[0], longest, TARGET_SECONDS, isMet ? "met" : "MISSED");
-    return isMet;
+    return Report.printLongest("a wiped member votes after", seconds, TARGET_SECONDS);
   }
 
   private static double rejoinSeconds(ServerProcess member) throws IOException, InterruptedException {

@@ -78,4 +78,17 @@ final class Report {
     int half = sorted.length / 2;
     return sorted.length % 2 == 1 ? sorted[half] : (sorted[half - 1] + sorted[half]) / 2;
   }
+
+  /// Prints the median and the range of the times.
+  ///
+  /// @return whether the longest time meets the target
+  static boolean printLongest(String what, double[] seconds, int targetSeconds) {
+    double[] sorted = Arrays.stream(seconds).sorted().toArray();
+    double longest = sorted[sorted.length - 1];
+    boolean isMet = longest <= targetSeconds;
+    System.out.printf(
+        "%s %.1f s (%.1f to %.1f); target %d s: %s%n%n",
+        what, median(sorted), sorted[0], longest, targetSeconds, isMet ? "met" : "MISSED");
+    return isMet;
+  }
 }

@@ -1,11 +1,13 @@
 package dev.kvorum.bench;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -197,6 +199,15 @@ final class ServerProcess implements Server {
     await(() -> hasLogged(READY_LINE, logged));
   }
 
+  /// The flags that the server has in common with a restore.
+  List<String> identityFlags() {
+    return List.of(
+        "--name=" + name(),
+        "--data-dir=" + directory.resolve("data"),
+        "--initial-advertise-peer-urls=" + peerUrl(),
+        "--initial-cluster=" + founders);
+  }
+
   /// Starts it and does not wait.
   void launch() throws IOException {
     String client = clientUrl();
@@ -205,14 +216,11 @@ final class ServerProcess implements Server {
     commandLine.addAll(
         List.of(
             binary.toString(),
-            "--name=" + name(),
-            "--data-dir=" + directory.resolve("data"),
             "--listen-client-urls=" + client,
             "--advertise-client-urls=" + client,
             "--listen-peer-urls=" + peer,
-            "--initial-advertise-peer-urls=" + peer,
-            "--initial-cluster=" + founders,
             "--quota-backend-bytes=" + (isLarge ? LARGE_QUOTA_BYTES : QUOTA_BYTES)));
+    commandLine.addAll(identityFlags());
     commandLine.addAll(flags);
     if (protection.tls()) {
       commandLine.add("--auto-tls");
@@ -293,6 +301,13 @@ final class ServerProcess implements Server {
     start();
   }
 
+  /// SIGKILL, without waiting.
+  void sendKill() {
+    if (process != null) {
+      process.destroyForcibly();
+    }
+  }
+
   /// SIGKILL.
   void kill() throws InterruptedException {
     if (process != null) {
@@ -346,6 +361,17 @@ final class ServerProcess implements Server {
       for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(path);
       }
+    }
+  }
+
+  /// The sum of a metric's series.
+  double metric(String name) throws IOException {
+    try (InputStream metrics = URI.create(clientUrl() + "/metrics").toURL().openStream()) {
+      return new String(metrics.readAllBytes(), StandardCharsets.UTF_8).lines()
+          .filter(line -> line.startsWith(name))
+          .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+          .reduce(Double::sum)
+          .orElseThrow(() -> new IOException(label + " has no metric " + name));
     }
   }
 

@@ -32,6 +32,13 @@ record Sides(@Nullable Path ours, @Nullable Path other, Path dataDir) {
     }
   }
 
+  Path onlyOurs(String command) {
+    if (ours == null || other != null) {
+      throw new IllegalArgumentException(command + " measures only Kvorum, and takes no --against");
+    }
+    return ours;
+  }
+
   static Sides parse(Path root, Arguments arguments) {
     String only = arguments.text("--only", "");
     if (!List.of("", "ours", "other").contains(only)) {

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.IntConsumer;
 import java.util.function.ToIntFunction;
 
 /// Puts that leave at a fixed rate, whether or not earlier ones were answered, as those of many independent clients do.
@@ -21,6 +22,7 @@ final class SteadyPuts implements AutoCloseable {
   private final long intervalNanos;
   private final Template put;
   private final ToIntFunction<SplittableRandom> keys;
+  private final IntConsumer answered;
   private final SplittableRandom random = new SplittableRandom(2);
   private final List<Http2Connection> connections = new ArrayList<>();
   private final ArrayDeque<Put> idle = new ArrayDeque<>();
@@ -36,6 +38,14 @@ final class SteadyPuts implements AutoCloseable {
   /// `keys` draws the number of the next key to put.
   SteadyPuts(int port, int conns, int perSecond, Template put, ToIntFunction<SplittableRandom> keys)
       throws IOException {
+    this(port, conns, perSecond, put, keys, _ -> {});
+  }
+
+  /// `answered` gets the number of the key of each acknowledged put, on the thread of the puts.
+  SteadyPuts(
+      int port, int conns, int perSecond, Template put, ToIntFunction<SplittableRandom> keys, IntConsumer answered)
+      throws IOException {
+    this.answered = answered;
     this.conns = conns;
     this.intervalNanos = 1_000_000_000L / perSecond;
     this.put = put;
@@ -95,6 +105,12 @@ final class SteadyPuts implements AutoCloseable {
     return failure;
   }
 
+  void requireSuccess(Tally counted) throws IOException {
+    if (counted.refused() > 0 || counted.answered() == 0 || !failure.isEmpty()) {
+      throw new IOException("puts were refused or not answered: " + counted.firstError() + failure);
+    }
+  }
+
   private void run() {
     try {
       long due = System.nanoTime();
@@ -136,6 +152,7 @@ final class SteadyPuts implements AutoCloseable {
   private final class Put extends GrpcStream {
     private Tally current = tally;
     private long due;
+    private int key;
 
     Put() {
       super(false);
@@ -144,7 +161,8 @@ final class SteadyPuts implements AutoCloseable {
     void start(Http2Connection connection, Tally tally, long due) {
       this.current = tally;
       this.due = due;
-      put.setKey(keys.applyAsInt(random));
+      key = keys.applyAsInt(random);
+      put.setKey(key);
       put.setStamp(System.nanoTime());
       connection.open(this, put.path());
       connection.send(this, put.frame(), put.frame().length, true);
@@ -160,6 +178,7 @@ final class SteadyPuts implements AutoCloseable {
       long now = System.nanoTime();
       if (status == 0) {
         current.answered(now - due);
+        answered.accept(key);
         longestGapNanos = Math.max(longestGapNanos, now - lastAnsweredNanos);
         lastAnsweredNanos = now;
       } else {

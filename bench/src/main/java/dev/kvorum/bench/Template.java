@@ -35,6 +35,8 @@ final class Template {
   private final int[] keysAt;
   private final int[] endsAt;
   private final int stampAt;
+  private byte[] valuePool = new byte[0];
+  private int valuePoolAt;
 
   private Template(String path, Keys keys, MessageLite request) {
     this.path = path;
@@ -66,6 +68,13 @@ final class Template {
 
   static Template put(Keys keys, int valueBytes) {
     return new Template(PUT, keys, putRequest(keys, valueBytes));
+  }
+
+  /// A put whose whole value changes with each [#setStamp].
+  static Template put(Keys keys, int valueBytes, Values values) {
+    Template put = put(keys, valueBytes);
+    put.valuePool = values.newPool();
+    return put;
   }
 
   static Template txn(int valueBytes) {
@@ -179,6 +188,11 @@ final class Template {
 
   /// Puts the time into the value, if the request has one; makes each value a new one, too.
   void setStamp(long nanos) {
+    if (valuePool.length > 0) {
+      int valueBytes = frame.length - stampAt; // the value is the last field of a put
+      valuePoolAt = (valuePoolAt + valueBytes) % (valuePool.length - valueBytes);
+      System.arraycopy(valuePool, valuePoolAt, frame, stampAt, valueBytes);
+    }
     if (stampAt >= 0) {
       for (int i = 0; i < STAMP_BYTES; i++) {
         frame[stampAt + i] = (byte) (nanos >> (56 - 8 * i));

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class HealingTest {
   @Test
   void oneExpensiveTurnCountsAgainstTheTarget() {
-    CostRatios ratios = new CostRatios();
+    CostRatios ratios = new CostRatios(1.05);
     ratios.add(10, 10);
     ratios.add(9, 10);
     ratios.add(11, 10);

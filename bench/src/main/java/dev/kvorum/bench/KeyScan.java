@@ -1,0 +1,47 @@
+package dev.kvorum.bench;
+
+import com.google.protobuf.ByteString;
+import dev.kvorum.api.etcdserverpb.RangeRequest;
+import dev.kvorum.api.etcdserverpb.RangeResponse;
+import dev.kvorum.api.mvccpb.KeyValue;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
+
+/// Reads all [Keys#REGISTRY] keys of an idle server, in pages.
+final class KeyScan {
+  private static final int PAGE_KEYS = 5_000;
+
+  private KeyScan() {}
+
+  static void forEach(Server server, Consumer<KeyValue> action) throws IOException {
+    RangeRequest.Builder request =
+        RangeRequest.newBuilder().setKey(Keys.REGISTRY.first()).setRangeEnd(Keys.REGISTRY.end()).setLimit(PAGE_KEYS);
+    try (LoadLoop loop = new LoadLoop(server.endpoint())) {
+      Http2Connection connection = loop.connect();
+      while (true) {
+        byte[] response = loop.call(connection, Template.RANGE, request.build().toByteArray());
+        RangeResponse page = RangeResponse.parseFrom(response);
+        page.getKvsList().forEach(action);
+        if (!page.getMore()) {
+          return;
+        }
+        request.setKey(page.getKvsList().getLast().getKey().concat(ByteString.copyFrom(new byte[1])));
+      }
+    }
+  }
+
+  /// The number of keys, and a checksum of their names, values, versions and revisions.
+  static String summary(Server server) throws IOException {
+    AtomicInteger count = new AtomicInteger();
+    CRC32C checksum = new CRC32C();
+    forEach(
+        server,
+        each -> {
+          count.incrementAndGet();
+          checksum.update(each.toByteArray());
+        });
+    return "%,d keys with checksum %08x".formatted(count.get(), checksum.getValue());
+  }
+}

@@ -1,0 +1,83 @@
+package dev.kvorum.bench;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntUnaryOperator;
+
+/// The puts of the [Healing] and [Backup] benchmarks. They go to the leader.
+final class LeaderPuts {
+  static final int BURST_PUTS = 30_000;
+
+  /// Longer than the commit interval of the backend.
+  static final long COMMIT_MILLIS = 150;
+
+  private static final int VALUE_BYTES = 256;
+  private static final int UPDATED_KEYS = 10_000;
+  private static final long BURST_SECONDS_MAX = 120;
+
+  record Speed(double perSecond, double p50Millis, double p99Millis) {}
+
+  private LeaderPuts() {}
+
+  /// Starts the members, and writes new keys until the database has at least this size.
+  static void startAndFill(Cluster cluster, List<String> flags, int megabytes)
+      throws IOException, InterruptedException {
+    cluster.members().forEach(member -> member.addFlags(flags));
+    cluster.start();
+    fill(cluster, Template.put(Keys.REGISTRY, VALUE_BYTES), megabytes);
+  }
+
+  /// @return the number of keys
+  static int fill(Cluster cluster, Template put, int megabytes) throws IOException, InterruptedException {
+    int keys = 0;
+    for (; Cluster.status(cluster.leader()).getDbSizeInUse() < megabytes * 1e6; keys += BURST_PUTS) {
+      int first = keys;
+      burst(cluster, put, BURST_PUTS, index -> first + index);
+    }
+    return keys;
+  }
+
+  static void burst(Cluster cluster) throws IOException, InterruptedException {
+    burst(cluster, Template.put(Keys.REGISTRY, VALUE_BYTES), BURST_PUTS, index -> index);
+  }
+
+  /// Sends the puts as 100x10, and gives the backend time to write the last ones.
+  static void burst(Cluster cluster, Template put, int count, IntUnaryOperator keys)
+      throws IOException, InterruptedException {
+    Batch.run(
+        cluster.endpoint(),
+        100,
+        10,
+        count,
+        BURST_SECONDS_MAX * Math.ceilDiv(count, BURST_PUTS),
+        index -> {
+          put.setKey(keys.applyAsInt(index));
+          return put;
+        });
+    Thread.sleep(COMMIT_MILLIS);
+  }
+
+  static SteadyPuts steady(Cluster cluster, int perSecond) throws IOException {
+    return steady(cluster, Template.put(Keys.REGISTRY, VALUE_BYTES), perSecond);
+  }
+
+  private static SteadyPuts steady(Cluster cluster, Template put, int perSecond) throws IOException {
+    return new SteadyPuts(cluster.port(), 10, perSecond, put, random -> random.nextInt(UPDATED_KEYS));
+  }
+
+  static Speed steadyFor(int seconds, Cluster cluster, Template put, int perSecond)
+      throws IOException, InterruptedException {
+    try (SteadyPuts puts = steady(cluster, put, perSecond)) {
+      Tally tally = puts.count();
+      TimeUnit.SECONDS.sleep(seconds);
+      puts.requireSuccess(tally);
+      return new Speed((double) tally.answered() / seconds, tally.millisAt(50), tally.millisAt(99));
+    }
+  }
+
+  static Speed saturatedFor(int seconds, Cluster cluster, Template put) throws IOException {
+    Meter meter = new Load(VALUE_BYTES, UPDATED_KEYS).burst(cluster.endpoint(), put, TimeUnit.SECONDS.toNanos(seconds));
+    return new Speed((double) meter.count() / seconds, meter.millisAt(50), meter.millisAt(99));
+  }
+}
