@@ -73,6 +73,9 @@
           <environmentVariables>
             <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
           </environmentVariables>
+          <systemPropertyVariables>
+            <slf4j.internal.verbosity>ERROR</slf4j.internal.verbosity>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>
@@ -90,6 +93,10 @@
                 <relocation>
                   <pattern>org.slf4j.LoggerFactory</pattern>
                   <shadedPattern>dev.kvorum.s3.SilentLoggers</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.slf4j</pattern>
+                  <shadedPattern>dev.kvorum.s3.slf4j</shadedPattern>
                 </relocation>
               </relocations>
               <filters>

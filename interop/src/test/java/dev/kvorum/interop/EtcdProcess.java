@@ -128,7 +128,7 @@ final class EtcdProcess implements AutoCloseable {
     }
   }
 
-  private String output() throws IOException {
+  String output() throws IOException {
     return Files.exists(log) ? Files.readString(log) : "";
   }
 

@@ -1,11 +1,17 @@
 package dev.kvorum.s3;
 
+import dev.kvorum.api.tls.Authorities;
+import dev.kvorum.api.tls.PemFiles;
+import dev.kvorum.api.tls.Verifier;
 import dev.kvorum.env.store.StoreUrl;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +25,8 @@ import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.retries.api.BackoffStrategy;
+import software.amazon.awssdk.retries.api.RetryStrategy;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.sts.StsClient;
@@ -65,7 +73,7 @@ final class BucketClient implements AutoCloseable {
 
   private static SdkHttpClient httpClient(AwsSettings settings, Limits limits) {
     ProxyRoutes routes = new ProxyRoutes(settings.variables());
-    TrustManager trust = new ServerTrust(settings.caBundle().orElse(null));
+    TrustManager trust = new Verifier((chain, host) -> roots(settings).checkServer(chain, host));
     return Apache5HttpClient.builder()
         .connectionTimeout(limits.timeout().dividedBy(4)) // leaves time for the host's other addresses
         .socketTimeout(limits.timeout())
@@ -76,6 +84,16 @@ final class BucketClient implements AutoCloseable {
         .credentialsProvider(routes)
         .tlsTrustManagersProvider(() -> new TrustManager[] {trust})
         .build();
+  }
+
+  /// Called for each handshake, so that a new bundle needs no restart.
+  private static Authorities roots(AwsSettings settings) throws CertificateException {
+    Optional<Path> bundle = settings.caBundle();
+    try {
+      return bundle.isEmpty() ? Authorities.ofSystem() : Authorities.of(PemFiles.read(bundle.get()));
+    } catch (IOException e) {
+      throw new CertificateException("cannot read the CA bundle: " + e.getMessage(), e);
+    }
   }
 
   private StsClient stsClient(AwsCredentialsProvider credentials) {
@@ -95,12 +113,15 @@ final class BucketClient implements AutoCloseable {
                     .defaultProfileFile(settings.profiles())
                     .defaultProfileName(settings.profileName())
                     .apiCallAttemptTimeout(limits.timeout())
-                    .retryStrategy(
-                        AwsRetryStrategy.standardRetryStrategy().toBuilder()
-                            .maxAttempts(Limits.ATTEMPTS)
-                            // The snapshot after an outage needs retries, which the outage would have used up.
-                            .circuitBreakerEnabled(false)
-                            .build()));
+                    .retryStrategy(retries()));
+  }
+
+  private RetryStrategy retries() {
+    return AwsRetryStrategy.standardRetryStrategy().toBuilder()
+        .maxAttempts(Limits.ATTEMPTS)
+        .backoffStrategy(BackoffStrategy.exponentialDelayHalfJitter(limits.backoff(), limits.timeout()))
+        .circuitBreakerEnabled(false) // an outage would use up the retries that the snapshot after it needs
+        .build();
   }
 
   String bucket() {

@@ -6,11 +6,12 @@ import java.time.Duration;
 ///
 /// @param timeout for the next byte of a response, and for one attempt of a small request
 /// @param slowestBytesPerSecond an upload below this rate counts as stalled. A socket has no timeout for writes
-record Limits(Duration timeout, long slowestBytesPerSecond) {
-  static final Limits DEFAULT = new Limits(Duration.ofSeconds(20), 128 << 10);
+/// @param backoff the longest pause before the first retry. It doubles for each further retry
+record Limits(Duration timeout, long slowestBytesPerSecond, Duration backoff) {
+  static final Limits DEFAULT = new Limits(Duration.ofSeconds(20), 128 << 10, Duration.ofMillis(500));
 
   /// Of one request, and of a download that makes no progress.
-  static final int ATTEMPTS = 3;
+  static final int ATTEMPTS = 4;
 
   Duration uploadTimeout(int sizeBytes) {
     return timeout.plusMillis(sizeBytes * 1000L / slowestBytesPerSecond);
