@@ -70,6 +70,18 @@ class ClusterTrialTest {
     passes(Kind.HEALING, 3, Tier.count(2, Kind.HEALING.times), "etcd");
   }
 
+  @CiTier
+  @SeededTest
+  void aBackupInS3RestoresWhatTheClusterHad() {
+    passes(Kind.BACKUP_S3, 3, Tier.count(3, Kind.BACKUP_S3.times), "etcd");
+  }
+
+  @LongTier
+  @SeededTest
+  void anEncryptedBackupInFilesRestoresWhatTheClusterHad() {
+    passes(Kind.BACKUP);
+  }
+
   /// Its leases of 4 s expire on a machine that is too slow to renew them.
   @LongTier
   @SeededTest

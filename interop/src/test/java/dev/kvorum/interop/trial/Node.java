@@ -12,6 +12,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -32,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// One member: its ports, its directory, at most one process, and our connection to it. Which program it runs may
 /// change between starts; the rest stays.
 final class Node implements AutoCloseable {
+  static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
   private static final int LOG_TAIL_LINES = 12;
   private static final int LOG_LINE_CHARS = 400;
 
@@ -63,7 +66,6 @@ final class Node implements AutoCloseable {
         NettyChannelBuilder.forAddress(host.address(), clientPort)
             .usePlaintext()
             .maxInboundMessageSize(1 << 30)
-            .intercept(new CredentialsInterceptor())
             .build();
   }
 
@@ -116,7 +118,12 @@ final class Node implements AutoCloseable {
   }
 
   /// The connection for requests. It tries anew at once where the last try failed, for the member may be back.
-  ManagedChannel channel() {
+  Channel channel() {
+    return ClientInterceptors.intercept(anonymousChannel(), new CredentialsInterceptor());
+  }
+
+  /// The same without the token of [#logIn].
+  Channel anonymousChannel() {
     channel.resetConnectBackoff();
     return channel;
   }
@@ -128,7 +135,7 @@ final class Node implements AutoCloseable {
     String token =
         AuthGrpc.newBlockingStub(channel()).withDeadlineAfter(10, TimeUnit.SECONDS).authenticate(request).getToken();
     Metadata headers = new Metadata();
-    headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+    headers.put(TOKEN, token);
     credentials = headers;
   }
 

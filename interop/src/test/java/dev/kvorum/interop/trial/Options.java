@@ -36,6 +36,8 @@ record Options(
     REPLACEMENTS(new Walk(Walk.Way.REPLACE), 3, 6, "members of etcd are removed and ours added, and back"),
     DOWNGRADES(new Downgrades(), 3, 2, "down to the etcd 3.6 of --etcd and up again, beside the etcd of --tools"),
     RESTORES(new Restores(), 3, 1, "a snapshot becomes a new cluster, by etcd's own tools"),
+    BACKUP(new Backups(FaultyFileStore::create), 3, 100, "random revisions are restored from an encrypted directory"),
+    BACKUP_S3(new Backups(FaultyS3Store::new), 3, 100, "the same from an S3 server, without encryption"),
     HEALING(new Healing(), 3, 30, "with --self-heal, data is deleted, damaged or replaced by an old backup"),
     PARTITIONS(new Partitions(), 3, 21, "the leader's network fails, both ways, one way, or again and again"),
     CLIENTS(new Clients(false), 3, 20, "members are killed and stand still while our Java client is in use"),
@@ -59,7 +61,7 @@ record Options(
     }
 
     String word() {
-      return name().toLowerCase(java.util.Locale.ROOT);
+      return name().toLowerCase(java.util.Locale.ROOT).replace('_', '-');
     }
   }
 
@@ -72,7 +74,7 @@ record Options(
         + """
 
           --members N         members of the cluster, where that is free
-          --times N           how often the harm is done
+          --times N           how often the harm is done, or how many revisions are restored
           --seed N            draws what the clients ask and when harm is done
           --server PATH       the server on trial (bin/etcd)
           --etcd PATH         an etcd to compare with, or to mix with
@@ -150,7 +152,7 @@ record Options(
   /// Who is to be tried, one after the other.
   List<Program> sides() {
     List<Program> sides = new ArrayList<>(List.of(server));
-    if (etcd != null && !kind.isMixed() && kind != Kind.HEALING) {
+    if (etcd != null && !kind.isMixed() && kind != Kind.HEALING && !(kind.trial instanceof Backups)) {
       sides.add(etcd);
     }
     return sides;

@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 
 /// A TCP relay in front of one member's peer port, which hides the member's crashes from the other members.
 ///
@@ -21,6 +22,7 @@ final class Relay implements AutoCloseable {
   private static final int BACKLOG = 128;
 
   private final int memberPort;
+  private final UnaryOperator<OutputStream> filter;
   private final ServerSocket listener;
   private final Set<Socket> callers = ConcurrentHashMap.newKeySet();
   /// Crashes that are over. A connection belongs to the process that ran when the connection was accepted.
@@ -28,6 +30,12 @@ final class Relay implements AutoCloseable {
   private volatile boolean crashing;
 
   Relay(int memberPort) {
+    this(memberPort, UnaryOperator.identity());
+  }
+
+  /// @param filter wraps each connection's stream to the server. An exception of that stream ends the connection
+  Relay(int memberPort, UnaryOperator<OutputStream> filter) {
+    this.filter = filter;
     this.memberPort = memberPort;
     try {
       this.listener = new ServerSocket(0, BACKLOG, LOOPBACK);
@@ -76,7 +84,7 @@ final class Relay implements AutoCloseable {
         member.setTcpNoDelay(true);
         caller.setTcpNoDelay(true);
         start(() -> forwardAnswers(member, caller, crashesBefore));
-        caller.getInputStream().transferTo(member.getOutputStream());
+        caller.getInputStream().transferTo(filter.apply(member.getOutputStream()));
       } catch (IOException e) {
         boolean isRestarting = !member.isConnected() && crashesBefore > 0;
         if (isRestarting || hasCrashedSince(crashesBefore)) {
