@@ -6,9 +6,9 @@ import org.junit.jupiter.api.Test;
 
 class FlagTableTest {
   @Test
-  void allFlagsOfEtcdAndTwelveMoreAreThere() {
+  void allFlagsOfEtcdAndNineteenMoreAreThere() {
     assertThat(FlagTable.SERVER.all().stream().filter(flag -> !flag.isHidden()).map(Flag::name))
-        .hasSize(125)
+        .hasSize(132)
         .contains("print-config", "audit-log-path", "audit-log-rotation-config-json", "warm-up-timeout");
     assertThat(FlagTable.SERVER.all().stream().filter(Flag::isHidden)).hasSize(15);
   }
