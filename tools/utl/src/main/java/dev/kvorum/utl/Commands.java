@@ -86,7 +86,8 @@ final class Commands {
               MIGRATE,
               RECOVER,
               Command.parent("snapshot", "Looks at saved databases, and restores them", RESTORE, STATUS),
-              new Command("version", "", "Tells the version")));
+              new Command("version", "", "Tells the version")),
+          Command.Group.hidden(BackupRecords.COMMAND));
 
   private Commands() {}
 }
