@@ -2,6 +2,7 @@ package dev.kvorum.sim;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.Member;
+import dev.kvorum.sim.backup.BackupRun;
 import dev.kvorum.sim.client.CanaryClient;
 import dev.kvorum.sim.client.KvClient;
 import dev.kvorum.sim.client.LeaseClient;
@@ -49,6 +50,7 @@ public final class Simulation {
   /// So many stories have users and rights.
   private static final int GUARDED_ONE_IN = 5;
 
+  private static final int BACKUP_ONE_IN = 3;
   private static final int LATE_READERS = 10;
   private static final int LATE_WRITERS = 2;
   private static final long LATE_PAUSE_NANOS = 20_000_000;
@@ -72,6 +74,7 @@ public final class Simulation {
   private final ReconfigClient reconfiguring;
   private final SnapshotClient backups;
   private final SelfHealing selfHealing;
+  private final @Nullable BackupRun backupRun;
   private final SplittableRandom random;
   private boolean examined;
   private boolean stuck;
@@ -152,6 +155,8 @@ public final class Simulation {
     if (rights.nextInt(GUARDED_ONE_IN) == 0) {
       new RightsClient(cluster, rights).begin();
     }
+    SplittableRandom backup = root.split();
+    this.backupRun = backup.nextInt(BACKUP_ONE_IN) == 0 ? new BackupRun(cluster, backup) : null;
   }
 
   /// Plays `seed`.
@@ -171,7 +176,7 @@ public final class Simulation {
         revision = (simulation.isCutShort() ? judges.explained() : judges.judge()).revision();
       }
     } catch (Finding.Found found) {
-      finding = found.finding();
+      finding = Objects.requireNonNullElse(simulation.cluster.finding(), found.finding());
     } catch (RuntimeException | Error e) {
       finding = new Finding("nothing throws", Finding.stackOf(e));
     }
@@ -239,6 +244,9 @@ public final class Simulation {
         () -> cluster.finding() != null || examined, scheduler.now() + 2 * PROGRESS_NANOS + leasesEndNanos());
     if (cluster.finding() == null && !examined) {
       cluster.found("progress", "the examiner got no answers");
+    }
+    if (backupRun != null && !stuck && cluster.finding() == null) {
+      backupRun.examine(memory);
     }
     if (scenario.selfHeals() && cluster.finding() == null) {
       selfHealing.end();

@@ -3,6 +3,7 @@ package dev.kvorum.sim.cluster;
 import dev.kvorum.env.Invariant;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.host.BackupTarget;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.peer.RemoteCluster;
 import dev.kvorum.raft.Message;
@@ -29,6 +30,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,7 @@ public final class Cluster {
   private Consumer<Node> catchingUp = node -> {};
   private Consumer<Node> leading = node -> {};
   private BiConsumer<Node, HealingEvent> healingListener = (node, event) -> {};
+  private Function<Node, @Nullable BackupTarget> backups = node -> null;
   private boolean healing;
   private @Nullable Finding finding;
   private int namesGiven;
@@ -93,6 +96,15 @@ public final class Cluster {
   Node duplicate(Node original) {
     String name = original.name() + "-duplicate";
     return new Node(this, random.split(), name, clock(), random.nextLong(), original.config(), null);
+  }
+
+  /// @param targets asked at each start of a member
+  public void backUpTo(Function<Node, @Nullable BackupTarget> targets) {
+    backups = targets;
+  }
+
+  @Nullable BackupTarget backupOf(Node node) {
+    return backups.apply(node);
   }
 
   public FaultLedger ledger() {

@@ -243,7 +243,8 @@ public final class Node {
       Observer observer = new Observer(process);
       Meters meters = cluster.healingJudge().metersOf(this);
       Surroundings around =
-          new Surroundings(process.world(clock, view), new MemoryBudget(MEMORY_BYTES), net, observer, meters, observer);
+          new Surroundings(process.world(clock, view), new MemoryBudget(MEMORY_BYTES), net, observer, meters, observer)
+              .withBackup(cluster.backupOf(this));
       Member started =
           config.healing().autoJoin()
               ? Member.start(around, config, net.startup())

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -245,6 +246,51 @@ public final class LogJudge {
           "equal state",
           "entry %d came on %s to %s, on %s to %s".formatted(entry.index(), member, outcome, other.by, other.outcome));
     }
+  }
+
+  /// Members do not report the empty entries that they apply. The term of such an entry follows from the next reported
+  /// entry, by log matching.
+  public boolean isCommitted(Entry entry) {
+    Map.Entry<Long, Applied> next = applied.ceilingEntry(entry.index());
+    long term = next == null ? entry.term() : next.getValue().entry.term();
+    for (long index = next == null ? 0 : next.getKey(); index > entry.index(); index--) {
+      Logged later = ever.getOrDefault(index, Map.of()).get(term);
+      term = later == null ? -1 : later.before;
+    }
+    Logged logged = ever.getOrDefault(entry.index(), Map.of()).get(term);
+    return logged != null
+        && entry.equals(new Entry(logged.type, term, entry.index(), logged.data))
+        && (next != null || entry.data().isEmpty());
+  }
+
+  /// The revision after the entry at `index`.
+  public long revisionAt(long index) {
+    for (Applied each : applied.headMap(index, true).descendingMap().values()) {
+      if (each.outcome != null) {
+        return each.outcome.revision();
+      }
+    }
+    return 1;
+  }
+
+  /// The IDs of the leases after the entry at `index`.
+  public Set<Long> leasesAt(long index) {
+    Set<Long> leases = new TreeSet<>();
+    for (Applied each : applied.headMap(index, true).values()) {
+      for (Effect effect : each.outcome == null ? List.<Effect>of() : each.outcome.effects()) {
+        if (effect instanceof Effect.LeaseGranted granted) {
+          leases.add(granted.id());
+        } else if (effect instanceof Effect.LeaseRevoked revoked) {
+          leases.remove(revoked.id());
+        }
+      }
+    }
+    return leases;
+  }
+
+  public boolean hasRequestBetween(long afterIndex, long lastIndex) {
+    return applied.subMap(afterIndex, false, lastIndex, true).values().stream()
+        .anyMatch(each -> each.entry.type() == EntryType.NORMAL);
   }
 
   /// The newest that anybody has come to: whoever asks from now on must see it.

@@ -10,6 +10,7 @@ public final class SimClock implements Clock {
   private final long bootNanos;
   private final double rate;
   private long wallOffsetMillis;
+  private long wallOffsetMillisMax;
 
   /// @param bootNanos what it showed when the world began
   /// @param rate how many of its nanoseconds pass in one of the world's: near 1
@@ -34,9 +35,15 @@ public final class SimClock implements Clock {
     return EPOCH_MILLIS + wallOffsetMillis + scheduler.now() / 1_000_000;
   }
 
+  /// No reading of the wall clock so far was later than this.
+  public long wallMillisMax() {
+    return wallMillis() - wallOffsetMillis + wallOffsetMillisMax;
+  }
+
   /// Somebody sets the wall clock.
   public void jump(long millis) {
     wallOffsetMillis += millis;
+    wallOffsetMillisMax = Math.max(wallOffsetMillisMax, wallOffsetMillis);
     scheduler.trace().event(scheduler.now(), "clock", "jumps", millis, 0);
   }
 

@@ -1,0 +1,53 @@
+package dev.kvorum.sim.backup;
+
+import dev.kvorum.member.backup.format.History;
+import dev.kvorum.member.backup.format.ObjectName;
+import dev.kvorum.member.backup.restore.Catalog;
+import dev.kvorum.member.backup.restore.Chain;
+import dev.kvorum.sim.Finding;
+import dev.kvorum.sim.cluster.Cluster;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// *Retention never breaks a chain.* After each deletion, the log from each retained snapshot reaches as far as before.
+record RetentionJudge(Cluster cluster, MemoryStore store, BackupPlan plan) {
+  private static final String NAME = "retention never breaks a chain";
+
+  void delete(List<String> paths) {
+    try {
+      for (History history : History.all(store, plan.keys())) {
+        if (paths.stream().anyMatch(path -> path.startsWith(history.name()))) {
+          delete(paths, history);
+        }
+      }
+    } catch (IOException | RuntimeException e) {
+      cluster.found(NAME, "the deletion of " + paths + ": " + Finding.stackOf(e));
+    }
+  }
+
+  private void delete(List<String> paths, History history) throws IOException {
+    List<Chain> before = Catalog.read(history).chains();
+    store.delete(paths);
+    cluster.count("backup: deletion");
+    Map<ObjectName, Long> ends = new HashMap<>();
+    Catalog.read(history).chains().forEach(chain -> ends.put(chain.snapshot(), chain.end().index()));
+    for (Chain chain : before.subList(firstRetained(before), before.size())) {
+      PrefixJudge.require(
+          ends.getOrDefault(chain.snapshot(), -1L) >= chain.end().index(),
+          chain.snapshot() + " no longer leads to entry " + chain.end().index());
+    }
+  }
+
+  /// The age counts by the latest time that any clock can have shown.
+  private int firstRetained(List<Chain> chains) {
+    long nowMillis = cluster.nodes().stream().mapToLong(node -> node.clock().wallMillisMax()).max().orElseThrow();
+    long limitMillis = nowMillis - plan.options().retentionNanos() / 1_000_000;
+    int byAge = chains.size() - 1;
+    while (byAge > 0 && chains.get(byAge).start().timeMillis() > limitMillis) {
+      byAge--;
+    }
+    return Math.max(0, Math.min(byAge, chains.size() - plan.options().retentionCount()));
+  }
+}
