@@ -21,13 +21,14 @@ final class Stage {
   final SplittableRandom random;
   final Scheduler scheduler;
   final Cluster cluster;
+  final Memory memory = new Memory();
   private final KvClient client;
 
   Stage(long seed, Scenario scenario) {
     random = new SplittableRandom(seed);
     scheduler = new Scheduler(random.split(), new Trace(null));
     cluster = new Cluster(scheduler, random.split(), scenario);
-    client = new KvClient(cluster, random.split(), new Memory(), new Requests(random.split(), 3, 10), 1);
+    client = new KvClient(cluster, random.split(), memory, new Requests(random.split(), 3, 10), 1);
   }
 
   /// Whether `condition` comes to hold within `nanos`.
