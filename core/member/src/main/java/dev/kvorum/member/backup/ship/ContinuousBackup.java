@@ -23,6 +23,7 @@ public final class ContinuousBackup {
       new PeerMethod<>("backup", ProgressQuery.parser(), BackupProgress.parser());
   private static final String SHIP = "ship the log";
   private static final String FOLLOW = "get the progress from the leader";
+  private static final String NOTE = "note its history";
   private static final long STOP_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
   private final MemberParts parts;
@@ -39,6 +40,10 @@ public final class ContinuousBackup {
   private boolean isLeader;
   private boolean isShipping;
   private boolean isFlushing;
+  private boolean isNoting;
+
+  /// After a failed round, the next one waits for the interval.
+  private boolean hasFailed;
 
   /// Whether the store may hold objects that the shipper does not know.
   private boolean mustList = true;
@@ -71,17 +76,21 @@ public final class ContinuousBackup {
 
   /// Begins the rounds, once the member is ready.
   public void start() {
-    parts.methods().answer(
-        PROGRESS,
-        (query, reply) ->
-            reply.complete(
-                query.getClusterId() == parts.clusterId() ? status.progress() : BackupProgress.getDefaultInstance()));
+    parts.methods().answer(PROGRESS, (query, reply) -> reply.complete(progressFor(query)));
+    storeLoop.attempt(NOTE, marker::read, () -> {});
     tick();
+  }
+
+  /// Names the history even before the store has answered, so that the next leader does not begin another one.
+  private BackupProgress progressFor(ProgressQuery query) {
+    return query.getClusterId() == parts.clusterId()
+        ? status.progress().toBuilder().setHistoryId(marker.known()).build()
+        : BackupProgress.getDefaultInstance();
   }
 
   public void applied(Entry entry, Changes changes) {
     buffer.add(entry, clock.wallMillis(), parts.machine().keys().currentRevision(), changes);
-    if (isLeader && !mustList && buffer.isFilling()) {
+    if (isLeader && !hasFailed && buffer.isFilling()) {
       beginRound();
     }
   }
@@ -119,6 +128,7 @@ public final class ContinuousBackup {
       return;
     }
     isShipping = true;
+    hasFailed = false;
     if (!mustList && clock.nanos() - listedAtNanos < target.options().idleNanos()) {
       catchUp(null);
       return;
@@ -172,6 +182,7 @@ public final class ContinuousBackup {
 
   private void abortRound() {
     isShipping = false;
+    hasFailed = true;
     mustList = true;
   }
 
@@ -194,11 +205,14 @@ public final class ContinuousBackup {
     if (progress.getHistoryId() == 0 || isLeader) {
       return;
     }
-    if (progress.getHistoryId() != status.progress().getHistoryId()) {
-      storeLoop.attempt("note its history", () -> marker.write(progress.getHistoryId()), () -> {});
+    if (progress.getHistoryId() != marker.known() && !isNoting) {
+      isNoting = true;
+      storeLoop.attempt(NOTE, () -> marker.write(progress.getHistoryId()), () -> isNoting = false);
     }
-    status.update(progress);
-    buffer.release(progress.getIndex());
+    if (progress.getIndex() != 0) {
+      status.update(progress);
+      buffer.release(progress.getIndex());
+    }
   }
 
   private void flush() {

@@ -4,16 +4,22 @@ import dev.kvorum.env.Disk;
 import dev.kvorum.member.bootstrap.NumberMarker;
 import dev.kvorum.member.config.MemberConfig;
 import java.io.IOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The file `member/backup-history-<id>`. By it, a member knows its history after a gap in the log. A restored
 /// directory does not have it. Owned by the log's [StoreLoop].
 final class HistoryMarker {
   private final NumberMarker file;
-  private @Nullable Integer id;
+  private volatile @Nullable Integer id;
 
   HistoryMarker(Disk disk, MemberConfig config) {
     this.file = new NumberMarker(disk, config.memberDir(), "backup-history-");
+  }
+
+  /// What was last read or written, or 0. Any thread.
+  int known() {
+    return Objects.requireNonNullElse(id, 0);
   }
 
   /// 0 if there is none.

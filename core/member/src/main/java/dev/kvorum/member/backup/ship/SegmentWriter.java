@@ -56,6 +56,12 @@ final class SegmentWriter {
       header.setRetainedFrom(Math.max(header.getRetainedFrom(), snapshot == null ? 0 : snapshots.get(0).sequence()));
       appendGap(log, String.valueOf(e.getMessage()));
     }
+    long neededAfter = snapshot == null ? Long.MAX_VALUE : Math.max(snapshot.index(), header.getSpanStartIndex());
+    ObjectName broken = MissingSegments.findBrokenLink(history, tail(), neededAfter);
+    if (broken != null) {
+      header.setSpanStartIndex(broken.afterIndex());
+      status.gapRecorded(history.pathOf(broken.sequence() - 1), "the object is missing");
+    }
   }
 
   ObjectName tail() {
