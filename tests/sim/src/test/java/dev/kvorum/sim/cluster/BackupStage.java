@@ -39,10 +39,14 @@ final class BackupStage {
   }
 
   BackupStage(long seed, Scenario scenario, BackupKeys keys, MemoryStore store) {
+    this(seed, scenario, OPTIONS, keys, store);
+  }
+
+  BackupStage(long seed, Scenario scenario, BackupOptions options, BackupKeys keys, MemoryStore store) {
     this.store = store;
     stage = new Stage(seed, scenario);
     cluster = stage.cluster;
-    backup = new SimBackup(cluster, stage.random.split(), new BackupPlan(OPTIONS, keys, SECOND / 50), store);
+    backup = new SimBackup(cluster, stage.random.split(), new BackupPlan(options, keys, SECOND / 50), store);
     cluster.heal(cluster.nodes());
     history = backup.awaitCatchUp();
     write(3);

@@ -1,0 +1,36 @@
+package dev.kvorum.sim.cluster;
+
+import static dev.kvorum.sim.cluster.Stage.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.member.backup.format.BackupKeys;
+import dev.kvorum.member.config.BackupOptions;
+import dev.kvorum.sim.backup.MemoryStore;
+import dev.kvorum.sim.backup.StoreFault;
+import dev.kvorum.state.request.Request;
+import dev.kvorum.testing.SeededTest;
+import dev.kvorum.testing.Tier;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/// Several members write to the store at once, far more often than in a random run.
+class BackupTakeoverTest {
+  private static final BackupOptions OPTIONS = new BackupOptions(SECOND / 4, SECOND, 2 * SECOND, 0, 2, 32 << 10);
+
+  @SeededTest
+  void theUploadsOfFormerLeadersDoNoHarm(long seed) {
+    BackupStage run = new BackupStage(seed, Scenarios.quiet(false), OPTIONS, BackupKeys.NONE, new MemoryStore());
+    SplittableRandom random = run.stage.random.split();
+    for (int round = 0; round < Tier.count(5, 40); round++) {
+      for (int step = 0; step < 4; step++) {
+        run.backup.inject(StoreFault.values()[random.nextInt(StoreFault.values().length)], List.of(run.leader()));
+        run.write(random.nextInt(1 << random.nextInt(6)));
+        run.stage.pass(random.nextLong(SECOND));
+        run.moveLeaderTo(run.cluster.nodes().get(random.nextInt(3)));
+      }
+      run.stage.ask(run.leader(), new Request.Compact(run.stage.memory.newestRevision(), true));
+      assertThat(run.examine().problems()).isEmpty();
+    }
+    assertThat(run.store.list("")).hasSize(1);
+  }
+}
