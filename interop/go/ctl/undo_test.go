@@ -210,7 +210,7 @@ func TestUndoWithABackupThatIsIncompleteOrOfAnotherCluster(t *testing.T) {
 
 	histories, err := os.ReadDir(store)
 	u.check(err)
-	stranger := undoAt(t, harness.StartReference(t))
+	stranger := undoAt(t, harness.StartReference(t, "--initial-cluster-token=other"))
 	stranger.expect(1, "another cluster: this cluster has the ID", "revert k --to 2 %s", backup)
 	stranger.expect(0, "Reverted 1 key.*\nWarning: .*another cluster",
 		"revert k --to 2 --through now %s --backup-history %s", backup, histories[0].Name())

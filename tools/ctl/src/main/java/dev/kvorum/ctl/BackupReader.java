@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ final class BackupReader implements AutoCloseable {
   private final KeyRange range;
   private final Path directory;
   private final List<Process> children = new ArrayList<>();
+  private final Semaphore closing = new Semaphore(1);
   private final Interruption interruption;
 
   BackupReader(Invocation call, KeyRange range) throws IOException {
@@ -40,7 +42,7 @@ final class BackupReader implements AutoCloseable {
     } catch (IOException e) {
       throw UndoCommands.temporaryFileFailure(e);
     }
-    this.interruption = Interruption.delayedBy(this::cleanUp);
+    this.interruption = Interruption.delayedBy(this::cleanUpAfterSignal);
   }
 
   /// The histories that have a snapshot and match `--backup-history`.
@@ -127,6 +129,12 @@ final class BackupReader implements AutoCloseable {
     }
   }
 
+  /// Keeps the permit, so that the command waits in [#close] and dies of the signal instead of reporting a dead child.
+  private void cleanUpAfterSignal() {
+    closing.acquireUninterruptibly();
+    cleanUp();
+  }
+
   private synchronized void cleanUp() {
     for (Process child : children) {
       child.destroyForcibly().onExit().join();
@@ -145,7 +153,9 @@ final class BackupReader implements AutoCloseable {
 
   @Override
   public void close() {
+    closing.acquireUninterruptibly();
     cleanUp();
     interruption.close();
+    closing.release();
   }
 }
