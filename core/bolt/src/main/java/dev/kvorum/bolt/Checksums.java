@@ -3,6 +3,7 @@ package dev.kvorum.bolt;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disk;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +82,18 @@ public final class Checksums {
   /// Why the database was accepted without a verification when it was opened. Null if it was verified.
   public @Nullable String rebuildReason() {
     return rebuildReason;
+  }
+
+  /// Tells the last committed state from others. It begins with the content's version in 16 hexadecimal digits.
+  public String identity() {
+    return SnapshotCheck.identity(current.version(), current.txid(), current.root());
+  }
+
+  /// Reports damage unless the last committed state has one of the `digests`.
+  public void compareWithSenders(List<String> digests) {
+    if (!digests.contains(current.digest().text())) {
+      report(damage(0, SnapshotCheck.MISMATCH));
+    }
   }
 
   /// From now on, readers verify the pages that their results depend on. Any thread.

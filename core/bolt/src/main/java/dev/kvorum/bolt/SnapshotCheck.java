@@ -10,6 +10,8 @@ import java.util.zip.CRC32C;
 /// Verifies the bytes of a [SnapshotReader], at the sender and at the receiver. Created by the writer, and then used by
 /// one thread at a time.
 public final class SnapshotCheck {
+  static final String MISMATCH = "the received database does not match the checksum of its sender";
+
   private final Checksums checksums;
   private final Pages pages;
   private final PageSet used;
@@ -56,8 +58,19 @@ public final class SnapshotCheck {
       PageSet used = PageWalk.used(tx.pages(), tx.meta());
       if (MetaPages.read(bolt.file()).older() == null
           || !ChecksumTable.read(bolt.file(), bolt.pageSize(), used).digest().text().equals(digest)) {
-        throw new CorruptionException(copy, 0, "the received database does not match the checksum of its sender");
+        throw new CorruptionException(copy, 0, MISMATCH);
       }
     }
+  }
+
+  /// What [Checksums#identity] will be when `copy` is opened.
+  public static String identify(Disk disk, Path copy, ChecksumOptions.Content content) throws IOException {
+    try (Bolt bolt = Bolt.open(disk, copy, BoltOptions.reading()); ReadTx tx = bolt.beginRead()) {
+      return identity(bolt.versionOf(tx.meta(), content), tx.meta().txid(), tx.meta().root());
+    }
+  }
+
+  static String identity(long version, long txid, long root) {
+    return "%016x-%x-%x-".formatted(version, txid, root);
   }
 }

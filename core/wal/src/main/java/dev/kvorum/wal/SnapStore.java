@@ -14,8 +14,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
@@ -45,9 +43,6 @@ public final class SnapStore {
   private final Path directory;
   private final Failpoints failpoints;
   private final AtomicLong receipts = new AtomicLong();
-  /// By index, the checks that kept databases have passed.
-  private final Map<Long, DatabaseCheck> checks = new ConcurrentHashMap<>();
-
   /// @param directory a member's `snap`; must exist
   public SnapStore(Disk disk, Path directory) {
     this(disk, directory, Failpoints.NONE);
@@ -182,21 +177,7 @@ public final class SnapStore {
   /// Examines a received database, and throws to refuse it.
   @FunctionalInterface
   public interface DatabaseCheck {
-    DatabaseCheck NONE = (disk, file) -> {};
-
     void verify(Disk disk, Path file) throws IOException;
-  }
-
-  /// Repeats the check of the database at `index`. Call this before the file is moved, and the result afterwards. It
-  /// checks nothing if a second receipt may have replaced the file.
-  public DatabaseCheck repeatedCheck(long index) {
-    DatabaseCheck passed = checks.getOrDefault(index, DatabaseCheck.NONE);
-    checks.keySet().removeIf(older -> older < index);
-    return (on, file) -> {
-      if (checks.remove(index, passed)) {
-        passed.verify(on, file);
-      }
-    };
   }
 
   /// A database on its way in. Closed before [#keep], it leaves nothing behind.
@@ -206,7 +187,6 @@ public final class SnapStore {
     private long size;
     private long synced;
     private boolean open = true;
-    private DatabaseCheck passed = DatabaseCheck.NONE;
 
     private Receipt(long index, DiskFile file) {
       this.index = index;
@@ -230,7 +210,6 @@ public final class SnapStore {
     /// Call it after the last write and before [#keep].
     public void verify(DatabaseCheck check) throws IOException {
       check.verify(disk, file.path());
-      passed = check;
     }
 
     /// Makes the database durable under its name; one that is there already stays, and this one goes.
@@ -240,7 +219,6 @@ public final class SnapStore {
       if (disk.exists(target)) {
         close(); // the sync below is still needed: an earlier process may have died between its rename and its sync
       } else {
-        checks.merge(index, passed, (first, second) -> DatabaseCheck.NONE);
         open = false;
         file.close();
         disk.rename(file.path(), target);

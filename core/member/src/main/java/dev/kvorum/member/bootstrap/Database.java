@@ -13,6 +13,7 @@ import dev.kvorum.state.StateOptions;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BackendCommit;
 import dev.kvorum.state.backend.BackendSize;
+import dev.kvorum.state.backend.ReceivedDigests;
 import dev.kvorum.state.keys.IndexFile;
 import java.io.IOException;
 import java.time.Duration;
@@ -41,12 +42,21 @@ final class Database {
         .addKeyValue("took", Duration.ofNanos(world.clock().nanos() - begun))
         .log("opened backend db");
     try {
+      requireAsReceived(world, machine.backend());
       reportRebuild(machine.backend(), healing);
       defragment(world, config, machine);
       return machine;
     } catch (IOException | RuntimeException e) {
       machine.close();
       throw e;
+    }
+  }
+
+  private static void requireAsReceived(World world, Backend backend) throws IOException {
+    new ReceivedDigests(world.disk(), backend.file()).check(backend);
+    Checksums checksums = backend.checksums();
+    if (checksums != null) {
+      checksums.requireUndamaged();
     }
   }
 

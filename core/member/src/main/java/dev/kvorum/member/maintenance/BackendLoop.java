@@ -15,9 +15,9 @@ import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BackendCommit;
 import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.state.backend.Defragmentation;
+import dev.kvorum.state.backend.ReceivedDigests;
 import dev.kvorum.state.backend.WriteBatch;
 import dev.kvorum.state.keys.Compaction;
-import dev.kvorum.wal.SnapStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -185,7 +185,7 @@ public final class BackendLoop {
   ///
   /// @param received its file; it takes the name `db`
   /// @param loaded hears what it holds, on this loop
-  void replace(StateMachine machine, Path received, SnapStore.DatabaseCheck check, Consumer<StateMachine> loaded) {
+  void replace(StateMachine machine, Path received, Consumer<StateMachine> loaded) {
     onDisk(
         "take over the leader's database",
         () -> {
@@ -193,11 +193,11 @@ public final class BackendLoop {
           Defragmenting overtaken = giveUpDefragmentation();
           world.disk().rename(received, config.dbFile());
           world.disk().syncDirectory(config.snapDir());
-          verifyReceived(check);
-          StateMachine fresh = machine.openReceived(world.disk(), config.dbFile());
+          StateMachine fresh = openReceived(machine);
           world.failpoints().reachDisk(Failpoint.APPLY_AFTER_OPEN_SNAPSHOT);
           backend = fresh.backend();
           connectChecksums();
+          new ReceivedDigests(world.disk(), config.dbFile()).check(backend);
           loaded.accept(fresh);
           if (overtaken != null) {
             overtaken.end().overtaken();
@@ -205,15 +205,15 @@ public final class BackendLoop {
         });
   }
 
-  /// The file can have changed since its receipt, and is about to get new checksums.
-  private void verifyReceived(SnapStore.DatabaseCheck check) throws IOException {
+  /// The file can have changed since its receipt.
+  private StateMachine openReceived(StateMachine machine) throws IOException {
     try {
-      check.verify(world.disk(), config.dbFile());
+      return machine.openReceived(world.disk(), config.dbFile());
     } catch (CorruptionException e) {
-      if (checksumListener == null) {
-        throw e;
+      if (checksumListener != null) {
+        checksumListener.damaged(e);
       }
-      checksumListener.damaged(e);
+      throw e;
     }
   }
 

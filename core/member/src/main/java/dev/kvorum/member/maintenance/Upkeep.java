@@ -186,7 +186,6 @@ public final class Upkeep {
     backendLoop.replace(
         machine,
         snapStore.databaseFile(index),
-        snapStore.repeatedCheck(index),
         fresh -> {
           BackendLog.receivedOpened();
           arriving = fresh;

@@ -14,7 +14,6 @@ import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.StateOptions;
 import dev.kvorum.state.backend.BackendCommit;
 import dev.kvorum.state.request.Request;
-import dev.kvorum.wal.SnapStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -41,14 +40,14 @@ class BackendLoopTest {
   void aDefragmentationUnderWayGivesWayToADatabaseFromTheLeader() throws Exception {
     replaceBeside((loop, old, sent, loaded, end) -> {
       loop.defragment(old.backend(), end);
-      loop.replace(old, sent, SnapStore.DatabaseCheck.NONE, loaded::complete);
+      loop.replace(old, sent, loaded::complete);
     });
   }
 
   @Test
   void aDefragmentationAskedForTooLateLeavesTheLeadersDatabaseAlone() throws Exception {
     replaceBeside((loop, old, sent, loaded, end) -> {
-      loop.replace(old, sent, SnapStore.DatabaseCheck.NONE, loaded::complete);
+      loop.replace(old, sent, loaded::complete);
       loop.defragment(old.backend(), end);
     });
   }

@@ -6,11 +6,9 @@ import dev.kvorum.bolt.SnapshotCheck;
 import dev.kvorum.bolt.SnapshotReader;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
-import dev.kvorum.env.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /// The backend's file at one moment, read front to back: what Maintenance.Snapshot streams and a follower is sent.
@@ -32,14 +30,9 @@ public final class BackendSnapshot implements AutoCloseable {
     this.check = checksums == null ? null : new SnapshotCheck(checksums, tx);
   }
 
-  /// What a receiver gives to [#verifyCopy]. Null if the backend has no checksums.
+  /// What a receiver gives to [ReceivedDigests#verifyAndRecord]. Null if the backend has no checksums.
   public @Nullable String digest() {
     return check == null ? null : check.digest();
-  }
-
-  /// @throws CorruptionException unless `copy` holds the snapshot that has this [#digest]
-  public static void verifyCopy(Disk disk, Path copy, String digest) throws IOException {
-    SnapshotCheck.verifyCopy(disk, copy, digest);
   }
 
   public long sizeBytes() {

@@ -7,6 +7,7 @@ import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.bolt.Checksums;
 import dev.kvorum.bolt.Cursor;
 import dev.kvorum.bolt.PageScrub;
+import dev.kvorum.bolt.SnapshotCheck;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Failpoints;
@@ -312,7 +313,7 @@ class BackendChecksumsTest {
       backend.batch().put(BucketName.LEASE, Bytes.utf8("longer than the buffer"), Bytes.utf8("y".repeat(5 << 20)));
       scrub(backend, 10);
       copy(snapshot);
-      BackendSnapshot.verifyCopy(disk, COPY, Objects.requireNonNull(snapshot.digest()));
+      SnapshotCheck.verifyCopy(disk, COPY, Objects.requireNonNull(snapshot.digest()));
     }
 
     assertThat(findings).isEmpty();
@@ -325,7 +326,7 @@ class BackendChecksumsTest {
       copy(snapshot);
       damage(COPY, 100);
 
-      assertThatThrownBy(() -> BackendSnapshot.verifyCopy(disk, COPY, Objects.requireNonNull(snapshot.digest())))
+      assertThatThrownBy(() -> SnapshotCheck.verifyCopy(disk, COPY, Objects.requireNonNull(snapshot.digest())))
           .hasMessageContaining("checksum of its sender");
     }
   }

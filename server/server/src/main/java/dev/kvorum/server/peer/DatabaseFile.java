@@ -1,6 +1,6 @@
 package dev.kvorum.server.peer;
 
-import dev.kvorum.state.backend.BackendSnapshot;
+import dev.kvorum.state.backend.ReceivedDigests;
 import dev.kvorum.wal.SnapStore;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
@@ -145,7 +145,7 @@ final class DatabaseFile {
           }
           String expected = digest;
           if (expected != null) {
-            opened().verify((disk, copy) -> BackendSnapshot.verifyCopy(disk, copy, expected));
+            opened().verify((disk, copy) -> ReceivedDigests.verifyAndRecord(disk, copy, expected));
           }
           long begun = System.nanoTime();
           opened().keep();

@@ -2,7 +2,7 @@ package dev.kvorum.sim.net;
 
 import dev.kvorum.env.Disk;
 import dev.kvorum.raft.Message;
-import dev.kvorum.state.backend.BackendSnapshot;
+import dev.kvorum.state.backend.ReceivedDigests;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ public final class SentDatabase {
 
   void verify(Disk disk, Path copy) throws IOException {
     if (digest != null) {
-      BackendSnapshot.verifyCopy(disk, copy, digest);
+      ReceivedDigests.verifyAndRecord(disk, copy, digest);
     }
   }
 }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Damaged members that set their data aside and join again, or must not.
 class ReplacementTest {
@@ -71,6 +72,23 @@ class ReplacementTest {
     run.cluster.ledger().changedCanary(node.id(), false);
     run.assertHeals();
     assertThat(run.stepsOf(node)).contains(HealingStep.DAMAGE_FOUND).doesNotContain(HealingStep.HASH_MISMATCH);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCopyKeepsItsDigestOverARestartDuringItsInstallation(boolean changes) {
+    HealingStage run = new HealingStage(3);
+    Node node = run.follower(0);
+    run.volume(node).wipe();
+    assertThat(run.stage.within(30 * SECOND, () -> !receivedDatabases(node).isEmpty())).isTrue();
+    assertThat(run.stage.within(SECOND, () -> receivedDatabases(node).isEmpty())).isTrue();
+    run.volume(node).stopMachine();
+
+    assertThat(changes && run.volume(node).changeCanary()).isEqualTo(changes);
+
+    run.assertHeals();
+    assertThat(run.stepsOf(node).contains(HealingStep.DAMAGE_FOUND)).isEqualTo(changes);
+    assertThat(run.stepsOf(node)).doesNotContain(HealingStep.HASH_MISMATCH);
   }
 
   private static List<Path> receivedDatabases(Node node) {

@@ -1,0 +1,54 @@
+package dev.kvorum.state.backend;
+
+import dev.kvorum.bolt.Checksums;
+import dev.kvorum.bolt.SnapshotCheck;
+import dev.kvorum.env.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+
+/// The digests of the databases that a member has received, until such a database has checksums of its own (ADR 18).
+/// Each is the name of an empty file in `member/received`.
+public final class ReceivedDigests {
+  private final Disk disk;
+  private final Path directory;
+
+  /// @param database a file in `member/snap`
+  public ReceivedDigests(Disk disk, Path database) {
+    this.disk = disk;
+    this.directory = Backend.directoryOf(database).resolveSibling("received");
+  }
+
+  /// @param digest see [BackendSnapshot#digest]
+  /// @throws CorruptionException unless `copy` has that digest
+  public static void verifyAndRecord(Disk disk, Path copy, String digest) throws IOException {
+    SnapshotCheck.verifyCopy(disk, copy, digest);
+    Path directory = new ReceivedDigests(disk, copy).directory;
+    Path marker = directory.resolve(SnapshotCheck.identify(disk, copy, new BackendContent()) + digest);
+    disk.createDirectories(directory);
+    disk.open(marker, Disk.OpenMode.CREATE).close();
+    disk.syncNames(marker);
+  }
+
+  /// Reports damage to the checksums of a newly opened database if it was received, and has changed since. Forgets the
+  /// digests of older databases.
+  public void check(Backend opened) throws IOException {
+    if (!disk.isDirectory(directory)) {
+      return;
+    }
+    Checksums checksums = opened.checksums();
+    List<String> digests = new ArrayList<>();
+    for (String name : disk.list(directory)) {
+      if (checksums != null && name.startsWith(checksums.identity())) {
+        digests.add(name.substring(checksums.identity().length()));
+      } else if (name.compareTo(HexFormat.of().toHexDigits(opened.committedIndex())) < 0) {
+        disk.delete(directory.resolve(name));
+      }
+    }
+    if (checksums != null && !digests.isEmpty()) {
+      checksums.compareWithSenders(digests);
+    }
+  }
+}
