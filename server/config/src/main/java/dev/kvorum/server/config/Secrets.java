@@ -1,5 +1,7 @@
 package dev.kvorum.server.config;
 
+import dev.kvorum.env.store.StoreUrl;
+import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +15,10 @@ public final class Secrets {
   /// May hold a password behind the name.
   static final String USER_FLAG = "discovery-user";
 
+  /// A URL that is refused may hold credentials.
+  private static final String BACKUP_FLAG = "backup-url";
+
+  private static final List<String> FLAGS = List.of(PASSWORD_FLAG, USER_FLAG, BACKUP_FLAG);
   private static final List<String> TELLING = List.of("PASSWORD", "PASSWD", "SECRET", "CREDENTIAL", "PRIVATE");
 
   private Secrets() {}
@@ -22,11 +28,20 @@ public final class Secrets {
     if (text.isEmpty()) {
       return text;
     }
-    if (flag.name().equals(PASSWORD_FLAG)) {
+    if (flag.name().equals(PASSWORD_FLAG) || (flag.name().equals(BACKUP_FLAG) && !isStoreUrl(text))) {
       return HIDDEN;
     }
     int colon = flag.name().equals(USER_FLAG) ? text.indexOf(':') : -1;
     return colon < 0 ? text : text.substring(0, colon + 1) + HIDDEN;
+  }
+
+  private static boolean isStoreUrl(String text) {
+    try {
+      StoreUrl.parse(text);
+      return true;
+    } catch (ParseException refused) {
+      return false;
+    }
   }
 
   /// The value of a variable that is not ours: containers pass `ETCD_ROOT_PASSWORD` and the like to their own scripts.
@@ -37,11 +52,11 @@ public final class Secrets {
 
   /// A command line as it may be logged.
   public static List<String> hideInWords(List<String> words) {
-    if (words.stream().noneMatch(word -> word.contains(PASSWORD_FLAG) || word.contains(USER_FLAG))) {
+    if (words.stream().noneMatch(word -> FLAGS.stream().anyMatch(word::contains))) {
       return words;
     }
     List<String> shown = new ArrayList<>(words);
-    for (String name : List.of(PASSWORD_FLAG, USER_FLAG)) {
+    for (String name : FLAGS) {
       Flag flag = Objects.requireNonNull(FlagTable.SERVER.find(name));
       for (int i = 0; i < shown.size(); i++) {
         String word = shown.get(i);
