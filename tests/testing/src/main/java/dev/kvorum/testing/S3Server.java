@@ -25,7 +25,6 @@ public final class S3Server implements AutoCloseable {
   private final int port = Ports.reserve();
   private final int filerPort = Ports.reserve();
   private final int masterPort = Ports.reserve();
-  private final List<Path> sockets = new ArrayList<>();
   private final Path log;
   private final Process process;
 
@@ -42,9 +41,7 @@ public final class S3Server implements AutoCloseable {
                 "-filer.port=" + filerPort, "-filer.localSocket=filer.sock", "-s3", "-s3.port=" + port,
                 "-s3.config=s3.json", "-s3.port.iceberg=0", "-s3.localSocket=s3.sock"));
     for (String service : List.of("master", "volume", "filer", "s3")) {
-      int grpcPort = Ports.reserve();
-      command.add("-" + service + ".port.grpc=" + grpcPort);
-      sockets.add(Path.of("/tmp/seaweedfs-" + service + "-grpc-" + grpcPort + ".sock")); // no flag moves it
+      command.add("-" + service + ".port.grpc=" + Ports.reserve());
     }
     command.addAll(List.of("-master.port=" + masterPort, "-volume.port=" + Ports.reserve()));
     log = directory.resolve("weed.log");
@@ -117,6 +114,5 @@ public final class S3Server implements AutoCloseable {
   @Override
   public void close() {
     process.destroyForcibly().onExit().join();
-    sockets.forEach(socket -> socket.toFile().delete());
   }
 }
