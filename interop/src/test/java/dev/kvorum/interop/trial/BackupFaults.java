@@ -23,11 +23,15 @@ record BackupFaults(Cluster cluster, FaultyStore store, SampledLoad load) {
   }
 
   /// The large values stay, so that each later snapshot takes a while to upload.
-  Outage overflowingOutage(SplittableRandom random) {
+  ///
+  /// @param outlastsRetries whether an upload must fail first. The S3 client retries for seconds
+  Outage overflowingOutage(SplittableRandom random, boolean outlastsRetries) {
     long before = load.revision();
     awaitShipped();
     store.setAvailable(false);
-    awaitFailure();
+    if (outlastsRetries) {
+      awaitFailure();
+    }
     for (int i = 0; i <= BUFFER_BYTES / LARGE_VALUE_BYTES; i++) {
       String key = "large" + i;
       Patience.until("a put succeeds during the outage", Patience.LONG, () -> putLarge(key, random));

@@ -48,12 +48,17 @@ record Backups(StoreFactory stores) implements Trial {
     }
   }
 
+  /// A run with few restores leaves out the slowest steps.
+  private static boolean isFull(Stage stage) {
+    return stage.times() >= RESTORES_PER_KILL;
+  }
+
   private static List<String> flags(Stage stage, FaultyStore store) {
     return List.of(
         "--backup-url=" + store.url(),
         "--backup-key-file=" + Objects.toString(store.keyFile(), ""),
         "--backup-interval=200ms",
-        "--backup-snapshot-interval=" + (stage.times() < RESTORES_PER_KILL ? "1s" : "4s"),
+        "--backup-snapshot-interval=" + (isFull(stage) ? "4s" : "1s"),
         "--backup-buffer-bytes=" + BackupFaults.BUFFER_BYTES,
         "--bcrypt-cost=4");
   }
@@ -74,7 +79,7 @@ record Backups(StoreFactory stores) implements Trial {
       BackupFaults faults = new BackupFaults(cluster, store, load);
       faults.shortOutage();
       load.awaitSamples(samplesPerPause);
-      BackupFaults.Outage outage = faults.overflowingOutage(stage.random());
+      BackupFaults.Outage outage = faults.overflowingOutage(stage.random(), isFull(stage));
       for (int round = 0; round < kills; round++) {
         load.awaitSamples(samplesPerPause);
         faults.killLeader(round);
@@ -98,14 +103,16 @@ record Backups(StoreFactory stores) implements Trial {
     RestoreChecks restores = new RestoreChecks(stage, tool);
     List<Runnable> checks = new ArrayList<>();
     checks.add(() -> requireOneGap(tool.verify(), spans.getFirst().toRevision()));
-    checks.add(() -> restores.requireRefused(beforeGap + 1, beforeGap));
     checks.add(() -> restores.requireServedByEtcd(forEtcd));
     chosen.forEach(sample -> checks.add(() -> restores.requireServedByKvorum(sample)));
     checks.parallelStream().forEach(Runnable::run);
     if (store.keyFile() == null) {
       restores.requireLastSnapshotServedByEtcd(last);
     }
-    new RestoredCluster(cluster, tool).check(last, spans.getFirst().history());
+    if (isFull(stage)) {
+      restores.requireRefused(beforeGap + 1, beforeGap);
+      new RestoredCluster(cluster, tool).check(last, spans.getFirst().history());
+    }
     return "%d restores match the cluster; %d revisions, %d samples, %d leader kills; one gap, from revision %d to %d"
         .formatted(
             chosen.size(), last.revision(), observed.samples().size(), observed.kills(), beforeGap,

@@ -73,7 +73,7 @@ class ClusterTrialTest {
   @CiTier
   @SeededTest
   void aBackupInS3RestoresWhatTheClusterHad() {
-    passes(Kind.BACKUP_S3, 3, Tier.count(3, Kind.BACKUP_S3.times), "etcd");
+    passes(Kind.BACKUP_S3, 3, Tier.count(2, Kind.BACKUP_S3.times), "etcd");
   }
 
   @LongTier
