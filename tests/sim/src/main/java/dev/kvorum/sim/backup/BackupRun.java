@@ -22,7 +22,8 @@ public final class BackupRun {
     this.cluster = cluster;
     this.scheduler = cluster.scheduler();
     this.random = random;
-    this.backup = new SimBackup(cluster, random.split(), BackupPlan.draw(random, cluster.scenario()), new MemoryStore());
+    this.backup =
+        new SimBackup(cluster, random.split(), BackupPlan.draw(random, cluster.scenario()), new MemoryStore());
     this.faultNanosMax = SECOND << random.nextInt(5);
     cluster.count("run: backup");
     scheduler.after(0, this::changeFault);

@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Which history a leader continues.
 class BackupHistoryTest {
   private static BackupStage selfHealing() {
-    return new BackupStage(1, Scenarios.quiet(3, false, 5, 2, HealingStage.OPTIONS), BackupKeys.NONE, new MemoryStore());
+    Scenario scenario = Scenarios.quiet(3, false, 5, 2, HealingStage.OPTIONS);
+    return new BackupStage(1, scenario, BackupKeys.NONE, new MemoryStore());
   }
 
   @Test

@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 
 /// Several members write to the store at once, far more often than in a random run.
 class BackupTakeoverTest {
-  private static final BackupOptions OPTIONS = new BackupOptions(SECOND / 4, SECOND, 2 * SECOND, 0, 2, 32 << 10);
+  private static final BackupOptions OPTIONS = new BackupOptions(SECOND / 4, SECOND, 3 * SECOND, 0, 1, 32 << 10);
 
   @SeededTest
   void theUploadsOfFormerLeadersDoNoHarm(long seed) {
