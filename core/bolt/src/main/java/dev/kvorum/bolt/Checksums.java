@@ -108,6 +108,11 @@ public final class Checksums {
     }
   }
 
+  /// Any thread.
+  public boolean hasFinding() {
+    return finding.get() != null;
+  }
+
   /// Throws the first finding, if there is one. Any thread.
   public void requireUndamaged() throws CorruptionException {
     CorruptionException known = finding.get();

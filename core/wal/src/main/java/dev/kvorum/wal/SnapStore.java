@@ -43,6 +43,7 @@ public final class SnapStore {
   private final Path directory;
   private final Failpoints failpoints;
   private final AtomicLong receipts = new AtomicLong();
+
   /// @param directory a member's `snap`; must exist
   public SnapStore(Disk disk, Path directory) {
     this(disk, directory, Failpoints.NONE);

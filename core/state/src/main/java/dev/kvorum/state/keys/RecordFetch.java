@@ -54,7 +54,8 @@ final class RecordFetch {
 
           @Override
           public boolean take(int position, Cursor cursor) throws CorruptionException {
-            return bytes + cursor.valueLength() <= bytesMax && take(position, cursor.value());
+            return bytes + cursor.valueLength() <= bytesMax
+                && take(position, RevisionReader.parsable(state.read(), cursor.value()));
           }
         });
   }
@@ -113,7 +114,7 @@ final class RecordFetch {
       RevisionKey.write(key, main, subs[position]);
       boolean near = main - at <= STEPS_MAX && main >= at;
       if (!(near && stepTo(cursor)) && !(cursor.seek(key) && isAt(cursor))) {
-        throw RevisionReader.missing(main, subs[position]);
+        throw RevisionReader.missing(state.read(), main, subs[position]);
       }
       if (!sink.take(position, cursor)) {
         return false;

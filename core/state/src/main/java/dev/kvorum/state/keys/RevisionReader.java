@@ -1,8 +1,9 @@
 package dev.kvorum.state.keys;
 
+import dev.kvorum.bolt.Checksums;
 import dev.kvorum.bolt.Cursor;
 import dev.kvorum.env.CorruptionException;
-import dev.kvorum.env.Invariant;
+import dev.kvorum.env.InvariantViolation;
 import dev.kvorum.state.backend.PendingRows;
 import dev.kvorum.state.backend.RevisionKey;
 import dev.kvorum.state.backend.SharedRead;
@@ -61,7 +62,7 @@ final class RevisionReader {
     if (keyLength == RevisionKey.SIZE || keyLength == RevisionKey.TOMBSTONE_SIZE) {
       cursor.copyKey(key, 0);
       if (RevisionKey.isValid(key, keyLength)) {
-        record = cursor.value();
+        record = parsable(state.read(), cursor.value());
         return;
       }
     }
@@ -111,12 +112,26 @@ final class RevisionReader {
   static byte[] read(SharedRead read, long main, int sub) throws CorruptionException {
     byte[] record = read.keys().get(RevisionKey.encode(main, sub));
     if (record == null) {
-      throw missing(main, sub);
+      throw missing(read, main, sub);
+    }
+    return parsable(read, record);
+  }
+
+  /// A read goes on after a wrong checksum, but its callers take a record that does not parse for a bug.
+  static byte[] parsable(SharedRead read, byte[] record) throws CorruptionException {
+    Checksums checksums = read.tx().bolt().checksums();
+    if (checksums != null && checksums.hasFinding()) {
+      try {
+        StoredKv.decode(record);
+      } catch (InvariantViolation malformed) {
+        checksums.requireUndamaged();
+      }
     }
     return record;
   }
 
-  static RuntimeException missing(long main, int sub) {
-    return Invariant.unreachable("revision " + main + "." + sub + " is in the index and not in the file");
+  static CorruptionException missing(SharedRead read, long main, int sub) {
+    return new CorruptionException(
+        read.tx().bolt().path(), 0, "revision " + main + "." + sub + " is in the index and not in the file");
   }
 }
