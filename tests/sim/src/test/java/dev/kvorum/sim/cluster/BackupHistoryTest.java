@@ -46,7 +46,9 @@ class BackupHistoryTest {
   @Test
   void aPowerFailureOfAllMembersKeepsTheHistory() {
     BackupStage run = new BackupStage(1, Scenarios.quiet(false), BackupKeys.NONE, new MemoryStore());
+    run.inject(StoreFault.OUTAGE);
     run.write(6);
+    run.stage.pass(SECOND); // the databases now have entries that the store lacks
     run.cluster.powerFails(run.cluster.nodes());
     run.write(3);
     run.assertOneHistory(0);
