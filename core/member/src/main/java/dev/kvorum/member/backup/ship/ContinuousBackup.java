@@ -78,6 +78,8 @@ public final class ContinuousBackup {
   public void start() {
     parts.methods().answer(PROGRESS, (query, reply) -> reply.complete(progressFor(query)));
     storeLoop.attempt(NOTE, marker::read, () -> {});
+    // A follower loads the store's library, and shows wrong credentials, before it has to take over.
+    storeLoop.attempt("list the store", () -> target.store().list(""), () -> {});
     tick();
   }
 
