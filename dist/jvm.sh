@@ -101,6 +101,7 @@ native_libraries=-Djava.library.path=$home/lib
 # SIGHUP, SIGINT, SIGQUIT and SIGTERM kill the process, which a calling shell can tell from an exit status.
 default_signals="-Xrs -XX:+DisableAttachMechanism"
 etcdutl_options="$tool_options $default_signals"
+backup_options="$tool_options -XX:CompileThresholdScaling=1 -XX:MaxRAMPercentage=60"
 
 # The JVM takes a start-up cache, $1, only while the jar has the time it had in training, and not every copying keeps it.
 jar_time=200001010000
