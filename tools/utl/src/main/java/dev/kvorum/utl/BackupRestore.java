@@ -50,6 +50,9 @@ final class BackupRestore {
       throw new IOException(target + " exists");
     }
     Path directory = Objects.requireNonNull(target.getParent());
+    if (!disk.isDirectory(directory)) {
+      throw new IOException(directory + " is not a directory");
+    }
     try (BackupSource source = BackupSource.open(disk, call.words().getFirst(), call.text("key-file"));
         TemporaryDirectory temporary = TemporaryDirectory.in(disk, directory)) {
       Path db = temporary.path().resolve("db");
@@ -65,9 +68,11 @@ final class BackupRestore {
   private static Position replay(Disk disk, Invocation call, Catalog catalog, Moment moment, Path db)
       throws IOException {
     Position position;
+    boolean hasAlarm;
     try (ReplayProgress progress = new ReplayProgress(disk, db, call.terminal());
         Replay replay = Replay.to(moment, catalog, progress.workspace())) {
       position = replay.position();
+      hasAlarm = replay.machine().alarms().anyRaised();
     }
     LOG.atInfo()
         .addKeyValue("history", catalog.history().name())
@@ -75,6 +80,9 @@ final class BackupRestore {
         .addKeyValue("index", position.index())
         .addKeyValue("time", position.time())
         .log("replayed the backup");
+    if (hasAlarm) {
+      LOG.warn("this moment has an alarm; the new cluster refuses writes until `etcdctl alarm disarm`");
+    }
     return position;
   }
 

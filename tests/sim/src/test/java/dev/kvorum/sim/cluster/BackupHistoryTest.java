@@ -8,6 +8,8 @@ import dev.kvorum.sim.backup.BackupPlan;
 import dev.kvorum.sim.backup.MemoryStore;
 import dev.kvorum.sim.backup.SimBackup;
 import dev.kvorum.sim.backup.StoreFault;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -150,6 +152,24 @@ class BackupHistoryTest {
     old.cluster.nodes().forEach(Node::kill);
     old.inject(StoreFault.OUTAGE);
     return old;
+  }
+
+  @Test
+  void aSnapshotWhoseKeyIsRemovedGetsASuccessor() throws IOException {
+    String oldKey = "0".repeat(64) + "\n";
+    String newKey = "1".repeat(64) + "\n";
+    BackupStage run =
+        new BackupStage(1, Scenarios.quiet(1, false, 5, 1_000), BackupKeys.parse(oldKey + newKey), new MemoryStore());
+    List<Long> snapshots = new ArrayList<>();
+
+    for (BackupKeys keys : List.of(BackupKeys.parse(newKey + oldKey), BackupKeys.parse(newKey))) {
+      run.cluster.backUpTo(each -> run.backup.connect(each, keys));
+      run.leader().kill();
+      run.stage.pass(15 * SECOND);
+      snapshots.add(run.objects().stream().filter(name -> name.endsWith(".snapshot")).count());
+    }
+
+    assertThat(snapshots).containsExactly(1L, 2L);
   }
 
   @ParameterizedTest

@@ -131,6 +131,24 @@ public record History(ObjectStore store, BackupKeys keys, long clusterId, int id
     }
   }
 
+  /// Whether the object is encrypted with another key than those of the key file. Reads only its header.
+  public boolean needsOtherKey(ObjectName object) throws IOException {
+    if (keys.isEmpty()) {
+      return false;
+    }
+    try (InputStream in = store.open(pathOf(object))) {
+      in.readNBytes(Encryption.MAGIC.length);
+      Encryption.readHeader(in, keys, object);
+      return false;
+    } catch (WrongKeyException | DamagedObjectException e) {
+      return true;
+    } catch (NoSuchFileException expiredMeanwhile) {
+      return false;
+    } catch (IOException e) {
+      throw named(object, e);
+    }
+  }
+
   public Segment readSegment(ObjectName object) throws IOException {
     return decodeSegment(object, fetch(object));
   }

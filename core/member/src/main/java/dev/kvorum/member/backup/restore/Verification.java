@@ -124,7 +124,13 @@ public final class Verification {
       }
     }
     if (segment.name().kind() == ObjectName.Kind.GAP && previous != null) {
-      gaps.add("from " + previous.end() + " to " + segment.name().end() + ": " + header.getGapReason());
+      String end =
+          catalog.chains().stream()
+              .filter(chain -> chain.snapshot().index() >= segment.name().index())
+              .map(chain -> chain.start().toString())
+              .findFirst()
+              .orElse("the next snapshot");
+      gaps.add("from " + previous.end() + " to " + end + ": " + header.getGapReason());
     }
   }
 

@@ -26,6 +26,9 @@ final class SegmentWriter {
   private @Nullable ObjectName snapshot;
   private @Nullable ObjectName oldestKept;
 
+  /// An old key was removed from the key file too early.
+  private boolean lacksSnapshotKey;
+
   /// Whether the next round writes a segment even without entries. Such a segment shows that the cluster was idle, and
   /// it names the newest objects, so that their loss can be noticed.
   private boolean isSegmentDue = true;
@@ -56,6 +59,7 @@ final class SegmentWriter {
       header.setRetainedFrom(Math.max(header.getRetainedFrom(), snapshot == null ? 0 : snapshots.get(0).sequence()));
       appendGap(log, String.valueOf(e.getMessage()));
     }
+    lacksSnapshotKey = snapshot != null && history.needsOtherKey(snapshot);
     long neededAfter = snapshot == null ? Long.MAX_VALUE : Math.max(snapshot.index(), header.getSpanStartIndex());
     ObjectName broken = MissingSegments.findBrokenLink(history, tail(), neededAfter);
     if (broken != null) {
@@ -76,7 +80,7 @@ final class SegmentWriter {
     } else if (isSegmentDue) {
       append(ObjectName.Kind.LOG, List.of(), endOf(log));
     }
-    boolean isRestorable = snapshot != null && snapshot.index() >= header.getSpanStartIndex();
+    boolean isRestorable = snapshot != null && !lacksSnapshotKey && snapshot.index() >= header.getSpanStartIndex();
     return new Shipment(history, tail(), snapshot, isRestorable, oldestKept);
   }
 
