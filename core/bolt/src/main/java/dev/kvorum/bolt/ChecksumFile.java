@@ -39,7 +39,9 @@ final class ChecksumFile implements AutoCloseable {
       if (current.hasMetaPagesOf(found) && (!isDatabaseReplaced || current.version() == found.version())) {
         return current;
       }
-      return pending.hasMetaPagesOf(found) && pending.version() == found.version() ? pending : null;
+      // No commit lowers the version, so that is damage to the version itself.
+      boolean isLowered = !isDatabaseReplaced && found.version() < current.version();
+      return pending.hasMetaPagesOf(found) && (pending.version() == found.version() || isLowered) ? pending : null;
     }
   }
 
