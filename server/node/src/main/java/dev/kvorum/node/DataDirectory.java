@@ -22,13 +22,14 @@ import org.slf4j.LoggerFactory;
 /// @param initialized true when a member has lived there
 public record DataDirectory(Disk disk, Path path, boolean initialized) {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+  private static final String RESTORE_DRAFT = "member.restoring";
   private static final Set<PosixFilePermission> PRIVATE =
       EnumSet.of(
           PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE, PosixFilePermission.OWNER_EXECUTE);
 
   /// Looks at the directory and says what it is.
   ///
-  /// @throws IOException when it is there and cannot be listed
+  /// @throws IOException when it is there and cannot be listed, or holds only an unfinished restore
   public static DataDirectory inspect(Disk disk, Path path) throws IOException {
     boolean initialized = holdsMember(disk, path);
     LOG.atInfo()
@@ -56,6 +57,9 @@ public record DataDirectory(Disk disk, Path path, boolean initialized) {
       throw unlistable(path, "readdirent " + path + ": not a directory");
     } catch (IOException e) {
       throw unlistable(path, "open " + path + ": " + FailureReason.of(e));
+    }
+    if (!member && strange.contains(RESTORE_DRAFT)) {
+      throw new IOException(path.resolve(RESTORE_DRAFT) + " is an unfinished restore; repeat it, or delete that");
     }
     for (String name : strange) {
       LOG.atWarn().addKeyValue("filename", name).addKeyValue("data-dir", path.toString())

@@ -152,6 +152,10 @@ final class KeyHistory {
     call.err().line("Warning: " + text).flush();
   }
 
+  boolean isOfAnotherCluster() {
+    return isOfAnotherCluster;
+  }
+
   Session session() {
     return session;
   }
@@ -192,6 +196,9 @@ final class KeyHistory {
         return;
       }
       next = backup.lastRevision() + 1;
+      if (next <= to && !call.text("backup-history").isEmpty()) {
+        warn("the revisions from " + next + " on are the server's; after a restore, they do not continue this backup");
+      }
     }
     new ServerChanges(session, etcd, range, visitor).read(next, to);
   }

@@ -32,6 +32,9 @@ final class RevertPlanner {
   private final Map<Long, Boolean> leaseExists = new HashMap<>();
   /// The revisions of the values that the plan overwrites or deletes.
   private final LongSummaryStatistics lost = new LongSummaryStatistics();
+  /// The changes of another cluster cannot be undone here, so by default only its missing keys are written.
+  private boolean onlyCreates;
+
   private long through;
   private long deletions;
   private long changedLater;
@@ -51,8 +54,10 @@ final class RevertPlanner {
       throw new ToolException(ExitStatus.ERROR, "--replace-lease: " + EtcdError.LEASE_NOT_FOUND.message());
     }
     KeyCursor targets = history.keysAt(options.to());
-    through = options.through() == RevertOptions.FIRST_CHANGE ? firstChange() : options.through();
-    KeyCursor undone = through == RevertOptions.NOW ? new KeyCursor(() -> null) : history.keysAt(through);
+    onlyCreates = options.through() == RevertOptions.FIRST_CHANGE && history.isOfAnotherCluster();
+    through = options.through() == RevertOptions.FIRST_CHANGE && !onlyCreates ? firstChange() : options.through();
+    KeyCursor undone =
+        through == RevertOptions.NOW || onlyCreates ? new KeyCursor(() -> null) : history.keysAt(through);
     KeyCursor currents = history.currentKeys();
     Bytes key = KeyCursor.lowestKey(targets, undone, currents);
     while (key != null) {
@@ -90,7 +95,7 @@ final class RevertPlanner {
     history.checkSameCluster(options.to(), target, current);
     // Without --through, each remaining difference is reported, because the mistake may span more revisions.
     boolean isUnaffected = options.through() != RevertOptions.FIRST_CHANGE && KeyValues.haveSameContent(target, undone);
-    if (isUnaffected || KeyValues.haveSameContent(target, current)) {
+    if (isUnaffected || (onlyCreates && target == null) || KeyValues.haveSameContent(target, current)) {
       return;
     }
     KeyValue wanted = target == null ? null : withReplacedLease(target);
@@ -99,7 +104,8 @@ final class RevertPlanner {
     }
     if (!Objects.equals(undone, current)) {
       changedLater++;
-      display.skipped(key, current == null ? "deleted later" : "written later, at revision " + current.modRevision());
+      String reason = current == null ? "deleted later" : "written later, at revision " + current.modRevision();
+      display.skipped(key, onlyCreates ? "has another value in this cluster" : reason);
     } else if (wanted != null && isGone(wanted.lease())) {
       withoutLease++;
       display.skipped(key, "its lease " + HexFormat.of().toHexDigits(wanted.lease()) + " is gone");
@@ -156,9 +162,13 @@ final class RevertPlanner {
       err.line("Nothing to revert.").flush();
       return;
     }
+    String end = through == RevertOptions.NOW ? "now" : Long.toString(through);
+    String goal =
+        onlyCreates
+            ? "copy the missing keys of revision " + options.to()
+            : "undo the changes after revision " + options.to() + " through " + end;
     err.line(
-        "Plan to undo the changes after revision " + options.to() + " through "
-            + (through == RevertOptions.NOW ? "now" : Long.toString(through)) + ": create "
+        "Plan to " + goal + ": create "
             + (plan.size() - lost.getCount()) + ", overwrite " + (lost.getCount() - deletions) + ", delete " + deletions
             + ", skip " + skipped() + ".");
     if (lost.getCount() > 0) {
@@ -166,7 +176,7 @@ final class RevertPlanner {
           "This discards what was written to " + UndoDisplay.keyCount(lost.getCount()) + " at "
               + revisions(lost.getMin(), lost.getMax()) + " (the lines marked with -).");
     }
-    if (changedLater > 0) {
+    if (changedLater > 0 && !onlyCreates) {
       err.line(
           "Later changes of " + UndoDisplay.keyCount(changedLater)
               + " are kept. To undo them too, give --through with a later revision, or --through now.");

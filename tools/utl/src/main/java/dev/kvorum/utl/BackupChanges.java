@@ -114,7 +114,7 @@ final class BackupChanges implements Workspace.Listener {
     if (outcome.revision() >= nextRevision) {
       for (Event event : outcome.events()) {
         if (range.contains(event.key())) {
-          writeEvent(event, record.timeMillis());
+          writeEvent(event, record.isLate() ? 0 : record.timeMillis());
         }
       }
     }

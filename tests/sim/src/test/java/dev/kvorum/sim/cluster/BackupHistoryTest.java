@@ -2,13 +2,21 @@ package dev.kvorum.sim.cluster;
 
 import static dev.kvorum.sim.cluster.Stage.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kvorum.env.MemoryDisk;
 import dev.kvorum.member.backup.format.BackupKeys;
+import dev.kvorum.member.backup.format.Position;
+import dev.kvorum.member.backup.restore.Catalog;
+import dev.kvorum.member.backup.restore.Moment;
+import dev.kvorum.member.backup.restore.Replay;
+import dev.kvorum.member.backup.restore.Workspace;
 import dev.kvorum.sim.backup.BackupPlan;
 import dev.kvorum.sim.backup.MemoryStore;
 import dev.kvorum.sim.backup.SimBackup;
 import dev.kvorum.sim.backup.StoreFault;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -152,6 +160,29 @@ class BackupHistoryTest {
     old.cluster.nodes().forEach(Node::kill);
     old.inject(StoreFault.OUTAGE);
     return old;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3})
+  void aTimeBeforeARestartIsRefusedIfWritesWereNotShippedThen(int writes) throws IOException {
+    BackupStage run = new BackupStage(1);
+    run.inject(StoreFault.OUTAGE);
+    Position shipped = Objects.requireNonNull(run.history.tail()).end();
+    run.write(writes);
+    run.stage.pass(20 * SECOND);
+    run.leader().kill();
+    run.assertOneHistory(0);
+
+    Moment time = new Moment.AtTime(shipped.timeMillis() + 15_000);
+    Catalog catalog = Catalog.read(run.history);
+    Workspace workspace = new Workspace(new MemoryDisk(), Path.of("/db"), Runnable::run, Workspace.Listener.NONE);
+    if (writes > 0) {
+      assertThatThrownBy(() -> Replay.to(time, catalog, workspace)).hasMessageContaining("between " + shipped);
+    } else {
+      try (Replay replay = Replay.to(time, catalog, workspace)) {
+        assertThat(replay.position().revision()).isEqualTo(shipped.revision());
+      }
+    }
   }
 
   @Test

@@ -24,6 +24,7 @@ public record LogRecord(ByteBuffer bytes) {
   private static final int HASH = 36;
   private static final int TYPE = 40;
   private static final int DATA = 41;
+  private static final int LATE = 2;
   private static final int HASHED_EVENTS_MAX = 256;
   private static final List<EntryType> TYPES = List.of(EntryType.NORMAL, EntryType.CONF_CHANGE);
 
@@ -31,10 +32,10 @@ public record LogRecord(ByteBuffer bytes) {
     return DATA + entry.data().size();
   }
 
-  public static void put(ByteBuffer target, Entry entry, long timeMillis, long revision, int hash) {
+  public static void put(ByteBuffer target, Entry entry, long timeMillis, boolean isLate, long revision, int hash) {
     target.putInt(entry.data().size()).putLong(entry.index()).putLong(entry.term());
     target.putLong(timeMillis).putLong(revision).putInt(hash);
-    target.put((byte) entry.type().ordinal()).put(entry.data().array());
+    target.put((byte) (entry.type().ordinal() | (isLate ? LATE : 0))).put(entry.data().array());
   }
 
   /// Takes the record at the position of `source`.
@@ -70,6 +71,15 @@ public record LogRecord(ByteBuffer bytes) {
     return bytes.getLong(TIME);
   }
 
+  /// Whether the member was catching up after its start, so that the entry can be much older than its time.
+  public boolean isLate() {
+    return (bytes.get(TYPE) & LATE) != 0;
+  }
+
+  private EntryType type() {
+    return TYPES.get(bytes.get(TYPE) & ~LATE);
+  }
+
   public long revision() {
     return bytes.getLong(REVISION);
   }
@@ -81,13 +91,13 @@ public record LogRecord(ByteBuffer bytes) {
 
   /// False for a change of the members, and for the empty entry of a new leader.
   public boolean isRequest() {
-    return bytes.get(TYPE) == 0 && bytes.limit() > DATA;
+    return type() == EntryType.NORMAL && bytes.limit() > DATA;
   }
 
   public Entry entry() {
     byte[] data = new byte[bytes.limit() - DATA];
     bytes.get(DATA, data);
-    return new Entry(TYPES.get(bytes.get(TYPE)), bytes.getLong(TERM), index(), Bytes.wrap(data));
+    return new Entry(type(), bytes.getLong(TERM), index(), Bytes.wrap(data));
   }
 
   public Position position() throws IOException {

@@ -3,6 +3,7 @@ package dev.kvorum.member.backup.restore;
 import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.member.backup.format.LogRecord;
 import dev.kvorum.raft.Entry;
+import dev.kvorum.raft.EntryType;
 import dev.kvorum.state.ApplyOutcome;
 import dev.kvorum.state.Proposal;
 import dev.kvorum.state.Quota;
@@ -37,13 +38,20 @@ final class OfflineState implements AutoCloseable {
     return machine;
   }
 
-  /// Entries about members are left out, because a restore replaces the members.
-  ///
+  /// Null for an entry that a replay leaves out: an empty one, or one about members, which a restore replaces.
+  static @Nullable Proposal proposalOf(Entry entry) throws IOException {
+    if (entry.type() != EntryType.NORMAL || entry.data().isEmpty()) {
+      return null;
+    }
+    Proposal proposal = RequestCodec.decode(entry.data().array());
+    return proposal.request() instanceof Request.MemberAttributesSet ? null : proposal;
+  }
+
   /// @return null for an entry that is left out
   @Nullable ApplyOutcome apply(LogRecord record) throws IOException {
     Entry entry = record.entry();
-    Proposal proposal = record.isRequest() ? RequestCodec.decode(entry.data().array()) : null;
-    if (proposal == null || proposal.request() instanceof Request.MemberAttributesSet) {
+    Proposal proposal = proposalOf(entry);
+    if (proposal == null) {
       machine.applier().applyEmpty(entry.index(), entry.term());
       return null;
     }

@@ -16,7 +16,6 @@ import dev.kvorum.state.StateMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.function.Predicate;
 
 /// Builds a past state in a database file: it unpacks a snapshot and applies the log. The result of each entry is
 /// compared with the recorded one. The file is not synced.
@@ -101,28 +100,46 @@ public final class Replay implements AutoCloseable {
             switch (moment) {
               case Moment.Latest() -> false;
               case Moment.AtRevision(long revision) -> machine().keys().currentRevision() >= revision;
-              case Moment.AtTime(long millis) -> record.timeMillis() > millis;
+              case Moment.AtTime(long millis) -> isAfter(record, millis);
             });
   }
 
-  /// @param isTooLate asked before each record of the last segment
-  void apply(Predicate<LogRecord> isTooLate) throws IOException {
+  private boolean isAfter(LogRecord record, long millis) throws IOException {
+    Position before = chain.positionAfter(chain.segments().size() - 1);
+    if (record.timeMillis() <= millis || !record.isLate() || millis == before.timeMillis()) {
+      return record.timeMillis() > millis;
+    }
+    if (OfflineState.proposalOf(record.entry()) == null) {
+      return false;
+    }
+    throw new IOException(
+        "a member has restarted, so the backup lacks the times of the writes between " + before + " and " + chain.end()
+            + ". Choose by revision");
+  }
+
+  @FunctionalInterface
+  interface Limit {
+    boolean excludes(LogRecord record) throws IOException;
+  }
+
+  /// @param limit asked before each record of the last segment
+  void apply(Limit limit) throws IOException {
     List<ObjectName> needed =
         chain.segments().stream().filter(name -> name.hasEntries() && name.index() > position.index()).toList();
     SegmentReader reader = new SegmentReader(catalog, needed, workspace.threads());
     while (reader.hasNext()) {
       Segment segment = reader.next();
       workspace.listener().read(segment);
-      apply(segment, segment.name().equals(chain.segments().getLast()) ? isTooLate : record -> false);
+      apply(segment, segment.name().equals(chain.segments().getLast()) ? limit : record -> false);
     }
     state.commit();
   }
 
-  private void apply(Segment segment, Predicate<LogRecord> isTooLate) throws IOException {
+  private void apply(Segment segment, Limit limit) throws IOException {
     ByteBuffer records = recordsAfterPosition(segment);
     while (records.hasRemaining()) {
       LogRecord record = LogRecord.next(records);
-      if (isTooLate.test(record)) {
+      if (limit.excludes(record)) {
         return;
       }
       ApplyOutcome outcome = state.apply(record);

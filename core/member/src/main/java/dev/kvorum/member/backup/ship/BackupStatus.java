@@ -75,7 +75,7 @@ public final class BackupStatus {
     Long before = warnedAtNanos.get(task);
     if (before == null || clock.nanos() - before >= REPEAT_NANOS) {
       warnedAtNanos.put(task, clock.nanos());
-      LOG.atWarn().addKeyValue("error", error).log("the backup failed to {}, and tries again", task);
+      LOG.atWarn().addKeyValue("error", error).log("the backup failed to {}", task);
     }
   }
 

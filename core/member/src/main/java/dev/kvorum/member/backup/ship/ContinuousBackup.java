@@ -23,6 +23,7 @@ public final class ContinuousBackup {
       new PeerMethod<>("backup", ProgressQuery.parser(), BackupProgress.parser());
   private static final String SHIP = "ship the log";
   private static final String FOLLOW = "get the progress from the leader";
+  private static final String FLUSH = "ship its last entries";
   private static final String NOTE = "note its history";
   private static final long STOP_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
@@ -91,7 +92,8 @@ public final class ContinuousBackup {
   }
 
   public void applied(Entry entry, Changes changes) {
-    buffer.add(entry, clock.wallMillis(), parts.machine().keys().currentRevision(), changes);
+    boolean isLate = !parts.isReady().getAsBoolean();
+    buffer.add(entry, clock.wallMillis(), isLate, parts.machine().keys().currentRevision(), changes);
     if (isLeader && !hasFailed && buffer.isFilling()) {
       beginRound();
     }
@@ -221,7 +223,7 @@ public final class ContinuousBackup {
     if (isLeader && !isFlushing && !parts.damage().isFound()) {
       isFlushing = true;
       BufferedLog log = buffer.view(clock.wallMillis());
-      storeLoop.attempt("ship its last entries", () -> shipper.flush(log), () -> isFlushing = false);
+      storeLoop.attempt(FLUSH, () -> shipper.flush(log), () -> isFlushing = false);
     }
   }
 
@@ -234,7 +236,9 @@ public final class ContinuousBackup {
         flush();
       }
       snapshots.stop(STOP_NANOS);
-      storeLoop.stop(STOP_NANOS);
+      if (!storeLoop.stop(STOP_NANOS) && hasApplyLoopEnded && isFlushing) {
+        status.warn(FLUSH, "the store has not answered before the stop");
+      }
     } finally {
       target.store().close();
     }

@@ -49,12 +49,12 @@ final class LogBuffer {
     this.start = start;
   }
 
-  void add(Entry entry, long timeMillis, long revisionAfter, Changes changes) {
+  void add(Entry entry, long timeMillis, boolean isLate, long revisionAfter, Changes changes) {
     Invariant.check(entry.index() == lastIndex + 1, "the backup has missed an entry");
     boolean isNew = entry.index() > start.index();
     Chunk chunk = roomFor(LogRecord.sizeOf(entry));
     long known = isNew ? revisionAfter : LogRecord.UNKNOWN;
-    LogRecord.put(chunk.records, entry, timeMillis, known, LogRecord.hashOf(changes));
+    LogRecord.put(chunk.records, entry, timeMillis, isLate, known, LogRecord.hashOf(changes));
     lastIndex = entry.index();
     chunk.lastIndex = lastIndex;
     if (isNew && entry.type() == EntryType.NORMAL && !entry.data().isEmpty()) {

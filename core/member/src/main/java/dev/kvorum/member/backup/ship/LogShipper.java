@@ -78,7 +78,9 @@ final class LogShipper {
     int id = own == null && marker.read() != 0 ? marker.read() : target.random().nextInt(1, Integer.MAX_VALUE);
     History history = new History(target.store(), target.keys(), parts.clusterId(), id);
     SegmentWriter first = open(history, null, log);
-    if (!tails.isEmpty()) {
+    if (own == null && writer != null) {
+      status.gapRecorded(history.name(), "the log has vanished from the store");
+    } else if (!tails.isEmpty()) {
       LOG.atWarn()
           .addKeyValue("history", history.name())
           .addKeyValue("others", tails.stream().map(tail -> tail.history().name()).toList())

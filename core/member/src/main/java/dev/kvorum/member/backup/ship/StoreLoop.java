@@ -56,8 +56,10 @@ final class StoreLoop {
   }
 
   /// A thread that the store still blocks after the timeout is left to end by itself.
-  void stop(long timeoutNanos) throws InterruptedException {
+  ///
+  /// @return whether it has ended
+  boolean stop(long timeoutNanos) throws InterruptedException {
     loop.stop();
-    loop.awaitStopped(timeoutNanos);
+    return loop.awaitStopped(timeoutNanos);
   }
 }
