@@ -215,7 +215,7 @@ func TestUndoWithABackupThatIsIncompleteOrOfAnotherCluster(t *testing.T) {
 	stranger.expect(0, "Reverted 1 key.*\nWarning: .*another cluster",
 		"revert k --to 2 --through now %s --backup-history %s", backup, histories[0].Name())
 	stranger.expect(1, `^! "k" .*another value in this cluster.*\n\+ "x" "7".*\nReverted 1 key`,
-		`revert "" --to 8 %s --backup-history %s`, backup, histories[0].Name())
+		`revert '' --to 8 %s --backup-history %s`, backup, histories[0].Name())
 
 	u.member.Terminate(t)
 	u.expect(0, history+`(?s).*the cluster does not answer`, "history k --command-timeout=200ms %s", backup)

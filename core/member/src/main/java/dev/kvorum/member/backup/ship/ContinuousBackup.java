@@ -25,6 +25,7 @@ public final class ContinuousBackup {
   private static final String FOLLOW = "get the progress from the leader";
   private static final String FLUSH = "ship its last entries";
   private static final String NOTE = "note its history";
+  private static final long ASK_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long STOP_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
   private final MemberParts parts;
@@ -50,6 +51,7 @@ public final class ContinuousBackup {
   private boolean mustList = true;
 
   private long listedAtNanos;
+  private long askedAtNanos;
 
   public ContinuousBackup(MemberParts parts, BackupTarget target, MemoryBudget memory) {
     this.parts = parts;
@@ -96,6 +98,8 @@ public final class ContinuousBackup {
     buffer.add(entry, clock.wallMillis(), isLate, parts.machine().keys().currentRevision(), changes);
     if (isLeader && !hasFailed && buffer.isFilling()) {
       beginRound();
+    } else if (!isLeader && buffer.isFilling() && clock.nanos() - askedAtNanos >= ASK_NANOS_MIN) {
+      askLeader();
     }
   }
 
@@ -191,6 +195,7 @@ public final class ContinuousBackup {
   }
 
   private void askLeader() {
+    askedAtNanos = clock.nanos();
     long leader = parts.raftLoop().status().lead();
     if (leader != 0 && leader != parts.memberId()) {
       ProgressQuery query = ProgressQuery.newBuilder().setClusterId(parts.clusterId()).build();

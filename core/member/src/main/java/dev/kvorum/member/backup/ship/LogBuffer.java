@@ -19,6 +19,9 @@ final class LogBuffer {
   private static final int CHUNK_BYTES_MAX = 128 << 10;
   private static final int CHUNKS_MIN = 16;
 
+  /// Under heavy load, entries that waited for the interval would be copied by several garbage collections.
+  private static final long FILLING_BYTES_MAX = 2 << 20;
+
   private final long bytesMax;
   private final ArrayDeque<Chunk> chunks = new ArrayDeque<>();
   private long heldBytes;
@@ -95,7 +98,7 @@ final class LogBuffer {
 
   /// Whether the entries should not wait for the end of the interval.
   boolean isFilling() {
-    return heldBytes > bytesMax / 4 && chunks.size() > 1;
+    return heldBytes > Math.min(bytesMax / 4, FILLING_BYTES_MAX) && chunks.size() > 1;
   }
 
   /// The last request that was applied. The entries after it change nothing that a restore keeps.
