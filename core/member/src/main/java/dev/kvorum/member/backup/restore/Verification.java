@@ -14,6 +14,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +29,7 @@ public final class Verification {
   private final NavigableSet<ObjectName> unread;
   private final NavigableMap<ObjectName, String> problems = new TreeMap<>();
   private final List<String> gaps = new ArrayList<>();
-  private long retainedFrom;
+  private final Set<String> retainedFrom = new TreeSet<>();
   private long requests;
 
   /// @param problems each names an object that is damaged or missing
@@ -116,7 +118,7 @@ public final class Verification {
   private void checkHeader(Segment segment) {
     unread.remove(segment.name());
     SegmentHeader header = segment.header();
-    retainedFrom = Math.max(retainedFrom, header.getRetainedFrom());
+    retainedFrom.add(header.getRetainedFrom());
     ObjectName previous = segment.previous();
     for (ObjectName named : Arrays.asList(previous, ObjectName.parse(header.getSnapshot()))) {
       if (named != null && !catalog.objects().containsKey(named)) {
@@ -138,12 +140,13 @@ public final class Verification {
     ObjectName tail = history.tail();
     if (tail != null && !problems.isEmpty() && !problems.containsKey(tail)) {
       try { // the retention may have deleted objects meanwhile
-        retainedFrom = Math.max(retainedFrom, history.readSegment(tail).header().getRetainedFrom());
+        retainedFrom.add(history.readSegment(tail).header().getRetainedFrom());
       } catch (DamagedObjectException | WrongKeyException e) {
         problems.put(tail, String.valueOf(e.getMessage()));
       }
     }
-    problems.keySet().removeIf(name -> name.sequence() < retainedFrom);
+    retainedFrom.stream().map(ObjectName::parse).filter(Objects::nonNull)
+        .forEach(kept -> problems.headMap(kept).clear());
     return new Report(problems.values().stream().distinct().toList(), gaps, requests);
   }
 }

@@ -45,7 +45,8 @@ final class SegmentWriter {
     List<ObjectName> snapshots = List.copyOf(history.snapshots().keySet());
     snapshot = snapshots.isEmpty() ? null : snapshots.getLast();
     oldestKept = Retention.oldestKept(snapshots, target.options(), log.end().timeMillis());
-    header.setSnapshot(Objects.toString(snapshot, "")).setRetainedFrom(oldestKept == null ? 0 : oldestKept.sequence());
+    header.setSnapshot(Objects.toString(snapshot, ""));
+    retainFrom(oldestKept);
     tail = stored;
     if (stored == null) {
       appendGap(log, "the backup begins");
@@ -54,9 +55,9 @@ final class SegmentWriter {
     try {
       SegmentHeader last = history.readSegment(stored).header();
       header.setSpanStartIndex(last.getSpanStartIndex());
-      header.setRetainedFrom(Math.max(header.getRetainedFrom(), last.getRetainedFrom()));
+      retainFrom(ObjectName.parse(last.getRetainedFrom()));
     } catch (DamagedObjectException e) {
-      header.setRetainedFrom(Math.max(header.getRetainedFrom(), snapshot == null ? 0 : snapshots.get(0).sequence()));
+      retainFrom(snapshots.isEmpty() ? null : snapshots.getFirst());
       appendGap(log, String.valueOf(e.getMessage()));
     }
     lacksSnapshotKey = snapshot != null && history.needsOtherKey(snapshot);
@@ -65,6 +66,13 @@ final class SegmentWriter {
     if (broken != null) {
       header.setSpanStartIndex(broken.afterIndex());
       status.gapRecorded(history.pathOf(broken.sequence() - 1), "the object is missing");
+    }
+  }
+
+  private void retainFrom(@Nullable ObjectName kept) {
+    ObjectName before = ObjectName.parse(header.getRetainedFrom());
+    if (kept != null && (before == null || kept.compareTo(before) > 0)) {
+      header.setRetainedFrom(kept.toString());
     }
   }
 
