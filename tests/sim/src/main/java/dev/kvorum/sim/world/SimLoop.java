@@ -286,12 +286,13 @@ public final class SimLoop implements Loop {
   @Override
   public boolean awaitStopped(long timeoutNanos) {
     Invariant.check(!isCurrent(), "a loop cannot wait for its own end");
-    long deadline = scheduler.now() + host.loops().simulated(timeoutNanos);
-    while (!ended) {
-      if (scheduler.now() >= deadline) {
+    long stepNanos = 100_000;
+    // Steps are counted, so that a pause of the whole process does not look like a loop that hangs.
+    for (long leftNanos = host.loops().simulated(timeoutNanos); !ended; leftNanos -= stepNanos) {
+      if (leftNanos <= 0) {
         return false;
       }
-      scheduler.sleep(100_000);
+      scheduler.sleep(stepNanos);
     }
     return true;
   }
