@@ -3,10 +3,13 @@ package dev.kvorum.junit;
 import dev.kvorum.client.ClientOptions;
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.Settings;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -149,6 +152,29 @@ final class MemberProcess implements AutoCloseable {
     }
     signal("-STOP");
     isPaused = true;
+    // On a busy machine, threads can still answer requests after `kill` has returned.
+    long deadline = System.nanoTime() + REQUEST_TIMEOUT.toNanos();
+    for (ProcessHandle process : Workspace.withDescendants(run().process())) {
+      while (hasActiveThread(process) && System.nanoTime() - deadline < 0) {
+        Thread.sleep(1);
+      }
+    }
+  }
+
+  /// False on a system without Linux's `/proc`.
+  private static boolean hasActiveThread(ProcessHandle process) {
+    File[] threads = new File("/proc/" + process.pid() + "/task").listFiles();
+    for (File thread : threads == null ? new File[0] : threads) {
+      try {
+        String stat = Files.readString(thread.toPath().resolve("stat"), StandardCharsets.ISO_8859_1);
+        if (stat.matches("(?s).*\\) [RS] .*")) {
+          return true;
+        }
+      } catch (IOException ended) {
+        // since the listing
+      }
+    }
+    return false;
   }
 
   void resume() throws InterruptedException {
