@@ -402,7 +402,8 @@ public final class Linearizer {
       }
       boolean advances = step.after().revision() > store.revision();
       if (answer != null) {
-        if (!advances || mayAdvance && wasSeen(step.after())) {
+        // An unanswered request that has used up this event of a lease was placed wrongly: turn back now.
+        if (mayHaveHappened(operation.request(), step.after()) && (!advances || mayAdvance && wasSeen(step.after()))) {
           certain.add(new Choice(op, operation.request(), step.after()));
         }
       } else if (mayHaveHappened(operation.request(), step.after())
