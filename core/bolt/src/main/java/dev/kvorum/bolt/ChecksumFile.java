@@ -39,9 +39,14 @@ final class ChecksumFile implements AutoCloseable {
       if (current.hasMetaPagesOf(found) && (!isDatabaseReplaced || current.version() == found.version())) {
         return current;
       }
-      // No commit lowers the version, so that is damage to the version itself.
-      boolean isLowered = !isDatabaseReplaced && found.version() < current.version();
-      return pending.hasMetaPagesOf(found) && (pending.version() == found.version() || isLowered) ? pending : null;
+      return pending.hasMetaPagesOf(found) && !isOtherCommit(found) ? pending : null;
+    }
+
+    /// The version alone is no proof, because it can be damaged, too.
+    private boolean isOtherCommit(StateChecksum found) {
+      long id = pending.digest().differingPage(found.digest());
+      boolean isOnePage = id >= 0 && id < found.pageCount();
+      return !isOnePage && found.version() != pending.version() && found.version() >= current.version();
     }
   }
 

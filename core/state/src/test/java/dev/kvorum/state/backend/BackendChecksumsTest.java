@@ -24,6 +24,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,6 +129,28 @@ class BackendChecksumsTest {
       }
     }
     assertThat(findings).isEmpty();
+  }
+
+  /// The byte at 0 is in the key of the index, which then reads as 0. The others raise and lower its value.
+  @ParameterizedTest
+  @ValueSource(ints = {0, 16, 22, 23})
+  void aChangedConsistentIndexAfterAPowerLossIsDamage(int offset) throws IOException {
+    SimDisk recorded = disk;
+    recorded.record();
+    long first = recorded.operations();
+    try (Backend backend = open()) {
+      commit(backend, 2);
+      backend.committed(backend.defragment());
+    }
+
+    for (long operation = first; operation <= recorded.operations(); operation++) {
+      disk = recorded.afterPowerLoss(operation, Survival.NOTHING, new SplittableRandom(0));
+      String content = new String(disk.contents(DB), StandardCharsets.ISO_8859_1);
+      for (MatchResult index : Pattern.compile("consistent_index").matcher(content).results().toList()) {
+        disk.rot(DB, index.start() + offset, 1);
+      }
+      assertThatThrownBy(this::open, "%s", recorded.describe(operation)).isInstanceOf(CorruptionException.class);
+    }
   }
 
   @Test
