@@ -21,6 +21,9 @@ public final class RightsClient {
   private static final int TRIES = 4;
   private static final Bytes KEY = Bytes.utf8("k00");
 
+  /// Users and roles stay in the database, so a long run could fill a small quota with them.
+  private static final int QUOTA_BYTES_PER_USER = 512;
+
   private final Cluster cluster;
   private final Scheduler scheduler;
   private final SplittableRandom random;
@@ -39,7 +42,8 @@ public final class RightsClient {
         "rights",
         () -> {
           found();
-          for (int i = 0; !cluster.isHealing(); i++) {
+          long usersMax = cluster.scenario().extras().quotaBytes() / QUOTA_BYTES_PER_USER;
+          for (int i = 0; i < usersMax && !cluster.isHealing(); i++) {
             scheduler.sleep(random.nextLong(2_000_000_000L));
             live("user" + i, "role" + i);
           }
