@@ -39,6 +39,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -55,9 +56,12 @@ final class LiveMember implements AutoCloseable {
   /// How often it was told that it has had no leader for long.
   final AtomicInteger leadersLost;
   final List<HealingEvent> healing;
+  private final ThreadPoolExecutor workers;
 
   private LiveMember(
-      Member member, LinkedBlockingQueue<Throwable> halts, AtomicInteger leadersLost, List<HealingEvent> healing) {
+      Member member, LinkedBlockingQueue<Throwable> halts, AtomicInteger leadersLost, List<HealingEvent> healing,
+      World world) {
+    this.workers = (ThreadPoolExecutor) world.loops().workers();
     this.healing = healing;
     this.member = member;
     this.halts = halts;
@@ -128,7 +132,7 @@ final class LiveMember implements AutoCloseable {
           }
         };
     Member started = Member.start(new Surroundings(world, memory, links, lifecycle), config, firstStart);
-    LiveMember live = new LiveMember(started, halts, leadersLost, healing);
+    LiveMember live = new LiveMember(started, halts, leadersLost, healing, world);
     boolean serves = ready.await(DEADLINE_SECONDS, TimeUnit.SECONDS) && halts.isEmpty();
     if (!serves) {
       live.close();
@@ -146,6 +150,8 @@ final class LiveMember implements AutoCloseable {
   @Override
   public void close() throws IOException, InterruptedException {
     member.stop(TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS));
+    // The database stays locked while a worker reads it, for example to hash the keys for a peer.
+    LiveCluster.await("idle workers", () -> workers.getActiveCount() == 0);
   }
 
   // ---- Calls ----
