@@ -193,11 +193,14 @@ final class ClientLoad implements AutoCloseable {
         "nothing changes any more, and the watcher knows all",
         Patience.LONG,
         () -> {
-          last[0] = etcd.keys().get(KeyRange.all()).revision();
+          GetResult read = history.get(USERS, etcd.keys(), "k00");
+          last[0] = read == null ? 0 : read.revision();
           return seen == last[0];
         });
     isWatching = false;
     rethrow(watcher);
+    // The history ends with that read. An unanswered write can still be applied while the watcher stops.
+    watching.streams().getFirst().responses().removeIf(response -> response.getHeader().getRevision() > last[0]);
     leases.forEach(
         (key, lease) -> {
           Patience.until("the doubt about " + key + " ends", Patience.LONG, () -> lease.hold() != Lease.Hold.DOUBTFUL);

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// @param open writes that were not
 record Verdict(int acknowledged, int open, long revision) {
 
+  /// @param operations with an answer at `revision`, because the order ends with the last answered operation
   /// @param watchings of all keys from the beginning to `revision`, the last
   /// @throws Finding.Found when a promise was broken
   static Verdict of(List<Operation> operations, List<Watching> watchings, List<KeyHash> hashes, long revision) {

@@ -73,6 +73,24 @@ class VerdictTest {
   }
 
   @Test
+  void anEventAfterTheLastAnswerIsFound() {
+    List<Operation> operations = List.of(put("a", 10, 2), put("late", 20, 0));
+
+    assertThatThrownBy(() -> Verdict.of(operations, told("a", "late"), List.of(), 3))
+        .isInstanceOf(Finding.Found.class)
+        .hasMessageContaining("an event of revision 3, which never was");
+  }
+
+  @Test
+  void aLastWriteThatNoClientSentIsFound() {
+    List<Operation> operations = List.of(put("a", 10, 2), read(50, 3, kv("unsent", 2)));
+
+    assertThatThrownBy(() -> Verdict.of(operations, told("a", "unsent"), List.of(), 3))
+        .isInstanceOf(Finding.Found.class)
+        .hasMessageStartingWith("linearizable");
+  }
+
+  @Test
   void anAcknowledgedWriteThatIsGoneIsFound() {
     assertThatThrownBy(() -> Verdict.of(List.of(put("a", 10, 2), put("b", 20, 2)), told("a"), List.of(), 2))
         .isInstanceOf(Finding.Found.class)
