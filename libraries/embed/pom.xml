@@ -179,6 +179,10 @@
                       <shadedPattern>dev.kvorum.embed.internal.api.backuppb</shadedPattern>
                     </relocation>
                     <relocation>
+                      <pattern>dev.kvorum.api.inspectpb</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.api.inspectpb</shadedPattern>
+                    </relocation>
+                    <relocation>
                       <pattern>dev.kvorum.api.etcdserverpb</pattern>
                       <shadedPattern>dev.kvorum.embed.internal.api.etcdserverpb</shadedPattern>
                     </relocation>

@@ -5,8 +5,15 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import dev.kvorum.api.etcdserverpb.RpcProto;
+import dev.kvorum.api.inspectpb.ActivityProto;
+import dev.kvorum.api.inspectpb.CoordinationProto;
+import dev.kvorum.api.inspectpb.DiagnosisProto;
+import dev.kvorum.api.inspectpb.KeyspaceProto;
 import dev.kvorum.api.v3electionpb.V3ElectionProto;
 import dev.kvorum.api.v3lockpb.V3LockProto;
+import dev.kvorum.server.config.Usage;
+import dev.kvorum.state.lease.Leases;
+import dev.kvorum.testing.Report;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +23,7 @@ import java.util.Objects;
 ///
 /// @param method `package.Service/Method`
 record Route(String method, Descriptor request, Descriptor answer) {
-  /// All that etcd has. `RangeStream` came without one.
+  /// All that etcd has, and then Kvorum's own. `RangeStream` came without one.
   private static final String PATHS =
       """
       etcdserverpb.KV/Range                     /v3/kv/range
@@ -67,6 +74,15 @@ record Route(String method, Descriptor request, Descriptor answer) {
       v3electionpb.Election/Leader              /v3/election/leader
       v3electionpb.Election/Observe             /v3/election/observe
       v3electionpb.Election/Resign              /v3/election/resign
+      inspectpb.Keyspace/Usage                  /v3/inspect/usage
+      inspectpb.Keyspace/Search                 /v3/inspect/search
+      inspectpb.Activity/Top                    /v3/inspect/top
+      inspectpb.Coordination/Watchers           /v3/inspect/watchers
+      inspectpb.Coordination/Leases             /v3/inspect/leases
+      inspectpb.Coordination/Locks              /v3/inspect/locks
+      inspectpb.Diagnosis/Report                /v3/inspect/report
+      inspectpb.Diagnosis/Timeline              /v3/inspect/timeline
+      inspectpb.Diagnosis/Backups               /v3/inspect/backups
       """;
 
   /// Made with the first request: most servers never see one, and descriptors take their time.
@@ -87,7 +103,10 @@ record Route(String method, Descriptor request, Descriptor answer) {
     private static MethodDescriptor method(String fullName) {
       String service = fullName.substring(fullName.indexOf('.') + 1, fullName.indexOf('/'));
       for (FileDescriptor file :
-          List.of(RpcProto.getDescriptor(), V3LockProto.getDescriptor(), V3ElectionProto.getDescriptor())) {
+          List.of(
+              RpcProto.getDescriptor(), V3LockProto.getDescriptor(), V3ElectionProto.getDescriptor(),
+              KeyspaceProto.getDescriptor(), ActivityProto.getDescriptor(), CoordinationProto.getDescriptor(),
+              DiagnosisProto.getDescriptor())) {
         ServiceDescriptor found = file.findServiceByName(service);
         if (found != null) {
           return Objects.requireNonNull(found.findMethodByName(fullName.substring(fullName.indexOf('/') + 1)));
