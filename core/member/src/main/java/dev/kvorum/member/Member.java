@@ -25,6 +25,9 @@ import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.host.Surroundings;
 import dev.kvorum.member.host.Witness;
+import dev.kvorum.member.inspect.Inspection;
+import dev.kvorum.member.inspect.coordination.CoordinationService;
+import dev.kvorum.member.inspect.diagnosis.DiagnosisService;
 import dev.kvorum.member.kv.KvService;
 import dev.kvorum.member.lease.LeaseService;
 import dev.kvorum.member.maintenance.MaintenanceService;
@@ -69,6 +72,8 @@ public final class Member {
   private final ClusterService cluster;
   private final AuthService auth;
   private final DowngradeService downgrades;
+  private final CoordinationService coordination;
+  private final DiagnosisService diagnosis;
   private final Peers peers;
   private final boolean fresh;
   private final AtomicBoolean stopped = new AtomicBoolean();
@@ -111,6 +116,9 @@ public final class Member {
             readIndex, own.proposals, state::rights, around.credentials(), state::currentRevision, headers);
     this.downgrades =
         new DowngradeService(readIndex, own.proposals, state::membership, state::currentRevision, headers);
+    Inspection inspection = new Inspection(own.parts, headers);
+    this.coordination = new CoordinationService(inspection, own.watchHub, leases, own.leaseKeeper);
+    this.diagnosis = new DiagnosisService(inspection, around, maintenance, own.backup);
     this.peers = new Peers(config, own, boot.snapStore(), admission, leases, cluster);
   }
 
@@ -217,6 +225,14 @@ public final class Member {
 
   public DowngradeService downgrades() {
     return downgrades;
+  }
+
+  public CoordinationService coordination() {
+    return coordination;
+  }
+
+  public DiagnosisService diagnosis() {
+    return diagnosis;
   }
 
   /// What requests in flight hold of memory. The front books them there, too.

@@ -38,6 +38,12 @@ import dev.kvorum.api.etcdserverpb.MoveLeaderRequest;
 import dev.kvorum.api.etcdserverpb.SnapshotRequest;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
+import dev.kvorum.api.inspectpb.BackupsRequest;
+import dev.kvorum.api.inspectpb.LeasesRequest;
+import dev.kvorum.api.inspectpb.LocksRequest;
+import dev.kvorum.api.inspectpb.ReportRequest;
+import dev.kvorum.api.inspectpb.TimelineRequest;
+import dev.kvorum.api.inspectpb.WatchersRequest;
 import dev.kvorum.api.v3electionpb.CampaignRequest;
 import dev.kvorum.api.v3electionpb.LeaderRequest;
 import dev.kvorum.api.v3electionpb.ProclaimRequest;
@@ -64,7 +70,8 @@ public final class RpcTable {
   private static final List<String> SERVED_WHEN_DAMAGED =
       List.of(
           "Maintenance/Alarm", "Maintenance/Status", "Maintenance/Hash", "Maintenance/HashKV", "Maintenance/MoveLeader",
-          "Auth/AuthStatus", "Auth/Authenticate");
+          "Auth/AuthStatus", "Auth/Authenticate", "inspectpb.Diagnosis/Report", "inspectpb.Diagnosis/Timeline",
+          "inspectpb.Diagnosis/Backups");
 
   private final List<Rpc<?>> methods = new ArrayList<>();
   private final Admission admission;
@@ -83,6 +90,7 @@ public final class RpcTable {
     roles(member);
     locks(member);
     elections(member);
+    inspection(member);
   }
 
   public static List<Rpc<?>> of(Member member) {
@@ -186,6 +194,18 @@ public final class RpcTable {
     unary("v3electionpb.Election/Leader", BY_CONTENT, LeaderRequest::parseFrom, elections::leader);
     stream("v3electionpb.Election/Observe", BY_CONTENT, LeaderRequest::parseFrom, elections::observe);
     unary("v3electionpb.Election/Resign", BY_CONTENT, ResignRequest::parseFrom, elections::resign);
+  }
+
+  /// Kvorum's own methods. Those that list keys leave out what the caller may not read.
+  private void inspection(Member member) {
+    var coordination = member.coordination();
+    unary("inspectpb.Coordination/Watchers", ROOT, WatchersRequest::parseFrom, coordination::watchers);
+    unary("inspectpb.Coordination/Leases", SIGNED_IN, LeasesRequest::parseFrom, coordination::leases);
+    unary("inspectpb.Coordination/Locks", SIGNED_IN, LocksRequest::parseFrom, coordination::locks);
+    var diagnosis = member.diagnosis();
+    unary("inspectpb.Diagnosis/Report", SIGNED_IN, ReportRequest::parseFrom, diagnosis::report);
+    unary("inspectpb.Diagnosis/Timeline", SIGNED_IN, TimelineRequest::parseFrom, diagnosis::timeline);
+    unary("inspectpb.Diagnosis/Backups", ROOT, BackupsRequest::parseFrom, diagnosis::backups);
   }
 
   /// Most methods are of one package.

@@ -14,8 +14,16 @@ public record PeerMethod<Q extends MessageLite, A extends MessageLite>(
     String name, Parser<Q> requestParser, Parser<A> answerParser) {
 
   public PeerQuestion<A> question(Q request) {
-    return (peer, reply) ->
-        peer.call(name, request.toByteArray(), Reply.on(Runnable::run, bytes -> parse(bytes, reply), reply::refuse));
+    return (peer, reply) -> peer.call(name, request.toByteArray(), parsing(reply));
+  }
+
+  /// Calls this member's own handler.
+  public void callLocally(PeerMethods methods, Q request, Reply<A> reply) {
+    methods.call(name, request.toByteArray(), parsing(reply));
+  }
+
+  private Reply<byte[]> parsing(Reply<A> reply) {
+    return Reply.on(Runnable::run, bytes -> parse(bytes, reply), reply::refuse);
   }
 
   private void parse(byte[] bytes, Reply<A> reply) {

@@ -1,6 +1,7 @@
 package dev.kvorum.state.auth;
 
 import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.EtcdException;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KeySpans;
 import dev.kvorum.state.request.AuthRequest;
@@ -96,6 +97,20 @@ public final class Judgement {
     EtcdError unfit = unfit();
     boolean may = !view.isEnabled() || rights != null && rights.mayRead(keys);
     return unfit != null || may ? unfit : EtcdError.PERMISSION_DENIED;
+  }
+
+  /// The parts of the interval `keys` that the user may read, in order.
+  ///
+  /// @throws EtcdException if the user has to sign in
+  public List<KeyRange> readableParts(KeyRange keys) {
+    EtcdError unfit = unfit();
+    if (unfit != null) {
+      throw EtcdException.of(unfit);
+    }
+    if (!view.isEnabled() || isRoot()) {
+      return List.of(keys);
+    }
+    return rights == null ? List.of() : rights.readable().within(keys);
   }
 
   public @Nullable EtcdError writing(KeyRange keys) {

@@ -92,6 +92,13 @@ public final class KeyRange {
     return Arrays.compareUnsigned(key, start) >= 0 && (end == null || Arrays.compareUnsigned(key, end) < 0);
   }
 
+  /// The keys that are in both intervals. Not for single keys.
+  public KeyRange intersect(KeyRange other) {
+    boolean endsFirst = other.end == null || (end != null && Arrays.compareUnsigned(end, other.end) < 0);
+    return new KeyRange(
+        Arrays.compareUnsigned(start, other.start) < 0 ? other.start : start, endsFirst ? end : other.end, false);
+  }
+
   /// What is left of an interval from one of its keys on.
   KeyRange startingAt(byte[] key) {
     return new KeyRange(key, end, false);

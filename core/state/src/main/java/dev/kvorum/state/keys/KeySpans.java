@@ -1,6 +1,8 @@
 package dev.kvorum.state.keys;
 
 import dev.kvorum.env.Bytes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,15 @@ public final class KeySpans {
     }
     Bytes end = keys.end();
     return span.getValue().isEmpty() || end != null && end.compareTo(span.getValue()) <= 0;
+  }
+
+  /// The parts of the interval `keys` that are in this union, in order.
+  public List<KeyRange> within(KeyRange keys) {
+    List<KeyRange> parts = new ArrayList<>();
+    endByStart.forEach(
+        (start, end) -> parts.add(keys.intersect(end.isEmpty() ? KeyRange.from(start) : KeyRange.range(start, end))));
+    parts.removeIf(KeyRange::isEmpty);
+    return parts;
   }
 
   private static Bytes after(Bytes key) {

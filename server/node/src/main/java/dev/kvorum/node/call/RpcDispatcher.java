@@ -95,7 +95,7 @@ public final class RpcDispatcher implements CallHandler {
   private void route(Endpoint<?> endpoint, Function<Call, ServedCall<?>> newCall) {
     RpcMethod method = endpoint.method();
     routes.put(method.fullName(), new Route(method, newCall));
-    if (!LISTED_ON_FIRST_CALL.contains(method.service())) {
+    if (!LISTED_ON_FIRST_CALL.contains(method.service()) && !method.isInspection()) {
       services.metrics().list(method);
     }
   }

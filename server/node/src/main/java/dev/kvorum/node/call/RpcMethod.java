@@ -26,4 +26,9 @@ public record RpcMethod(String fullName, Type type) {
   public boolean hasResponseStream() {
     return type != Type.UNARY;
   }
+
+  /// Whether it is one of Kvorum's own methods, which describe the cluster.
+  public boolean isInspection() {
+    return fullName.startsWith("inspectpb.");
+  }
 }

@@ -125,7 +125,10 @@ abstract class ServedCall<Q> implements CallListener {
 
   /// Checks a unary request.
   final void admit(Q request) {
-    checkMember(request instanceof StatusRequest || request instanceof Request.Range range && range.serializable());
+    checkMember(
+        request instanceof StatusRequest
+            || request instanceof Request.Range range && range.serializable()
+            || endpoint.method().isInspection());
   }
 
   /// A learner may be far behind, so it sends clients to a voting member for nearly everything.
