@@ -31,6 +31,7 @@
     <module>tests/sim</module>
     <module>server/config</module>
     <module>server/node</module>
+    <module>server/console</module>
     <module>server/server</module>
     <module>server/proxy</module>
     <module>server/daemon</module>
@@ -183,6 +184,11 @@
       </dependency>
       <dependency>
         <groupId>dev.kvorum</groupId>
+        <artifactId>console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
         <artifactId>proxy</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -276,6 +282,11 @@
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
         <version>2.15.0</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.re2j</groupId>
+        <artifactId>re2j</artifactId>
+        <version>1.8</version>
       </dependency>
       <dependency>
         <groupId>at.favre.lib</groupId>

@@ -49,6 +49,10 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.google.re2j</groupId>
+      <artifactId>re2j</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.kvorum</groupId>
       <artifactId>env-linux</artifactId>
       <scope>test</scope>

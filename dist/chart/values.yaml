@@ -75,6 +75,9 @@ backup:
   # A ConfigMap whose entry `ca.crt` has the CAs of the S3 endpoint.
   caConfigMapName: ""
 
+# Whether the client port serves the web console under /ui/.
+enableUi: false
+
 # More flags, each as "--name" or "--name=value".
 extraArgs: []
 extraEnv: []

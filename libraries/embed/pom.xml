@@ -129,6 +129,10 @@
                       <shadedPattern>dev.kvorum.embed.internal.gson</shadedPattern>
                     </relocation>
                     <relocation>
+                      <pattern>com.google.re2j</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.re2j</shadedPattern>
+                    </relocation>
+                    <relocation>
                       <pattern>org.snakeyaml</pattern>
                       <shadedPattern>dev.kvorum.embed.internal.snakeyaml</shadedPattern>
                     </relocation>

@@ -21,6 +21,11 @@
       <artifactId>proxy</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>console</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>

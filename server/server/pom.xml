@@ -104,6 +104,11 @@
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>
+      <artifactId>console</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
       <artifactId>testing</artifactId>
     </dependency>
   </dependencies>

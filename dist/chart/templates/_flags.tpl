@@ -18,6 +18,9 @@
 - --auto-compaction-mode={{ .Values.autoCompaction.mode }}
 - --auto-compaction-retention={{ kindIs "string" $retention | ternary $retention (int64 $retention) }}
 {{- include "kvorum.backupFlags" (default dict .Values.backup) }}
+{{- if .Values.enableUi }}
+- --enable-ui
+{{- end }}
 {{- if eq $client "https" }}
 - --cert-file=/etc/etcd/client/tls.crt
 - --key-file=/etc/etcd/client/tls.key

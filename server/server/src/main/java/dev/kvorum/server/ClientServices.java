@@ -10,6 +10,8 @@ import dev.kvorum.node.metrics.MetricsPage;
 import dev.kvorum.server.config.FeatureGates.Gate;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.ServerConfig.Limits;
+import dev.kvorum.server.console.ConsolePages;
+import dev.kvorum.server.console.OriginCheck;
 import dev.kvorum.server.debug.DebugPages;
 import dev.kvorum.server.front.Front;
 import dev.kvorum.server.front.GrpcCall;
@@ -44,11 +46,10 @@ public final class ClientServices {
             member, () -> new HttpRoutes.MetricsText(MetricsPage.CONTENT_TYPE, node.metricsPage()), workers,
             node.metrics(), DebugPages.ofMember(member, config.monitoring().pprof()));
     this.pages = httpFront(config, member.memory(), routes);
-    this.pagesAndGateway =
-        config.listeners().grpcGateway()
-            ? httpFront(
-                config, member.memory(), new Gateway(node.calls(), () -> !member.admission().isOpen(), routes))
-            : pages;
+    Gateway gateway = new Gateway(node.calls(), () -> !member.admission().isOpen(), routes);
+    HttpHandler api = config.listeners().grpcGateway() ? gateway : routes;
+    HttpHandler all = config.monitoring().console() ? new ConsolePages(gateway, workers, api) : api;
+    this.pagesAndGateway = httpFront(config, member.memory(), all);
     GrpcLimits limits = grpcLimits(config.limits(), node.calls().requestBytesMax());
     this.front = new Front(node.calls()::start, limits, member.memory());
   }
@@ -74,8 +75,10 @@ public final class ClientServices {
   }
 
   private static HttpFront httpFront(ServerConfig config, MemoryBudget memory, HttpHandler pages) {
-    HttpHandler guarded =
-        new HostWhitelist(config.security().hostWhitelist(), new Cors(config.security().cors(), new CleanPaths(pages)));
+    HttpHandler clean = new CleanPaths(pages);
+    HttpHandler byOrigin =
+        config.monitoring().console() ? new OriginCheck(config, clean) : new Cors(config.security().cors(), clean);
+    HttpHandler guarded = new HostWhitelist(config.security().hostWhitelist(), byOrigin);
     return new HttpFront(guarded, memory, HttpDeadlines.OF_CLIENTS);
   }
 

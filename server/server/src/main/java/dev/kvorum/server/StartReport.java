@@ -135,6 +135,9 @@ final class StartReport {
   private void bootstrap(ServerConfig config, boolean initialized) {
     add("cors", config.security().cors());
     add("host-whitelist", config.security().hostWhitelist());
+    if (config.monitoring().console()) {
+      add("enable-ui", true);
+    }
     add("initial-cluster", initialized ? "" : config.bootstrap().clusterText());
     add("initial-cluster-state", config.healing().autoJoin() ? "auto" : config.bootstrap().state());
     add("initial-cluster-token", initialized ? "" : config.bootstrap().token());

@@ -346,6 +346,8 @@ final class FlagTable {
 
   private void profilingMonitoring() {
     group("Profiling and monitoring");
+    add("enable-ui", BOOL, "false",
+            "Serve the web console under /ui/, and refuse pages of other origins unless --cors is set to allow them.");
     add("enable-pprof", BOOL, "false",
             "Serve flight recordings, thread dumps and heap histograms under /debug/pprof/, and the log's level.");
     add("metrics", STRING, "basic", "basic, or extensive to add the latency histograms of each RPC.")

@@ -137,7 +137,8 @@ final class Resolution {
         LogSettings.audit(values),
         new Monitoring(
             values.bool("enable-pprof") || values.text("log-level").equals("debug"),
-            values.text("metrics").equals("extensive")),
+            values.text("metrics").equals("extensive"),
+            values.bool("enable-ui")),
         tracing(),
         new Checks(
             values.number("corrupt-check-time"),
@@ -304,6 +305,11 @@ final class Resolution {
       throw new ValueException("selfSignedCertValidity is invalid,it should be greater than 0");
     }
     TlsRules.warnOfUnused(listeners, client, peer, notes);
+    for (String flag : List.of("cors", "host-whitelist")) {
+      if (values.bool("enable-ui") && !values.isGiven(flag)) {
+        values.rewrite(flag, List.of()); // only an explicit * admits other sites
+      }
+    }
     return new Security(
         client,
         peer,

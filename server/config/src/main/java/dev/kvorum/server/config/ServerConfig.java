@@ -190,7 +190,8 @@ public record ServerConfig(
   }
 
   /// @param extensive add the latency histograms of each RPC
-  public record Monitoring(boolean pprof, boolean extensive) {}
+  /// @param console `--enable-ui`
+  public record Monitoring(boolean pprof, boolean extensive, boolean console) {}
 
   /// @param samplesPerMillion 0 traces only what the caller traces
   public record Tracing(

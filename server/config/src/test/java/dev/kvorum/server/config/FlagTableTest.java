@@ -6,9 +6,9 @@ import org.junit.jupiter.api.Test;
 
 class FlagTableTest {
   @Test
-  void allFlagsOfEtcdAndNineteenMoreAreThere() {
+  void allFlagsOfEtcdAndTwentyMoreAreThere() {
     assertThat(FlagTable.SERVER.all().stream().filter(flag -> !flag.isHidden()).map(Flag::name))
-        .hasSize(132)
+        .hasSize(133)
         .contains("print-config", "audit-log-path", "audit-log-rotation-config-json", "warm-up-timeout");
     assertThat(FlagTable.SERVER.all().stream().filter(Flag::isHidden)).hasSize(15);
   }

@@ -7,6 +7,7 @@ import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.http.HttpHandler;
 import dev.kvorum.server.http.WebSockets;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Serves what is asked under `/v3/`.
 ///
@@ -33,18 +34,25 @@ public record Gateway(RpcDispatcher calls, BooleanSupplier usersSignIn, HttpHand
     } else if (exchange.certificateName() != null && usersSignIn.getAsBoolean()) {
       exchange.answer(HttpAnswer.error(400, NAME_IGNORED)); // he would be somebody else than he thinks
     } else {
-      new WebSockets(one -> serve(one, path)).handle(exchange);
+      new WebSockets(one -> serve(one, path, null)).handle(exchange);
     }
   }
 
-  private void serve(HttpExchange exchange, String path) {
+  /// Serves a request of the console. Unlike under `/v3/`, a client certificate identifies the user, as over gRPC.
+  ///
+  /// @param route the part of the path after `/v3/`
+  public void serveConsole(HttpExchange exchange, String route) {
+    new WebSockets(one -> serve(one, ROOT + route, one.certificateName())).handle(exchange);
+  }
+
+  private void serve(HttpExchange exchange, String path, @Nullable String certificateName) {
     Route route = Route.byPath().get(path);
     if (route == null) {
       exchange.answer(GatewayAnswers.refusal(GrpcCode.NOT_FOUND, "Not Found"));
     } else if (!exchange.query().method().equals("POST")) {
       exchange.answer(GatewayAnswers.refusal(GrpcCode.UNIMPLEMENTED, "Method Not Allowed"));
     } else {
-      new GatewayCall(exchange, route, calls).begin();
+      new GatewayCall(exchange, route, calls, certificateName).begin();
     }
   }
 }

@@ -30,6 +30,7 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
   private final HttpExchange exchange;
   private final RpcDispatcher dispatcher;
   private final RpcMethod method;
+  private final @Nullable String certificateName;
   private final NettyCallLoop loop;
   private final CallAccount account;
   private final GatewayRequests requests;
@@ -41,9 +42,11 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
   private boolean responseTooLarge;
   private volatile boolean ended;
 
-  GatewayCall(HttpExchange exchange, Route route, RpcDispatcher dispatcher) {
+  /// @param certificateName null if no certificate identifies the user
+  GatewayCall(HttpExchange exchange, Route route, RpcDispatcher dispatcher, @Nullable String certificateName) {
     this.exchange = exchange;
     this.dispatcher = dispatcher;
+    this.certificateName = certificateName;
     this.method = Objects.requireNonNull(dispatcher.method(route.method()), route.method());
     this.loop = new NettyCallLoop((EventExecutor) exchange.query().home());
     this.account = new CallAccount(dispatcher.memory(), 0);
@@ -172,10 +175,9 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
     return RemoteAddress.text(exchange.remote());
   }
 
-  /// As in etcd, a certificate identifies no user of the gateway.
   @Override
   public @Nullable String certificateName() {
-    return null;
+    return certificateName;
   }
 
   @Override

@@ -80,7 +80,7 @@ final class AnswerStream implements HttpStream {
 
   void answer(HttpAnswer answer) {
     headers.putAll(answer.headers());
-    if (answer.status() != HttpResponseStatus.NO_CONTENT.code()) {
+    if (answer.hasContentLength()) {
       headers.put("Content-Length", Integer.toString(answer.body().length));
     }
     writeHead(answer.status());

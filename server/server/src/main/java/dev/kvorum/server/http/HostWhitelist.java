@@ -38,7 +38,7 @@ public record HostWhitelist(List<String> names, HttpHandler then) implements Htt
     }
   }
 
-  private static String withoutPort(String host) {
+  public static String withoutPort(String host) {
     int colon = host.lastIndexOf(':');
     return colon > host.lastIndexOf(']') ? host.substring(0, colon) : host;
   }

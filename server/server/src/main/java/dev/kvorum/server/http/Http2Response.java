@@ -7,7 +7,6 @@ import dev.kvorum.server.net.Patience;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.DateFormatter;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Date;
@@ -50,7 +49,7 @@ final class Http2Response implements HttpStream {
   }
 
   void sendWhole(HttpAnswer answer) {
-    if (answer.status() != HttpResponseStatus.NO_CONTENT.code()) {
+    if (answer.hasContentLength()) {
       addHeader("content-length", Integer.toString(answer.body().length));
     }
     begin(answer);

@@ -53,6 +53,10 @@ public record HttpAnswer(int status, Map<String, String> headers, byte[] body) {
     return new HttpAnswer(status, new LinkedHashMap<>(), new byte[0]);
   }
 
+  boolean hasContentLength() {
+    return status != 204 && status != 304;
+  }
+
   public HttpAnswer with(String name, String value) {
     headers.put(name, value);
     return this;
