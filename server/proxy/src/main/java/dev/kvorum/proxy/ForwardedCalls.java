@@ -5,9 +5,12 @@ import dev.kvorum.node.call.CallListener;
 import dev.kvorum.node.call.RpcMetrics;
 import dev.kvorum.server.config.ProxyConfig;
 import dev.kvorum.server.front.GrpcCall;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.Status;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,11 +22,13 @@ final class ForwardedCalls {
   private final Map<String, Rewriting> rewritten;
   private final Map<String, UnaryOperator<byte[]>> ordered;
   private final CountedCalls counted;
+  private final boolean hasNamespace;
   private final Map<String, ServerCallHandler<byte[], byte[]>> own = new HashMap<>();
 
   /// @param home owns what clients share
   ForwardedCalls(Members members, ProxyConfig config, EtcdMetrics metrics, EventExecutor home) {
     this.members = members;
+    this.hasNamespace = !config.namespace().isEmpty();
     this.rewritten = config.namespace().isEmpty() ? Map.of() : new Namespace(config.namespace()).methods();
     this.ordered = config.ordersReads() ? OrderedReads.METHODS : Map.of();
     this.counted = new CountedCalls(new RpcMetrics(metrics, false, System::nanoTime), config.diagnosis().logsCalls());
@@ -43,8 +48,18 @@ final class ForwardedCalls {
 
   CallListener start(GrpcCall call) {
     ServerCallHandler<byte[], byte[]> handler =
-        own.getOrDefault(call.method(), new Forwarding(members, rewriting(call.method())));
+        hasNamespace && call.method().startsWith("inspectpb.")
+            ? ForwardedCalls::refuseInspection
+            : own.getOrDefault(call.method(), new Forwarding(members, rewriting(call.method())));
     return ServerCallAdapter.start(call, (client, headers) -> counted.interceptCall(client, headers, handler));
+  }
+
+  /// The responses would show keys outside the namespace.
+  private static ServerCall.Listener<byte[]> refuseInspection(ServerCall<byte[], byte[]> client, Metadata headers) {
+    client.close(
+        Status.UNIMPLEMENTED.withDescription("a proxy with --namespace does not forward inspection calls"),
+        new Metadata());
+    return new ServerCall.Listener<>() {};
   }
 
   /// Of which nothing needs to be known.

@@ -25,12 +25,14 @@ import dev.kvorum.server.gateway.JsonClient;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.testing.Ports;
 import io.grpc.CallOptions;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.net.InetAddress;
@@ -116,6 +118,18 @@ class GrpcProxyTest {
     int gone = Ports.reserve();
     var put = KVGrpc.newFutureStub(through("--endpoints=127.0.0.1:" + gone)).put(put("a"));
     assertThatThrownBy(() -> put.get(20, TimeUnit.SECONDS)).hasMessageContaining("UNAVAILABLE");
+  }
+
+  @Test
+  void inspectionIsForwardedOnlyWithoutANamespace() throws Exception {
+    KVGrpc.newBlockingStub(to(member)).put(put("outside"));
+    var usage = ForwardedCalls.method("inspectpb.Keyspace/Usage");
+    Channel inside = through("--namespace=ns/");
+    assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(inside, usage, CallOptions.DEFAULT, new byte[0]))
+        .hasMessageContainingAll("UNIMPLEMENTED", "--namespace");
+    assertThat(ClientCalls.blockingUnaryCall(through(), usage, CallOptions.DEFAULT, new byte[0]))
+        .asString()
+        .contains("outside");
   }
 
   @Test
