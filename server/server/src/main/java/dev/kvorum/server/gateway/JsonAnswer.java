@@ -59,15 +59,22 @@ final class JsonAnswer {
       FieldDescriptor field = type.findFieldByNumber(number);
       if (field == null) {
         in.skip();
+      } else if (field.isPackable()) {
+        in.numbers(
+            value -> {
+              beginElement(field, out);
+              ascii(number(field, value), out);
+            });
       } else if (field.isRepeated()) {
-        element(field, array, in, out);
+        beginElement(field, out);
+        value(field, array, in, out);
       } else {
         single(field, array, in, out);
       }
     }
   }
 
-  private void element(FieldDescriptor field, byte[] array, ProtoReader in, ByteBuf out) throws WireFormatException {
+  private void beginElement(FieldDescriptor field, ByteBuf out) {
     if (field.equals(list)) {
       out.writeByte(',');
     } else {
@@ -76,7 +83,6 @@ final class JsonAnswer {
       out.writeByte('[');
       list = field;
     }
-    value(field, array, in, out);
   }
 
   private void endList(ByteBuf out) {
@@ -110,33 +116,6 @@ final class JsonAnswer {
   private static boolean value(FieldDescriptor field, byte[] array, ProtoReader in, ByteBuf out)
       throws WireFormatException {
     switch (field.getType()) {
-      case INT64, UINT64 -> {
-        long value = in.number();
-        boolean signed = field.getType() == FieldDescriptor.Type.INT64;
-        ascii("\"" + (signed ? Long.toString(value) : Long.toUnsignedString(value)) + "\"", out);
-        return value != 0;
-      }
-      case INT32 -> {
-        int value = (int) in.number();
-        ascii(Integer.toString(value), out);
-        return value != 0;
-      }
-      case UINT32 -> {
-        int value = (int) in.number();
-        ascii(Integer.toUnsignedString(value), out);
-        return value != 0;
-      }
-      case BOOL -> {
-        boolean value = in.flag();
-        ascii(Boolean.toString(value), out);
-        return value;
-      }
-      case ENUM -> {
-        int value = in.enumNumber();
-        EnumValueDescriptor known = field.getEnumType().findValueByNumber(value);
-        ascii(known == null ? Integer.toString(value) : "\"" + known.getName() + "\"", out);
-        return value != 0;
-      }
       case STRING -> {
         String value = in.text();
         StringBuilder quoted = new StringBuilder(value.length() + 2);
@@ -161,8 +140,27 @@ final class JsonAnswer {
         in.leave(outer);
         return true;
       }
-      default -> throw new IllegalStateException("etcd's API has no field like " + field);
+      default -> {
+        long value = in.number();
+        ascii(number(field, value), out);
+        return value != 0;
+      }
     }
+  }
+
+  private static String number(FieldDescriptor field, long value) {
+    return switch (field.getType()) {
+      case INT64 -> "\"" + value + "\"";
+      case UINT64 -> "\"" + Long.toUnsignedString(value) + "\"";
+      case INT32 -> Integer.toString((int) value);
+      case UINT32 -> Integer.toUnsignedString((int) value);
+      case BOOL -> Boolean.toString(value != 0);
+      case ENUM -> {
+        EnumValueDescriptor known = field.getEnumType().findValueByNumber((int) value);
+        yield known == null ? Integer.toString((int) value) : "\"" + known.getName() + "\"";
+      }
+      default -> throw new IllegalStateException("etcd's API has no field like " + field);
+    };
   }
 
   private static void ascii(String text, ByteBuf out) {
