@@ -161,7 +161,7 @@ class TlsServerTest {
   /// once were whoever the server's own certificate names: CVE-2018-16886.)
   @Test
   void theJsonGatewaySignsNobodyInByCertificate() throws Exception {
-    start("--client-cert-auth", "--trusted-ca-file=" + trusted, "--bcrypt-cost=4");
+    start("--client-cert-auth", "--trusted-ca-file=" + trusted, "--bcrypt-cost=4", "--enable-ui");
     KVGrpc.KVBlockingStub root = client(authority.issue("root"));
     SSLContext shown =
         ((JdkSslContext)
@@ -184,6 +184,14 @@ class TlsServerTest {
       HttpResponse<String> refused = gateway.send(range, HttpResponse.BodyHandlers.ofString());
       assertThat(refused.statusCode()).isEqualTo(400);
       assertThat(refused.body()).startsWith("CommonName of client sending a request against gateway will be ignored");
+
+      // the console's routes take the certificate, but not from a page that came without TLS
+      HttpRequest.Builder console =
+          HttpRequest.newBuilder(range, (name, value) -> true).uri(uri.resolve("/ui/api/kv/range"));
+      console.setHeader("Origin", "https://" + uri.getAuthority());
+      assertThat(gateway.send(console.build(), HttpResponse.BodyHandlers.ofString()).statusCode()).isEqualTo(200);
+      console.setHeader("Origin", "http://" + uri.getAuthority());
+      assertThat(gateway.send(console.build(), HttpResponse.BodyHandlers.ofString()).body()).contains("--cors");
     }
   }
 
