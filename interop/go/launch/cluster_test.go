@@ -23,7 +23,7 @@ type playground struct {
 }
 
 func newPlayground(t *testing.T) playground {
-	harness.Needs(t, "ip", "nsenter", "pgrep")
+	harness.Needs(t, "curl", "ip", "nsenter", "pgrep")
 	harness.NeedsNamespaces(t)
 	home := openDir(t)
 	holder := harness.Launch(t, []string{"unshare", "--net", "sh", "-c", "ip link set lo up && echo ready && exec sleep infinity"},
@@ -93,6 +93,10 @@ func TestAClusterToPlayWith(t *testing.T) {
 	p := newPlayground(t)
 	cluster, endpoints := p.start()
 	p.etcdctl(endpoints, "put", "greeting", "hello")
+	console := p.find(cluster, `The console is at (.*)`)
+	if o := harness.Run(patience, "", nil, p.inside("curl", "-fsS", "--noproxy", "*", console)...); o.Status != 0 {
+		t.Errorf("%s is not served: %s", console, o.Stderr)
+	}
 
 	leader, err := strconv.Atoi(p.find(cluster, `leads, as process (\d+)`))
 	must(t, err)
