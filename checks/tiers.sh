@@ -31,9 +31,9 @@ step() {
   return "$status"
 }
 
-# The Java tests of the module interop, against the archive and the jars that are already built.
+# The Java tests of the module interop, against the archive and the jars that are already built. $@ goes to Maven.
 interop_java_tests() {
-  mvn -B -ntp -pl interop -am verify -DskipUnitTests -Dexec.skip -Dkvorum.archive=no
+  mvn -B -ntp -pl interop -am verify -DskipUnitTests -Dexec.skip -Dkvorum.archive=no "$@"
 }
 
 # Installs the published artifacts that are already built into the local Maven repository.
