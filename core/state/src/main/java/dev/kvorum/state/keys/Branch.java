@@ -34,6 +34,9 @@ final class Branch extends Node {
   private boolean sharesLives;
   private boolean sharesHeads;
 
+  /// Of the whole subtree. Readers fill it in, so that writes do not pay for it; a race only repeats the work.
+  private @Nullable KeySums latestSums;
+
   private Branch(long owner, Node[] children, byte[][] bounds, int[] lives, int size, int prefix, int[] heads) {
     super(owner);
     this.children = children;
@@ -286,6 +289,25 @@ final class Branch extends Node {
   int liveBelow(byte[] key) {
     int at = childFor(key);
     return liveUpTo(at) + children[at].liveBelow(key);
+  }
+
+  @Override
+  KeySums sums(byte @Nullable [] from, byte @Nullable [] to, long rev) {
+    boolean isWhole = from == null && to == null && rev == IndexView.LATEST;
+    KeySums known = latestSums;
+    if (isWhole && known != null) {
+      return known;
+    }
+    int first = from == null ? 0 : childFor(from);
+    int last = to == null ? size - 1 : childFor(to);
+    KeySums sums = KeySums.NONE;
+    for (int i = first; i <= last; i++) {
+      sums = sums.plus(children[i].sums(i == first ? from : null, i == last ? to : null, rev));
+    }
+    if (isWhole) {
+      latestSums = sums;
+    }
+    return sums;
   }
 
   @Override

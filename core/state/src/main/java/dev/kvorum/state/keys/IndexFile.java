@@ -19,7 +19,7 @@ import java.util.zip.CRC32C;
 /// The blocks hold the keys in order. Each number is a varint:
 /// ```
 ///  bytes shared with the previous key │ length of the rest │ the rest │ lease ID │ older revisions │ created │ version
-///  for each revision, oldest first:   (main - previous main) << 1 | tombstone │ sub
+///  for each revision, oldest first:   (main - previous main) << 1 | tombstone │ sub │ length of the value
 /// ```
 /// `created` and `version` belong to the oldest revision, the lease to the newest.
 public record IndexFile(Disk disk, Path path) {
@@ -28,7 +28,7 @@ public record IndexFile(Disk disk, Path path) {
   static final int BLOCK_BYTES = 64 << 10;
 
   /// `KVINDEX` and the version of the format.
-  private static final long MAGIC = 0x4b56494e44455801L;
+  private static final long MAGIC = 0x4b56494e44455802L;
 
   /// @param revision the file has no revision above it
   /// @param compactRevision of the last compaction that was finished; -1 for none

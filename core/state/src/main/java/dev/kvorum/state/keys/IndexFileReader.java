@@ -95,6 +95,7 @@ final class IndexFileReader implements KeyIndexLoader.Source {
       boolean tombstone = (word & 1) != 0;
       main += word >> 1;
       int sub = readNumber(Integer.MAX_VALUE);
+      int valueBytes = readNumber(Integer.MAX_VALUE);
       require(main >= 0 && main <= header.revision(), "a revision is out of range");
       require(built == null || Revision.compare(main, sub, built.main(), built.sub()) > 0, "revisions out of order");
       if (followsTombstone) {
@@ -109,10 +110,10 @@ final class IndexFileReader implements KeyIndexLoader.Source {
         isStored = storedSlot != RecordDigest.ABSENT;
         require(isStored || isCompacted, "the db lacks a revision");
         slot = i == last ? lease : storedSlot;
-        digest += isStored ? RecordDigest.hash(keyHash, main, sub, tombstone, created, version, slot) : 0;
+        digest += isStored ? RecordDigest.hash(keyHash, main, sub, tombstone, created, version, slot, valueBytes) : 0;
       }
       if (isStored) {
-        built = KeyEntry.restored(built, main, sub, created, version, tombstone, slot);
+        built = KeyEntry.restored(built, main, sub, created, version, tombstone, slot, valueBytes);
       }
       followsTombstone = tombstone;
       version++;

@@ -86,6 +86,7 @@ public final class IndexFileWriter implements AutoCloseable {
     for (int at = 0; at <= entry.last(); at++) {
       writeNumber((entry.mainAt(at) - previousMain) << 1 | (entry.isTombstone(at) ? 1 : 0));
       writeNumber(entry.subAt(at));
+      writeNumber(entry.valueBytesAt(at));
       previousMain = entry.mainAt(at);
     }
     previousKey = key;

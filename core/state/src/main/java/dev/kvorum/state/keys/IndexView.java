@@ -51,6 +51,11 @@ final class IndexView {
     return rev == LATEST ? countLatest(range) : walk(range).countLive(rev);
   }
 
+  /// Only for a published tree, and not for a single key.
+  KeySums sums(KeyRange range, long rev) {
+    return root == null || range.isEmpty() ? KeySums.NONE : root.sums(range.startArray(), range.endArray(), rev);
+  }
+
   private boolean keepsAnything(long rev, boolean withTombstones) {
     Walk walk = new Walk(root, new byte[0], null);
     while (walk.next()) {
@@ -238,6 +243,10 @@ final class IndexView {
     long foundVersion() {
       KeyEntry entry = entry();
       return entry.versionAt(foundAt < 0 ? entry.last() : foundAt);
+    }
+
+    KeySums sums(long rev) {
+      return leaf().sums(slot, rev);
     }
 
     /// How long the key is.

@@ -30,53 +30,56 @@ import org.jspecify.annotations.Nullable;
 /// @param log the older revisions, in its first `last` slots; null when there are none
 /// @param last the position of the newest revision, which is also how many older ones are known
 /// @param lease the slot of the lease the key hangs on ([LeaseBinding]); 0 for none
+/// @param valueBytes the length of the newest revision's value; 0 for a tombstone
 record KeyEntry(
-    long main, int sub, long created, long version, @Nullable RevisionLog log, int last, int lease) {
+    long main, int sub, long created, long version, @Nullable RevisionLog log, int last, int lease, int valueBytes) {
 
   /// A key put for the first time.
-  static KeyEntry created(long main, int sub, int lease) {
-    return new KeyEntry(main, sub, main, 1, null, 0, lease);
+  static KeyEntry created(long main, int sub, int lease, int valueBytes) {
+    return new KeyEntry(main, sub, main, 1, null, 0, lease, valueBytes);
   }
 
   /// A key seen for the first time while the index is rebuilt; its beginning may have been compacted away.
-  static KeyEntry restored(long main, int sub, long created, long version, boolean tombstone, int lease) {
+  static KeyEntry restored(
+      long main, int sub, long created, long version, boolean tombstone, int lease, int valueBytes) {
     return tombstone
-        ? new KeyEntry(main, sub, 0, -1, null, 0, 0)
-        : new KeyEntry(main, sub, created, version, null, 0, lease);
+        ? new KeyEntry(main, sub, 0, -1, null, 0, 0, 0)
+        : new KeyEntry(main, sub, created, version, null, 0, lease, valueBytes);
   }
 
   /// `old` with one more revision that was read while the index is rebuilt.
   ///
   /// @param old null for a key seen for the first time
   static KeyEntry restored(
-      @Nullable KeyEntry old, long main, int sub, long created, long version, boolean tombstone, int lease) {
+      @Nullable KeyEntry old, long main, int sub, long created, long version, boolean tombstone, int lease,
+      int valueBytes) {
     if (old == null) {
-      return restored(main, sub, created, version, tombstone, lease);
+      return restored(main, sub, created, version, tombstone, lease, valueBytes);
     }
-    return tombstone ? old.restoredTombstone(main, sub) : old.put(main, sub, lease);
+    return tombstone ? old.restoredTombstone(main, sub) : old.put(main, sub, lease, valueBytes);
   }
 
   boolean isLive() {
     return version >= 0;
   }
 
-  KeyEntry put(long newMain, int newSub, int newLease) {
+  KeyEntry put(long newMain, int newSub, int newLease, int newValueBytes) {
     RevisionLog older = pushed(newMain, newSub);
     return isLive()
-        ? new KeyEntry(newMain, newSub, created, version + 1, older, last + 1, newLease)
-        : new KeyEntry(newMain, newSub, newMain, 1, older, last + 1, newLease);
+        ? new KeyEntry(newMain, newSub, created, version + 1, older, last + 1, newLease, newValueBytes)
+        : new KeyEntry(newMain, newSub, newMain, 1, older, last + 1, newLease, newValueBytes);
   }
 
   KeyEntry tombstone(long newMain, int newSub) {
     Invariant.check(isLive(), "a deleted key is deleted again");
-    return new KeyEntry(newMain, newSub, created, -(version + 1), pushed(newMain, newSub), last + 1, 0);
+    return new KeyEntry(newMain, newSub, created, -(version + 1), pushed(newMain, newSub), last + 1, 0, 0);
   }
 
   /// A tombstone found while rebuilding, which may follow another one if files were made by other hands.
   KeyEntry restoredTombstone(long newMain, int newSub) {
     return isLive()
         ? tombstone(newMain, newSub)
-        : new KeyEntry(newMain, newSub, 0, -1, pushed(newMain, newSub), last + 1, 0);
+        : new KeyEntry(newMain, newSub, 0, -1, pushed(newMain, newSub), last + 1, 0, 0);
   }
 
   /// This entry with the revisions of `later` behind its own: what was read of one key in two stretches of history.
@@ -88,7 +91,7 @@ record KeyEntry(
       joined =
           later.isTombstone(position)
               ? joined.restoredTombstone(nextMain, nextSub)
-              : joined.put(nextMain, nextSub, later.lease);
+              : joined.put(nextMain, nextSub, later.lease, later.valueBytesAt(position));
     }
     return joined;
   }
@@ -98,7 +101,7 @@ record KeyEntry(
         Revision.compare(newMain, newSub, main, sub) > 0,
         () -> "revision " + newMain + "." + newSub + " is not above " + main + "." + sub);
     RevisionLog older = log == null ? new RevisionLog(created, Math.abs(version), 1) : log;
-    return older.append(last, main, sub, !isLive());
+    return older.append(last, main, sub, !isLive(), valueBytes);
   }
 
   /// The position of the newest revision whose main is at most `rev`, tombstones included; -1 when there is none.
@@ -121,6 +124,22 @@ record KeyEntry(
 
   int subAt(int position) {
     return position == last ? sub : older().sub(position);
+  }
+
+  int valueBytesAt(int position) {
+    return position == last ? valueBytes : older().valueBytes(position);
+  }
+
+  /// The sums of the revisions up to `rev`.
+  KeySums sums(int keyLength, long rev) {
+    int newest = lastAtOrBelow(rev);
+    long bytes = 0;
+    for (int position = 0; position <= newest; position++) {
+      bytes += (long) keyLength + valueBytesAt(position);
+    }
+    boolean exists = newest >= 0 && !isTombstone(newest);
+    long liveBytes = exists ? (long) keyLength + valueBytesAt(newest) : 0;
+    return new KeySums(exists ? 1 : 0, liveBytes, bytes - liveBytes);
   }
 
   boolean isTombstone(int position) {
@@ -181,7 +200,7 @@ record KeyEntry(
       return null;
     }
     RevisionLog left = first == last ? null : older().slice(first, last, createdAt(first), versionAt(first));
-    return new KeyEntry(main, sub, created, version, left, last - first, lease);
+    return new KeyEntry(main, sub, created, version, left, last - first, lease, valueBytes);
   }
 
   /// True when compaction at `rev` leaves this revision in the file: it is the newest at or below `rev`, and no

@@ -79,8 +79,10 @@ public final class KeyIndex {
   ///
   /// @param lease the slot of the lease it hangs on; 0 for none
   /// @return what the index knew of the key before
-  @Nullable KeyEntry put(byte[] key, long main, int sub, int lease) {
-    return edit(key, old -> old == null ? KeyEntry.created(main, sub, lease) : old.put(main, sub, lease));
+  @Nullable KeyEntry put(byte[] key, long main, int sub, int lease, int valueBytes) {
+    return edit(
+        key,
+        old -> old == null ? KeyEntry.created(main, sub, lease, valueBytes) : old.put(main, sub, lease, valueBytes));
   }
 
   /// Marks a live `key` as deleted. @return what the index knew of the key before
@@ -99,8 +101,11 @@ public final class KeyIndex {
   }
 
   /// Adds a revision read from the file; they come in order of revision.
-  void restore(byte[] key, long main, int sub, long created, long version, boolean tombstone, int lease) {
-    edit(key, old -> KeyEntry.restored(old, main, sub, created, version, tombstone, lease));
+  void restore(StoredKv kv, long main, int sub, boolean tombstone, int lease) {
+    edit(
+        kv.keyArray(),
+        old ->
+            KeyEntry.restored(old, main, sub, kv.createRevision(), kv.version(), tombstone, lease, kv.valueLength()));
   }
 
   @FunctionalInterface

@@ -101,7 +101,7 @@ public final class KvTxn {
     long main = beginRevision + 1;
     int sub = changes++;
     int slot = store.leases().slotOf(lease);
-    KeyEntry before = store.index().put(key.array(), main, sub, slot);
+    KeyEntry before = store.index().put(key.array(), main, sub, slot, value.size());
     boolean existed = before != null && before.isLive();
     long created = before != null && existed ? before.created() : main;
     long version = before != null && existed ? before.version() + 1 : 1;

@@ -77,6 +77,11 @@ public final class KvView implements AutoCloseable {
     return state.count(range, revision);
   }
 
+  /// The sums of an interval. They come from the index, and take time only for what has changed since the last call.
+  public KeySums sums(KeyRange range) {
+    return state.index().sums(range, state.forIndex(currentRevision()));
+  }
+
   /// Whether the records of `range` at `revision` can be read without waiting for the disk. No for more than a few.
   public boolean isAtHand(KeyRange range, long revision) throws CorruptionException {
     return state.isAtHand(range, revision);

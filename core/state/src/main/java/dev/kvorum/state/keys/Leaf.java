@@ -221,12 +221,28 @@ final class Leaf extends Node {
     int older = layout.older(rows, row);
     RevisionLog log = null;
     if (older == 1) {
-      log = RevisionLog.of(main, layout.before(rows, row), layout.beforeSub(rows, row), created, version);
+      int bytes = layout.beforeBytes(rows, row);
+      log = RevisionLog.of(main, layout.before(rows, row), layout.beforeSub(rows, row), bytes, created, version);
     } else if (older > 1 && logs != null) {
       log = logs[row];
     }
     return new KeyEntry(
-        main, layout.sub(rows, row), created, isLive(row) ? version : -version, log, older, layout.lease(rows, row));
+        main, layout.sub(rows, row), created, isLive(row) ? version : -version, log, older, layout.lease(rows, row),
+        layout.valueBytes(rows, row));
+  }
+
+  KeySums sums(int row, long rev) {
+    return entry(row).sums(keyLength(row), rev);
+  }
+
+  @Override
+  KeySums sums(byte @Nullable [] from, byte @Nullable [] to, long rev) {
+    int stop = to == null ? size : ceiling(to);
+    KeySums sums = KeySums.NONE;
+    for (int row = from == null ? 0 : ceiling(from); row < stop; row++) {
+      sums = sums.plus(sums(row, rev));
+    }
+    return sums;
   }
 
   /// Replaces an entry in place.

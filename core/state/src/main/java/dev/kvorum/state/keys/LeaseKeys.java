@@ -17,7 +17,7 @@ public final class LeaseKeys {
 
   /// @param key not yet among the slot's
   public void add(int slot, byte[] key) {
-    tree.put(bySlot(slot, key), 1, 0, 0);
+    tree.put(bySlot(slot, key), 1, 0, 0, 0);
   }
 
   /// Absent is fine.

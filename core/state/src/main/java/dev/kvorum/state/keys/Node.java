@@ -25,6 +25,9 @@ abstract sealed class Node permits Leaf, Branch {
   /// Live keys in this subtree that are below `key`.
   abstract int liveBelow(byte[] key);
 
+  /// The sums at `rev` of the keys in `[from, to)`, where null is no bound. Only for a published node.
+  abstract KeySums sums(byte @Nullable [] from, byte @Nullable [] to, long rev);
+
   /// Bytes on the heap of this subtree, as a compressed-pointer JVM lays them out.
   abstract long heapBytes();
 

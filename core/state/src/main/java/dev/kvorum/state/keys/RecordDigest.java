@@ -43,7 +43,8 @@ final class RecordDigest {
 
   /// Adds a record. Records come in order of revision.
   void add(long main, int sub, boolean tombstone, StoredKv kv, int slot) {
-    sum += hash(hashKey(keyChecksum, kv.keyArray()), main, sub, tombstone, kv.createRevision(), kv.version(), slot);
+    int keyHash = hashKey(keyChecksum, kv.keyArray());
+    sum += hash(keyHash, main, sub, tombstone, kv.createRevision(), kv.version(), slot, kv.valueLength());
     if (chunks.isEmpty() || chunks.getLast().size == CHUNK_RECORDS || !chunks.getLast().reaches(main)) {
       chunks.add(new Chunk(main));
     }
@@ -104,9 +105,10 @@ final class RecordDigest {
   }
 
   /// One record's term of the sum. The record of a deletion holds only its key.
-  static long hash(int keyHash, long main, int sub, boolean tombstone, long created, long version, int slot) {
+  static long hash(
+      int keyHash, long main, int sub, boolean tombstone, long created, long version, int slot, int valueBytes) {
     long hash = mix(mix(0, main), (long) keyHash << Integer.SIZE | sub);
-    return tombstone ? hash : mix(mix(mix(hash, created), version), slot);
+    return tombstone ? hash : mix(mix(mix(hash, created), version), (long) valueBytes << Integer.SIZE | slot);
   }
 
   /// A 64-bit hash of an earlier hash and one more number.

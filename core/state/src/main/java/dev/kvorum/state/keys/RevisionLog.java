@@ -20,12 +20,14 @@ final class RevisionLog {
   final long baseCreated;
   final long baseVersion;
   private final long[] words;
+  private final int[] valueBytes;
   private int @Nullable [] subs;
 
   RevisionLog(long baseCreated, long baseVersion, int capacity) {
     this.baseCreated = baseCreated;
     this.baseVersion = baseVersion;
     this.words = new long[Math.max(capacity, CAPACITY_MIN)];
+    this.valueBytes = new int[words.length];
   }
 
   /// The one older revision that a leaf's row keeps, behind which stands a revision at `main`.
@@ -33,22 +35,22 @@ final class RevisionLog {
   /// @param before as [RowLayout] has it
   /// @param created the newest revision's
   /// @param version the newest revision's, never negative
-  static RevisionLog of(long main, long before, int sub, long created, long version) {
+  static RevisionLog of(long main, long before, int sub, int bytes, long created, long version) {
     boolean tombstone = (before & 1) != 0;
     // of a deletion nobody asks when its key was made
     RevisionLog log = tombstone ? new RevisionLog(0, 1, 1) : new RevisionLog(created, version - 1, 1);
-    log.set(0, main - (before >>> 1), sub, tombstone);
+    log.set(0, main - (before >>> 1), sub, tombstone, bytes);
     return log;
   }
 
   /// This log with one more revision in slot `count`, or a larger copy of it when it is full.
-  RevisionLog append(int count, long main, int sub, boolean tombstone) {
+  RevisionLog append(int count, long main, int sub, boolean tombstone, int bytes) {
     RevisionLog log = this;
     if (count == words.length) {
       log = new RevisionLog(baseCreated, baseVersion, count + (count >> 1) + 1);
       log.copy(this, 0, count);
     }
-    log.set(count, main, sub, tombstone);
+    log.set(count, main, sub, tombstone, bytes);
     return log;
   }
 
@@ -61,6 +63,7 @@ final class RevisionLog {
 
   private void copy(RevisionLog source, int from, int to) {
     System.arraycopy(source.words, from, words, 0, to - from);
+    System.arraycopy(source.valueBytes, from, valueBytes, 0, to - from);
     int[] sourceSubs = source.subs;
     if (sourceSubs != null) {
       int[] own = new int[words.length];
@@ -69,8 +72,9 @@ final class RevisionLog {
     }
   }
 
-  private void set(int slot, long main, int sub, boolean tombstone) {
+  private void set(int slot, long main, int sub, boolean tombstone, int bytes) {
     words[slot] = main << 1 | (tombstone ? 1 : 0);
+    valueBytes[slot] = bytes;
     if (sub != 0 || subs != null) {
       // A reader that sees the fresh array early reads zeros, which is what its slots hold.
       if (subs == null) {
@@ -87,6 +91,10 @@ final class RevisionLog {
   int sub(int slot) {
     int[] array = subs;
     return array == null ? 0 : array[slot];
+  }
+
+  int valueBytes(int slot) {
+    return valueBytes[slot];
   }
 
   boolean isTombstone(int slot) {
@@ -121,6 +129,6 @@ final class RevisionLog {
   /// Bytes on the heap, as a compressed-pointer JVM lays them out.
   long heapBytes() {
     int[] array = subs;
-    return 40 + 16 + 8L * words.length + (array == null ? 0 : 16 + 4L * array.length);
+    return 40 + 2 * 16 + 12L * words.length + (array == null ? 0 : 16 + 4L * array.length);
   }
 }

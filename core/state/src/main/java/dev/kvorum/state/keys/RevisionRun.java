@@ -103,7 +103,7 @@ final class RevisionRun {
     if (digests) {
       digest.add(last, lastSub, tombstone, kv, lease);
     } else {
-      index.restore(kv.keyArray(), last, lastSub, kv.createRevision(), kv.version(), tombstone, lease);
+      index.restore(kv, last, lastSub, tombstone, lease);
     }
   }
 

@@ -18,11 +18,12 @@ import java.util.Map;
 ///   1     4      0     4                      1                         1             0       4        0      … put again
 /// ```
 /// `before` is how far the older revision lies below `main`, shifted left by one; the last bit marks a tombstone.
+/// Two more numbers end the row: the lengths of the newest value and of the older one.
 ///
 /// A number is read as eight bytes and masked, so rows have eight bytes of room behind the last. Immutable; those of one
 /// index with the same widths are the same object ([Catalogue]).
 final class RowLayout {
-  static final int FIELDS = 9;
+  static final int FIELDS = 11;
 
   /// Behind the last row, so that its numbers can be read like all others.
   static final int ROOM = Long.BYTES;
@@ -38,6 +39,8 @@ final class RowLayout {
   private static final int LEASE = 6;
   private static final int BEFORE = 7;
   private static final int BEFORE_SUB = 8;
+  private static final int BYTES = 9;
+  private static final int BEFORE_BYTES = 10;
 
   /// Four bits for each field's width, the first lowest.
   final long widths;
@@ -51,6 +54,8 @@ final class RowLayout {
   private final int leaseAt;
   private final int beforeAt;
   private final int beforeSubAt;
+  private final int bytesAt;
+  private final int beforeBytesAt;
   private final long endMask;
   private final long mainMask;
   private final long subMask;
@@ -60,6 +65,8 @@ final class RowLayout {
   private final long leaseMask;
   private final long beforeMask;
   private final long beforeSubMask;
+  private final long bytesMask;
+  private final long beforeBytesMask;
 
   private RowLayout(long widths) {
     this.widths = widths;
@@ -71,7 +78,9 @@ final class RowLayout {
     this.leaseAt = olderAt + width(widths, OLDER);
     this.beforeAt = leaseAt + width(widths, LEASE);
     this.beforeSubAt = beforeAt + width(widths, BEFORE);
-    this.stride = beforeSubAt + width(widths, BEFORE_SUB);
+    this.bytesAt = beforeSubAt + width(widths, BEFORE_SUB);
+    this.beforeBytesAt = bytesAt + width(widths, BYTES);
+    this.stride = beforeBytesAt + width(widths, BEFORE_BYTES);
     this.endMask = mask(width(widths, END));
     this.mainMask = mask(width(widths, MAIN));
     this.subMask = mask(width(widths, SUB));
@@ -81,6 +90,8 @@ final class RowLayout {
     this.leaseMask = mask(width(widths, LEASE));
     this.beforeMask = mask(width(widths, BEFORE));
     this.beforeSubMask = mask(width(widths, BEFORE_SUB));
+    this.bytesMask = mask(width(widths, BYTES));
+    this.beforeBytesMask = mask(width(widths, BEFORE_BYTES));
   }
 
   private static int width(long widths, int field) {
@@ -105,9 +116,11 @@ final class RowLayout {
             | widthOf(AGE, entry.main() - entry.created())
             | widthOf(CHANGES, Math.abs(entry.version()) - 1)
             | widthOf(OLDER, entry.last())
-            | widthOf(LEASE, entry.lease());
+            | widthOf(LEASE, entry.lease())
+            | widthOf(BYTES, entry.valueBytes());
     return entry.last() == 1
         ? widths | widthOf(BEFORE, entry.before()) | widthOf(BEFORE_SUB, entry.subAt(0))
+            | widthOf(BEFORE_BYTES, entry.valueBytesAt(0))
         : widths;
   }
 
@@ -132,7 +145,14 @@ final class RowLayout {
         && (Math.abs(entry.version()) - 1 & ~changesMask) == 0
         && (entry.last() & ~olderMask) == 0
         && (entry.lease() & ~leaseMask) == 0
-        && (entry.last() != 1 || (entry.before() & ~beforeMask) == 0 && (entry.subAt(0) & ~beforeSubMask) == 0);
+        && (entry.valueBytes() & ~bytesMask) == 0
+        && (entry.last() != 1 || fitsOlder(entry));
+  }
+
+  private boolean fitsOlder(KeyEntry entry) {
+    return (entry.before() & ~beforeMask) == 0
+        && (entry.subAt(0) & ~beforeSubMask) == 0
+        && (entry.valueBytesAt(0) & ~beforeBytesMask) == 0;
   }
 
   boolean fitsEnd(long end) {
@@ -177,6 +197,15 @@ final class RowLayout {
     return (int) ((long) LONG.get(rows, row * stride + beforeSubAt) & beforeSubMask);
   }
 
+  int valueBytes(byte[] rows, int row) {
+    return (int) ((long) LONG.get(rows, row * stride + bytesAt) & bytesMask);
+  }
+
+  /// Of a row with one older revision.
+  int beforeBytes(byte[] rows, int row) {
+    return (int) ((long) LONG.get(rows, row * stride + beforeBytesAt) & beforeBytesMask);
+  }
+
   void end(byte[] rows, int row, int end) {
     write(rows, row * stride, endMask, end);
   }
@@ -190,9 +219,11 @@ final class RowLayout {
     write(rows, at + changesAt, changesMask, Math.abs(entry.version()) - 1);
     write(rows, at + olderAt, olderMask, entry.last());
     write(rows, at + leaseAt, leaseMask, entry.lease());
+    write(rows, at + bytesAt, bytesMask, entry.valueBytes());
     if (entry.last() == 1) {
       write(rows, at + beforeAt, beforeMask, entry.before());
       write(rows, at + beforeSubAt, beforeSubMask, entry.subAt(0));
+      write(rows, at + beforeBytesAt, beforeBytesMask, entry.valueBytesAt(0));
     }
   }
 

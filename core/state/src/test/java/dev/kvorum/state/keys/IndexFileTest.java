@@ -342,6 +342,7 @@ class IndexFileTest {
       facts.add(List.of(Bytes.wrap(walk.key()), entry.lease()));
       for (int at = 0; at <= entry.last(); at++) {
         facts.add(new Revision(entry.mainAt(at), entry.subAt(at)));
+        facts.add(entry.valueBytesAt(at));
         facts.add(entry.isTombstone(at) ? "deleted" : List.of(entry.createdAt(at), entry.versionAt(at)));
       }
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class KeyEntryTest {
   /// The example of [KeyEntry]'s page: put 2, put 3, delete 4, put 6.
   private static KeyEntry example() {
-    return KeyEntry.created(2, 0, 0).put(3, 0, 0).tombstone(4, 0).put(6, 0, 0);
+    return KeyEntry.created(2, 0, 0, 0).put(3, 0, 0, 0).tombstone(4, 0).put(6, 0, 0, 0);
   }
 
   private static List<String> history(KeyEntry entry) {
@@ -73,13 +73,13 @@ class KeyEntryTest {
 
   @Test
   void aLongHistoryAnswersLikeAShortOne() {
-    KeyEntry entry = KeyEntry.created(2, 0, 0);
+    KeyEntry entry = KeyEntry.created(2, 0, 0, 0);
     List<KeyEntry> older = new ArrayList<>();
     for (int i = 3; i < 5000; i++) {
       if (i % 1000 == 0) {
         older.add(entry);
       }
-      entry = entry.put(i, i % 3, 0);
+      entry = entry.put(i, i % 3, 0, 0);
     }
     for (int rev = 2; rev < 5000; rev += 7) {
       int at = entry.liveAt(rev);
@@ -95,7 +95,7 @@ class KeyEntryTest {
     KeyEntry left = entry.compacted(4990);
     assertThat(left.last()).isEqualTo(9);
     assertThat(left.versionAt(0)).isEqualTo(4989);
-    assertThat(left.put(6000, 0, 0).versionAt(10)).isEqualTo(5999 - 1000);
+    assertThat(left.put(6000, 0, 0, 0).versionAt(10)).isEqualTo(5999 - 1000);
   }
 
   /// A key put 100,000 times costs a put what any key does: its older revisions are copied when their array doubles or
@@ -103,11 +103,11 @@ class KeyEntryTest {
   @Test
   void aHotKeyIsNotCopiedByItsPuts() {
     int puts = 100_000;
-    KeyEntry entry = KeyEntry.created(2, 0, 0);
+    KeyEntry entry = KeyEntry.created(2, 0, 0, 0);
     int copies = 0;
     for (int rev = 3; rev < puts + 2; rev++) {
       RevisionLog before = entry.log();
-      entry = entry.put(rev, 0, 0);
+      entry = entry.put(rev, 0, 0, 0);
       copies += entry.log() == before ? 0 : 1;
     }
     assertThat(copies).isLessThan(40);
@@ -122,19 +122,19 @@ class KeyEntryTest {
 
   @Test
   void aFirstRecordOfACompactedKeyBringsItsPast() {
-    KeyEntry entry = KeyEntry.restored(30, 1, 7, 12, false, 0);
+    KeyEntry entry = KeyEntry.restored(30, 1, 7, 12, false, 0, 0);
     assertThat(history(entry)).containsExactly("30.1 created 7 version 12");
-    assertThat(history(entry.put(31, 0, 0)))
+    assertThat(history(entry.put(31, 0, 0, 0)))
         .containsExactly("30.1 created 7 version 12", "31.0 created 7 version 13");
-    KeyEntry tombstone = KeyEntry.restored(30, 0, 0, 0, true, 0);
+    KeyEntry tombstone = KeyEntry.restored(30, 0, 0, 0, true, 0, 0);
     assertThat(tombstone.isLive()).isFalse();
     assertThat(tombstone.liveAt(40)).isEqualTo(-1);
-    assertThat(history(tombstone.put(31, 0, 0)).getLast()).isEqualTo("31.0 created 31 version 1");
+    assertThat(history(tombstone.put(31, 0, 0, 0)).getLast()).isEqualTo("31.0 created 31 version 1");
   }
 
   @Test
   void revisionsOnlyRise() {
-    assertThatThrownBy(() -> example().put(6, 0, 0)).isInstanceOf(InvariantViolation.class);
+    assertThatThrownBy(() -> example().put(6, 0, 0, 0)).isInstanceOf(InvariantViolation.class);
     assertThatThrownBy(() -> example().tombstone(7, 0).tombstone(8, 0)).isInstanceOf(InvariantViolation.class);
   }
 }

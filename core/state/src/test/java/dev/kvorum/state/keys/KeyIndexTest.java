@@ -59,7 +59,7 @@ class KeyIndexTest {
         index.tombstone(key.array(), main, sub);
         live.remove(key);
       } else {
-        index.put(key.array(), main, sub, 0);
+        index.put(key.array(), main, sub, 0, 256);
         live.put(key, main);
       }
       if (random.nextInt(200) == 0) {
@@ -113,7 +113,7 @@ class KeyIndexTest {
     for (int keys : new int[] {0, 1, 28, 29, 1000, 5000}) {
       KeyIndex grown = new KeyIndex();
       for (int i = 0; i < keys; i++) {
-        grown.put(key(random, keys, 1 + random.nextInt(6)).array(), i + 2, 0, 0);
+        grown.put(key(random, keys, 1 + random.nextInt(6)).array(), i + 2, 0, 0, 256);
       }
       KeyIndex loaded = KeyIndex.of(grown.view().walk(KeyRange.from(Bytes.EMPTY)));
       loaded.checkInvariants();
@@ -127,7 +127,7 @@ class KeyIndexTest {
       }
       assertThat(walk.next()).isFalse();
       for (int i = 0; i < 500; i++) {
-        loaded.put(key(random, 2000, 1 + random.nextInt(6)).array(), keys + i + 2, 0, 0);
+        loaded.put(key(random, 2000, 1 + random.nextInt(6)).array(), keys + i + 2, 0, 0, 256);
       }
       loaded.checkInvariants();
     }
@@ -145,7 +145,7 @@ class KeyIndexTest {
     int keys = 20_000;
     KeyIndex index = new KeyIndex();
     for (int i = 0; i < keys; i++) {
-      index.put(Bytes.utf8(name.apply(i)).array(), i + 2, 0, 0);
+      index.put(Bytes.utf8(name.apply(i)).array(), i + 2, 0, 0, 256);
     }
     return index.heapBytes() / keys;
   }
@@ -153,7 +153,7 @@ class KeyIndexTest {
   @Test
   void anEmptyIntervalHasNoKeys() {
     KeyIndex index = new KeyIndex();
-    index.put(Bytes.utf8("b").array(), 2, 0, 0);
+    index.put(Bytes.utf8("b").array(), 2, 0, 0, 256);
     KeyRange empty = KeyRange.range(Bytes.utf8("c"), Bytes.utf8("a"));
     assertThat(index.view().countLatest(empty)).isZero();
     assertThat(index.view().walk(empty).next()).isFalse();
@@ -163,7 +163,7 @@ class KeyIndexTest {
   void anIndexCompactedToNothingIsEmptyAndUsable() {
     KeyIndex index = new KeyIndex();
     for (int i = 0; i < 1000; i++) {
-      index.put(Bytes.utf8("k" + i).array(), i + 2, 0, 0);
+      index.put(Bytes.utf8("k" + i).array(), i + 2, 0, 0, 256);
     }
     IndexView before = index.view();
     for (int i = 0; i < 1000; i++) {
@@ -173,7 +173,7 @@ class KeyIndexTest {
     assertThat(index.keyCount()).isZero();
     assertThat(index.view().walk(KeyRange.all()).next()).isFalse();
     assertThat(before.countLatest(KeyRange.all())).isEqualTo(1000);
-    index.put(Bytes.utf8("again").array(), 1004, 0, 0);
+    index.put(Bytes.utf8("again").array(), 1004, 0, 0, 256);
     assertThat(index.view().countLatest(KeyRange.all())).isEqualTo(1);
     index.checkInvariants();
   }

@@ -126,7 +126,7 @@ public final class KvBenchmark {
       long start = cpu();
       long allocated = allocated();
       for (int i = 0; i < BATCH; i++) {
-        index.put(names[i].array(), firstMain + done + i, 0, 0);
+        index.put(names[i].array(), firstMain + done + i, 0, 0, 256);
         if (i % perView == 0) {
           index.view();
         }

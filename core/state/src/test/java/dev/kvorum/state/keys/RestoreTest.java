@@ -109,6 +109,7 @@ class RestoreTest {
       for (int i = 0; i <= entry.last(); i++) {
         rows.add(
             Bytes.wrap(walk.key()).toUtf8() + " " + entry.mainAt(i) + "." + entry.subAt(i) + " " + entry.isTombstone(i)
+                + " " + entry.valueBytesAt(i)
                 + " created " + (entry.isTombstone(i) ? 0 : entry.createdAt(i))
                 + " version " + (entry.isTombstone(i) ? 0 : entry.versionAt(i)));
       }
