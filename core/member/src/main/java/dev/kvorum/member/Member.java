@@ -26,8 +26,10 @@ import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.host.Surroundings;
 import dev.kvorum.member.host.Witness;
 import dev.kvorum.member.inspect.Inspection;
+import dev.kvorum.member.inspect.activity.ActivityService;
 import dev.kvorum.member.inspect.coordination.CoordinationService;
 import dev.kvorum.member.inspect.diagnosis.DiagnosisService;
+import dev.kvorum.member.inspect.keyspace.KeyspaceService;
 import dev.kvorum.member.kv.KvService;
 import dev.kvorum.member.lease.LeaseService;
 import dev.kvorum.member.maintenance.MaintenanceService;
@@ -72,6 +74,8 @@ public final class Member {
   private final ClusterService cluster;
   private final AuthService auth;
   private final DowngradeService downgrades;
+  private final KeyspaceService keyspace;
+  private final ActivityService activity;
   private final CoordinationService coordination;
   private final DiagnosisService diagnosis;
   private final Peers peers;
@@ -117,6 +121,8 @@ public final class Member {
     this.downgrades =
         new DowngradeService(readIndex, own.proposals, state::membership, state::currentRevision, headers);
     Inspection inspection = new Inspection(own.parts, headers);
+    this.keyspace = new KeyspaceService(inspection);
+    this.activity = new ActivityService(inspection);
     this.coordination = new CoordinationService(inspection, own.watchHub, leases, own.leaseKeeper);
     this.diagnosis = new DiagnosisService(inspection, around, maintenance, own.backup);
     this.peers = new Peers(config, own, boot.snapStore(), admission, leases, cluster);
@@ -225,6 +231,14 @@ public final class Member {
 
   public DowngradeService downgrades() {
     return downgrades;
+  }
+
+  public KeyspaceService keyspace() {
+    return keyspace;
+  }
+
+  public ActivityService activity() {
+    return activity;
   }
 
   public CoordinationService coordination() {

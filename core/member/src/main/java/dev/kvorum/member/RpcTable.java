@@ -5,6 +5,7 @@ import static dev.kvorum.member.access.Access.BY_CONTENT;
 import static dev.kvorum.member.access.Access.ROOT;
 import static dev.kvorum.member.access.Access.SIGNED_IN;
 
+import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.AlarmRequest;
 import dev.kvorum.api.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.kvorum.api.etcdserverpb.AuthRoleAddRequest;
@@ -38,11 +39,16 @@ import dev.kvorum.api.etcdserverpb.MoveLeaderRequest;
 import dev.kvorum.api.etcdserverpb.SnapshotRequest;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
+import dev.kvorum.api.inspectpb.AccessRequest;
 import dev.kvorum.api.inspectpb.BackupsRequest;
 import dev.kvorum.api.inspectpb.LeasesRequest;
 import dev.kvorum.api.inspectpb.LocksRequest;
 import dev.kvorum.api.inspectpb.ReportRequest;
+import dev.kvorum.api.inspectpb.SearchRequest;
 import dev.kvorum.api.inspectpb.TimelineRequest;
+import dev.kvorum.api.inspectpb.TopRequest;
+import dev.kvorum.api.inspectpb.UsageRequest;
+import dev.kvorum.api.inspectpb.VersionsRequest;
 import dev.kvorum.api.inspectpb.WatchersRequest;
 import dev.kvorum.api.v3electionpb.CampaignRequest;
 import dev.kvorum.api.v3electionpb.LeaderRequest;
@@ -71,7 +77,7 @@ public final class RpcTable {
       List.of(
           "Maintenance/Alarm", "Maintenance/Status", "Maintenance/Hash", "Maintenance/HashKV", "Maintenance/MoveLeader",
           "Auth/AuthStatus", "Auth/Authenticate", "inspectpb.Diagnosis/Report", "inspectpb.Diagnosis/Timeline",
-          "inspectpb.Diagnosis/Backups");
+          "inspectpb.Diagnosis/Backups", "inspectpb.Keyspace/Access");
 
   private final List<Rpc<?>> methods = new ArrayList<>();
   private final Admission admission;
@@ -198,14 +204,33 @@ public final class RpcTable {
 
   /// Kvorum's own methods. Those that list keys leave out what the caller may not read.
   private void inspection(Member member) {
+    var keyspace = member.keyspace();
+    inspecting("Keyspace/Usage", SIGNED_IN, UsageRequest::parseFrom, keyspace::usage);
+    inspecting("Keyspace/Search", SIGNED_IN, SearchRequest::parseFrom, keyspace::search);
+    inspecting("Keyspace/Versions", BY_CONTENT, VersionsRequest::parseFrom, keyspace::versions);
+    inspecting("Keyspace/Access", BY_CONTENT, AccessRequest::parseFrom, keyspace::access);
+    inspecting("Activity/Top", ROOT, TopRequest::parseFrom, member.activity()::top);
     var coordination = member.coordination();
-    unary("inspectpb.Coordination/Watchers", ROOT, WatchersRequest::parseFrom, coordination::watchers);
-    unary("inspectpb.Coordination/Leases", SIGNED_IN, LeasesRequest::parseFrom, coordination::leases);
-    unary("inspectpb.Coordination/Locks", SIGNED_IN, LocksRequest::parseFrom, coordination::locks);
+    inspecting("Coordination/Watchers", ROOT, WatchersRequest::parseFrom, coordination::watchers);
+    inspecting("Coordination/Leases", SIGNED_IN, LeasesRequest::parseFrom, coordination::leases);
+    inspecting("Coordination/Locks", SIGNED_IN, LocksRequest::parseFrom, coordination::locks);
     var diagnosis = member.diagnosis();
-    unary("inspectpb.Diagnosis/Report", SIGNED_IN, ReportRequest::parseFrom, diagnosis::report);
-    unary("inspectpb.Diagnosis/Timeline", SIGNED_IN, TimelineRequest::parseFrom, diagnosis::timeline);
-    unary("inspectpb.Diagnosis/Backups", ROOT, BackupsRequest::parseFrom, diagnosis::backups);
+    inspecting("Diagnosis/Report", SIGNED_IN, ReportRequest::parseFrom, diagnosis::report);
+    inspecting("Diagnosis/Timeline", SIGNED_IN, TimelineRequest::parseFrom, diagnosis::timeline);
+    inspecting("Diagnosis/Backups", ROOT, BackupsRequest::parseFrom, diagnosis::backups);
+  }
+
+  /// @param handler may throw its refusal
+  private <Q> void inspecting(String name, Access access, Rpc.Parse<Q> parse, Rpc.Handler<Q> handler) {
+    Rpc.Handler<Q> catching =
+        (request, caller, reply) -> {
+          try {
+            handler.call(request, caller, reply);
+          } catch (EtcdException refusal) {
+            reply.refuse(refusal);
+          }
+        };
+    unary("inspectpb." + name, access, parse, catching);
   }
 
   /// Most methods are of one package.

@@ -116,6 +116,7 @@ public final class Admission {
     recognize(
         caller,
         known -> {
+          known.trace().signedIn(known.login().user());
           EtcdError refusal = access.refusal(judge(known));
           if (refusal == null) {
             in.accept(known);

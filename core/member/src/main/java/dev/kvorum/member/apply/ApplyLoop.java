@@ -188,23 +188,23 @@ public final class ApplyLoop {
   }
 
   /// Entries that raft says are committed. From the raft loop.
-  public void apply(Message.StorageApply message, Source from) {
+  public void apply(Message.StorageApply message, CommitTime time, Source from) {
     Runnable task =
         () -> {
           if (installing == null) {
-            applyNow(message, from);
+            applyNow(message, time, from);
           } else {
-            installing.add(() -> applyNow(message, from));
+            installing.add(() -> applyNow(message, time, from));
           }
         };
     loop.execute(ShortApply.isSmall(message.entries()) ? new ShortApply(message.entries(), machine, task) : task);
   }
 
-  private void applyNow(Message.StorageApply message, Source from) {
+  private void applyNow(Message.StorageApply message, CommitTime time, Source from) {
     source = from;
     try {
       for (Entry entry : message.entries()) {
-        apply(entry, from);
+        apply(entry, time, from);
       }
     } catch (UnappliableException e) {
       throw new IllegalStateException("entry " + (index + 1) + " cannot be applied: " + e.getMessage(), e);
@@ -282,7 +282,7 @@ public final class ApplyLoop {
     }
   }
 
-  private void apply(Entry entry, Source from) throws IOException {
+  private void apply(Entry entry, CommitTime time, Source from) throws IOException {
     if (entry.index() <= index) {
       return; // raft repeats what follows its snapshot after a restart
     }
@@ -294,7 +294,7 @@ public final class ApplyLoop {
           machine.applier().applyEmpty(entry.index(), entry.term());
           effects.appliedEmpty(entry);
         } else {
-          applyRequest(entry);
+          applyRequest(entry, time);
         }
       }
       case CONF_CHANGE -> {
@@ -309,9 +309,12 @@ public final class ApplyLoop {
     term = entry.term();
   }
 
-  private void applyRequest(Entry entry) throws IOException {
+  private void applyRequest(Entry entry, CommitTime time) throws IOException {
     Proposal proposal = RequestCodec.decode(entry.data().array());
     Waiter waiter = waiters.take(proposal.header().id());
+    if (waiter != null) {
+      waiter.committed(time);
+    }
     long begun = times.now();
     ApplyOutcome outcome =
         machine

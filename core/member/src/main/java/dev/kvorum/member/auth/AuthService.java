@@ -69,7 +69,7 @@ public final class AuthService {
 
   /// Whatever needs no password. What only asks goes through the log, too, as in etcd.
   public void ask(AuthRequest request, Caller caller, Reply<Encoded> reply) {
-    proposals.propose(caller.login(), request, outcome -> headers.answer(outcome, reply), reply::refuse);
+    proposals.propose(caller, request, outcome -> headers.answer(outcome, reply), reply::refuse);
   }
 
   /// Adds a user, whose password is hashed before anything is written down.
@@ -166,7 +166,7 @@ public final class AuthService {
   private void signIn(AuthenticateRequest request, AuthView known, Caller caller, Reply<Encoded> reply) {
     String drawn = credentials.signed() == null ? SimpleTokens.draw(credentials.secrets()) : "";
     proposals.propose(
-        caller.login(),
+        caller,
         new AuthRequest.Authenticate(request.getName(), "", drawn),
         outcome -> {
           if (outcome.refusal() == null && rights.get().revision() != known.revision()) {

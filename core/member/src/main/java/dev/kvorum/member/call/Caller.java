@@ -17,7 +17,8 @@ public record Caller(
     String remote,
     Executor home,
     MemoryBudget.Account account,
-    Login login) {
+    Login login,
+    RequestTrace trace) {
   public static final Caller LOCAL = new Caller(null, null, "local", Runnable::run);
 
   /// A caller not recognized yet.
@@ -27,7 +28,7 @@ public record Caller(
       String remote,
       Executor home,
       MemoryBudget.Account account) {
-    this(token, certificateName, remote, home, account, Login.NOBODY);
+    this(token, certificateName, remote, home, account, Login.NOBODY, RequestTrace.NONE);
   }
 
   /// A caller whose requests are not booked.
@@ -36,7 +37,7 @@ public record Caller(
   }
 
   public Caller as(Login known) {
-    return new Caller(token, certificateName, remote, home, account, known);
+    return new Caller(token, certificateName, remote, home, account, known, trace);
   }
 
   /// Without the token, which must not come into a log.

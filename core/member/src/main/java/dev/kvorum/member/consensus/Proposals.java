@@ -4,12 +4,15 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.apply.ApplyLoop;
+import dev.kvorum.member.apply.CommitTime;
 import dev.kvorum.member.apply.Memberships;
 import dev.kvorum.member.apply.RequestTimes;
 import dev.kvorum.member.apply.StateMemory;
 import dev.kvorum.member.apply.Waiter;
 import dev.kvorum.member.apply.Waiters;
+import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Login;
+import dev.kvorum.member.call.RequestTrace;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.state.ApplyOutcome;
 import dev.kvorum.state.RequestCodec;
@@ -66,7 +69,13 @@ public final class Proposals {
   /// the disks of all.
   public void propose(
       Login login, Request request, Consumer<ApplyOutcome> applied, Consumer<EtcdException> refused) {
-    propose(login, RaftLoop.ANY_TERM, request, applied, refused);
+    propose(login, RequestTrace.NONE, RaftLoop.ANY_TERM, request, applied, refused);
+  }
+
+  /// The same for a client, whose trace gets the phases of the request.
+  public void propose(
+      Caller caller, Request request, Consumer<ApplyOutcome> applied, Consumer<EtcdException> refused) {
+    propose(caller.login(), caller.trace(), RaftLoop.ANY_TERM, request, applied, refused);
   }
 
   /// As [#propose], for what this member decides as the leader.
@@ -74,11 +83,12 @@ public final class Proposals {
   /// @param leadership the term in which it must lead still, or the request is refused: the next leader may know better
   public void proposeIn(
       long leadership, Request request, Consumer<ApplyOutcome> applied, Consumer<EtcdException> refused) {
-    propose(Login.MEMBER, leadership, request, applied, refused);
+    propose(Login.MEMBER, RequestTrace.NONE, leadership, request, applied, refused);
   }
 
   private void propose(
       Login login,
+      RequestTrace trace,
       long leadership,
       Request request,
       Consumer<ApplyOutcome> applied,
@@ -113,6 +123,11 @@ public final class Proposals {
         id,
         new Waiter() {
           @Override
+          public void committed(CommitTime time) {
+            trace.committed(time.atNanos(), time.walNanos());
+          }
+
+          @Override
           public void applied(ApplyOutcome outcome) {
             times.answered(type, true, begun);
             applied.accept(outcome);
@@ -125,7 +140,8 @@ public final class Proposals {
             refused.accept(why);
           }
         });
-    raftLoop.propose(Bytes.wrap(data), id, leadership);
+    trace.enter(RequestTrace.Phase.QUEUE, begun);
+    raftLoop.propose(Bytes.wrap(data), id, leadership, trace);
   }
 
   private static @Nullable EtcdError refusal(AuthView users, Request toNobody) {

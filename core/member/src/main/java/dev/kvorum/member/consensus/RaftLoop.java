@@ -12,6 +12,7 @@ import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.Halt;
 import dev.kvorum.member.apply.Waiter;
 import dev.kvorum.member.apply.Waiters;
+import dev.kvorum.member.call.RequestTrace;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.member.host.RaftTap;
@@ -86,7 +87,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final RepeatedAcks repeatedAcks = new RepeatedAcks();
   private final Loop loop;
   private final Consumer<List<Message.StorageAppend>> whenDurable;
-  private final Queue<Long> appending = new ArrayDeque<>(); // since when, for each append that is not durable yet
+  private final AppendTimes appends;
   private List<ProposedEntry> proposed = new ArrayList<>();
   private final Queue<ProposedChange> proposedChanges = new ArrayDeque<>();
   private boolean unflushed;
@@ -109,7 +110,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   /// An entry on its way into the log.
   ///
   /// @param leadership the only term in which it may get there, with this member leading; [#ANY_TERM] for all
-  private record ProposedEntry(Bytes data, long id, long leadership) {}
+  private record ProposedEntry(Bytes data, long id, long leadership, RequestTrace trace) {}
 
   private record ProposedChange(ConfChange change, long id) {}
 
@@ -135,6 +136,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     this.tap = around.tap();
     this.snapshots = snapshots;
     this.waiters = waiters;
+    this.appends = new AppendTimes(world.clock());
     this.leaderAbsence = new LeaderAbsence(config.raft().electionTicks(), lifecycle::leaderLost);
     this.leadershipLog = new LeadershipLog(node.id());
     this.timeoutCause = new TimeoutCause(config, node, links);
@@ -254,8 +256,8 @@ public final class RaftLoop implements ApplyLoop.Source {
   ///
   /// @param id what its waiter is parked under; refused from here if the entry is not taken
   /// @param leadership [#ANY_TERM], or the term in which this member leads and decided on it: no later leader is told
-  void propose(Bytes data, long id, long leadership) {
-    boolean taken = loop.offerShort(() -> gather(new ProposedEntry(data, id, leadership)));
+  void propose(Bytes data, long id, long leadership, RequestTrace trace) {
+    boolean taken = loop.offerShort(() -> gather(new ProposedEntry(data, id, leadership, trace)));
     if (!taken) {
       refuse(id, refusal());
     }
@@ -431,7 +433,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private void persisted(List<Message.StorageAppend> done) {
     fence.durable(done);
     for (Message.StorageAppend append : done) {
-      appending.poll();
+      appends.durable(append.entries());
       if (!append.snapshot().isEmpty()) {
         world.failpoints().reach(Failpoint.RAFT_BEFORE_APPLY_SNAP);
         log.applySnapshot(append.snapshot());
@@ -494,11 +496,16 @@ public final class RaftLoop implements ApplyLoop.Source {
 
   /// Whether an append is not durable yet. On this loop.
   boolean isAppending() {
-    return !appending.isEmpty();
+    return appends.hasPending();
+  }
+
+  /// The age of the oldest append that is not durable yet, or 0. Any thread.
+  public long pendingAppendNanos() {
+    return appends.pendingNanos();
   }
 
   private boolean isLogStalled() {
-    return isAppending() && world.clock().nanos() - appending.element() > config.raft().electionNanos();
+    return appends.pendingNanos() > config.raft().electionNanos();
   }
 
   /// A leader whose disk hangs would go on being heard, and so lead for ever a cluster that it keeps from working: its
@@ -511,7 +518,7 @@ public final class RaftLoop implements ApplyLoop.Source {
       node.tick();
     } else if (!resigning) {
       resigning = true;
-      leadershipLog.resigning(world.clock().nanos() - appending.element());
+      leadershipLog.resigning(appends.pendingNanos());
       long heir = longestActiveVoter();
       if (heir != 0) {
         node.transferLeader(heir);
@@ -592,7 +599,11 @@ public final class RaftLoop implements ApplyLoop.Source {
 
   private void proposeTogether(List<ProposedEntry> batch) {
     List<Bytes> data = new ArrayList<>(batch.size());
-    batch.forEach(entry -> data.add(entry.data()));
+    long now = world.clock().nanos();
+    for (ProposedEntry entry : batch) {
+      entry.trace().enter(RequestTrace.Phase.COMMIT, now);
+      data.add(entry.data());
+    }
     if (!node.propose(data).isOk()) {
       batch.forEach(this::proposeAlone); // together they may be too many
     }
@@ -639,7 +650,7 @@ public final class RaftLoop implements ApplyLoop.Source {
       respond(append);
       return;
     }
-    appending.add(world.clock().nanos());
+    appends.begun();
     tell(append);
     if (decides) {
       fence.await(append);
@@ -649,7 +660,7 @@ public final class RaftLoop implements ApplyLoop.Source {
 
   private void carryOut(Message message) {
     switch (message) {
-      case Message.StorageApply apply -> applyLoop.apply(apply, this);
+      case Message.StorageApply apply -> applyLoop.apply(apply, appends.committed(apply.entries()), this);
       case Message.InstallSnapshot snapshot -> snapshots.send(snapshot, () -> snapshotSent(snapshot.to(), false));
       default -> send(message);
     }

@@ -88,8 +88,12 @@ public final class Inspection {
   ///
   /// @throws EtcdException if the caller has to sign in
   public List<KeyRange> readable(Caller caller, KeyRange keys) {
+    return rightsOf(caller).readableParts(keys);
+  }
+
+  public Judgement rightsOf(Caller caller) {
     AuthView rights = parts.state().rights();
-    return new Judgement(rights, caller.login().in(rights), Judgement.Attached.UNKNOWN).readableParts(keys);
+    return new Judgement(rights, caller.login().in(rights), Judgement.Attached.UNKNOWN);
   }
 
   /// Sends a message to a client, if the memory budget has room for it.

@@ -7,7 +7,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Runs tasks on the workers, one at a time, so that the other workers stay free for requests and the WAL. Thread-safe.
-final class InspectionQueue {
+public final class InspectionQueue {
   static final int TASKS_MAX = 32;
 
   private final Executor workers;
@@ -16,12 +16,12 @@ final class InspectionQueue {
 
   private record Task(Runnable work, Runnable onRejected) {}
 
-  InspectionQueue(Executor workers) {
+  public InspectionQueue(Executor workers) {
     this.workers = workers;
   }
 
   /// Exactly one of the two runs.
-  void submit(Runnable work, Runnable onRejected) {
+  public void submit(Runnable work, Runnable onRejected) {
     if (unfinished.get() >= TASKS_MAX) {
       onRejected.run();
       return;

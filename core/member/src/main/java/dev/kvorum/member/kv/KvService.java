@@ -12,6 +12,7 @@ import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Headers;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.call.RequestTrace;
 import dev.kvorum.member.call.StreamReply;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.Proposals;
@@ -27,6 +28,7 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -92,8 +94,19 @@ public final class KvService {
     if (request.serializable()) {
       serveRange(request, caller, timed);
     } else {
-      readIndex.await(caller.home(), () -> serveRange(request, caller, timed), timed::refuse);
+      awaitReadIndex(caller, () -> serveRange(request, caller, timed), timed::refuse);
     }
+  }
+
+  private void awaitReadIndex(Caller caller, Runnable read, Consumer<EtcdException> refuse) {
+    caller.trace().enter(RequestTrace.Phase.READ_INDEX);
+    readIndex.await(
+        caller.home(),
+        () -> {
+          caller.trace().enter(RequestTrace.Phase.APPLY);
+          read.run();
+        },
+        refuse);
   }
 
   private void serveRange(Request.Range request, Caller caller, Reply<Encoded> reply) {
@@ -107,7 +120,7 @@ public final class KvService {
         read(view, request, caller, reply);
       }
     } else if (keys <= KEYS_WHOLE_MAX || !inPieces(request, reply)) {
-      onWorker(view, reply, () -> read(view, request, caller, reply));
+      onWorker(view, caller, reply, () -> read(view, request, caller, reply));
     } else {
       view.close();
       readInPieces(request, caller, reply);
@@ -157,11 +170,13 @@ public final class KvService {
     return cut ? Math.min(keys, request.limit()) : keys;
   }
 
-  private void onWorker(KvView view, Reply<Encoded> reply, Runnable read) {
+  private void onWorker(KvView view, Caller caller, Reply<Encoded> reply, Runnable read) {
+    caller.trace().enter(RequestTrace.Phase.QUEUE);
     try {
       workers.execute(
           () -> {
             try (view) {
+              caller.trace().enter(RequestTrace.Phase.APPLY);
               read.run();
             }
           });
@@ -181,7 +196,7 @@ public final class KvService {
       } else if (inPieces(request, reply)) {
         readInPieces(request, caller, reply);
       } else {
-        onWorker(view.retain(), reply, () -> readWhole(view, request, caller, reply));
+        onWorker(view.retain(), caller, reply, () -> readWhole(view, request, caller, reply));
       }
     } catch (EtcdException refusal) {
       times.ranged(false, begun);
@@ -249,7 +264,7 @@ public final class KvService {
     if (request.serializable()) {
       serve.run();
     } else {
-      readIndex.await(caller.home(), serve, reply::refuse);
+      awaitReadIndex(caller, serve, reply::refuse);
     }
   }
 
@@ -278,7 +293,7 @@ public final class KvService {
     if (request.serializable()) {
       serveTxn(request, caller, timed);
     } else {
-      readIndex.await(caller.home(), () -> serveTxn(request, caller, timed), timed::refuse);
+      awaitReadIndex(caller, () -> serveTxn(request, caller, timed), timed::refuse);
     }
   }
 
@@ -288,7 +303,7 @@ public final class KvService {
       return;
     }
     if (AnswerSize.keysAtMost(view, request) > KEYS_INLINE_MAX || !AtHand.isAll(view, request)) {
-      onWorker(view, reply, () -> readTxn(view, request, caller, reply));
+      onWorker(view, caller, reply, () -> readTxn(view, request, caller, reply));
     } else {
       try (view) {
         readTxn(view, request, caller, reply);
@@ -319,7 +334,7 @@ public final class KvService {
   public void compact(CompactionRequest request, Caller caller, Reply<Encoded> reply) {
     Request.Compact compact = new Request.Compact(request.getRevision(), request.getPhysical());
     proposals.propose(
-        caller.login(),
+        caller,
         compact,
         outcome -> {
           if (compact.physical() && outcome.response() != null) {
@@ -387,7 +402,7 @@ public final class KvService {
   private void propose(Request request, Caller caller, Reply<Encoded> reply) {
     if (!AnswerSize.mayBeLarge(request) || admission.refusal(request, caller) != null) {
       // whom we would refuse may have been let in meanwhile: that is seen when the entry is applied, and nothing before
-      proposals.propose(caller.login(), request, outcome -> headers.answer(outcome, reply), reply::refuse);
+      proposals.propose(caller, request, outcome -> headers.answer(outcome, reply), reply::refuse);
       return;
     }
     KvView view = newest(request, caller, reply);
@@ -395,7 +410,7 @@ public final class KvService {
       return;
     }
     if (AnswerSize.keysAtMost(view, request) > KEYS_INLINE_MAX || !AtHand.isAll(view, request)) {
-      onWorker(view, reply, () -> proposeCharged(view, request, caller, reply));
+      onWorker(view, caller, reply, () -> proposeCharged(view, request, caller, reply));
     } else {
       try (view) {
         proposeCharged(view, request, caller, reply);
@@ -408,7 +423,7 @@ public final class KvService {
   private void proposeCharged(KvView view, Request request, Caller caller, Reply<Encoded> reply) {
     try {
       if (charged(view, request, caller)) {
-        proposals.propose(caller.login(), request, outcome -> headers.answer(outcome, reply), reply::refuse);
+        proposals.propose(caller, request, outcome -> headers.answer(outcome, reply), reply::refuse);
       } else {
         reply.refuse(MemoryBudget.refusal());
       }

@@ -108,7 +108,7 @@ public final class MaintenanceService {
       reply.refuse(EtcdException.of(GrpcCode.INVALID_ARGUMENT, "etcdserver: unknown alarm action"));
       return;
     }
-    proposals.propose(caller.login(), alarm, outcome -> headers.answer(outcome, reply), reply::refuse);
+    proposals.propose(caller, alarm, outcome -> headers.answer(outcome, reply), reply::refuse);
   }
 
   private static Request.Alarm.Action action(int number) {

@@ -103,6 +103,15 @@ public final class Judgement {
   ///
   /// @throws EtcdException if the user has to sign in
   public List<KeyRange> readableParts(KeyRange keys) {
+    return parts(keys, Rights::readable);
+  }
+
+  /// As [#readableParts].
+  public List<KeyRange> writableParts(KeyRange keys) {
+    return parts(keys, Rights::writable);
+  }
+
+  private List<KeyRange> parts(KeyRange keys, Function<Rights, KeySpans> allowed) {
     EtcdError unfit = unfit();
     if (unfit != null) {
       throw EtcdException.of(unfit);
@@ -110,7 +119,7 @@ public final class Judgement {
     if (!view.isEnabled() || isRoot()) {
       return List.of(keys);
     }
-    return rights == null ? List.of() : rights.readable().within(keys);
+    return rights == null ? List.of() : allowed.apply(rights).within(keys);
   }
 
   public @Nullable EtcdError writing(KeyRange keys) {

@@ -22,6 +22,9 @@ import dev.kvorum.api.etcdserverpb.MemberUpdateRequest;
 import dev.kvorum.api.etcdserverpb.MoveLeaderRequest;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
+import dev.kvorum.api.inspectpb.SearchRequest;
+import dev.kvorum.api.inspectpb.UsageRequest;
+import dev.kvorum.api.inspectpb.VersionsRequest;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.state.request.AuthRequest;
 import dev.kvorum.state.request.Compare;
@@ -54,8 +57,8 @@ final class RequestFields {
 
   private RequestFields() {}
 
-  /// Whether `request` changes something, signs somebody in, or takes the whole database away. What nobody thought of
-  /// here does.
+  /// Whether `request` changes something, signs somebody in, searches values, or takes the whole database away. What
+  /// nobody thought of here does.
   static boolean isDeed(Object request) {
     return switch (request) {
       case Request.Range ignored -> false;
@@ -71,7 +74,8 @@ final class RequestFields {
       case HashRequest ignored -> false;
       case HashKVRequest ignored -> false;
       case WatchCreateRequest ignored -> false;
-      default -> true;
+      case SearchRequest search -> search.getInValues();
+      default -> !request.getClass().getPackageName().equals(SearchRequest.class.getPackageName()); // they only read
     };
   }
 
@@ -115,6 +119,9 @@ final class RequestFields {
         to.put("action", lower(downgrade.getAction()));
         to.put("version", downgrade.getVersion());
       }
+      case UsageRequest usage -> key(to, "prefix", bytes(usage.getPrefix()));
+      case SearchRequest search -> key(to, "prefix", bytes(search.getPrefix())); // the pattern can be part of a value
+      case VersionsRequest versions -> key(to, "key", bytes(versions.getKey()));
       default -> {} // the method says it all
     }
   }

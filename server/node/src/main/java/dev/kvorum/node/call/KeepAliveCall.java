@@ -30,7 +30,9 @@ final class KeepAliveCall<Q> extends ServedCall<Q> implements Reply<Encoded> {
   void handleMessage(byte[] message) {
     observer.received(message.length);
     renewing = true;
-    handler.call(endpoint.parse(message), caller, this);
+    Q request = endpoint.parse(message);
+    beginRequest(request, message.length);
+    handler.call(request, caller, this);
   }
 
   @Override
@@ -44,7 +46,8 @@ final class KeepAliveCall<Q> extends ServedCall<Q> implements Reply<Encoded> {
     }
     renewing = false;
     call.send(response);
-    observer.sent(response.size());
+    sent(response.size());
+    endRequest(null, "");
     if (halfClosed) {
       end(GrpcCode.OK, "");
     } else if (call.isReady()) {

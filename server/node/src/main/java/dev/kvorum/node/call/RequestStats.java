@@ -6,6 +6,8 @@ import dev.kvorum.api.etcdserverpb.DeleteRangeResponse;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.api.etcdserverpb.TxnResponse;
 import dev.kvorum.env.Clock;
+import dev.kvorum.member.inspect.activity.ActivityRecorder;
+import dev.kvorum.member.inspect.activity.EndedRequest;
 import dev.kvorum.state.RequestText;
 import dev.kvorum.state.request.Request;
 import java.time.Duration;
@@ -19,9 +21,10 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /// Tells the log what slow calls asked and got (`--warning-unary-request-duration`), and at level debug all of them.
+/// It also passes each request to the member's record of activity.
 ///
 /// @param slowNanos calls that take longer are slow
-record RequestStats(Clock clock, long slowNanos) {
+record RequestStats(Clock clock, long slowNanos, ActivityRecorder activity) {
   private static final Logger LOG = LoggerFactory.getLogger(RequestStats.class);
 
   /// Made when the first call is told of: it would cost every member's first call some 20 ms.
@@ -33,61 +36,67 @@ record RequestStats(Clock clock, long slowNanos) {
 
   /// Text that is made when its line is written. After a start, or on a slow disk, all calls are slow at once, and of
   /// such a flood the log takes one line in a hundred.
-  private record Late(Supplier<String> text) {
+  record Late(Supplier<String> text) {
     @Override
     public String toString() {
       return text.get();
     }
   }
 
-  /// What a call started.
-  ///
-  /// @param size of the request as it came
-  record Started(Object request, int size, long atNanos) {}
-
   /// What is counted of a request and its answer; -1 where etcd counts nothing.
   private record Counts(long requests, long requestBytes, long responses, long responseBytes) {
     static final Counts NONE = new Counts(-1, -1, -1, -1);
   }
 
-  Started start(Object request, int size) {
-    return new Started(request, size, clock.nanos());
+  static Late timeText(Instant time) {
+    return new Late(() -> TimeText.FORMAT.format(time));
   }
 
   /// @param answer the last of it, or all; null when the call was refused
-  /// @param answerBytes the size of all of it
-  void end(Call call, Started started, @Nullable Encoded answer, int answerBytes) {
-    long took = clock.nanos() - started.atNanos();
+  void end(RpcMethod method, EndedRequest ended, @Nullable Encoded answer) {
+    if (!method.isInspection()) {
+      activity.record(ended);
+    }
+    if (ended.nanos() > TraceLog.SLOW_NANOS) {
+      TraceLog.write(ended, activity.timesOf(ended), Instant.now());
+    }
+    if (!method.hasResponseStream()) {
+      log(ended, answer);
+    }
+  }
+
+  private void log(EndedRequest ended, @Nullable Encoded answer) {
+    long took = ended.nanos();
     boolean everything = LOG.isDebugEnabled();
     if (took <= slowNanos && !everything) {
       return;
     }
-    Counts counts = counts(started, answer, answerBytes);
-    boolean told = counts != Counts.NONE && !(started.request() instanceof Request.Txn && answer == null);
+    Counts counts = counts(ended, answer, ended.sentBytes());
+    boolean told = counts != Counts.NONE && !(ended.request() instanceof Request.Txn && answer == null);
     Instant start = Instant.now().minusNanos(took);
     LOG.atLevel(everything ? Level.DEBUG : Level.WARN)
-        .addKeyValue("start time", new Late(() -> TimeText.FORMAT.format(start)))
+        .addKeyValue("start time", timeText(start))
         .addKeyValue("time spent", Duration.ofNanos(took))
-        .addKeyValue("remote", call.remoteAddress())
-        .addKeyValue("response type", "/" + call.method())
+        .addKeyValue("remote", ended.caller().remote())
+        .addKeyValue("response type", "/" + ended.method())
         .addKeyValue("request count", counts.requests())
         .addKeyValue("request size", counts.requestBytes())
         .addKeyValue("response count", counts.responses())
         .addKeyValue("response size", counts.responseBytes())
-        .addKeyValue("request content", new Late(() -> told ? RequestText.of((Request) started.request()) : ""))
+        .addKeyValue("request content", new Late(() -> told ? RequestText.of((Request) ended.request()) : ""))
         .log("request stats");
   }
 
-  private static Counts counts(Started started, @Nullable Encoded answer, int answerBytes) {
-    return switch (started.request()) {
+  private static Counts counts(EndedRequest ended, @Nullable Encoded answer, long answerBytes) {
+    return switch (ended.request()) {
       case Request.Range ignored ->
-          new Counts(0, started.size(), number(answer, RangeResponse.COUNT_FIELD_NUMBER), answerBytes);
-      case Request.Put ignored -> new Counts(1, started.size(), 0, answerBytes);
+          new Counts(0, ended.receivedBytes(), number(answer, RangeResponse.COUNT_FIELD_NUMBER), answerBytes);
+      case Request.Put ignored -> new Counts(1, ended.receivedBytes(), 0, answerBytes);
       case Request.DeleteRange ignored ->
-          new Counts(0, started.size(), number(answer, DeleteRangeResponse.DELETED_FIELD_NUMBER), answerBytes);
+          new Counts(0, ended.receivedBytes(), number(answer, DeleteRangeResponse.DELETED_FIELD_NUMBER), answerBytes);
       case Request.Txn txn when answer != null -> {
         boolean succeeded = number(answer, TxnResponse.SUCCEEDED_FIELD_NUMBER) != 0;
-        yield new Counts((succeeded ? txn.success() : txn.failure()).size(), started.size(), 0, answerBytes);
+        yield new Counts((succeeded ? txn.success() : txn.failure()).size(), ended.receivedBytes(), 0, answerBytes);
       }
       case Request.Txn ignored -> new Counts(0, 0, 0, 0);
       default -> Counts.NONE;

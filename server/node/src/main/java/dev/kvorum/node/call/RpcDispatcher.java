@@ -54,8 +54,8 @@ public final class RpcDispatcher implements CallHandler {
     this.services =
         new CallServices(
             member::expectsLeader, member::isLearner, metrics, tracer, new OpenStreams(),
-            new RequestStats(clock, limits.slowNanos()), limits.maxRequestBytes() + REQUEST_OVERHEAD_BYTES,
-            limits.stallNanos());
+            new RequestStats(clock, limits.slowNanos(), member.activity().recorder()),
+            limits.maxRequestBytes() + REQUEST_OVERHEAD_BYTES, limits.stallNanos());
     this.memory = member.memory();
     RpcTable.of(member).forEach(this::add);
     addUnary(HealthService.NAME + "/Check", HealthService::parse, HealthService::check);

@@ -1,12 +1,17 @@
 package dev.kvorum.node.call;
 
+import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.call.Login;
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.call.RequestTrace;
+import dev.kvorum.member.inspect.activity.EndedRequest;
 import dev.kvorum.state.request.Request;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +32,11 @@ abstract class ServedCall<Q> implements CallListener {
   /// [CallObserver#NONE] until the call is counted.
   CallObserver observer = CallObserver.NONE;
 
+  /// The request that is being timed, and its size.
+  private @Nullable Q timed;
+
+  private int timedBytes;
+  private long responseBytes;
   private boolean halfClosed;
   private volatile boolean ended;
 
@@ -34,7 +44,10 @@ abstract class ServedCall<Q> implements CallListener {
     this.call = call;
     this.endpoint = endpoint;
     this.services = endpoint.services();
-    this.caller = new Caller(call.token(), call.certificateName(), call.remoteAddress(), call.loop(), call.account());
+    this.caller =
+        new Caller(
+            call.token(), call.certificateName(), call.remoteAddress(), call.loop(), call.account(), Login.NOBODY,
+            new RequestTrace());
   }
 
   /// Starts to serve the call, unless the memory budget has no room for it.
@@ -97,6 +110,7 @@ abstract class ServedCall<Q> implements CallListener {
     if (cancelled) {
       ended = true;
       countHalfClose();
+      endRequest(null, "context canceled");
       finish(GrpcCode.CANCELED);
     }
     release(cancelled);
@@ -106,6 +120,34 @@ abstract class ServedCall<Q> implements CallListener {
   final void count() {
     if (observer == CallObserver.NONE) {
       observer = services.tracer().follow(call, services.metrics().started(endpoint.method(), call.clientApiVersion()));
+    }
+  }
+
+  /// Starts to time a request.
+  final void beginRequest(Q request, int bytes) {
+    timed = request;
+    timedBytes = bytes;
+    responseBytes = 0;
+    caller.trace().start(services.stats().clock());
+  }
+
+  /// Counts a response.
+  final void sent(int bytes) {
+    observer.sent(bytes);
+    responseBytes += bytes;
+  }
+
+  /// Records the request, unless that has been done. The end of the call does so too.
+  ///
+  /// @param response of a unary call, or its last chunk
+  final void endRequest(@Nullable Encoded response, String error) {
+    if (timed != null) {
+      RequestStats stats = services.stats();
+      String method = endpoint.method().fullName();
+      EndedRequest request =
+          new EndedRequest(method, timed, caller, timedBytes, responseBytes, error, stats.clock().nanos());
+      timed = null;
+      stats.end(endpoint.method(), request, response);
     }
   }
 
@@ -154,6 +196,7 @@ abstract class ServedCall<Q> implements CallListener {
     if (!ended) {
       ended = true;
       ending(code);
+      endRequest(null, text);
       call.close(code, text);
       finish(code);
     }

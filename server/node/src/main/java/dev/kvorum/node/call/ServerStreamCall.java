@@ -44,7 +44,9 @@ final class ServerStreamCall<Q> extends SingleRequestCall<Q> implements StreamRe
   @Override
   void handle(byte[] message) {
     observer.received(message.length);
-    handler.call(endpoint.parse(message), caller, this);
+    Q request = endpoint.parse(message);
+    beginRequest(request, message.length);
+    handler.call(request, caller, this);
   }
 
   @Override
@@ -63,7 +65,7 @@ final class ServerStreamCall<Q> extends SingleRequestCall<Q> implements StreamRe
       services.streams().responseStarted(this);
     }
     call.send(response);
-    observer.sent(response.size());
+    sent(response.size());
     extraPeriods += response.size() / BYTES_PER_PERIOD;
     stalls.progress();
     stalls.start();

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 /// One request and one response. The response may come from any thread, and is sent on the call's loop.
 final class UnaryCall<Q> extends SingleRequestCall<Q> implements Reply<Encoded> {
   private final Rpc.Handler<Q> handler;
-  private RequestStats.@Nullable Started started;
   private volatile @Nullable ChunkedReply chunks;
   private @Nullable Runnable onCancel;
 
@@ -26,7 +25,7 @@ final class UnaryCall<Q> extends SingleRequestCall<Q> implements Reply<Encoded> 
     observer.received(message.length);
     admit(request);
     observer.parsed(request);
-    started = services.stats().start(request, message.length);
+    beginRequest(request, message.length);
     handler.call(request, caller, this);
   }
 
@@ -44,8 +43,8 @@ final class UnaryCall<Q> extends SingleRequestCall<Q> implements Reply<Encoded> 
 
   /// @param last the response, or its last chunk
   void succeed(Encoded last, int bytes) {
-    observer.sent(bytes);
-    logStats(last, bytes);
+    sent(bytes);
+    endRequest(last, "");
     end(GrpcCode.OK, "");
   }
 
@@ -90,27 +89,17 @@ final class UnaryCall<Q> extends SingleRequestCall<Q> implements Reply<Encoded> 
   void ending(GrpcCode code) {
     if (code != GrpcCode.OK) {
       observer.sent(0);
-      logStats(null, 0);
     }
   }
 
   @Override
   void release(boolean cancelled) {
-    logStats(null, 0);
     if (cancelled && onCancel != null) {
       onCancel.run();
     }
     ChunkedReply reply = chunks;
     if (reply != null) {
       reply.cancel();
-    }
-  }
-
-  /// Logs at most once.
-  private void logStats(@Nullable Encoded response, int bytes) {
-    if (started != null) {
-      services.stats().end(call, started, response, bytes);
-      started = null;
     }
   }
 }

@@ -5,6 +5,7 @@ import dev.kvorum.api.GrpcCode;
 import dev.kvorum.env.Cancellable;
 import dev.kvorum.env.Clock;
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.inspect.activity.ActivityRecorder;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ final class ScriptedCall implements Call, CallLoop {
   static CallServices services(BooleanSupplier hasLeader) {
     return new CallServices(
         hasLeader, () -> false, new RpcMetrics(new EtcdMetrics(), false, STILL::nanos), CallTracer.NONE,
-        new OpenStreams(), new RequestStats(STILL, 1), 100, 1);
+        new OpenStreams(), new RequestStats(STILL, 1, new ActivityRecorder(STILL, Runnable::run, 1, () -> 0)), 100, 1);
   }
 
   static Endpoint<byte[]> endpoint(RpcMethod.Type type, CallServices services) {

@@ -11,6 +11,8 @@ import dev.kvorum.api.inspectpb.DiagnosisProto;
 import dev.kvorum.api.inspectpb.KeyspaceProto;
 import dev.kvorum.api.v3electionpb.V3ElectionProto;
 import dev.kvorum.api.v3lockpb.V3LockProto;
+import dev.kvorum.member.access.Access;
+import dev.kvorum.member.cluster.Versions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +75,8 @@ record Route(String method, Descriptor request, Descriptor answer) {
       v3electionpb.Election/Resign              /v3/election/resign
       inspectpb.Keyspace/Usage                  /v3/inspect/usage
       inspectpb.Keyspace/Search                 /v3/inspect/search
+      inspectpb.Keyspace/Versions               /v3/inspect/versions
+      inspectpb.Keyspace/Access                 /v3/inspect/access
       inspectpb.Activity/Top                    /v3/inspect/top
       inspectpb.Coordination/Watchers           /v3/inspect/watchers
       inspectpb.Coordination/Leases             /v3/inspect/leases

@@ -1,0 +1,60 @@
+package dev.kvorum.member.inspect.keyspace;
+
+import com.google.re2j.Matcher;
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import dev.kvorum.member.inspect.Inspection;
+
+/// Compiles a user's regular expression, unless RE2/J would run out of memory or time while it does so.
+final class RegexCompiler {
+  private static final int ESTIMATE_MAX = 50_000;
+  private static final int INSTRUCTIONS_MAX = 2_000;
+
+  /// A counted repetition. It can contain another one only if it follows a group or a quotation.
+  private static final Pattern REPETITION = Pattern.compile("(\\)|\\\\E)?\\{(?:\\d+,)?(\\d{1,4}),?\\}");
+
+  private static final Pattern CASE_FLAG = Pattern.compile("\\(\\?[a-zA-Z]*i");
+
+  /// RE2/J 1.8 loops for ever when it folds the case of U+1C80 to U+1C88. These are all ways to include them: the
+  /// characters, a range across them, and a long escape.
+  private static final Pattern UNFOLDABLE =
+      Pattern.compile("[\\x{1c80}-\\x{1c88}]|[\\x00-\\x{1c7f}]-\\\\?[^\\x00-\\x{1c7f}](?s:.*)\\]|\\\\x\\{\\w{4}");
+
+  private RegexCompiler() {}
+
+  static Pattern compile(String regex, boolean ignoreCase) {
+    if ((ignoreCase || CASE_FLAG.matcher(regex).find()) && UNFOLDABLE.matcher(regex).find()) {
+      throw Inspection.invalid("the search cannot ignore the case of some characters in the pattern");
+    }
+    requireSmall(estimateInstructions(regex) <= ESTIMATE_MAX);
+    try {
+      Pattern pattern = Pattern.compile(regex, ignoreCase ? Pattern.CASE_INSENSITIVE : 0);
+      requireSmall(pattern.programSize() <= INSTRUCTIONS_MAX);
+      return pattern;
+    } catch (PatternSyntaxException e) {
+      throw Inspection.invalid("invalid regular expression: " + e.getDescription());
+    }
+  }
+
+  /// RE2/J writes repetitions out, and has no limit for nested ones. The estimate takes all groups as nested.
+  private static double estimateInstructions(String regex) {
+    double length = regex.length();
+    double copies = 1;
+    Matcher repetition = REPETITION.matcher(regex);
+    while (repetition.find()) {
+      int count = Integer.parseInt(repetition.group(2));
+      if (repetition.group(1) == null) {
+        length += count;
+      } else {
+        copies *= Math.max(1, count);
+      }
+    }
+    return length * copies;
+  }
+
+  private static void requireSmall(boolean isSmall) {
+    if (!isSmall) {
+      throw Inspection.invalid("the regular expression is too large; use fewer or smaller repetitions");
+    }
+  }
+}
