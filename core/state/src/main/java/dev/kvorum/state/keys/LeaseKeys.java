@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// Which keys hang on each lease, packed as the index of all keys is: a lease may have a million.
 ///
@@ -92,10 +93,13 @@ public final class LeaseKeys {
   /// Whether every key of the slot lies in `spans`. Takes as long as there are spans, not keys: from a key that lies in
   /// one the next to be looked at is the first behind that.
   public boolean allIn(int slot, KeySpans spans) {
+    return allIn(tree.peek(), slot, spans);
+  }
+
+  private static boolean allIn(IndexView index, int slot, KeySpans spans) {
     Bytes from = Bytes.EMPTY;
     while (true) {
-      KeyRange left = KeyRange.range(Bytes.wrap(bySlot(slot, from.array())), of(slot + 1).start());
-      IndexView.Walk walk = tree.peek().walk(left);
+      IndexView.Walk walk = index.walk(of(slot).startingAt(bySlot(slot, from.array())));
       if (!walk.next()) {
         return true;
       }
@@ -105,6 +109,40 @@ public final class LeaseKeys {
         return end != null;
       }
       from = end;
+    }
+  }
+
+  public View view() {
+    return new View(tree.view());
+  }
+
+  /// The keys at one moment. Any thread.
+  public static final class View {
+    private final IndexView index;
+
+    private View(IndexView index) {
+      this.index = index;
+    }
+
+    public long count(int slot) {
+      return index.countLatest(of(slot));
+    }
+
+    public boolean allIn(int slot, KeySpans spans) {
+      return LeaseKeys.allIn(index, slot, spans);
+    }
+
+    /// @return the first key from `start` on for which `visitor` returns false, or else the empty key
+    public Bytes visit(int slot, Bytes start, Predicate<Bytes> visitor) {
+      IndexView.Walk walk = index.walk(of(slot).startingAt(bySlot(slot, start.array())));
+      while (walk.next()) {
+        byte[] bySlot = walk.key();
+        Bytes key = Bytes.wrap(Arrays.copyOfRange(bySlot, SLOT_BYTES, bySlot.length));
+        if (!visitor.test(key)) {
+          return key;
+        }
+      }
+      return Bytes.EMPTY;
     }
   }
 

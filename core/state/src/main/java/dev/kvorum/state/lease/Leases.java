@@ -40,6 +40,7 @@ public final class Leases implements LeaseBinding, Judgement.Attached {
 
   private final long ttlMinSeconds;
   private final LongTable<Lease> leases = new LongTable<>();
+  private final LeasesBySlot bySlot = new LeasesBySlot();
   private final LeaseKeys keys = new LeaseKeys();
   private final BitSet slots = new BitSet();
   /// None below is free.
@@ -82,6 +83,11 @@ public final class Leases implements LeaseBinding, Judgement.Attached {
     return leases.get(id) != null;
   }
 
+  /// Copies no lease and no key.
+  public LeasesView view() {
+    return new LeasesView(bySlot.snapshot(), keys.view());
+  }
+
   /// All leases, by id.
   public List<Lease> all() {
     List<Lease> all = new ArrayList<>(leases.size());
@@ -105,9 +111,14 @@ public final class Leases implements LeaseBinding, Judgement.Attached {
   public Lease grant(WriteBatch batch, long id, long ttlSeconds) {
     Invariant.check(checkGrant(id, ttlSeconds) == null, "a lease is granted that must be refused");
     Lease lease = new Lease(id, freeSlot(), Math.max(ttlSeconds, ttlMinSeconds), 0);
-    leases.add(id, lease);
+    add(lease);
     persist(batch, lease);
     return lease;
+  }
+
+  private void add(Lease lease) {
+    leases.add(lease.id(), lease);
+    bySlot.set(lease.slot(), lease);
   }
 
   /// Removes a lease on which no key hangs any more.
@@ -118,6 +129,7 @@ public final class Leases implements LeaseBinding, Judgement.Attached {
     }
     Invariant.check(keys.count(lease.slot()) == 0, "a lease is removed before its keys");
     slots.clear(lease.slot());
+    bySlot.set(lease.slot(), null);
     firstFreeSlot = Math.min(firstFreeSlot, lease.slot());
     batch.delete(BucketName.LEASE, key(id));
   }
@@ -203,6 +215,7 @@ public final class Leases implements LeaseBinding, Judgement.Attached {
       attached[0] += keys.count(lease.slot());
       Invariant.check(!used.get(lease.slot()), "two leases have one slot");
       used.set(lease.slot());
+      Invariant.check(lease.equals(bySlot.get(lease.slot())), "a lease is not in its slot");
     });
     Invariant.check(used.equals(slots), "a slot is taken and nobody's");
     Invariant.check(attached[0] == keys.size(), "a key hangs on a lease that does not exist");
@@ -222,7 +235,7 @@ public final class Leases implements LeaseBinding, Judgement.Attached {
       long id = stored.getID();
       if (leases.get(id) == null) {
         long ttlSeconds = Math.max(stored.getTTL(), ttlMinSeconds);
-        leases.add(id, new Lease(id, freeSlot(), ttlSeconds, stored.getRemainingTTL()));
+        add(new Lease(id, freeSlot(), ttlSeconds, stored.getRemainingTTL()));
       }
     } catch (InvalidProtocolBufferException e) {
       throw new UnappliableException("the lease bucket holds what is no lease: " + record, e);
