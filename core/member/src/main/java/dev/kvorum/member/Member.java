@@ -123,7 +123,7 @@ public final class Member {
     Inspection inspection = new Inspection(own.parts, headers);
     this.keyspace = new KeyspaceService(inspection);
     this.activity = new ActivityService(inspection);
-    this.coordination = new CoordinationService(inspection, own.watchHub, leases, own.leaseKeeper);
+    this.coordination = new CoordinationService(inspection, own.watchHub, own.leaseKeeper);
     this.diagnosis = new DiagnosisService(inspection, around, maintenance, own.backup);
     this.peers = new Peers(config, own, boot.snapStore(), admission, leases, cluster);
   }

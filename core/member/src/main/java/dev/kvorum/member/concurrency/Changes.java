@@ -27,6 +27,7 @@ final class Changes {
     this.ready = ready;
     this.told = told;
     this.session = hub.open(this::proceed);
+    session.client(caller.remote());
   }
 
   /// Begins to tell of what happens to some keys behind `revision`.

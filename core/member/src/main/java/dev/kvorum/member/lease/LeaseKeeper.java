@@ -49,6 +49,7 @@ public final class LeaseKeeper {
   private final ReadIndex readIndex;
   private final Meters meters;
   private final LeaseClock time;
+  private final LeaseClients clients = new LeaseClients();
   private LeaseExpiry expiry;
   /// Renewals of leases that ran out, waiting for their end.
   private final Map<Long, List<Reply<Long>>> dying = new TreeMap<>();
@@ -88,8 +89,13 @@ public final class LeaseKeeper {
     return expiry;
   }
 
+  public LeaseClients clients() {
+    applyLoop.loop().assertCurrent();
+    return clients;
+  }
+
   /// How long until lease `id` runs out, as far as this member, which leads, can tell; null when there is none.
-  @Nullable Long remainingNanos(long id) {
+  public @Nullable Long remainingNanos(long id) {
     return expiry.remainingNanos(id, now());
   }
 
@@ -101,6 +107,7 @@ public final class LeaseKeeper {
   /// A snapshot from the leader brought other leases; this member leads nobody then.
   public void replaced(LeaseExpiry fresh) {
     expiry = fresh;
+    clients.clear();
   }
 
   public void handle(Effect effect) {
@@ -114,6 +121,7 @@ public final class LeaseKeeper {
       }
       case Effect.LeaseRevoked revoked -> {
         meters.leaseRevoked();
+        clients.remove(revoked.id());
         expiry.revoked(revoked.id());
         List<Reply<Long>> waiting = dying.remove(revoked.id());
         if (waiting != null) {

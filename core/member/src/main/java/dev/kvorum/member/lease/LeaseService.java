@@ -92,7 +92,23 @@ public final class LeaseService {
       quota.raiseAlarm(proposals, () -> reply.refuse(QuotaGuard.refusal()));
       return;
     }
-    proposals.propose(caller.login(), grant, outcome -> headers.answer(outcome, reply), reply::refuse);
+    proposals.propose(
+        caller.login(),
+        grant,
+        outcome -> {
+          if (outcome.refusal() == null) { // a refusal can come on another thread
+            rememberClient(id, caller);
+          }
+          headers.answer(outcome, reply);
+        },
+        reply::refuse);
+  }
+
+  /// On the apply loop.
+  private void rememberClient(long id, Caller caller) {
+    if (applyLoop.machine().leases().contains(id)) {
+      keeper.clients().put(id, caller, world.clock().nanos());
+    }
   }
 
   public void revoke(LeaseRevokeRequest request, Caller caller, Reply<Encoded> reply) {
@@ -113,6 +129,7 @@ public final class LeaseService {
           if (refused(judge(caller).writingKeysOf(id), reply)) {
             return;
           }
+          rememberClient(id, caller);
           askLeader(
               here -> keeper.renew(id, here),
               (peer, there) -> peer.renewLease(caller, id, there),

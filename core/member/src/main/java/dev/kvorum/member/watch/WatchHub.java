@@ -152,6 +152,13 @@ public final class WatchHub {
     return shown.stream().mapToLong(WatchSession::pendingEvents).sum();
   }
 
+  /// Finds the `limit` watchers with the largest lag among those whose key has `prefix`. Any thread.
+  ///
+  /// @param then runs on the watch loop
+  public void list(Bytes prefix, int limit, Consumer<WatcherScan.Result> then) {
+    loop.execute(() -> new WatcherScan(this, loop, shown.iterator(), prefix, limit, then).run());
+  }
+
   /// Whether streams wait for memory that others hold: whoever does not read for long is better given up. Any thread.
   public boolean isShortOfMemory() {
     return room.isShort();
@@ -313,7 +320,8 @@ public final class WatchHub {
   /// Puts `events` out and moves the cursor behind the last of them.
   void deliver(Watcher watcher, List<WatchEvent> events, long headerRevision) {
     failpoints.reach(Failpoint.BEFORE_SEND_WATCH_RESPONSE);
-    responses.events(watcher, headerRevision, events, watcher.session::send);
+    long firstRevision = events.getFirst().revision();
+    responses.events(watcher, headerRevision, events, each -> watcher.session.send(each, watcher.id, firstRevision));
     watcher.cursor = events.getLast().revision() + 1;
     delivered(watcher, events.size());
   }
@@ -321,7 +329,7 @@ public final class WatchHub {
   /// The same of one revision that was encoded as it was read.
   void deliver(Watcher watcher, LargeRevision.Part part, long eventsRevision) {
     failpoints.reach(Failpoint.BEFORE_SEND_WATCH_RESPONSE);
-    responses.events(watcher, revision, part.pieces(), watcher.session::send);
+    responses.events(watcher, revision, part.pieces(), each -> watcher.session.send(each, watcher.id, eventsRevision));
     watcher.cursor = eventsRevision + 1;
     delivered(watcher, part.events());
   }

@@ -7,6 +7,7 @@ import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.member.call.Login;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,7 +41,7 @@ public final class WatchSession {
   private final int responsesMax;
   private final Runnable outlet;
   private final BooleanSupplier dropsResponses;
-  private final ConcurrentLinkedQueue<Encoded> outbox = new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<Queued> outbox = new ConcurrentLinkedQueue<>();
   private final AtomicInteger queued = new AtomicInteger();
   private final AtomicLong queuedBytes = new AtomicLong();
   /// Polled, and not given back yet.
@@ -48,12 +49,16 @@ public final class WatchSession {
   private final AtomicInteger requests = new AtomicInteger();
   /// Set when a watcher waits for room; whoever makes room clears it and tells the hub.
   private volatile boolean starved;
+  private volatile String client = "";
 
   /// Owned by the watch loop. A compacted watcher stays as null: its id is taken until it is cancelled.
-  final Map<Long, @Nullable Watcher> watchers = new TreeMap<>();
+  final NavigableMap<Long, @Nullable Watcher> watchers = new TreeMap<>();
   long nextId;
   boolean closed;
   boolean notifiesProgress;
+
+  /// @param firstRevision of the events; 0 for a response without events
+  private record Queued(Encoded response, long watchId, long firstRevision) {}
 
   /// @param responsesMax in the outbox, beyond which no more events are put there
   /// @param outlet called from the watch loop when there is something to [#poll]; must not block
@@ -63,6 +68,15 @@ public final class WatchSession {
     this.responsesMax = responsesMax;
     this.outlet = outlet;
     this.dropsResponses = dropsResponses;
+  }
+
+  /// Sets the client's address, for the list of watchers.
+  public void client(String address) {
+    client = address;
+  }
+
+  String client() {
+    return client;
   }
 
   /// Asks for a watcher; the answer comes through the outbox, as does everything else.
@@ -122,7 +136,8 @@ public final class WatchSession {
   /// To be called only when the peer has taken what was polled before, and once more then: that is how memory is known
   /// to be free again. Never again once the stream is closed.
   public @Nullable Encoded poll() {
-    Encoded next = outbox.poll();
+    Queued head = outbox.poll();
+    Encoded next = head == null ? null : head.response();
     if (next == null || polledBytes.get() >= LUMP_BYTES) {
       room.give(polledBytes.getAndSet(0));
     }
@@ -140,25 +155,50 @@ public final class WatchSession {
 
   /// Puts a response out, whether there is room or not: control responses and the batch that found room.
   void send(Encoded response) {
+    send(response, 0, 0);
+  }
+
+  void send(Encoded response, long watchId, long firstRevision) {
     if (closed || dropsResponses.getAsBoolean()) {
       return;
     }
     room.take(response.size());
     queued.incrementAndGet();
     queuedBytes.addAndGet(response.size());
-    outbox.add(response);
+    outbox.add(new Queued(response, watchId, firstRevision));
+  }
+
+  /// The revision of the oldest event in the outbox, by watch ID.
+  Map<Long, Long> oldestQueuedRevisions() {
+    Map<Long, Long> oldest = new TreeMap<>();
+    for (Queued each : outbox) {
+      if (each.firstRevision() != 0) {
+        oldest.putIfAbsent(each.watchId(), each.firstRevision());
+      }
+    }
+    return oldest;
+  }
+
+  int queuedResponses() {
+    return queued.get();
+  }
+
+  long queuedBytes() {
+    return queuedBytes.get();
   }
 
   /// In the outbox. Any thread.
   long pendingEvents() {
-    return outbox.stream().mapToLong(one -> EncodedFields.count(one, WatchResponse.EVENTS_FIELD_NUMBER)).sum();
+    return outbox.stream()
+        .mapToLong(one -> EncodedFields.count(one.response(), WatchResponse.EVENTS_FIELD_NUMBER))
+        .sum();
   }
 
   /// Nobody will take what is left.
   void forget() {
     long bytes = polledBytes.getAndSet(0);
-    for (Encoded left = outbox.poll(); left != null; left = outbox.poll()) {
-      bytes += left.size();
+    for (Queued left = outbox.poll(); left != null; left = outbox.poll()) {
+      bytes += left.response().size();
     }
     room.give(bytes);
   }

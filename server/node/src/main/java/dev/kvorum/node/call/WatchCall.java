@@ -51,6 +51,7 @@ final class WatchCall extends ServedCall<WatchRequest> {
     if (!hasEnded()) {
       call.sendHeaders();
       session = watch.open(this::queueDrain);
+      session.client(caller.remote());
       readIfRoom();
     }
   }

@@ -4,27 +4,92 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.inspectpb.LeasesRequest;
 import dev.kvorum.api.inspectpb.LocksRequest;
+import dev.kvorum.api.inspectpb.LocksResponse;
 import dev.kvorum.api.inspectpb.WatchersRequest;
+import dev.kvorum.member.apply.AppliedState;
+import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.inspect.Inspection;
 import dev.kvorum.member.lease.LeaseKeeper;
-import dev.kvorum.member.lease.LeaseService;
 import dev.kvorum.member.watch.WatchHub;
+import dev.kvorum.state.auth.AuthView;
+import dev.kvorum.state.auth.Judgement;
+import dev.kvorum.state.keys.KvView;
+import dev.kvorum.state.lease.LeasesView;
+import java.io.IOException;
+import java.util.function.Consumer;
 
-/// Serves `inspectpb.Coordination`.
+/// Lists watchers, leases and locks. The apply loop only takes a view of the leases, which a worker reads. Any thread.
 public final class CoordinationService {
-  public CoordinationService(Inspection inspection, WatchHub watches, LeaseService leases, LeaseKeeper keeper) {}
+  private final Inspection inspection;
+  private final ApplyLoop applyLoop;
+  private final AppliedState state;
+  private final WatcherList watchers;
+  private final LeaseLookup lookup;
+
+  @FunctionalInterface
+  private interface PageReader<P> {
+    /// @param leasesRevision at which `leases` was taken; `view` is at least as new
+    P read(KvView view, LeasesView leases, long leasesRevision) throws IOException;
+  }
+
+  public CoordinationService(Inspection inspection, WatchHub hub, LeaseKeeper keeper) {
+    this.inspection = inspection;
+    this.applyLoop = inspection.parts().applyLoop();
+    this.state = inspection.parts().state();
+    this.watchers = new WatcherList(inspection, hub);
+    this.lookup = new LeaseLookup(inspection, keeper);
+  }
 
   public void watchers(WatchersRequest request, Caller caller, Reply<Encoded> reply) {
-    reply.refuse(EtcdException.unknownService("inspectpb.Coordination"));
+    try {
+      watchers.list(request, caller, Inspection.toClient(caller, reply));
+    } catch (EtcdException invalid) {
+      reply.refuse(invalid);
+    }
   }
 
   public void leases(LeasesRequest request, Caller caller, Reply<Encoded> reply) {
-    reply.refuse(EtcdException.unknownService("inspectpb.Coordination"));
+    read(
+        (view, leases, revision) ->
+            new LeasePage(leases, state.rights(), caller.login(), Inspection.pageSize(request.getLimit()))
+                .read(request)
+                .setHeader(inspection.header(view).toBuilder().setRevision(revision)),
+        page -> lookup.addRemainingTimes(page, caller, Inspection.toClient(caller, reply)),
+        reply);
   }
 
   public void locks(LocksRequest request, Caller caller, Reply<Encoded> reply) {
-    reply.refuse(EtcdException.unknownService("inspectpb.Coordination"));
+    Reply<LocksResponse> client = Inspection.toClient(caller, reply);
+    read(
+        (view, leases, revision) ->
+            new LockPage(new LockKeys(view, leases, revision), request, LockPage.STEPS_MAX)
+                .read(range -> inspection.readable(caller, range))
+                .setHeader(inspection.header(view)),
+        page -> {
+          if (page.getLocksCount() > 0 && isRoot(caller)) {
+            lookup.addClients(page, caller, client);
+          } else {
+            client.complete(page.build());
+          }
+        },
+        reply);
+  }
+
+  private boolean isRoot(Caller caller) {
+    AuthView rights = state.rights();
+    return new Judgement(rights, caller.login().in(rights), Judgement.Attached.UNKNOWN).ruling() == null;
+  }
+
+  private <P> void read(PageReader<P> reader, Consumer<P> then, Reply<?> reply) {
+    Reply<P> page = Reply.on(Runnable::run, then, reply::refuse);
+    applyLoop.whenSettled(
+        (index, term) -> {
+          LeasesView leases = applyLoop.machine().leases().view();
+          long revision = applyLoop.machine().keys().currentRevision();
+          Runnable onWorker = () -> inspection.read(page, view -> reader.read(view, leases, revision));
+          applyLoop.whenApplied(index, Runnable::run, onWorker, reply::refuse);
+        });
   }
 }
