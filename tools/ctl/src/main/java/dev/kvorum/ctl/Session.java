@@ -87,6 +87,10 @@ final class Session implements AutoCloseable {
     return calls;
   }
 
+  ClusterSettings settings() {
+    return settings;
+  }
+
   List<String> endpoints() {
     return settings.endpoints();
   }
@@ -117,14 +121,34 @@ final class Session implements AutoCloseable {
     return ask(method, request, CallOptions.within(limit));
   }
 
+  /// Makes one of the calls that only Kvorum has.
+  ///
+  /// @param method such as `Keyspace/Usage`
+  Message inspect(String method, ProtoWriter request) throws ToolException, InterruptedException {
+    try {
+      return new Message(await(calls.ask("inspectpb." + method, request.toByteArray(), patience()), patience()));
+    } catch (CallException e) {
+      if (e.code() == GrpcCode.UNIMPLEMENTED) {
+        throw new ToolException(
+            ExitStatus.BAD_FEATURE,
+            "this command needs a Kvorum member; the server is etcd, a gRPC proxy or an older Kvorum");
+      }
+      throw failure(e);
+    }
+  }
+
   private Message ask(String method, ProtoWriter request, CallOptions options)
       throws ToolException, InterruptedException {
     try {
       return new Message(await(calls.ask("etcdserverpb." + method, request.toByteArray(), options), options));
     } catch (CallException e) {
-      ToolException why = refused(e);
-      throw logged(why, neverLoggedIn(e) ? ExitStatus.BAD_CONNECTION : why.status());
+      throw failure(e);
     }
+  }
+
+  private ToolException failure(CallException cause) {
+    ToolException why = refused(cause);
+    return logged(why, neverLoggedIn(cause) ? ExitStatus.BAD_CONNECTION : why.status());
   }
 
   /// Gives up early if the call may take longer than the connect timeout, and no member is connected.
