@@ -93,7 +93,7 @@ public final class LeaseService {
       return;
     }
     proposals.propose(
-        caller.login(),
+        caller,
         grant,
         outcome -> {
           if (outcome.refusal() == null) { // a refusal can come on another thread
@@ -113,7 +113,7 @@ public final class LeaseService {
 
   public void revoke(LeaseRevokeRequest request, Caller caller, Reply<Encoded> reply) {
     proposals.propose(
-        caller.login(),
+        caller,
         new Request.LeaseRevoke(request.getID()),
         outcome -> headers.answer(outcome, reply),
         reply::refuse);
