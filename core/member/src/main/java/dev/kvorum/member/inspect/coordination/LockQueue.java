@@ -10,6 +10,7 @@ import dev.kvorum.state.keys.StoredKv;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +72,7 @@ final class LockQueue {
     }
     long otherHalfRevision = oldestOther.createRevision();
     for (LeaseSlotCursor cursor = keys.cursor(KeyRange.prefix(prefix)); keys.advance(cursor); ) {
-      if (prefix.equals(keys.lockPrefix(cursor))) {
+      if (isContender(cursor)) {
         addContender(new Key(cursor.key(), cursor.createRevision()), otherHalfRevision);
       } else if (!isOfReaders) { // a reader waits only for writers
         addOther(cursor);
@@ -82,11 +83,15 @@ final class LockQueue {
 
   private boolean hasContenderBefore(Bytes end) throws IOException {
     for (LeaseSlotCursor cursor = keys.cursor(KeyRange.range(prefix, end)); keys.advance(cursor); ) {
-      if (prefix.equals(keys.lockPrefix(cursor))) {
+      if (isContender(cursor)) {
         return true;
       }
     }
     return false;
+  }
+
+  private boolean isContender(LeaseSlotCursor cursor) throws IOException {
+    return Objects.equals(prefix, keys.lockPrefix(cursor));
   }
 
   private void addOther(LeaseSlotCursor cursor) {
