@@ -1,0 +1,56 @@
+package dev.kvorum.api.doctor;
+
+import dev.kvorum.api.doctor.MemberFacts.Backup;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// The age of the newest backup.
+final class BackupRules {
+  private static final long LAG_SECONDS_MAX = 60;
+  private static final long CRITICAL_LAG_SECONDS = 3_600;
+
+  /// Allows for a daily job.
+  private static final long SNAPSHOT_SECONDS_MAX = 25 * 3_600;
+
+  private BackupRules() {}
+
+  static void check(ClusterFacts cluster, List<Finding> findings) {
+    cluster.answering().stream()
+        .map(member -> member.facts().backup())
+        .min(Comparator.comparing((Backup backup) -> !backup.isContinuous()).thenComparingLong(Backup::ageSeconds))
+        .flatMap(newest -> newest.isContinuous() ? lagging(cluster, newest) : missing(cluster, newest))
+        .ifPresent(findings::add);
+  }
+
+  private static Optional<Finding> lagging(ClusterFacts cluster, Backup backup) {
+    long overdueSeconds = backup.ageSeconds() - 2 * backup.intervalSeconds();
+    if (overdueSeconds <= LAG_SECONDS_MAX) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Finding(
+            Problem.NO_RECENT_BACKUP, overdueSeconds > CRITICAL_LAG_SECONDS, 0,
+            "The continuous backup is " + Figures.time(backup.ageSeconds()) + " behind.",
+            "The backup needs a leader with --backup-url. Search the leader's log for \"the backup failed\". Until the"
+                + " backup works again, save snapshots.",
+            cluster.best().saveSnapshot()));
+  }
+
+  /// A member without an answer may be the one that the snapshots come from.
+  private static Optional<Finding> missing(ClusterFacts cluster, Backup backup) {
+    List<ExaminedMember> answering = cluster.answering();
+    boolean hasKeys =
+        answering.stream().map(member -> member.facts().history()).anyMatch(each -> each != null && each.keys() > 0);
+    if (!hasKeys || backup.ageSeconds() <= SNAPSHOT_SECONDS_MAX || !answering.containsAll(cluster.voters())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Finding(
+            Problem.NO_RECENT_BACKUP, false, 0,
+            "No snapshot has been saved for at least " + Figures.time(backup.ageSeconds())
+                + ", and there is no continuous backup.",
+            "Save a snapshot every day, and keep it on another machine. Kvorum can also back up with --backup-url.",
+            cluster.best().saveSnapshot()));
+  }
+}

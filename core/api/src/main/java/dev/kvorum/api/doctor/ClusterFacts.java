@@ -1,0 +1,83 @@
+package dev.kvorum.api.doctor;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// All that the rules judge.
+///
+/// @param members not empty
+/// @param nowMillis since 1970
+public record ClusterFacts(
+    List<ExaminedMember> members, boolean hasNoSpaceAlarm, boolean hasCorruptAlarm, long nowMillis) {
+
+  /// The members that have told their facts.
+  List<ExaminedMember> answering() {
+    return members.stream().filter(member -> member.answer() != null).toList();
+  }
+
+  List<ExaminedMember> voters() {
+    return members.stream().filter(member -> !member.isLearner()).toList();
+  }
+
+  int quorum() {
+    return voters().size() / 2 + 1;
+  }
+
+  int reachableVoters() {
+    return (int) voters().stream().filter(ExaminedMember::isReachable).count();
+  }
+
+  /// Negative without a quorum. A damaged member still votes, but is no reserve.
+  public int failuresTolerated() {
+    int healthy = (int) voters().stream().filter(ExaminedMember::isHealthy).count();
+    return Math.min(reachableVoters() - quorum(), Math.max(0, healthy - quorum()));
+  }
+
+  /// The leader of the newest term that has one, or 0.
+  public long leaderId() {
+    return answering().stream()
+        .map(member -> member.facts().raft())
+        .filter(raft -> raft.leaderId() != 0)
+        .max(Comparator.comparingLong(MemberFacts.Raft::term))
+        .map(MemberFacts.Raft::leaderId)
+        .orElse(0L);
+  }
+
+  /// The committed entries that a member has yet to apply.
+  public long lagEntries(MemberFacts facts) {
+    long committed = answering().stream().mapToLong(member -> member.facts().raft().commitIndex()).max().orElse(0);
+    return Math.max(0, committed - facts.raft().appliedIndex());
+  }
+
+  /// Judged by time, because a busy cluster commits thousands of entries between the answers of two members.
+  boolean isBehind(ExaminedMember member) {
+    long applied = member.facts().raft().appliedIndex();
+    return answering().stream().anyMatch(other -> other.facts().raft().settledIndex() > applied);
+  }
+
+  /// The member that is most likely to serve a command.
+  ExaminedMember best() {
+    long leader = leaderId();
+    return Collections.max(
+        members,
+        Comparator.comparing(ExaminedMember::isHealthy)
+            .thenComparing(member -> !member.isLearner())
+            .thenComparing(member -> member.answer() != null)
+            .thenComparing(member -> member.id() == leader));
+  }
+
+  /// A command that any voter can serve.
+  Step etcdctl(String words) {
+    Step step = best().etcdctl(words);
+    return new Step(0, step.endpoint(), step.words());
+  }
+
+  /// Lists the URLs, because `--cluster` needs a leader.
+  Step statusOfAll() {
+    String urls = members.stream().flatMap(each -> each.clientUrls().stream()).collect(Collectors.joining(","));
+    String words = "endpoint status -w table";
+    return urls.isEmpty() ? etcdctl(words) : new Step(Step.AS_LISTED, urls, words);
+  }
+}

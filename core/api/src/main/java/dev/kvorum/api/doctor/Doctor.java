@@ -1,0 +1,22 @@
+package dev.kvorum.api.doctor;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// Applies all rules. `docs/operating/doctor.md` lists their thresholds.
+public final class Doctor {
+  private Doctor() {}
+
+  /// The worst finding comes first.
+  public static List<Finding> examine(ClusterFacts cluster) {
+    List<Finding> findings = new ArrayList<>();
+    QuorumRules.check(cluster, findings);
+    DamageRules.check(cluster, findings);
+    SpaceRules.check(cluster, findings);
+    SpeedRules.check(cluster, findings);
+    CertificateRules.check(cluster, findings);
+    BackupRules.check(cluster, findings);
+    findings.sort(Finding.WORST_FIRST);
+    return findings;
+  }
+}

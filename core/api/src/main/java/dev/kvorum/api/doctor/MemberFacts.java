@@ -1,0 +1,70 @@
+package dev.kvorum.api.doctor;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What one member tells about itself.
+///
+/// @param history null if it is unknown
+public record MemberFacts(
+    Raft raft, Space space, @Nullable History history, Syncs syncs, Backup backup, List<Certificate> certificates,
+    boolean isDamaged) {
+
+  /// @param leaderId 0 for none
+  /// @param settledIndex the commit index of at least [#SETTLE_SECONDS] ago, or 0
+  public record Raft(long term, long leaderId, long commitIndex, long appliedIndex, long settledIndex) {
+    public static final int SETTLE_SECONDS = 5;
+  }
+
+  /// @param quotaBytes 0 for no quota
+  /// @param countsFreePages true for etcd, whose quota limits the whole file
+  public record Space(long fileBytes, long inUseBytes, long quotaBytes, boolean countsFreePages, Growth growth) {
+    long countedBytes() {
+      return countsFreePages ? fileBytes : inUseBytes;
+    }
+
+    long percent() {
+      return quotaBytes <= 0 ? 0 : 100 * countedBytes() / quotaBytes;
+    }
+  }
+
+  /// @param secondsUntilQuota 0 if there is no forecast
+  /// @param observedSeconds for how long the growth has lasted
+  public record Growth(long bytesPerHour, long secondsUntilQuota, long observedSeconds) {
+    public static final Growth NONE = new Growth(0, 0, 0);
+  }
+
+  /// @param compactRevision 0 before the first compaction
+  /// @param uncompactedSeconds since the last compaction, or since the member's start
+  public record History(
+      long revision, long compactRevision, long keys, long uncompactedSeconds, boolean hasAutoCompaction) {
+    long revisions() {
+      return revision - Math.max(1, compactRevision);
+    }
+
+    /// At least so many revisions hold no current value.
+    long obsoleteRevisions() {
+      return Math.max(0, revisions() - keys);
+    }
+  }
+
+  /// The syncs of the WAL in the last `seconds`. The limits are bounds of etcd's histogram.
+  ///
+  /// @param slow how many took longer than [#SLOW_MILLIS]
+  /// @param stalled how many took longer than [#STALLED_MILLIS]
+  public record Syncs(long count, long slow, long stalled, long meanNanos, long seconds) {
+    public static final Syncs NONE = new Syncs(0, 0, 0, 0, 0);
+    public static final int SLOW_MILLIS = 32;
+    public static final int STALLED_MILLIS = 256;
+
+    /// Fewer syncs say too little about a disk.
+    public static final int COUNT_MIN = 10;
+  }
+
+  /// @param ageSeconds the lag of a continuous backup. Otherwise the time since a client has fetched a snapshot, or
+  ///     since the member's start; 0 if unknown
+  /// @param intervalSeconds of a continuous backup
+  public record Backup(boolean isContinuous, long ageSeconds, long intervalSeconds) {
+    public static final Backup UNKNOWN = new Backup(false, 0, 0);
+  }
+}

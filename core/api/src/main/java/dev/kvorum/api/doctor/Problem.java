@@ -1,0 +1,34 @@
+package dev.kvorum.api.doctor;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/// The kinds of findings, the worst first.
+public enum Problem {
+  DIFFERENT_CLUSTERS,
+  NO_QUORUM,
+  NO_LEADER,
+  CORRUPT_ALARM,
+  MEMBER_DAMAGED,
+  NOSPACE_ALARM,
+  MEMBER_DOWN,
+  ENDPOINT_DOWN,
+  QUOTA_NEAR,
+  QUOTA_SOON,
+  CERTIFICATE_EXPIRY,
+  SLOW_DISK,
+  MEMBER_BEHIND,
+  NO_RECENT_BACKUP,
+  NO_COMPACTION,
+  EVEN_VOTERS;
+
+  /// The stable name for scripts, such as `slow-disk`.
+  public String code() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  public static List<String> codes() {
+    return Arrays.stream(values()).map(Problem::code).toList();
+  }
+}

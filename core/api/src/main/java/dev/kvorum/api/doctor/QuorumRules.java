@@ -1,0 +1,87 @@
+package dev.kvorum.api.doctor;
+
+import java.util.List;
+
+/// The leader, the members that are down, and the number of voters.
+final class QuorumRules {
+  private QuorumRules() {}
+
+  static void check(ClusterFacts cluster, List<Finding> findings) {
+    if (cluster.leaderId() == 0) {
+      findings.add(cluster.failuresTolerated() < 0 ? noQuorum(cluster) : noLeader(cluster));
+    }
+    for (ExaminedMember member : cluster.members()) {
+      if (!member.isReachable()) {
+        findings.add(down(cluster, member));
+      } else if (member.answer() != null && member.facts().raft().leaderId() == 0 && cluster.leaderId() != 0) {
+        findings.add(disconnected(cluster, member));
+      }
+    }
+    if (cluster.voters().size() % 2 == 0) {
+      findings.add(evenVoters(cluster));
+    }
+  }
+
+  private static Finding noQuorum(ClusterFacts cluster) {
+    return new Finding(
+        Problem.NO_QUORUM, true, 0,
+        "Only " + cluster.reachableVoters() + " of " + cluster.voters().size() + " voters can be reached, and a leader"
+            + " needs " + cluster.quorum() + ". Writes and linearizable reads fail.",
+        "Start the stopped members on their data, or repair the network. The command shows whether the other members"
+            + " run and have a leader of their own.",
+        cluster.statusOfAll());
+  }
+
+  private static Finding noLeader(ClusterFacts cluster) {
+    return new Finding(
+        Problem.NO_LEADER, true, 0,
+        "The cluster has no leader, although " + cluster.reachableVoters() + " of " + cluster.voters().size()
+            + " voters answer. Writes and linearizable reads fail.",
+        "An election takes a few seconds. If it takes longer, check the peer ports, the peer certificates and the disks.",
+        cluster.statusOfAll());
+  }
+
+  private static Finding disconnected(ClusterFacts cluster, ExaminedMember member) {
+    return new Finding(
+        Problem.NO_LEADER, false, member.id(),
+        "Member " + member.label() + " knows no leader, although the cluster has one.",
+        "Check the network and the peer certificates between this member and the leader.",
+        cluster.statusOfAll());
+  }
+
+  private static Finding down(ClusterFacts cluster, ExaminedMember member) {
+    boolean isCritical = !member.isLearner() && cluster.failuresTolerated() <= 0;
+    String effect = isCritical && cluster.failuresTolerated() == 0 ? " One more failure stops the cluster." : "";
+    if (member.name().isEmpty()) {
+      return new Finding(
+          Problem.MEMBER_DOWN, isCritical, member.id(),
+          "Member " + member.label() + " was added, but has never started." + effect,
+          "Start the member. If it was added by mistake, the command removes it, which needs a leader.",
+          cluster.etcdctl("member remove " + member.hexId()));
+    }
+    return new Finding(
+        Problem.MEMBER_DOWN, isCritical, member.id(),
+        "Member " + member.label() + " does not answer." + effect,
+        "If the command fails, read the member's log and start the member. If it succeeds, check the peer network.",
+        member.etcdctl("endpoint status -w table"));
+  }
+
+  private static Finding evenVoters(ClusterFacts cluster) {
+    int voters = cluster.voters().size();
+    String message =
+        "The cluster has " + voters + " voters. It survives "
+            + Figures.count(voters - cluster.quorum(), "failure", "failures") + ", the same as with " + (voters - 1)
+            + ".";
+    for (ExaminedMember member : cluster.members()) {
+      if (member.isLearner()) {
+        return new Finding(
+            Problem.EVEN_VOTERS, false, 0, message, "Promote the learner " + member.label() + " when it has caught up.",
+            cluster.etcdctl("member promote " + member.hexId()));
+      }
+    }
+    return new Finding(
+        Problem.EVEN_VOTERS, false, 0, message,
+        "Set NAME and PEER_URL for one more member. Add it as a learner, start it, and promote it.",
+        cluster.etcdctl("member add \"${NAME:?}\" --learner --peer-urls=\"${PEER_URL:?}\""));
+  }
+}
