@@ -124,7 +124,7 @@ public final class Member {
     this.keyspace = new KeyspaceService(inspection);
     this.activity = new ActivityService(inspection);
     this.coordination = new CoordinationService(inspection, own.watchHub, own.leaseKeeper);
-    this.diagnosis = new DiagnosisService(inspection, around, maintenance, own.backup);
+    this.diagnosis = new DiagnosisService(inspection, around, own.backup);
     this.peers = new Peers(config, own, boot.snapStore(), admission, leases, cluster);
   }
 
@@ -180,6 +180,7 @@ public final class Member {
     LOG.info("bootstrap successfully");
     Member member = new Member(around, config, boot);
     member.replica.start(boot.log(), member.peers, boot.fresh(), auto);
+    member.diagnosis.start();
     return member;
   }
 

@@ -272,6 +272,11 @@ final class MemberObserver implements Lifecycle, Meters, WatchMetrics {
   }
 
   @Override
+  public EtcdMetrics metrics() {
+    return metrics;
+  }
+
+  @Override
   public WatchMetrics watches() {
     return this;
   }

@@ -111,7 +111,7 @@ public final class Node implements AutoCloseable {
           new Surroundings(
               environment.world(), environment.memory(), environment.links(), credentials(settings.auth(), environment),
               observer, observer, RaftTap.NONE, audit == null ? Witness.NONE : audit,
-              settings.backup() == null ? null : settings.backup().open());
+              settings.backup() == null ? null : settings.backup().open(), environment.certificates());
       member = DataDirectoryLock.whenFree(environment.world().disk(), settings, () -> start.start(around));
       return new Node(settings, environment, audit, observer, member);
     } catch (IOException | RuntimeException e) {

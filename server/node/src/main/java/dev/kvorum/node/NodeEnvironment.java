@@ -2,6 +2,7 @@ package dev.kvorum.node;
 
 import dev.kvorum.env.World;
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.host.CertificateSource;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.node.call.CallTracer;
@@ -24,4 +25,13 @@ public record NodeEnvironment(
     EtcdMetrics metrics,
     PeerLinks links,
     CallTracer tracer,
-    BiConsumer<String, Throwable> onHalt) {}
+    BiConsumer<String, Throwable> onHalt,
+    CertificateSource certificates) {
+
+  /// For a node without TLS.
+  public NodeEnvironment(
+      World world, MemoryBudget memory, Executor hashing, EtcdMetrics metrics, PeerLinks links, CallTracer tracer,
+      BiConsumer<String, Throwable> onHalt) {
+    this(world, memory, hashing, metrics, links, tracer, onHalt, CertificateSource.NONE);
+  }
+}

@@ -50,7 +50,7 @@ public record NodeSettings(
     BackupTarget open() throws IOException {
       Disk disk = Disks.ofThisMachine();
       BackupKeys keys = keyFile == null ? BackupKeys.NONE : BackupKeys.read(disk, keyFile);
-      return new BackupTarget(url.open(disk), keys, options, new SecureRandom());
+      return new BackupTarget(url.toString(), url.open(disk), keys, options, new SecureRandom());
     }
   }
 

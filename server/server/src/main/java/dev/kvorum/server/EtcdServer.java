@@ -191,7 +191,9 @@ public final class EtcdServer {
     servePeers(config, listeners, tls, port, environment.budget());
     CallTracer tracer = config.tracing().enabled() ? Tracing.start(config.tracing()) : CallTracer.NONE;
     NodeEnvironment around =
-        new NodeEnvironment(world, environment.budget(), environment.hashing(), metrics, links, tracer, onHalt::halted);
+        new NodeEnvironment(
+            world, environment.budget(), environment.hashing(), metrics, links, tracer, onHalt::halted,
+            tls.certificates(world.loops().workers(), environment.peers()));
     Node node;
     if (settings.member().healing().autoJoin()) {
       // The start can take any time, so probes and scrapes are answered meanwhile.

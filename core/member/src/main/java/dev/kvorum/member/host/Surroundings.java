@@ -23,11 +23,14 @@ public record Surroundings(
     Meters meters,
     RaftTap tap,
     Witness witness,
-    @Nullable BackupTarget backup) {
+    @Nullable BackupTarget backup,
+    CertificateSource certificates) {
   /// Where nobody signs in, and no account is kept of what clients ask.
   public Surroundings(
       World world, MemoryBudget memory, PeerLinks links, Lifecycle lifecycle, Meters meters, RaftTap tap) {
-    this(world, memory, links, Credentials.WITHOUT_PASSWORDS, lifecycle, meters, tap, Witness.NONE, null);
+    this(
+        world, memory, links, Credentials.WITHOUT_PASSWORDS, lifecycle, meters, tap, Witness.NONE, null,
+        CertificateSource.NONE);
   }
 
   /// The same, where nobody counts.
@@ -36,6 +39,6 @@ public record Surroundings(
   }
 
   public Surroundings withBackup(@Nullable BackupTarget target) {
-    return new Surroundings(world, memory, links, credentials, lifecycle, meters, tap, witness, target);
+    return new Surroundings(world, memory, links, credentials, lifecycle, meters, tap, witness, target, certificates);
   }
 }

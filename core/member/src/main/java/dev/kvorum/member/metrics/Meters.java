@@ -1,6 +1,7 @@
 package dev.kvorum.member.metrics;
 
 import dev.kvorum.state.KvUse;
+import org.jspecify.annotations.Nullable;
 
 /// Counts and measures what a member does. Called on whatever thread does it: must not block.
 public interface Meters {
@@ -106,6 +107,11 @@ public interface Meters {
 
   /// A compaction has finished, at `unixSeconds`, and removed so many revisions.
   default void compacted(long revisions, long tookNanos, long unixSeconds) {}
+
+  /// The totals of these calls, or null if none are kept.
+  default @Nullable EtcdMetrics metrics() {
+    return null;
+  }
 
   default WatchMetrics watches() {
     return WatchMetrics.NONE;

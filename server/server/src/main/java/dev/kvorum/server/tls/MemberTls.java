@@ -1,5 +1,7 @@
 package dev.kvorum.server.tls;
 
+import dev.kvorum.api.doctor.Certificate;
+import dev.kvorum.member.host.CertificateSource;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.ServerConfig.Listeners;
@@ -8,8 +10,11 @@ import dev.kvorum.server.net.Entrance;
 import dev.kvorum.server.tls.TlsEntrance.Options;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -130,6 +135,30 @@ public final class MemberTls {
     boolean plainToo = !urls.stream().allMatch(GoUrl::isSecure);
     ServerTls server = new ServerTls(files, ClientRules.of(tls), protocols, applications);
     return new TlsEntrance(server, handshakes, new Options(endpoint, plainToo, atHome, tls.clientCertAuth()));
+  }
+
+  /// The certificates whose expiry would break connections.
+  public CertificateSource certificates(Executor workers, ScheduledExecutorService timer) {
+    return ofClients == null && ofPeers == null
+        ? CertificateSource.NONE
+        : new MemberCertificates(this::readCertificates, workers, timer);
+  }
+
+  /// With auto TLS, peers do not verify each other.
+  private List<Certificate> readCertificates() {
+    List<Certificate> all = new ArrayList<>();
+    if (ofClients != null) {
+      all.addAll(ofClients.certificates(config.security().client(), Certificate.SERVER, "client CA certificate"));
+    }
+    if (ofPeers != null && !ofPeers.selfSigned()) {
+      Tls peer = config.security().peer();
+      all.addAll(ofPeers.certificates(peer, "peer certificate", "peer CA certificate"));
+      if (!peer.clientCertFile().isEmpty()) {
+        var chain = ofPeers.shownToServers().get().chain();
+        all.add(Certificate.ofChain("peer client certificate", peer.clientCertFile(), chain));
+      }
+    }
+    return all;
   }
 
   /// For connections to other members.

@@ -1,5 +1,6 @@
 package dev.kvorum.server.tls;
 
+import dev.kvorum.api.doctor.Certificate;
 import dev.kvorum.api.tls.Authorities;
 import dev.kvorum.api.tls.Identity;
 import dev.kvorum.server.config.GoPath;
@@ -48,6 +49,16 @@ record TlsFiles(
   static TlsFiles selfSigned(SelfSigned made) throws IOException {
     Supplier<Identity> shown = identity(made.certificate().toString(), made.key().toString());
     return new TlsFiles(shown, shown, null, null, true);
+  }
+
+  /// The validity of the shown certificate, and of the CA if `tls` names a file.
+  List<Certificate> certificates(Tls tls, String purpose, String authorityPurpose) {
+    List<X509Certificate> chain = shown.get().chain();
+    Certificate own = Certificate.ofChain(purpose, tls.certFile(), chain);
+    List<X509Certificate> authorities = trusted == null ? List.of() : List.of(trusted.get().certificates());
+    return authorities.isEmpty()
+        ? List.of(own)
+        : List.of(own, Certificate.ofAuthority(authorityPurpose, tls.trustedCaFile(), authorities, chain));
   }
 
   private static Supplier<Identity> identity(String certificate, String key) throws IOException {

@@ -48,7 +48,7 @@ public final class SimBackup {
   public BackupTarget connect(Node node, BackupKeys keys) {
     StoreConnection connection = new StoreConnection(this, node, cluster.scheduler(), random.split());
     connections.put(node, connection);
-    return new BackupTarget(connection, keys, plan.options(), random.split());
+    return new BackupTarget("simulated", connection, keys, plan.options(), random.split());
   }
 
   BackupPlan plan() {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,41 @@ public final class Catalog {
     }
     sizes.putAll(history.snapshots());
     return new Catalog(history, sizes);
+  }
+
+  /// What can be restored, oldest first.
+  ///
+  /// @param spans their segments are not objects of the store
+  public record Outline(List<Chain> spans, NavigableMap<ObjectName, Long> snapshots, long storedBytes) {}
+
+  /// Unlike [#read], this holds the names of only one directory at a time. It joins the segments between two gaps.
+  public static Outline outline(History history) throws IOException {
+    history.requireKnownFormat();
+    NavigableMap<ObjectName, Long> joined = new TreeMap<>();
+    long bytes = 0;
+    for (String directory : history.logDirectories().reversed()) {
+      NavigableMap<ObjectName, Long> segments = history.objectsIn(directory);
+      bytes += sum(segments);
+      List<ObjectName> newestFirst = new ArrayList<>(segments.descendingKeySet());
+      if (!joined.isEmpty()) {
+        newestFirst.addFirst(joined.pollFirstEntry().getKey());
+      }
+      for (ObjectName segment : withoutBranches(newestFirst).reversed()) {
+        boolean isContinued = !joined.isEmpty() && joined.firstKey().afterIndex() <= segment.index();
+        joined.put(isContinued ? join(segment, joined.pollFirstEntry().getKey()) : segment, 0L);
+      }
+    }
+    NavigableMap<ObjectName, Long> snapshots = history.snapshots();
+    joined.putAll(snapshots);
+    return new Outline(new Catalog(history, joined).spans(), snapshots, bytes + sum(snapshots));
+  }
+
+  private static ObjectName join(ObjectName first, ObjectName last) {
+    return new ObjectName(first.kind(), last.sequence(), first.afterIndex(), last.end(), last.id(), first.previousId());
+  }
+
+  private static long sum(Map<ObjectName, Long> sizes) {
+    return sizes.values().stream().mapToLong(Long::longValue).sum();
   }
 
   private static boolean isSnapshot(ObjectName name) {

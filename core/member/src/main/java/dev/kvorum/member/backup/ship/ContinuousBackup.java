@@ -37,6 +37,7 @@ public final class ContinuousBackup {
   private final HistoryMarker marker;
   private final LogShipper shipper;
   private final SnapshotSchedule snapshots;
+  private final BackupListing listing;
 
   private LogBuffer buffer;
   private boolean isLeader;
@@ -63,6 +64,7 @@ public final class ContinuousBackup {
     this.marker = new HistoryMarker(parts.world().disk(), parts.config());
     this.shipper = new LogShipper(parts, target, status, marker);
     this.snapshots = new SnapshotSchedule(parts, target, status, () -> mustList = true);
+    this.listing = new BackupListing(parts, target, status, marker);
     this.buffer = emptyBuffer();
   }
 
@@ -75,6 +77,11 @@ public final class ContinuousBackup {
   /// Any thread.
   public BackupStatus status() {
     return status;
+  }
+
+  /// Any thread.
+  public BackupListing listing() {
+    return listing;
   }
 
   /// Begins the rounds, once the member is ready.
@@ -240,6 +247,7 @@ public final class ContinuousBackup {
       if (hasApplyLoopEnded) {
         flush();
       }
+      listing.stop(STOP_NANOS);
       snapshots.stop(STOP_NANOS);
       if (!storeLoop.stop(STOP_NANOS) && hasApplyLoopEnded && isFlushing) {
         status.warn(FLUSH, "the store has not answered before the stop");

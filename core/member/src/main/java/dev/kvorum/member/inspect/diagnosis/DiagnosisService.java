@@ -1,31 +1,101 @@
 package dev.kvorum.member.inspect.diagnosis;
 
+import com.google.protobuf.MessageLite;
 import dev.kvorum.api.Encoded;
+import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.etcdserverpb.ResponseHeader;
 import dev.kvorum.api.inspectpb.BackupsRequest;
+import dev.kvorum.api.inspectpb.BackupsResponse;
+import dev.kvorum.api.inspectpb.DiagnosisQuery;
+import dev.kvorum.api.inspectpb.PeerFacts;
+import dev.kvorum.api.inspectpb.PeerTimeline;
 import dev.kvorum.api.inspectpb.ReportRequest;
 import dev.kvorum.api.inspectpb.TimelineRequest;
+import dev.kvorum.api.inspectpb.TimelineResponse;
+import dev.kvorum.env.Clock;
 import dev.kvorum.member.backup.ship.ContinuousBackup;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.healing.MemberParts;
 import dev.kvorum.member.host.Surroundings;
 import dev.kvorum.member.inspect.Inspection;
-import dev.kvorum.member.maintenance.MaintenanceService;
+import dev.kvorum.member.peer.PeerMethod;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Serves `inspectpb.Diagnosis`.
+/// Serves `inspectpb.Diagnosis`. No call needs a leader, or waits behind other inspections. Thread-safe.
 public final class DiagnosisService {
-  public DiagnosisService(Inspection inspection, Surroundings around, MaintenanceService maintenance, @Nullable ContinuousBackup backup) {}
+  private static final PeerMethod<DiagnosisQuery, PeerFacts> FACTS =
+      new PeerMethod<>("facts", DiagnosisQuery.parser(), PeerFacts.parser());
+  private static final PeerMethod<DiagnosisQuery, PeerTimeline> TIMELINE =
+      new PeerMethod<>("timeline", DiagnosisQuery.parser(), PeerTimeline.parser());
+
+  private final Inspection inspection;
+  private final MemberParts parts;
+  private final Clock clock;
+  private final Sampler sampler;
+  private final @Nullable ContinuousBackup backup;
+
+  public DiagnosisService(Inspection inspection, Surroundings around, @Nullable ContinuousBackup backup) {
+    this.inspection = inspection;
+    this.parts = inspection.parts();
+    this.clock = parts.world().clock();
+    this.sampler = new Sampler(parts);
+    this.backup = backup;
+    LocalFacts facts = new LocalFacts(parts, sampler, around, backup);
+    parts.methods().answer(FACTS, (query, reply) -> facts.tell(reply));
+    parts.methods().answer(
+        TIMELINE, (query, reply) -> reply.complete(Timelines.of(sampler.readings(), clock.nanos(), clock.wallMillis())));
+  }
+
+  public void start() {
+    sampler.start();
+  }
 
   public void report(ReportRequest request, Caller caller, Reply<Encoded> reply) {
-    reply.refuse(EtcdException.unknownService("inspectpb.Diagnosis"));
+    boolean isRoot = inspection.rightsOf(caller).ruling() == null;
+    inspection.ask(
+        0, FACTS, DiagnosisQuery.getDefaultInstance(), caller,
+        answers ->
+            answer(caller, reply, header -> new ClusterReport(parts, answers, isRoot).build().setHeader(header)));
   }
 
   public void timeline(TimelineRequest request, Caller caller, Reply<Encoded> reply) {
-    reply.refuse(EtcdException.unknownService("inspectpb.Diagnosis"));
+    long id = request.getMemberId();
+    long nowMillis = clock.wallMillis();
+    inspection.ask(
+        id, TIMELINE, DiagnosisQuery.getDefaultInstance(), caller,
+        answers -> {
+          if (answers.missing().containsKey(id)) {
+            reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "etcdserver: that member is down or has no timeline"));
+            return;
+          }
+          var samples = Timelines.merge(answers.received().values(), nowMillis, request.getAfterMillis());
+          answer(caller, reply, header -> TimelineResponse.newBuilder().setHeader(header).addAllSamples(samples));
+        });
   }
 
   public void backups(BackupsRequest request, Caller caller, Reply<Encoded> reply) {
-    reply.refuse(EtcdException.unknownService("inspectpb.Diagnosis"));
+    if (backup == null) {
+      answer(caller, reply, BackupsResponse.newBuilder()::setHeader);
+    } else {
+      backup.listing().read(listed -> caller.home().execute(() -> answer(caller, reply, listed::setHeader)));
+    }
+  }
+
+  private void answer(Caller caller, Reply<Encoded> reply, Function<ResponseHeader, MessageLite.Builder> response) {
+    MessageLite message;
+    try {
+      message = response.apply(inspection.header()).build();
+    } catch (EtcdException refusal) {
+      reply.refuse(refusal);
+      return;
+    } catch (IllegalStateException closed) {
+      reply.refuse(EtcdException.of(EtcdError.STOPPED));
+      return;
+    }
+    Inspection.toClient(caller, reply).complete(message);
   }
 }

@@ -1,0 +1,154 @@
+package dev.kvorum.member.inspect.diagnosis;
+
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.doctor.Certificate;
+import dev.kvorum.api.doctor.ClusterFacts;
+import dev.kvorum.api.doctor.Doctor;
+import dev.kvorum.api.doctor.ExaminedMember;
+import dev.kvorum.api.doctor.MemberFacts;
+import dev.kvorum.api.doctor.Step;
+import dev.kvorum.api.inspectpb.CommandStep;
+import dev.kvorum.api.inspectpb.Finding;
+import dev.kvorum.api.inspectpb.MemberReport;
+import dev.kvorum.api.inspectpb.PeerCertificate;
+import dev.kvorum.api.inspectpb.PeerFacts;
+import dev.kvorum.api.inspectpb.ReportResponse;
+import dev.kvorum.member.healing.MemberParts;
+import dev.kvorum.member.inspect.Inspection;
+import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.state.alarm.AlarmMember;
+import dev.kvorum.state.alarm.AlarmType;
+import dev.kvorum.state.membership.ClusterMember;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+
+/// Builds the answer of `Report` from the members' facts.
+///
+/// @param isRoot other users learn only of the certificate that a TLS handshake shows, and of no file
+record ClusterReport(MemberParts parts, Inspection.Answers<PeerFacts> answers, boolean isRoot) {
+  ReportResponse.Builder build() {
+    List<ExaminedMember> members =
+        parts.state().membership().members().stream()
+            .filter(member -> answers.received().containsKey(member.id()) || answers.missing().containsKey(member.id()))
+            .sorted(Comparator.comparing(ClusterMember::name))
+            .map(this::examined)
+            .toList();
+    if (members.stream().allMatch(member -> member.answer() == null)) {
+      throw EtcdException.of(GrpcCode.UNAVAILABLE, "etcdserver: the member is starting or stopping");
+    }
+    List<AlarmType> alarms = parts.state().alarms().stream().map(AlarmMember::type).toList();
+    ClusterFacts cluster =
+        new ClusterFacts(
+            members, alarms.contains(AlarmType.NOSPACE), alarms.contains(AlarmType.CORRUPT),
+            parts.world().clock().wallMillis());
+    ReportResponse.Builder report =
+        ReportResponse.newBuilder().setLeaderId(cluster.leaderId()).setFailuresTolerated(cluster.failuresTolerated());
+    for (ExaminedMember member : members) {
+      report.addMembers(describe(cluster, member));
+      if (member.isReachable() && member.answer() == null) {
+        report.addUnchecked(
+            "Member " + member.label() + " runs etcd or an older Kvorum. Run etcdctl doctor with only its endpoint.");
+      }
+    }
+    if (!isRoot && answers.received().values().stream().anyMatch(facts -> facts.getCertificatesCount() > 0)) {
+      report.addUnchecked("Peer and CA certificates are checked only for users with the root role.");
+    }
+    for (var finding : Doctor.examine(cluster)) {
+      report.addFindings(
+          Finding.newBuilder()
+              .setSeverity(finding.isCritical() ? Finding.Severity.CRITICAL : Finding.Severity.WARNING)
+              .setCode(finding.code())
+              .setMemberId(finding.memberId())
+              .setMessage(finding.message())
+              .setAdvice(finding.advice())
+              .setCommand(finding.command(Step::line))
+              .addAllSteps(finding.steps().stream().map(ClusterReport::encode).toList()));
+    }
+    return report;
+  }
+
+  private static CommandStep encode(Step step) {
+    return CommandStep.newBuilder()
+        .setMemberId(step.memberId())
+        .setEndpoint(step.endpoint())
+        .setWords(step.words())
+        .build();
+  }
+
+  private ExaminedMember examined(ClusterMember member) {
+    PeerFacts told = answers.received().get(member.id());
+    MemberFacts facts =
+        told != null && told.getMemberId() == member.id() && told.getClusterId() == parts.clusterId()
+            ? decode(told)
+            : null;
+    return new ExaminedMember(
+        member.id(), member.name(), member.clientUrls(), member.isLearner(),
+        facts != null || lacksMethod(member.id()), facts);
+  }
+
+  /// Released versions of Kvorum refuse an unknown method with this text.
+  private boolean lacksMethod(long id) {
+    EtcdException why = answers.missing().get(id);
+    return why != null
+        && (why.code() == GrpcCode.UNIMPLEMENTED || why.text().contains("does not serve that method"))
+        && parts.links().activeSinceNanos(id) != PeerLinks.INACTIVE;
+  }
+
+  private MemberFacts decode(PeerFacts told) {
+    Latencies syncs = Latencies.of(told.getSyncs());
+    return new MemberFacts(
+        new MemberFacts.Raft(
+            told.getTerm(), told.getLeaderId(), told.getCommitIndex(), told.getAppliedIndex(), told.getSettledIndex()),
+        new MemberFacts.Space(
+            told.getFileBytes(), told.getInUseBytes(), told.getQuotaBytes(), false,
+            new MemberFacts.Growth(told.getGrowthBytesPerHour(), told.getSecondsUntilQuota(), told.getGrowthSeconds())),
+        new MemberFacts.History(
+            told.getRevision(), told.getCompactRevision(), told.getKeys(), told.getUncompactedSeconds(),
+            told.getHasAutoCompaction()),
+        new MemberFacts.Syncs(
+            syncs.count(), syncs.countAbove(MemberFacts.Syncs.SLOW_MILLIS),
+            syncs.countAbove(MemberFacts.Syncs.STALLED_MILLIS), syncs.meanNanos(), told.getSyncSeconds()),
+        new MemberFacts.Backup(
+            told.getHasContinuousBackup(), told.getBackupAgeSeconds(), told.getBackupIntervalSeconds()),
+        told.getCertificatesList().stream()
+            .filter(certificate -> isRoot || certificate.getPurpose().equals(Certificate.SERVER))
+            .map(this::decode)
+            .toList(),
+        told.getIsDamaged());
+  }
+
+  private Certificate decode(PeerCertificate told) {
+    return new Certificate(
+        told.getPurpose(), isRoot ? told.getFile() : "", told.getNotBeforeMillis(), told.getNotAfterMillis());
+  }
+
+  private MemberReport.Builder describe(ClusterFacts cluster, ExaminedMember member) {
+    MemberReport.Role voter = member.id() == cluster.leaderId() ? MemberReport.Role.LEADER : MemberReport.Role.FOLLOWER;
+    MemberReport.Builder report =
+        MemberReport.newBuilder()
+            .setId(member.id())
+            .setName(member.name())
+            .addAllClientUrls(member.clientUrls())
+            .setRole(member.isLearner() ? MemberReport.Role.LEARNER : voter)
+            .setIsReachable(member.isReachable());
+    MemberFacts facts = member.answer();
+    if (facts == null) {
+      return report;
+    }
+    PeerFacts told = Objects.requireNonNull(answers.received().get(member.id()));
+    return report
+        .setHasDetails(true)
+        .setIsDamaged(facts.isDamaged())
+        .setVersion(told.getVersion())
+        .setLagEntries(cluster.lagEntries(facts))
+        .setRevision(told.getRevision())
+        .setDbBytes(told.getFileBytes())
+        .setDbBytesInUse(told.getInUseBytes())
+        .setQuotaBytes(told.getQuotaBytes())
+        .setGrowthBytesPerHour(told.getGrowthBytesPerHour())
+        .setSecondsUntilQuota(told.getSecondsUntilQuota())
+        .setSyncNanos(facts.syncs().meanNanos());
+  }
+}

@@ -1,0 +1,113 @@
+package dev.kvorum.member.inspect.diagnosis;
+
+import dev.kvorum.env.Clock;
+import dev.kvorum.member.healing.MemberParts;
+import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.state.keys.KeyRange;
+import dev.kvorum.state.keys.KvView;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the member's metrics every five seconds on the apply loop. A reading waits for nothing, and its cost does not
+/// depend on the number of keys. Other threads may call all methods.
+final class Sampler {
+  static final long INTERVAL_MILLIS = 5_000;
+  static final int SAMPLES_MAX = 180;
+  private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final List<String> READS = List.of("Range", "ReadonlyTxn");
+  private static final List<String> WRITES = List.of("Put", "DeleteRange", "Txn");
+
+  private final MemberParts parts;
+  private final Clock clock;
+  private final @Nullable EtcdMetrics metrics;
+  private volatile List<Reading> readings = List.of();
+  private volatile GrowthForecast forecast = GrowthForecast.EMPTY;
+  private long minuteEndNanos;
+  private long lowBytes = Long.MAX_VALUE;
+  private long highBytes;
+
+  Sampler(MemberParts parts) {
+    this.parts = parts;
+    this.clock = parts.world().clock();
+    this.metrics = parts.meters().metrics();
+    this.minuteEndNanos = clock.nanos() + MINUTE_NANOS;
+  }
+
+  /// A member without metrics takes no samples.
+  void start() {
+    if (metrics != null) {
+      parts.loop().execute(this::sample);
+    }
+  }
+
+  /// The oldest first.
+  List<Reading> readings() {
+    return readings;
+  }
+
+  GrowthForecast forecast() {
+    return forecast;
+  }
+
+  private void sample() {
+    Reading now = read();
+    List<Reading> kept = new ArrayList<>(readings.subList(readings.size() > SAMPLES_MAX ? 1 : 0, readings.size()));
+    kept.add(now);
+    readings = kept;
+    recordSize(now);
+    // All members sample at the same times of the day, so that their samples can be added.
+    long delayMillis = nearestSlot(now.wallMillis()) + INTERVAL_MILLIS - now.wallMillis();
+    parts.loop().schedule(TimeUnit.MILLISECONDS.toNanos(delayMillis), this::sample);
+  }
+
+  static long nearestSlot(long millis) {
+    return Math.floorDiv(millis + INTERVAL_MILLIS / 2, INTERVAL_MILLIS) * INTERVAL_MILLIS;
+  }
+
+  private void recordSize(Reading now) {
+    lowBytes = Math.min(lowBytes, now.size().liveBytes());
+    highBytes = Math.max(highBytes, now.size().liveBytes());
+    long lateNanos = now.nanos() - minuteEndNanos;
+    if (lateNanos >= 0) {
+      boolean hasGap = lateNanos >= MINUTE_NANOS;
+      forecast = hasGap ? GrowthForecast.EMPTY : forecast.withMinute(lowBytes, highBytes);
+      minuteEndNanos = (hasGap ? now.nanos() : minuteEndNanos) + MINUTE_NANOS;
+      lowBytes = Long.MAX_VALUE;
+      highBytes = 0;
+    }
+  }
+
+  /// @throws IllegalStateException if the member has stopped
+  Reading read() {
+    List<Reading> earlier = readings;
+    Reading last = earlier.isEmpty() ? null : earlier.getLast();
+    long commitIndex = parts.raftLoop().status().committed();
+    long nanos = clock.nanos();
+    long snapshots = metrics == null ? 0 : Arrays.stream(metrics.backendSnapshotDuration.counts()).sum();
+    try (KvView view = parts.state().view()) {
+      long compacted = Math.max(0, view.compactRevision());
+      return new Reading(
+          nanos, clock.wallMillis(), requests(READS), requests(WRITES),
+          metrics == null ? Latencies.NONE : Latencies.of(metrics.walSyncDuration), parts.state().backendSize(),
+          view.count(KeyRange.all(), 0), commitIndex, view.currentRevision(), compacted,
+          last != null && last.compactRevision() == compacted ? last.compactedAtNanos() : nanos, snapshots,
+          last != null && last.snapshots() == snapshots ? last.snapshotAtNanos() : nanos);
+    }
+  }
+
+  private Latencies requests(List<String> types) {
+    List<Latencies> series = new ArrayList<>();
+    if (metrics != null) {
+      metrics.requestDuration.forEach(
+          (labels, histogram) -> {
+            if (types.contains(labels.getFirst())) {
+              series.add(Latencies.of(histogram));
+            }
+          });
+    }
+    return series.stream().reduce(Latencies.NONE, Latencies::plus);
+  }
+}
