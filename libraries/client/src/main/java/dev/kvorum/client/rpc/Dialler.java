@@ -37,26 +37,33 @@ final class Dialler {
 
   /// @param millis the time limit of a TCP connection to one address
   static Line dial(Endpoint endpoint, @Nullable Tls tls, Map<String, String> variables, int millis) throws IOException {
-    Tls used =
-        switch (endpoint.security()) {
-          case NONE -> null;
-          case OPTIONAL -> tls;
-          case TLS -> tls == null ? Tls.USUAL : tls;
-        };
+    Tls used = tlsFor(endpoint, tls);
     Line line = attempt(endpoint, used, variables, millis, true);
     return line != null ? line : Objects.requireNonNull(attempt(endpoint, used, variables, millis, false));
+  }
+
+  static @Nullable Tls tlsFor(Endpoint endpoint, @Nullable Tls tls) {
+    return switch (endpoint.security()) {
+      case NONE -> null;
+      case OPTIONAL -> tls;
+      case TLS -> tls == null ? Tls.USUAL : tls;
+    };
+  }
+
+  /// Connects without a handshake.
+  static Socket open(Endpoint endpoint, Map<String, String> variables, int millis) throws IOException {
+    try {
+      return endpoint.path() == null ? connect(endpoint, variables, millis) : connect(endpoint.path());
+    } catch (IOException e) {
+      throw new IOException(FAILED + e.getMessage(), e.getCause());
+    }
   }
 
   /// Returns null if the handshake of a [TlsLibrary] has failed.
   private static @Nullable Line attempt(
       Endpoint endpoint, @Nullable Tls tls, Map<String, String> variables, int millis, boolean triesLibrary)
       throws IOException {
-    Socket socket;
-    try {
-      socket = endpoint.path() == null ? connect(endpoint, variables, millis) : connect(endpoint.path());
-    } catch (IOException e) {
-      throw new IOException(FAILED + e.getMessage(), e.getCause());
-    }
+    Socket socket = open(endpoint, variables, millis);
     try {
       Line line =
           tls == null

@@ -124,7 +124,7 @@ public record Tls(
       }
     }
     try {
-      return line(shakeHands(plain, host, context(material, host, provider), provider == null), plain);
+      return line(shakeHands(plain, host, context(material, host, provider), provider == null, "h2"), plain);
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
       if (preferred != null && provider != null && !(e instanceof SocketTimeoutException)) {
         preferred.handshakeFailed();
@@ -137,10 +137,23 @@ public record Tls(
   /// The JDK leaves the check of the host to the trust manager, and an application's trust manager may omit it.
   private Line secure(Socket plain, String host, SSLContext context) throws IOException {
     try {
-      SSLSocket socket = shakeHands(plain, host, context, true);
+      SSLSocket socket = shakeHands(plain, host, context, true, "h2");
       SubjectNames.of((X509Certificate) socket.getSession().getPeerCertificates()[0]).check(host);
       return line(socket, plain);
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+      throw new IOException(FAILED + TlsFailure.textOf(e), e);
+    }
+  }
+
+  /// Uses the files and the JDK. Without ALPN, a server expects HTTP/1.
+  SSLSocket secureForHttp1(Socket plain, String host) throws IOException {
+    TlsLibrary preferred = library;
+    if (preferred != null) {
+      preferred.prepareJdk();
+    }
+    try {
+      return shakeHands(plain, host, context(read(), host, null), true);
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new IOException(FAILED + TlsFailure.textOf(e), e);
     }
   }
@@ -163,7 +176,8 @@ public record Tls(
     return context;
   }
 
-  private SSLSocket shakeHands(Socket plain, String host, SSLContext context, boolean isJdk) throws IOException {
+  private SSLSocket shakeHands(Socket plain, String host, SSLContext context, boolean isJdk, String... protocols)
+      throws IOException {
     // Without a peer, the JDK would look a name up. A library would send the peer as the server name.
     String peer = host.isEmpty() ? "localhost" : host;
     if (!isJdk) {
@@ -176,7 +190,7 @@ public record Tls(
     if (sslContext == null) {
       parameters.setProtocols(isJdk ? new String[] {"TLSv1.3", "TLSv1.2"} : new String[] {"TLSv1.3"});
     }
-    parameters.setApplicationProtocols(new String[] {"h2"});
+    parameters.setApplicationProtocols(protocols);
     parameters.setServerNames(ServerName.of(host));
     socket.setSSLParameters(parameters);
     plain.setSoTimeout(PATIENCE_MILLIS);

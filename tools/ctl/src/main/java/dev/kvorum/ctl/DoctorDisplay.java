@@ -1,0 +1,124 @@
+package dev.kvorum.ctl;
+
+import dev.kvorum.api.WireFormatException;
+import dev.kvorum.api.doctor.ExaminedMember;
+import dev.kvorum.api.doctor.Finding;
+import dev.kvorum.api.doctor.Problem;
+import dev.kvorum.api.doctor.Step;
+import dev.kvorum.cli.Invocation;
+import dev.kvorum.cli.ToolException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/// Prints the findings of `doctor`. The commands get the user's endpoints and flags, but no password or token.
+final class DoctorDisplay {
+  private final Display display;
+  private final DoctorReport report;
+  private final Map<Long, String> reached;
+  private final String flags;
+
+  DoctorDisplay(Invocation call, Display display, DoctorReport report) throws WireFormatException {
+    this.display = display;
+    this.report = report;
+    this.reached = report.reached();
+    this.flags = flags(call);
+  }
+
+  static void requireFormat(Display display) throws ToolException {
+    switch (display.format()) {
+      case SIMPLE, JSON -> {}
+      case TABLE, FIELDS, PROTOBUF -> throw display.unsupported();
+    }
+  }
+
+  private static String flags(Invocation call) {
+    StringBuilder flags = new StringBuilder();
+    for (var flag : call.tool().flags()) {
+      String name = flag.name();
+      if (call.flags().isGiven(name) && !call.terminal().variables().containsKey(GlobalFlags.variable(flag))) {
+        String value =
+            switch (name) {
+              case "cacert", "cert", "key" -> Step.quote(call.text(name));
+              case "user" -> Step.quote(call.text(name).split(":", 2)[0]);
+              case "auth-jwt-token" -> "\"${TOKEN:?}\"";
+              case "insecure-skip-tls-verify", "insecure-transport" -> Boolean.toString(call.truth(name));
+              default -> "";
+            };
+        flags.append(value.isEmpty() ? "" : "--" + name + "=" + value + " ");
+      }
+    }
+    return flags.toString();
+  }
+
+  /// Prefers an endpoint that has answered, because an advertised URL may be unreachable from here.
+  private String line(Step step) {
+    long id = step.memberId();
+    if (id == 0) {
+      Comparator<ExaminedMember> suitability =
+          Comparator.comparing(ExaminedMember::isReachable).thenComparing(member -> member.id() == report.leaderId());
+      id = report.members().stream().filter(this::servesHere).max(suitability).map(ExaminedMember::id).orElse(0L);
+    }
+    return step.line(reached.getOrDefault(id, step.endpoint()), flags);
+  }
+
+  private boolean servesHere(ExaminedMember member) {
+    return reached.containsKey(member.id())
+        && !member.isLearner()
+        && report.findings().stream()
+            .noneMatch(each -> each.memberId() == member.id() && each.code().equals(Problem.MEMBER_DAMAGED.code()));
+  }
+
+  void show(List<Finding> findings, int ignored) {
+    long reachable = report.members().stream().filter(ExaminedMember::isReachable).count();
+    if (display.format() == Display.Format.JSON) {
+      showJson(findings, ignored, reachable);
+      return;
+    }
+    for (Finding finding : findings) {
+      print(severity(finding).toUpperCase(Locale.ROOT) + " " + finding.code() + ": " + finding.message());
+      print("  " + finding.advice());
+      print("  $ " + finding.command(this::line));
+      print("");
+    }
+    String count = findings.isEmpty() ? "No findings" : findings.size() + (findings.size() == 1 ? " finding" : " findings");
+    int tolerated = report.failuresTolerated();
+    print(
+        count + (ignored == 0 ? "" : " (" + ignored + " ignored)") + ". Members up: " + reachable + " of "
+            + report.members().size() + "." + (tolerated < 0 ? "" : " Voters that may still fail: " + tolerated + "."));
+    if (!report.unchecked().isEmpty()) {
+      print("");
+      print("Not checked:");
+      report.unchecked().forEach(sentence -> print("  " + sentence));
+    }
+  }
+
+  /// A member's name must not control the terminal.
+  private void print(String line) {
+    display.out().line(line.replaceAll("[\\p{Cc}\\p{Cf}]", "?"));
+  }
+
+  private void showJson(List<Finding> findings, int ignored, long reachable) {
+    Json json = display.json().begin('{');
+    json.text("status", findings.isEmpty() ? "ok" : severity(findings.getFirst()));
+    json.number("members", report.members().size()).number("members_up", reachable);
+    json.number("failures_tolerated", report.failuresTolerated()).number("ignored", ignored);
+    json.name("findings").begin('[');
+    for (Finding finding : findings) {
+      json.begin('{').text("severity", severity(finding)).text("code", finding.code());
+      if (finding.memberId() != 0) {
+        json.text("member_id", Long.toHexString(finding.memberId()));
+      }
+      json.text("message", finding.message()).text("advice", finding.advice());
+      json.text("command", finding.command(this::line)).end('}');
+    }
+    json.end(']').name("unchecked").begin('[');
+    report.unchecked().forEach(json::text);
+    json.end(']').end('}').line();
+  }
+
+  private static String severity(Finding finding) {
+    return finding.isCritical() ? "critical" : "warning";
+  }
+}

@@ -1,0 +1,101 @@
+package dev.kvorum.ctl;
+
+import dev.kvorum.api.WireFormatException;
+import dev.kvorum.api.doctor.ExaminedMember;
+import dev.kvorum.api.doctor.Finding;
+import dev.kvorum.api.doctor.Problem;
+import dev.kvorum.api.doctor.Step;
+import dev.kvorum.cli.ToolException;
+import dev.kvorum.client.rpc.CallException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// What `doctor` has learned about a cluster. Field numbers are those of `diagnosis.proto`.
+///
+/// @param unchecked sentences
+/// @param endpoints how the user's endpoints have answered
+record DoctorReport(
+    long clusterId, List<ExaminedMember> members, long leaderId, int failuresTolerated, List<Finding> findings,
+    List<String> unchecked, EndpointAnswers endpoints) {
+  static final String METHOD = "inspectpb.Diagnosis/Report";
+
+  /// In a partition, the report of the member that reaches the most voters counts.
+  static DoctorReport of(EndpointAnswers reports) throws ToolException, WireFormatException {
+    Message best = reports.first();
+    long clusterId = EndpointAnswers.clusterId(best);
+    for (Message report : reports.received().values()) {
+      if (EndpointAnswers.clusterId(report) == clusterId && report.number(5) > best.number(5)) {
+        best = report;
+      }
+    }
+    List<ExaminedMember> members = new ArrayList<>();
+    for (Message member : best.messages(2)) {
+      boolean isLearner = member.number(4) == 2;
+      members.add(
+          new ExaminedMember(member.number(1), member.text(2), member.texts(3), isLearner, member.truth(5), null));
+    }
+    List<Finding> findings = new ArrayList<>();
+    for (Message finding : best.messages(3)) {
+      List<Step> steps = new ArrayList<>();
+      for (Message step : finding.messages(7)) {
+        steps.add(new Step(step.number(1), step.text(2), step.text(3)));
+      }
+      findings.add(
+          new Finding(finding.text(2), finding.truth(1), finding.number(3), finding.text(4), finding.text(5), steps));
+    }
+    return new DoctorReport(clusterId, members, best.number(4), (int) best.number(5), findings, best.texts(6), reports);
+  }
+
+  boolean lacksMembers() {
+    return members.stream().anyMatch(member -> !member.isReachable());
+  }
+
+  /// The user's endpoints by member ID.
+  Map<Long, String> reached() throws WireFormatException {
+    Map<Long, String> reached = new LinkedHashMap<>();
+    for (Map.Entry<String, Message> answer : endpoints.received().entrySet()) {
+      if (EndpointAnswers.clusterId(answer.getValue()) == clusterId) {
+        reached.putIfAbsent(EndpointAnswers.memberId(answer.getValue()), answer.getKey());
+      }
+    }
+    return reached;
+  }
+
+  /// The problems that only a client can see.
+  List<Finding> endpointFindings() throws WireFormatException {
+    List<Finding> found = new ArrayList<>();
+    for (Map.Entry<String, Message> answer : endpoints.received().entrySet()) {
+      long otherId = EndpointAnswers.clusterId(answer.getValue());
+      if (otherId != clusterId) {
+        found.add(
+            new Finding(
+                Problem.DIFFERENT_CLUSTERS, true, 0,
+                "The endpoint %s belongs to cluster %x, not to cluster %x.".formatted(answer.getKey(), otherId, clusterId),
+                "Clients with these endpoints write to both clusters. Correct the endpoints.",
+                new Step(Step.AS_LISTED, answer.getKey(), "member list --consistency=s -w table")));
+      }
+    }
+    for (Map.Entry<String, CallException> failure : endpoints.down().entrySet()) {
+      String endpoint = failure.getKey();
+      if (members.stream().noneMatch(member -> !member.isReachable() && advertises(member, endpoint))) {
+        found.add(
+            new Finding(
+                Problem.ENDPOINT_DOWN, false, 0,
+                "The endpoint " + endpoint + " has failed: " + EndpointAnswers.reason(failure.getValue()) + ".",
+                "Compare the endpoint with the members' client URLs, and check the network from this machine.",
+                new Step(0, endpoint, "member list --consistency=s -w table")));
+      }
+    }
+    return found;
+  }
+
+  private static boolean advertises(ExaminedMember member, String endpoint) {
+    return member.clientUrls().stream().anyMatch(url -> isSame(url, endpoint));
+  }
+
+  static boolean isSame(String url, String endpoint) {
+    return url.equals(endpoint) || url.endsWith("://" + endpoint);
+  }
+}

@@ -1,0 +1,111 @@
+package dev.kvorum.ctl;
+
+import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.WireFormatException;
+import dev.kvorum.cli.ExitStatus;
+import dev.kvorum.cli.ToolException;
+import dev.kvorum.client.rpc.CallException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// The answers of several endpoints to one request without fields, in the order of the endpoints.
+record EndpointAnswers(Map<String, Message> received, Map<String, CallException> failed) {
+  private static final long POLL_MILLIS = 200;
+
+  /// Asks all endpoints at once, each for as long as `--command-timeout` allows.
+  static EndpointAnswers ask(Session cluster, Collection<String> endpoints, String method) throws InterruptedException {
+    EndpointAnswers answers = new EndpointAnswers(new LinkedHashMap<>(), new LinkedHashMap<>());
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Map<String, Future<Message>> calls = new LinkedHashMap<>();
+      for (String endpoint : endpoints) {
+        calls.put(endpoint, threads.submit(() -> askOne(cluster, endpoint, method)));
+      }
+      for (Map.Entry<String, Future<Message>> call : calls.entrySet()) {
+        try {
+          answers.received.put(call.getKey(), call.getValue().get());
+        } catch (ExecutionException e) {
+          answers.failed.put(call.getKey(), refusal(e));
+        }
+      }
+    }
+    return answers;
+  }
+
+  /// Does not wait for a closed port to open.
+  private static Message askOne(Session cluster, String endpoint, String method)
+      throws CallException, InterruptedException {
+    try (Session member = cluster.to(endpoint)) {
+      Future<byte[]> response = member.calls().ask(method, new byte[0], member.patience());
+      while (true) {
+        try {
+          return new Message(response.get(POLL_MILLIS, TimeUnit.MILLISECONDS));
+        } catch (ExecutionException e) {
+          throw refusal(e);
+        } catch (TimeoutException e) {
+          String reason = member.calls().connectionFailure();
+          if (reason != null && reason.contains("connection refused")) {
+            throw new CallException(GrpcCode.DEADLINE_EXCEEDED, reason, false);
+          }
+        }
+      }
+    }
+  }
+
+  private static CallException refusal(ExecutionException failure) {
+    if (failure.getCause() instanceof CallException refusal) {
+      return refusal;
+    }
+    throw new IllegalStateException(failure.getCause());
+  }
+
+  /// Asks the endpoints that have answered or lack the method, and keeps the failures of the others.
+  EndpointAnswers askAgain(Session cluster, String method) throws InterruptedException {
+    Map<String, CallException> down = down();
+    List<String> up = new ArrayList<>(received.keySet());
+    failed.keySet().stream().filter(endpoint -> !down.containsKey(endpoint)).forEach(up::add);
+    EndpointAnswers answers = ask(cluster, up, method);
+    answers.failed.putAll(down);
+    return answers;
+  }
+
+  /// The failures, without those of endpoints that run but do not serve the method.
+  Map<String, CallException> down() {
+    Map<String, CallException> down = new LinkedHashMap<>(failed);
+    down.values().removeIf(why -> why.code() == GrpcCode.UNIMPLEMENTED);
+    down.values().removeIf(why -> why.text().equals(EtcdError.NOT_SUPPORTED_FOR_LEARNER.message()));
+    return down;
+  }
+
+  /// @throws ToolException with the reason of each endpoint, if none has answered
+  Message first() throws ToolException {
+    if (received.isEmpty()) {
+      StringBuilder text = new StringBuilder("cannot examine the cluster");
+      failed.forEach((endpoint, why) -> text.append("\n  ").append(endpoint).append(": ").append(reason(why)));
+      throw new ToolException(ExitStatus.BAD_CONNECTION, text.toString());
+    }
+    return received.values().iterator().next();
+  }
+
+  static String reason(CallException failure) {
+    ToolException refusal = Session.refused(failure);
+    return refusal instanceof TimeoutFailure timeout ? timeout.reason() : refusal.text();
+  }
+
+  static long clusterId(Message answer) throws WireFormatException {
+    return answer.message(1).number(1);
+  }
+
+  static long memberId(Message answer) throws WireFormatException {
+    return answer.message(1).number(2);
+  }
+}

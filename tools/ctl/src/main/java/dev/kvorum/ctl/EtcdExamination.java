@@ -1,0 +1,147 @@
+package dev.kvorum.ctl;
+
+import dev.kvorum.api.WireFormatException;
+import dev.kvorum.api.doctor.ClusterFacts;
+import dev.kvorum.api.doctor.Doctor;
+import dev.kvorum.api.doctor.ExaminedMember;
+import dev.kvorum.api.doctor.MemberFacts;
+import dev.kvorum.cli.ToolException;
+import dev.kvorum.client.rpc.HttpPage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/// Collects the facts for `doctor` through etcd's API. No call needs a leader, so the alarms come from `Status`.
+final class EtcdExamination {
+  private static final String STATUS = "etcdserverpb.Maintenance/Status";
+  private static final Duration POLL = Duration.ofMillis(250);
+
+  private final Session cluster;
+  private final EndpointAnswers given;
+  private final long clusterId;
+  private final Map<Long, String> endpoints = new LinkedHashMap<>();
+  private final Map<Long, Message> statuses = new LinkedHashMap<>();
+  private final Map<Long, EtcdFacts> facts = new LinkedHashMap<>();
+  private final List<String> unchecked = new ArrayList<>();
+
+  /// @param refusals of the call that only Kvorum has
+  EtcdExamination(Session cluster, EndpointAnswers refusals) throws ToolException, IOException, InterruptedException {
+    this.cluster = cluster;
+    this.given = refusals.askAgain(cluster, STATUS);
+    this.clusterId = EndpointAnswers.clusterId(given.first());
+  }
+
+  DoctorReport run() throws ToolException, IOException, InterruptedException {
+    record(given);
+    List<Message> listed =
+        EndpointAnswers.ask(cluster, endpoints.values(), "etcdserverpb.Cluster/MemberList").first().messages(2);
+    List<String> urls = new ArrayList<>();
+    for (Message member : listed) {
+      if (!statuses.containsKey(member.number(1))) {
+        urls.addAll(member.texts(4));
+      }
+    }
+    urls.removeIf(url -> given.failed().keySet().stream().anyMatch(failed -> DoctorReport.isSame(url, failed)));
+    record(EndpointAnswers.ask(cluster, urls, STATUS));
+    readPages(awaitCatchUp());
+    List<ExaminedMember> members = new ArrayList<>();
+    for (Message member : listed) {
+      members.add(examine(member));
+    }
+    members.sort(Comparator.comparing(ExaminedMember::name));
+    unchecked.add("etcd's API tells no growth, no peer or CA certificates, and no time of the last snapshot.");
+    unchecked.add("Disk times cover a member's whole uptime, so a recent slowdown can be missed.");
+    ClusterFacts all = new ClusterFacts(members, hasAlarm("NOSPACE"), hasAlarm("CORRUPT"), System.currentTimeMillis());
+    return new DoctorReport(
+        clusterId, members, all.leaderId(), all.failuresTolerated(), Doctor.examine(all), unchecked, given);
+  }
+
+  /// An advertised URL such as `localhost:2379` can lead to another member or cluster.
+  private void record(EndpointAnswers answers) throws WireFormatException {
+    for (Map.Entry<String, Message> answer : answers.received().entrySet()) {
+      if (EndpointAnswers.clusterId(answer.getValue()) == clusterId) {
+        endpoints.putIfAbsent(EndpointAnswers.memberId(answer.getValue()), answer.getKey());
+        statuses.put(EndpointAnswers.memberId(answer.getValue()), answer.getValue());
+      }
+    }
+  }
+
+  /// Gives the members time to apply what is committed now.
+  ///
+  /// @return that commit index
+  private long awaitCatchUp() throws WireFormatException, InterruptedException {
+    long committed = 0;
+    for (Message status : statuses.values()) {
+      committed = Math.max(committed, status.number(5));
+    }
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(MemberFacts.Raft.SETTLE_SECONDS);
+    while (true) {
+      List<String> behind = new ArrayList<>();
+      for (Map.Entry<Long, Message> status : statuses.entrySet()) {
+        if (status.getValue().number(7) < committed) {
+          behind.add(endpoints.get(status.getKey()));
+        }
+      }
+      if (behind.isEmpty() || System.nanoTime() - deadline > 0) {
+        return committed;
+      }
+      Thread.sleep(POLL);
+      record(EndpointAnswers.ask(cluster, behind, STATUS));
+    }
+  }
+
+  private void readPages(long settledIndex) throws InterruptedException {
+    List<Callable<HttpPage>> requests = new ArrayList<>();
+    for (String endpoint : endpoints.values()) {
+      requests.add(() -> HttpPage.get(cluster.settings(), endpoint, "/metrics"));
+    }
+    long timeoutNanos = Objects.requireNonNull(cluster.patience().patience()).toNanos();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Iterator<Future<HttpPage>> pages = threads.invokeAll(requests, timeoutNanos, TimeUnit.NANOSECONDS).iterator();
+      for (Map.Entry<Long, Message> status : statuses.entrySet()) {
+        Future<HttpPage> call = pages.next();
+        HttpPage page = call.state() == Future.State.SUCCESS ? call.resultNow() : new HttpPage("", List.of());
+        facts.put(status.getKey(), new EtcdFacts(status.getValue(), page, settledIndex, System.currentTimeMillis()));
+      }
+    }
+  }
+
+  private ExaminedMember examine(Message listed) throws WireFormatException {
+    long id = listed.number(1);
+    EtcdFacts own = facts.get(id);
+    boolean isUp = own != null;
+    for (EtcdFacts other : facts.values()) {
+      isUp |= other.isConnectedTo(id);
+    }
+    ExaminedMember member =
+        new ExaminedMember(id, listed.text(2), listed.texts(4), listed.truth(5), isUp, own == null ? null : own.read());
+    if (own == null && isUp) {
+      unchecked.add("Member " + member.label() + " is connected to its peers, but does not answer from here.");
+    } else if (own != null && !own.hasMetrics()) {
+      unchecked.add(
+          "Member " + member.label() + " has no /metrics at its endpoint: its disk, history, backups and peer"
+              + " connections are unknown, and before etcd 3.6 also its quota.");
+    }
+    return member;
+  }
+
+  private boolean hasAlarm(String type) throws WireFormatException {
+    for (Message status : statuses.values()) {
+      if (status.texts(8).stream().anyMatch(error -> error.contains(type))) {
+        return true;
+      }
+    }
+    return false;
+  }
+}
