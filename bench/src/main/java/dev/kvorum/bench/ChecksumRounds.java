@@ -14,12 +14,6 @@ final class ChecksumRounds {
   private static final double TARGET = 1.05;
   private static final String SCRUBBED_BYTES = "kvorum_scrub_bytes_total";
   private static final int WARM_UP_TURNS_MAX = 60;
-  private static final long STEADY_MILLIS = 1_000;
-
-  private interface Turn {
-    /// @return the number of answered puts
-    long run(Cluster cluster) throws IOException, InterruptedException;
-  }
 
   private final Healing.Options options;
 
@@ -39,7 +33,7 @@ final class ChecksumRounds {
         }
         warmUp(checked, unchecked);
         compare(checked, unchecked, this::steady, steady);
-        compare(checked, unchecked, ChecksumRounds::burst, bursts);
+        compare(checked, unchecked, LeaderPuts::burst, bursts);
       }
     }
     System.out.println("\n" + CostRatios.header("defaults", TARGET));
@@ -53,27 +47,19 @@ final class ChecksumRounds {
     for (int i = 0; i < WARM_UP_TURNS_MAX && scrubbedBytes(checked.leader()) == 0; i++) {
       steady(checked);
       steady(unchecked);
-      burst(checked);
-      burst(unchecked);
+      LeaderPuts.burst(checked);
+      LeaderPuts.burst(unchecked);
     }
   }
 
-  private void compare(Cluster checked, Cluster unchecked, Turn turn, CostRatios ratios)
+  private void compare(Cluster checked, Cluster unchecked, CostRatios.Turn turn, CostRatios ratios)
       throws IOException, InterruptedException {
     turn.run(checked); // a change of the load makes the JVM compile again
     turn.run(unchecked);
     double scrubbedBefore = scrubbedBytes(checked.leader());
     long begunNanos = System.nanoTime();
     System.out.print("  CPU-us/put, defaults/off:");
-    for (int i = 0; i < options.turns(); i++) {
-      boolean isCheckedFirst = i % 2 == 0;
-      double first = microsPerPut(isCheckedFirst ? checked : unchecked, turn);
-      double second = microsPerPut(isCheckedFirst ? unchecked : checked, turn);
-      double with = isCheckedFirst ? first : second;
-      double without = isCheckedFirst ? second : first;
-      ratios.add(with, without);
-      System.out.printf(" %.1f/%.1f", with, without);
-    }
+    ratios.takeTurns(checked, unchecked, turn, options.turns());
     double scrubbed = scrubbedBytes(checked.leader()) - scrubbedBefore;
     System.out.printf("; scrub %.1f MB/s%n", scrubbed * 1e3 / (System.nanoTime() - begunNanos));
     if (scrubbed == 0) {
@@ -81,23 +67,8 @@ final class ChecksumRounds {
     }
   }
 
-  private static double microsPerPut(Cluster cluster, Turn turn) throws IOException, InterruptedException {
-    ClusterCpuClock clock = new ClusterCpuClock(cluster);
-    return clock.microsPer(turn.run(cluster));
-  }
-
-  private static long burst(Cluster cluster) throws IOException, InterruptedException {
-    LeaderPuts.burst(cluster);
-    return LeaderPuts.BURST_PUTS;
-  }
-
   private long steady(Cluster cluster) throws IOException, InterruptedException {
-    try (SteadyPuts puts = LeaderPuts.steady(cluster, options.rate())) {
-      Tally tally = puts.count();
-      Thread.sleep(STEADY_MILLIS);
-      puts.requireSuccess(tally);
-      return tally.answered();
-    }
+    return LeaderPuts.steadySecond(cluster, options.rate());
   }
 
   private static double scrubbedBytes(ServerProcess member) throws IOException {

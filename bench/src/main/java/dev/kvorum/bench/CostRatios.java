@@ -1,5 +1,6 @@
 package dev.kvorum.bench;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -11,6 +12,11 @@ final class CostRatios {
   private double onMicros;
   private double offMicros;
 
+  interface Turn {
+    /// @return the number of answered puts
+    long run(Cluster cluster) throws IOException, InterruptedException;
+  }
+
   CostRatios(double target) {
     this.target = target;
   }
@@ -18,6 +24,24 @@ final class CostRatios {
   static String header(String feature, double target) {
     return "| load | %s, CPU-us/put | off, CPU-us/put | ratio | quartiles | range | target %.2f |%n%s"
         .formatted(feature, target, "|---|---|---|---|---|---|---|");
+  }
+
+  /// Measures and prints pairs of turns, in alternating order.
+  void takeTurns(Cluster on, Cluster off, Turn turn, int pairs) throws IOException, InterruptedException {
+    for (int i = 0; i < pairs; i++) {
+      boolean isOnFirst = i % 2 == 0;
+      double first = microsPerPut(isOnFirst ? on : off, turn);
+      double second = microsPerPut(isOnFirst ? off : on, turn);
+      double with = isOnFirst ? first : second;
+      double without = isOnFirst ? second : first;
+      add(with, without);
+      System.out.printf(" %.1f/%.1f", with, without);
+    }
+  }
+
+  private static double microsPerPut(Cluster cluster, Turn turn) throws IOException, InterruptedException {
+    ClusterCpuClock clock = new ClusterCpuClock(cluster);
+    return clock.microsPer(turn.run(cluster));
   }
 
   void add(double on, double off) {

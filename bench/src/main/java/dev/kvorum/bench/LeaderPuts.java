@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntUnaryOperator;
 
-/// The puts of the [Healing] and [Backup] benchmarks. They go to the leader.
+/// The puts of the [Healing], [Backup] and [Inspect] benchmarks. They go to the leader.
 final class LeaderPuts {
   static final int BURST_PUTS = 30_000;
 
@@ -38,8 +38,10 @@ final class LeaderPuts {
     return keys;
   }
 
-  static void burst(Cluster cluster) throws IOException, InterruptedException {
+  /// @return the number of puts
+  static long burst(Cluster cluster) throws IOException, InterruptedException {
     burst(cluster, Template.put(Keys.REGISTRY, VALUE_BYTES), BURST_PUTS, index -> index);
+    return BURST_PUTS;
   }
 
   /// Sends the puts as 100x10, and gives the backend time to write the last ones.
@@ -64,6 +66,11 @@ final class LeaderPuts {
 
   private static SteadyPuts steady(Cluster cluster, Template put, int perSecond) throws IOException {
     return new SteadyPuts(cluster.port(), 10, perSecond, put, random -> random.nextInt(UPDATED_KEYS));
+  }
+
+  /// @return the number of answered puts
+  static long steadySecond(Cluster cluster, int perSecond) throws IOException, InterruptedException {
+    return Math.round(steadyFor(1, cluster, Template.put(Keys.REGISTRY, VALUE_BYTES), perSecond).perSecond());
   }
 
   static Speed steadyFor(int seconds, Cluster cluster, Template put, int perSecond)

@@ -42,6 +42,7 @@ public final class Main {
             case Heartbeat.COMMAND -> new Heartbeat(Heartbeat.Options.parse(root, words)).run();
             case Laggard.COMMAND -> new Laggard(Laggard.Options.parse(root, words)).run();
             case Healing.COMMAND -> new Healing(Healing.Options.parse(root, words)).run();
+            case Inspect.COMMAND -> new Inspect(Inspect.Options.parse(root, words)).run();
             case Backup.COMMAND -> new Backup(Backup.Options.parse(root, words)).run();
             case Large.PAUSES, Large.RESTART, Large.VALUES -> new Large(Large.Options.parse(root, words)).run();
             case ListStorm.COMMAND -> new ListStorm(ListStorm.Options.parse(root, words)).run();

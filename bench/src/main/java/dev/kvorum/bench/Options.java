@@ -39,7 +39,7 @@ record Options(
   static final String USAGE =
       """
       usage: bench/run ROW[,ROW...]|steady|crowd|cold|million|heartbeat|laggard|list-storm [options]
-             bench/run pauses|restart|large-values|healing|backup [options]
+             bench/run pauses|restart|large-values|healing|backup|inspect [options]
 
       rows: put, txn, range, range-many, watch, lease-keepalive, mixed; all
 
@@ -118,6 +118,13 @@ record Options(
         --rounds N         wiped members, and pairs of new clusters for the cost (default 3)
         --turns N          of each cluster in a round, for each load (default 8)
         --members N        of the clusters for the cost (default 1)
+
+      inspect: levels of the tree and searches; with --against an older Kvorum, the CPU cost of the bookkeeping
+
+        --keys N           in the store (default 1000000)
+        --rate N           steady puts per second (default 1000)
+        --rounds N         pairs of new servers for the cost (default 4)
+        --turns N          of each query, and of each server in a round (default 10)
 
       backup: the writes lost with all members, the cost of a put, and a large restore (Kvorum only)
 
