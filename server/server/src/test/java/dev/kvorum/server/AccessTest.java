@@ -57,6 +57,21 @@ import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
+import dev.kvorum.api.inspectpb.AccessRequest;
+import dev.kvorum.api.inspectpb.ActivityGrpc;
+import dev.kvorum.api.inspectpb.BackupsRequest;
+import dev.kvorum.api.inspectpb.CoordinationGrpc;
+import dev.kvorum.api.inspectpb.DiagnosisGrpc;
+import dev.kvorum.api.inspectpb.KeyspaceGrpc;
+import dev.kvorum.api.inspectpb.LeasesRequest;
+import dev.kvorum.api.inspectpb.LocksRequest;
+import dev.kvorum.api.inspectpb.ReportRequest;
+import dev.kvorum.api.inspectpb.SearchRequest;
+import dev.kvorum.api.inspectpb.TimelineRequest;
+import dev.kvorum.api.inspectpb.TopRequest;
+import dev.kvorum.api.inspectpb.UsageRequest;
+import dev.kvorum.api.inspectpb.VersionsRequest;
+import dev.kvorum.api.inspectpb.WatchersRequest;
 import dev.kvorum.api.v3electionpb.CampaignRequest;
 import dev.kvorum.api.v3electionpb.ElectionGrpc;
 import dev.kvorum.api.v3electionpb.LeaderKey;
@@ -111,7 +126,9 @@ class AccessTest {
       List.of(
           KVGrpc.getServiceDescriptor(), WatchGrpc.getServiceDescriptor(), LeaseGrpc.getServiceDescriptor(),
           ClusterGrpc.getServiceDescriptor(), MaintenanceGrpc.getServiceDescriptor(),
-          AuthGrpc.getServiceDescriptor(), LockGrpc.getServiceDescriptor(), ElectionGrpc.getServiceDescriptor());
+          AuthGrpc.getServiceDescriptor(), LockGrpc.getServiceDescriptor(), ElectionGrpc.getServiceDescriptor(),
+          KeyspaceGrpc.getServiceDescriptor(), ActivityGrpc.getServiceDescriptor(),
+          CoordinationGrpc.getServiceDescriptor(), DiagnosisGrpc.getServiceDescriptor());
 
   /// Who may.
   private enum Rule {
@@ -202,6 +219,17 @@ class AccessTest {
   /// where it would end the member.
   private static List<Row> rows() {
     return List.of(
+        new Row("inspectpb.Keyspace/Usage", Rule.SIGNED_IN, UsageRequest.getDefaultInstance()),
+        new Row("inspectpb.Keyspace/Search", Rule.SIGNED_IN, SearchRequest.newBuilder().setPattern(KEY).build()),
+        new Row("inspectpb.Keyspace/Versions", Rule.READER, VersionsRequest.newBuilder().setKey(KEY).build()),
+        new Row("inspectpb.Keyspace/Access", Rule.EVERYBODY, AccessRequest.getDefaultInstance()),
+        new Row("inspectpb.Activity/Top", Rule.ROOT, TopRequest.getDefaultInstance()),
+        new Row("inspectpb.Coordination/Watchers", Rule.ROOT, WatchersRequest.getDefaultInstance()),
+        new Row("inspectpb.Coordination/Leases", Rule.SIGNED_IN, LeasesRequest.getDefaultInstance()),
+        new Row("inspectpb.Coordination/Locks", Rule.SIGNED_IN, LocksRequest.getDefaultInstance()),
+        new Row("inspectpb.Diagnosis/Report", Rule.SIGNED_IN, ReportRequest.getDefaultInstance()),
+        new Row("inspectpb.Diagnosis/Timeline", Rule.SIGNED_IN, TimelineRequest.getDefaultInstance()),
+        new Row("inspectpb.Diagnosis/Backups", Rule.ROOT, BackupsRequest.getDefaultInstance()),
         new Row("KV/Range", Rule.READER, RangeRequest.newBuilder().setKey(KEY).build()),
         new Row("KV/RangeStream", Rule.READER, RangeRequest.newBuilder().setKey(KEY).build()),
         new Row("KV/Txn", Rule.READER, txn(RequestOp.newBuilder().setRequestRange(
@@ -407,6 +435,11 @@ class AccessTest {
     heard(MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance(), tokens.get(Who.OWNER));
     heard(AuthGrpc.getAuthenticateMethod(), AuthenticateRequest.newBuilder().setName("owner").build(), null);
     heard(KVGrpc.getPutMethod(), put, "forged");
+    SearchRequest.Builder search = SearchRequest.newBuilder().setPrefix(KEY).setPattern(CANDIDATE);
+    heard(KeyspaceGrpc.getSearchMethod(), search.build(), tokens.get(Who.READER));
+    heard(KeyspaceGrpc.getSearchMethod(), search.setInValues(true).build(), tokens.get(Who.READER));
+    heard(ActivityGrpc.getTopMethod(), TopRequest.getDefaultInstance(), tokens.get(Who.ROOT));
+    heard(ActivityGrpc.getTopMethod(), TopRequest.getDefaultInstance(), tokens.get(Who.READER));
     heard(KVGrpc.getCompactMethod(), CompactionRequest.newBuilder().setRevision(2).build(), tokens.get(Who.ROOT));
     server.stop();
     List<String> lines = Files.readAllLines(log);
@@ -426,6 +459,8 @@ class AccessTest {
             "method:etcdserverpb.Auth/Authenticate,name:owner,code:InvalidArgument,"
                 + "error:etcdserver: authentication failed, invalid user ID or password",
             "method:etcdserverpb.KV/Put,key:b,code:Unauthenticated,error:etcdserver: invalid auth token",
+            "user:reader,method:inspectpb.Keyspace/Search,prefix:b,code:OK",
+            "user:reader,method:inspectpb.Activity/Top,code:PermissionDenied,error:" + DENIED,
             "user:root,method:etcdserverpb.KV/Compact,compact_revision:2,code:OK");
   }
 

@@ -1,0 +1,82 @@
+package dev.kvorum.member.inspect.keyspace;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import dev.kvorum.api.inspectpb.SearchRequest;
+import dev.kvorum.member.inspect.SteppedClock;
+import dev.kvorum.testing.SeededTest;
+import java.nio.charset.StandardCharsets;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class FinderTest {
+  private static Finder finder(String pattern, boolean isRegex, long clockStepNanos) {
+    return Finder.of(
+        SearchRequest.newBuilder()
+            .setPattern(ByteString.copyFromUtf8(pattern))
+            .setIsRegex(isRegex)
+            .setIgnoreCase(true)
+            .build(),
+        new SteppedClock(clockStepNanos));
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  @SeededTest
+  void aLiteralIsFoundWhereIndexOfFindsIt(long seed) {
+    Random random = new Random(seed);
+    for (int i = 0; i < 5_000; i++) {
+      String text = Long.toBinaryString(random.nextLong());
+      String pattern = Integer.toBinaryString(random.nextInt(512));
+      int at = text.indexOf(pattern);
+
+      assertThat(finder(pattern, false, 0).find(utf8(text)))
+          .isEqualTo(at < 0 ? null : new Finder.Found(at, at + pattern.length()));
+    }
+  }
+
+  @Test
+  void offsetsAreBytesAlsoInBinaryText() {
+    byte[] text = utf8("😀???ÄPFEL.?");
+    text[4] = (byte) 0xff;
+    text[5] = (byte) 0xe2;
+    text[6] = (byte) 0x82;
+
+    assertThat(finder("äpfel.", false, 0).find(text)).isEqualTo(new Finder.Found(7, 14));
+    assertThat(finder("p\\w+", true, 0).find(text)).isEqualTo(new Finder.Found(9, 13));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "(a+)+$", "(a|aa)*b", "(.*a){20}b", "\\w{8}-\\w{4}-\\w{4}-\\w{4}-\\w{12}", "(\\d{1,3}\\.){3}\\d{1,3}",
+        "[а-я一-龥]", "app-日本", "\\p{Cyrillic}", "[^a!]"
+      })
+  void usualAndBacktrackingPatternsEnd(String pattern) {
+    assertThat(finder(pattern, true, 0).find(utf8("a".repeat(5_000) + "!"))).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "((a{1000}){1000}){1000}", "((a{1000,}){1,1000}){1000,}", "a{999}\\Q\\E{999}\\Q\\E{999}", "(ab?){1000}", "ᲀ",
+        "[a-日]", "[\\x{1000}-\\x{2000}]"
+      })
+  void patternsThatWouldNotFinishCompilingAreRefused(String pattern) {
+    assertThatThrownBy(() -> finder(pattern, true, 0)).hasMessageMatching(".*(too large|cannot ignore the case).*");
+  }
+
+  @Test
+  void aSlowSearchInOneValueIsStopped() {
+    Finder finder = finder("a*b", true, TimeUnit.SECONDS.toNanos(1));
+
+    assertThatThrownBy(() -> finder.find(utf8("a".repeat(1_500_000)))).hasMessageContaining("takes too long");
+  }
+}

@@ -1,0 +1,60 @@
+package dev.kvorum.server;
+
+import static dev.kvorum.server.InspectedServer.bytes;
+import static dev.kvorum.server.InspectedServer.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.kvorum.api.etcdserverpb.KVGrpc;
+import dev.kvorum.api.etcdserverpb.RangeRequest;
+import dev.kvorum.api.inspectpb.ActivityGrpc;
+import dev.kvorum.api.inspectpb.TopRequest;
+import dev.kvorum.api.inspectpb.TopResponse;
+import dev.kvorum.api.inspectpb.Traffic;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ActivityTest {
+  private static String row(Traffic row) {
+    return "%s %s r%d w%d e%d"
+        .formatted(text(row.getName()), row.getUser(), row.getReads(), row.getWrites(), row.getErrors());
+  }
+
+  @Test
+  void requestsAreCountedByPrefixClientAndMethod(@TempDir Path directory) throws Exception {
+    try (InspectedServer server = new InspectedServer(directory)) {
+      server.addReader(Map.of("/app/", "/app0"));
+      server.put("/app/a", "x".repeat(5_000));
+      server.put("/app/b", "");
+      var reader = KVGrpc.newBlockingStub(server.signIn("reader"));
+      assertThat(reader.rangeStream(RangeRequest.newBuilder().setKey(bytes("/app/a")).build()))
+          .toIterable()
+          .isNotEmpty();
+      assertThatThrownBy(() -> reader.range(RangeRequest.newBuilder().setKey(bytes("secret:1")).build()))
+          .hasMessageContaining("permission denied");
+      var activity = ActivityGrpc.newBlockingStub(server.root);
+
+      TopResponse top = activity.top(TopRequest.newBuilder().setLimit(100).build());
+
+      assertThat(top.getPrefixesList()).map(ActivityTest::row).containsExactly("/app/  r1 w2 e0", "secret:  r1 w0 e1");
+      assertThat(top.getPrefixes(0).getSentBytes()).isBetween(5_000L, 5_500L);
+      assertThat(top.getClientsList())
+          .map(ActivityTest::row)
+          .contains("127.0.0.1 root r0 w2 e0", "127.0.0.1 reader r2 w0 e1");
+      assertThat(top.getMethodsList())
+          .map(ActivityTest::row)
+          .contains("KV/Put  r0 w2 e0", "KV/RangeStream  r1 w0 e0")
+          .noneMatch(row -> row.startsWith("Keyspace/"));
+      assertThat(top.getSlowestList())
+          .filteredOn(slow -> slow.getMethod().equals("KV/Put"))
+          .hasSize(2)
+          .allMatch(slow -> slow.getUser().equals("root") && slow.getLogNanos() > 0);
+      assertThatThrownBy(() -> activity.top(TopRequest.newBuilder().setSeconds(301).build()))
+          .hasMessageContaining("seconds must be between 1 and 300");
+      assertThatThrownBy(() -> activity.top(TopRequest.newBuilder().setMemberId(1).build()))
+          .hasMessageContaining("member not found");
+    }
+  }
+}
