@@ -34,12 +34,12 @@ final class Spelling {
     return near.isEmpty() ? "\n" : "\nDid you mean --" + String.join(" or --", near) + "?\n";
   }
 
-  /// Those that begin with `word`, or are two slips from it at most.
+  /// Those that begin with `word`, or are two slips from it at most. At least one letter of a name must match.
   private static List<String> nearest(String word, List<String> names) {
     String typed = word.toLowerCase(Locale.ROOT);
     List<String> nearest = new ArrayList<>();
     for (String name : names) {
-      if (name.startsWith(typed) || slips(typed, name) <= SLIPS_MAX) {
+      if (name.startsWith(typed) || slips(typed, name) <= Math.min(SLIPS_MAX, name.length() - 1)) {
         nearest.add(name);
       }
     }

@@ -59,11 +59,20 @@ public final class Terminal {
 
   /// Whether somebody sees what goes to [#err] as it comes: it is a terminal, not a file or a pipe.
   public boolean showsErrors() {
+    return isTerminal("/proc/self/fd/2");
+  }
+
+  /// Whether [#out] is a terminal.
+  public boolean showsOutput() {
+    return isTerminal("/proc/self/fd/1");
+  }
+
+  private boolean isTerminal(String descriptor) {
     if (!isOfProcess) {
       return false;
     }
     try {
-      String device = Files.readSymbolicLink(Path.of("/proc/self/fd/2")).toString();
+      String device = Files.readSymbolicLink(Path.of(descriptor)).toString();
       return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty") || device.equals("/dev/console");
     } catch (IOException e) {
       return false; // whoever can tell us is not there

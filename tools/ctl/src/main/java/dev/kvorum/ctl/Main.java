@@ -26,6 +26,7 @@ public final class Main {
             GlobalFlags.all(),
             KeyCommands.group(),
             UndoCommands.group(),
+            InspectionCommands.group(),
             MaintenanceCommands.group(),
             ConcurrencyCommands.group(),
             AuthenticationCommands.group(),
@@ -56,6 +57,9 @@ public final class Main {
       case "history" -> HistoryCommand.run(call);
       case "diff" -> DiffCommand.run(call);
       case "revert" -> RevertCommand.run(call);
+      case "doctor" -> DoctorCommand.run(call);
+      case "du" -> DuCommand.run(call);
+      case "top" -> TopCommand.run(call);
       case "lease grant" -> LeaseCommands.grant(call);
       case "lease revoke" -> LeaseCommands.revoke(call);
       case "lease timetolive" -> LeaseCommands.timeToLive(call);

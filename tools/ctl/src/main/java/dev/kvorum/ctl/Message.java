@@ -44,6 +44,23 @@ final class Message {
     return number;
   }
 
+  /// The numbers of a packed repeated field.
+  List<Long> numbers(int field) throws WireFormatException {
+    List<Long> all = new ArrayList<>();
+    long number = 0;
+    int shift = 0;
+    for (byte next : bytes(field)) {
+      number |= (long) (next & 0x7f) << shift;
+      shift += 7;
+      if (next >= 0) {
+        all.add(number);
+        number = 0;
+        shift = 0;
+      }
+    }
+    return all;
+  }
+
   boolean truth(int field) throws WireFormatException {
     return number(field) != 0;
   }

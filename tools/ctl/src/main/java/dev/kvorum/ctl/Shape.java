@@ -94,6 +94,26 @@ record Shape(String wrapper, List<Field> fields) {
           one(1, "header", HEADER),
           many(2, "perm", of(signed(1, "permType"), bytes(2, "key"), bytes(3, "range_end"))));
 
+  private static final Shape TRAFFIC =
+      of(
+          bytes(1, "name"), text(2, "user"), signed(3, "reads"), signed(4, "writes"), signed(5, "errors"),
+          signed(6, "received_bytes"), signed(7, "sent_bytes"), signed(8, "nanos"));
+  /// Of a client or a method, whose name is text.
+  private static final Shape NAMED_TRAFFIC =
+      of(
+          text(1, "name"), text(2, "user"), signed(3, "reads"), signed(4, "writes"), signed(5, "errors"),
+          signed(6, "received_bytes"), signed(7, "sent_bytes"), signed(8, "nanos"));
+  private static final Shape SLOW_REQUEST =
+      of(
+          unsigned(1, "member_id"), signed(2, "start_millis"), text(3, "method"), bytes(4, "key"), text(5, "client"),
+          text(6, "user"), text(7, "error"), signed(8, "sent_bytes"), signed(9, "nanos"), signed(10, "queue_nanos"),
+          signed(11, "log_nanos"), signed(12, "replication_nanos"), signed(13, "apply_nanos"));
+  /// Without `missing_member_ids`, which is a packed list.
+  static final Shape TOP =
+      of(
+          one(1, "header", HEADER), signed(2, "window_millis"), one(3, "total", TRAFFIC), many(4, "prefixes", TRAFFIC),
+          many(5, "clients", NAMED_TRAFFIC), many(6, "methods", NAMED_TRAFFIC), many(7, "slowest", SLOW_REQUEST));
+
   private static Shape of(Field... fields) {
     return new Shape("", List.of(fields));
   }

@@ -1,0 +1,43 @@
+package dev.kvorum.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.api.ProtoWriter;
+import dev.kvorum.cli.Output;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
+
+/// Figures that a new, healthy member does not produce.
+class InspectionOutputTest {
+  @Test
+  void theClosingLineHasTheTimeUntilTheQuota() {
+    assertThat(new DatabaseSize(2000, 1000, 9000, 100, 3 * 86_400).text())
+        .isEqualTo(
+            "Database: 2.0 kB (1.0 kB in use), quota 9.0 kB. "
+                + "It grows by 100 B an hour and reaches the quota in about 3 days.");
+    assertThat(new DatabaseSize(2000, 1000, 0, 100, 0).text()).endsWith("no quota. It grows by 100 B an hour.");
+    assertThat(new DatabaseSize(2000, 2000, 2000, 0, 0).text()).endsWith("The quota is reached.");
+  }
+
+  @Test
+  void topNamesMissingMembersAndFitsTheScreen() throws IOException {
+    ProtoWriter answer = new ProtoWriter(256);
+    answer.number(2, 10_000);
+    for (int i = 0; i < 30; i++) {
+      int client = answer.open(5);
+      answer.text(1, "host");
+      answer.text(2, "ann\033");
+      answer.number(3, 25);
+      answer.number(8, 50_000_000);
+      answer.close(client);
+    }
+    answer.bytes(8, HexFormat.of().parseHex("ffffffffffffffffff010a"));
+    Display display = new Display(Display.Format.SIMPLE, false, new Output(OutputStream.nullOutputStream()));
+    assertThat(new TopDisplay(new Message(answer.toByteArray()), display).textWithin(23))
+        .hasLineCount(23)
+        .contains("Member ffffffffffffffff has not answered", "Member a has not answered", "SLOWEST")
+        .containsIgnoringWhitespaces("2.5  0  0  0 B  0 B  2.0 ms  \"ann\\x1b@host\"");
+  }
+}
