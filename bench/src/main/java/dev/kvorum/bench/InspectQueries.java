@@ -43,7 +43,7 @@ final class InspectQueries {
         new Query("level of all keys", LEVEL_MILLIS, level(":", UsageRequest.Order.NAME)),
         new Query("level of all keys, by size", LEVEL_MILLIS, level(":", UsageRequest.Order.BYTES)),
         new Query("search of keys", SEARCH_MILLIS, search("POD-00000x", false, false)),
-        new Query("search of keys, regular expression", SEARCH_MILLIS, search("ns-4\\d/pod-0+x$", true, false)),
+        new Query("search of keys, regular expression", SEARCH_MILLIS, search("ns-4\\d/pod-0+[x-z]$", true, false)),
         new Query("search of keys, expression without a literal", SEARCH_MILLIS, search("\\d{4}[x-z]", true, false)),
         new Query("search of values", NO_TARGET, search("no such value", false, true)));
   }
