@@ -55,7 +55,7 @@ final class Crashes implements Trial {
   }
 
   /// The loopback address, with failpoints. A process lives for seconds, so C2 would only take processor time.
-  private static Host host(int failpointPort) {
+  static Host host(int failpointPort) {
     String options =
         "-Dkvorum.failpoints=true -XX:TieredStopAtLevel=1 " + System.getenv().getOrDefault("KVORUM_JAVA_OPTS", "");
     String address = Host.LOOPBACK.address();

@@ -11,8 +11,6 @@ import dev.kvorum.api.inspectpb.DiagnosisProto;
 import dev.kvorum.api.inspectpb.KeyspaceProto;
 import dev.kvorum.api.v3electionpb.V3ElectionProto;
 import dev.kvorum.api.v3lockpb.V3LockProto;
-import dev.kvorum.member.access.Access;
-import dev.kvorum.member.cluster.Versions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -8,6 +8,7 @@ import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.call.RequestTrace;
 import dev.kvorum.member.inspect.InspectionQueue;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -101,7 +102,7 @@ public final class ActivityRecorder {
 
   private Interval intervalAt(long nanos) {
     long from = intervalStart(millisAt(nanos));
-    Interval interval = current.get();
+    Interval interval = Objects.requireNonNull(current.get());
     return interval.fromMillis >= from
         ? interval
         : current.updateAndGet(old -> old.fromMillis >= from ? old : new Interval(from));
