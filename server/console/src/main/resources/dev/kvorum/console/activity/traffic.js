@@ -1,0 +1,106 @@
+import { a, div, dl, fragment, p, span } from '../components/elements.js';
+import { badge, bar, card, stat } from '../components/layout.js';
+import { clientText, keyText } from '../components/names.js';
+import { emptyState } from '../components/states.js';
+import { dataTable } from '../components/table.js';
+import { fromBase64 } from '../data/bytes.js';
+import {
+  amount,
+  formatBytes,
+  formatCompact,
+  formatCount,
+  formatNanos,
+  formatPercent,
+  formatSeconds,
+  plural,
+} from '../data/format.js';
+import { pageUrl } from '../state/route.js';
+
+/** @import { Amount } from '../data/format.js' */
+
+/** @param {Api.Traffic} row */
+const requestsOf = (row) => amount(row.reads) + amount(row.writes);
+
+/** @param {Api.Traffic} row */
+const bytesOf = (row) => amount(row.received_bytes) + amount(row.sent_bytes);
+
+/** @param {Api.Traffic} row */
+const meanTime = (row) => (requestsOf(row) ? formatNanos(amount(row.nanos) / requestsOf(row)) : '–');
+
+/** @param {Bytes} name a prefix, or a key without a slash */
+function prefixLink(name) {
+  return a({ href: pageUrl('keys', { prefix: name }) }, keyText(name));
+}
+
+/**
+ * @param {Api.Top} top
+ * @param {string} order
+ */
+export function trafficCards({ total = {}, prefixes = [], clients = [], methods = [], window_millis: millis }, order) {
+  const perSecond = (/** @type {Amount | undefined} */ value) => (1000 * amount(value)) / (amount(millis) || 1);
+  const weigh = (/** @type {Api.Traffic} */ row) =>
+    order === 'TIME' ? amount(row.nanos) : order === 'BYTES' ? bytesOf(row) : requestsOf(row);
+
+  /**
+   * @param {string} title
+   * @param {Api.Traffic[]} rows
+   * @param {(name: Bytes, user?: string) => Children} showName
+   */
+  const ranking = (title, rows, showName) =>
+    rows.length > 0 &&
+    card(
+      { title },
+      dataTable(rows, [
+        {
+          title: 'Name',
+          kind: 'wide',
+          cell: ({ name, user }) => (name || user ? showName(fromBase64(name), user) : span('muted', 'All others')),
+        },
+        {
+          title: 'Share',
+          cell: (row) =>
+            span('status', bar([weigh(row)], weigh(total)), formatPercent(weigh(row) / (weigh(total) || 1))),
+        },
+        { title: 'Reads/s', kind: 'number', cell: (row) => formatCompact(perSecond(row.reads)) },
+        { title: 'Writes/s', kind: 'number', cell: (row) => formatCompact(perSecond(row.writes)) },
+        { title: 'Bytes/s', kind: 'number', cell: (row) => formatBytes(perSecond(bytesOf(row))) },
+        { title: 'Mean time', kind: 'number', cell: meanTime },
+        {
+          title: 'Errors',
+          kind: 'number',
+          cell: (row) => (row.errors ? badge('critical', formatCount(row.errors)) : span('muted', '0')),
+        },
+      ]),
+    );
+
+  return fragment(
+    dl(
+      'stats',
+      stat(
+        'Reads',
+        `${formatCompact(perSecond(total.reads))}/s`,
+        `${formatCount(total.reads)} in ${formatSeconds(amount(millis) / 1000)}`,
+      ),
+      stat(
+        'Writes',
+        `${formatCompact(perSecond(total.writes))}/s`,
+        `${formatCount(total.writes)} in ${formatSeconds(amount(millis) / 1000)}`,
+      ),
+      stat(
+        'Sent',
+        `${formatBytes(perSecond(total.sent_bytes))}/s`,
+        `${formatBytes(perSecond(total.received_bytes))}/s received`,
+      ),
+      stat('Mean time', meanTime(total), plural(total.errors, 'error')),
+    ),
+    requestsOf(total) === 0 &&
+      div('card', emptyState('activity', 'No requests', 'No client has sent a request in this period.')),
+    ranking('Prefixes', prefixes, prefixLink),
+    ranking('Clients', clients, (client, user) => clientText({ client, user })),
+    ranking('Methods', methods, (name) => name),
+    p(
+      'muted small',
+      'Under high load, these figures are estimates. A prefix does not include longer prefixes that have their own row.',
+    ),
+  );
+}

@@ -1,0 +1,96 @@
+import { capitalize } from '../data/format.js';
+import { Store } from '../state/store.js';
+
+const TOKEN_ITEM = `kvorum.token:${location.pathname}`;
+const TIMEOUT_MILLIS = 20_000;
+const NEEDS_SIGN_IN = /invalid auth token|user name is empty|revision of auth store is old/;
+
+/** @type {[RegExp, string][]} */
+const EXPLANATIONS = [
+  [NEEDS_SIGN_IN, 'Your session has expired. Sign in again.'],
+  [/authentication failed/, 'The user name or the password is wrong.'],
+  [/permission denied/, 'Your roles do not give you the permission for this.'],
+  [/no leader/, 'The member has no leader. Try again when a majority of the cluster is running.'],
+  [/timed out/, 'The request has timed out, possibly for lack of a leader. A change may still take effect.'],
+  [/has been compacted/, 'A compaction has removed this revision.'],
+  [/too large|larger than max/, 'The request is too large for the member. Its limit is --max-request-bytes.'],
+  [/space exceeded/, 'The database has reached its quota. The overview shows how to free space.'],
+  [/lease not found/, 'The lease does not exist. It may have expired.'],
+];
+
+/** Whether the member has refused the token since the last sign-in. */
+export const sessionExpired = new Store(false);
+
+/** @param {string} token empty to sign out */
+export function setToken(token) {
+  sessionStorage.setItem(TOKEN_ITEM, token);
+}
+
+export function hasToken() {
+  return Boolean(sessionStorage.getItem(TOKEN_ITEM));
+}
+
+/** @param {string} message of the member */
+export function explain(message) {
+  const known = EXPLANATIONS.find(([pattern]) => pattern.test(message));
+  return new Error(known?.[1] ?? capitalize(message.replace(/^etcdserver: (mvcc: )?/, '')));
+}
+
+/** @param {unknown} thrown */
+export function asError(thrown) {
+  return thrown instanceof Error ? thrown : new Error(String(thrown));
+}
+
+/** @param {Response} response */
+async function failureMessage(response) {
+  const type = response.headers.get('Content-Type') ?? '';
+  const status = `The server has answered with HTTP status ${response.status}.`;
+  if (type.startsWith('application/json')) {
+    /** @type {unknown} */
+    const failure = await response.json();
+    return /** @type {Api.Failure} */ (failure).message ?? status;
+  }
+  return type.startsWith('text/plain') ? response.text() : status;
+}
+
+/**
+ * Returns a successful response, or throws an error whose message can be shown.
+ * @param {string} path
+ * @param {string} body
+ * @param {AbortSignal} signal
+ */
+export async function post(path, body, signal) {
+  const token = sessionStorage.getItem(TOKEN_ITEM);
+  const headers = new Headers({ 'Content-Type': 'application/json' });
+  if (token) {
+    headers.set('Authorization', token);
+  }
+  if (/^(auth|lease|kv\/txn)/.test(path)) {
+    // Without a leader, these calls then fail at once.
+    headers.set('Grpc-Metadata-Hasleader', 'true');
+  }
+  const response = await fetch(`api/${path}`, { method: 'POST', headers, body, signal }).catch(() => {
+    throw new Error('The member does not answer. Check that it is running and that you can reach it.');
+  });
+  if (response.ok) {
+    return response;
+  }
+  const message = await failureMessage(response);
+  if (token && NEEDS_SIGN_IN.test(message) && token === sessionStorage.getItem(TOKEN_ITEM)) {
+    setToken('');
+    sessionExpired.set(true);
+  }
+  throw explain(message);
+}
+
+/**
+ * @template {keyof Api.Calls} Path
+ * @param {Path} path
+ * @param {Api.Calls[Path][0]} request
+ */
+export async function call(path, request) {
+  const response = await post(path, JSON.stringify(request), AbortSignal.timeout(TIMEOUT_MILLIS));
+  /** @type {unknown} */
+  const message = await response.json();
+  return /** @type {Api.Calls[Path][1] & Api.Header} */ (message);
+}

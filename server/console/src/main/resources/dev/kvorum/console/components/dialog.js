@@ -1,0 +1,84 @@
+import { h } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import { refreshAll, useAction } from '../state/query.js';
+import { route } from '../state/route.js';
+import { Store } from '../state/store.js';
+import { textButton } from './controls.js';
+import { button, dialog, div, form, h2 } from './elements.js';
+import { submitHandler } from './form.js';
+import { notice } from './states.js';
+import { showToast } from './toast.js';
+
+/** @import { FormValues } from './form.js' */
+
+export const currentDialog = new Store(/** @type {Children} */ (null));
+
+/** @param {Children} content a `FormDialog`, or a component that renders one */
+export function openDialog(content) {
+  currentDialog.set(content);
+}
+
+export function closeDialog() {
+  currentDialog.set(null);
+}
+
+route.addEventListener('change', closeDialog);
+
+/**
+ * @typedef {object} DialogProps
+ * @property {string} title
+ * @property {string} action the label of the submit button
+ * @property {(values: FormValues) => unknown} onSubmit if it fails, the dialog stays open and shows the error
+ * @property {string} [done] the message after a success
+ * @property {boolean} [destroys]
+ * @property {boolean} [disabled]
+ * @property {Children} [children]
+ */
+
+/**
+ * The focus starts in the first field or on "Cancel", and returns to where it was.
+ * @param {DialogProps} props
+ */
+export function FormDialog({ title, action, onSubmit, done, destroys, disabled = false, children }) {
+  const ref = useRef(/** @type {HTMLDialogElement | null} */ (null));
+  const { start, isBusy, error } = useAction();
+  useLayoutEffect(() => {
+    ref.current?.showModal();
+  }, []);
+
+  /** @param {FormValues} values */
+  async function submit(values) {
+    try {
+      await onSubmit(values);
+    } finally {
+      refreshAll();
+    }
+    ref.current?.close();
+    if (done) {
+      showToast(done);
+    }
+  }
+
+  return dialog(
+    { ref, 'aria-labelledby': 'dialog-title', onClose: closeDialog },
+    form(
+      { class: 'stack', onSubmit: submitHandler((values) => start(() => submit(values))) },
+      h2({ id: 'dialog-title' }, title),
+      children,
+      error && notice('critical', error.message),
+      div(
+        'row end',
+        textButton('Cancel', () => ref.current?.close()),
+        button({ class: `button ${destroys ? 'danger' : 'primary'}`, disabled, 'aria-busy': isBusy }, action),
+      ),
+    ),
+  );
+}
+
+/**
+ * @param {DialogProps} props
+ * @param {Children[]} content
+ */
+export function ask(props, ...content) {
+  openDialog(h(FormDialog, props, ...content));
+}

@@ -1,0 +1,110 @@
+import { h } from 'preact';
+import { useRef } from 'preact/hooks';
+import { call } from '../client/gateway.js';
+import { readEntry } from '../client/kv.js';
+import { copyButton } from '../components/clipboard.js';
+import { choiceLinks, textButton } from '../components/controls.js';
+import { fragment, h2, header } from '../components/elements.js';
+import { badge, facts } from '../components/layout.js';
+import { keyText, leaseLink } from '../components/names.js';
+import { emptyState, whenLoaded } from '../components/states.js';
+import { asText, escapeKey } from '../data/bytes.js';
+import { formatBytes } from '../data/format.js';
+import { singleKey } from '../data/ranges.js';
+import { useAccess } from '../state/access.js';
+import { useQuery } from '../state/query.js';
+import { navigate, urlWith } from '../state/route.js';
+import { useStore } from '../state/store.js';
+import { confirmDeleteKey } from './dialogs.js';
+import { drafts, newDraft, setDraft } from './drafts.js';
+import { Editor } from './editor.js';
+import { KeyHistory } from './history.js';
+import { ValueView } from './value-view.js';
+
+const TABS = { '': 'Value', history: 'History' };
+
+/** @typedef {{ latest?: Api.Version, entry: Entry | null }} KeyState */
+
+/**
+ * Reads the value only if the key has changed, so a poll is cheap for a value of any size.
+ * @param {Bytes} key
+ * @param {KeyState | undefined} known
+ * @returns {Promise<KeyState>}
+ */
+async function loadKey(key, known) {
+  const latest = (await call('inspect/versions', { key: btoa(key), limit: 1 })).versions?.[0];
+  return known && known.latest?.revision === latest?.revision ? known : { latest, entry: await readEntry(key) };
+}
+
+/** @param {{ name: Bytes, params: Params }} props */
+export function KeyView(props) {
+  return useAccess().canRead(singleKey(props.name))
+    ? h(ReadableKey, props)
+    : emptyState('lock', 'No permission', 'Your roles do not let you read this key.');
+}
+
+/** @param {{ name: Bytes, params: Params }} props */
+function ReadableKey({ name, params }) {
+  const isEditable = useAccess().canEdit(singleKey(name));
+  const draft = useStore(drafts).get(name);
+  const heading = useRef(/** @type {HTMLHeadingElement | null} */ (null));
+  /** @type {Query<KeyState>} */
+  const query = useQuery((_, known) => loadKey(name, known), [], 1000);
+
+  /** @param {Entry | null} entry */
+  function edit(entry) {
+    setDraft(name, newDraft(entry));
+    navigate(urlWith({ tab: '', rev: '' }));
+  }
+
+  function closeEditor() {
+    setDraft(name, null);
+    heading.current?.focus();
+  }
+
+  /** @param {KeyState} state */
+  function content({ entry, latest }) {
+    if (params.tab === 'history') {
+      return h(KeyHistory, { name, current: entry, revision: params.rev, isEditable });
+    }
+    if (draft) {
+      return h(Editor, { name, draft, current: entry, onClose: closeEditor });
+    }
+    if (entry) {
+      return h(ValueView, { name, value: entry.value });
+    }
+    return emptyState(
+      'file',
+      'This key does not exist',
+      latest && `It was deleted at revision ${latest.revision}. See its history for earlier values.`,
+      isEditable && textButton('Create it', () => edit(null), { icon: 'plus' }),
+    );
+  }
+
+  return whenLoaded(query, ({ entry, latest }) =>
+    fragment(
+      header(
+        'detail-header',
+        h2({ ref: heading, class: 'grow', tabIndex: -1 }, keyText(name, 400)),
+        copyButton('Copy the key', asText(name) ?? escapeKey(name)),
+        !isEditable && badge('neutral', 'Read-only'),
+        isEditable &&
+          entry &&
+          !draft && [
+            textButton('Edit', () => edit(entry), { icon: 'edit' }),
+            textButton('Delete', () => confirmDeleteKey(name, entry), { icon: 'trash' }),
+          ],
+      ),
+      entry &&
+        facts({
+          Size: formatBytes(entry.value.length),
+          Version: entry.version,
+          Modified: `Revision ${entry.revision}`,
+          Created: `Revision ${entry.created}`,
+          Lease: entry.lease ? leaseLink(entry.lease) : 'None',
+        }),
+      choiceLinks('tabs', 'Views of the key', 'tab', TABS),
+      content({ entry, latest }),
+    ),
+  );
+}

@@ -1,0 +1,109 @@
+import { h } from 'preact';
+import { call } from '../client/gateway.js';
+import { deleteIfNoneCreated } from '../client/kv.js';
+import { textButton } from '../components/controls.js';
+import { ask } from '../components/dialog.js';
+import { div, fragment, p, span } from '../components/elements.js';
+import { badge, card } from '../components/layout.js';
+import { clientText, keyLink, keyText, leaseLink } from '../components/names.js';
+import { cursorPager, useCursor } from '../components/paging.js';
+import { emptyState, notice, whenLoaded } from '../components/states.js';
+import { dataTable } from '../components/table.js';
+import { fromBase64 } from '../data/bytes.js';
+import { amount, formatCount, plural } from '../data/format.js';
+import { singleKey } from '../data/ranges.js';
+import { useAccess } from '../state/access.js';
+import { useQuery } from '../state/query.js';
+
+/** @param {{ prefix: Bytes }} props */
+export function LockList({ prefix }) {
+  const cursor = useCursor();
+  const query = useQuery(
+    () => call('inspect/locks', { prefix: btoa(prefix), start: cursor.start, limit: 25 }),
+    [cursor.start],
+    2000,
+  );
+  return whenLoaded(query, ({ locks, next }) =>
+    fragment(
+      locks?.map((lock) => h(LockCard, { key: lock.name, lock })) ??
+        div(
+          'card',
+          emptyState(
+            'lock',
+            'No locks or elections',
+            next
+              ? 'The next page examines further keys.'
+              : 'Locks that you may read appear here, with their holders and waiters.',
+          ),
+        ),
+      cursorPager(cursor, next),
+    ),
+  );
+}
+
+/** @param {Api.Contender} holder */
+function confirmRelease({ key, create_revision: created }) {
+  async function onSubmit() {
+    if (!(await deleteIfNoneCreated({ key }, created))) {
+      throw new Error('The client has asked for the lock again in the meantime, so nothing was deleted.');
+    }
+  }
+  ask(
+    {
+      title: 'Release the lock and delete 1 key?',
+      action: 'Release',
+      destroys: true,
+      done: 'Released the lock',
+      onSubmit,
+    },
+    p('callout', keyText(fromBase64(key))),
+    notice(
+      'warning',
+      'The next waiter takes over at once. A holder that is still running may not notice, and both may then work at the same time.',
+    ),
+  );
+}
+
+/** @param {{ lock: Api.Lock }} props */
+function LockCard({ lock }) {
+  const { canEdit } = useAccess();
+  const { holder, blocker, waiters = [], is_election: isElection } = lock;
+  const holderCount = holder ? 1 + amount(lock.sharing_count) : 0;
+  const rows = (holder ? [holder, ...waiters] : waiters).map((contender, index) => ({
+    ...contender,
+    place: index + 1 - holderCount,
+  }));
+  const unlisted = amount(lock.waiter_count) - waiters.length;
+  const title = span(
+    'row',
+    span('clip', keyText(fromBase64(lock.name))),
+    badge('neutral', isElection ? 'Election' : 'Lock'),
+  );
+  const aside = [
+    `${formatCount(amount(lock.waiter_count) - amount(lock.sharing_count))} waiting`,
+    holder &&
+      !lock.is_truncated &&
+      canEdit(singleKey(fromBase64(holder.key))) &&
+      textButton('Release', () => confirmRelease(holder)),
+  ];
+  return card(
+    { title, aside },
+    blocker && notice('neutral', 'All contenders wait for ', keyLink(fromBase64(blocker.key))),
+    dataTable(rows, [
+      {
+        title: 'State',
+        cell: ({ place }) =>
+          place > 0 ? badge('neutral', `Waiter ${place}`) : badge('good', isElection ? 'Leader' : 'Holder'),
+      },
+      { title: 'Lease', cell: ({ lease }) => lease && leaseLink(lease) },
+      {
+        title: isElection ? 'Value' : 'Key',
+        kind: 'wide',
+        cell: ({ key, value }) => keyText(fromBase64(isElection ? value : key)),
+      },
+      { title: 'Client', cell: (row) => (row.client || row.user ? clientText(row) : span('muted', 'Unknown')) },
+      { title: 'Since revision', kind: 'number', cell: (row) => row.create_revision },
+    ]),
+    unlisted > 0 && p('card-note', `And ${plural(unlisted, 'more waiter')}.`),
+  );
+}

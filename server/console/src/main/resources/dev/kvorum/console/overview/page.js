@@ -1,0 +1,57 @@
+import { h } from 'preact';
+import { call } from '../client/gateway.js';
+import { dl, fragment } from '../components/elements.js';
+import { pageHeader, stat, statusDot } from '../components/layout.js';
+import { whenLoaded } from '../components/states.js';
+import { formatCount, parseId, plural } from '../data/format.js';
+import { databaseStat } from '../space/quota.js';
+import { useAccess } from '../state/access.js';
+import { healthOf, memberName, ownMember, useReport } from '../state/cluster.js';
+import { useQuery } from '../state/query.js';
+import { findingsCard } from './findings.js';
+import { membersCard } from './members.js';
+import { Timeline } from './timeline.js';
+
+/** @param {{ params: Params }} props */
+export function OverviewPage({ params }) {
+  const query = useReport();
+  const usage = useQuery(() => call('inspect/usage', { prefix: '', limit: 1 }), [], 5000);
+  const { isRoot } = useAccess();
+  const health = healthOf(query);
+  return fragment(
+    pageHeader('Overview', 'The health and the load of the cluster.'),
+    whenLoaded(query, (report) =>
+      fragment(
+        dl(
+          'stats',
+          stat(
+            'Health',
+            statusDot(health.tone, health.text),
+            report.leader_id ? `${memberName(report, report.leader_id)} is the leader` : 'Writes are not possible',
+          ),
+          toleranceStat(report),
+          stat(
+            isRoot ? 'Keys' : 'Keys you may read',
+            usage.data ? formatCount(usage.data.total?.keys) : '–',
+            `At revision ${report.header.revision ?? '0'}`,
+          ),
+          databaseStat(ownMember(report)),
+        ),
+        membersCard(report),
+        findingsCard(report),
+        h(Timeline, { report, memberId: parseId(params.member) }),
+      ),
+    ),
+  );
+}
+
+/** @param {Api.Report} report */
+function toleranceStat({ members = [], failures_tolerated: tolerated = 0 }) {
+  const voters = members.filter((member) => member.role !== 'LEARNER');
+  const reachable = voters.filter((member) => member.is_reachable);
+  return stat(
+    'May still fail',
+    tolerated < 0 ? 'No quorum' : plural(tolerated, 'member'),
+    `${reachable.length} of ${plural(voters.length, 'voter')} reachable`,
+  );
+}

@@ -1,0 +1,70 @@
+import { h } from 'preact';
+import { call } from '../client/gateway.js';
+import { memberSelect } from '../components/controls.js';
+import { div, fragment, h2 } from '../components/elements.js';
+import { emptyState, whenLoaded } from '../components/states.js';
+import { amount, formatBytes, formatCompact, formatNanos } from '../data/format.js';
+import { useQuery } from '../state/query.js';
+import { Chart } from './chart.js';
+
+/** @import { ChartSpec, Series } from './chart.js' */
+
+/**
+ * @param {'reads' | 'writes'} field
+ * @returns {Series['value']}
+ */
+const rate = (field) => (sample) => (1000 * amount(sample[field])) / (amount(sample.interval_millis) || 1);
+
+/**
+ * @param {keyof Api.Sample} field
+ * @returns {Series['value']}
+ */
+const gauge = (field) => (sample) => amount(sample[field]) || null;
+
+/** @type {ChartSpec[]} */
+const CHARTS = [
+  {
+    title: 'Requests per second',
+    format: formatCompact,
+    emptyMax: 1,
+    series: [
+      { title: 'Writes', value: rate('writes') },
+      { title: 'Reads', value: rate('reads') },
+    ],
+  },
+  {
+    title: 'Latency, p99',
+    format: formatNanos,
+    emptyMax: 1e6,
+    series: [
+      { title: 'Writes', value: gauge('write_p99_nanos') },
+      { title: 'Reads', value: gauge('read_p99_nanos') },
+    ],
+  },
+  {
+    title: 'Database size',
+    format: formatBytes,
+    emptyMax: 1024,
+    steps: Array.from({ length: 44 }, (_, power) => 2 ** power),
+    series: [
+      { title: 'In use', value: gauge('db_bytes_in_use') },
+      { title: 'File', value: gauge('db_bytes') },
+    ],
+  },
+];
+
+/** @param {{ report: Api.Report, memberId?: Api.Int64 }} props */
+export function Timeline({ report, memberId }) {
+  const query = useQuery(() => call('inspect/timeline', { member_id: memberId }), [memberId], 5000);
+  return fragment(
+    div('row', h2('grow', 'Recent load'), memberSelect(report)),
+    whenLoaded(query, ({ samples = [] }) =>
+      samples.length < 2
+        ? div('card', emptyState('activity', 'No samples yet', 'A running member takes a sample every five seconds.'))
+        : div(
+            'charts',
+            CHARTS.map((spec) => h(Chart, { spec, samples })),
+          ),
+    ),
+  );
+}

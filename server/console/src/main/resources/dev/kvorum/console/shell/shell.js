@@ -1,0 +1,68 @@
+import { h } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import { call } from '../client/gateway.js';
+import { currentDialog } from '../components/dialog.js';
+import { div, fragment, main, strong } from '../components/elements.js';
+import { pageHeader } from '../components/layout.js';
+import { emptyState, notice } from '../components/states.js';
+import { Toast } from '../components/toast.js';
+import { keepDraftsOf } from '../keys/drafts.js';
+import { useAccess } from '../state/access.js';
+import { ReportContext } from '../state/cluster.js';
+import { useQuery } from '../state/query.js';
+import { route } from '../state/route.js';
+import { useStore } from '../state/store.js';
+import { PAGES } from './pages.js';
+import { Sidebar } from './sidebar.js';
+
+/** @param {{ onSignOut?: () => void }} props */
+export function Shell({ onSignOut }) {
+  const { page, params } = useStore(route);
+  const { user } = useAccess();
+  const report = useQuery(() => call('inspect/report', {}), [], page === '' ? 2000 : 5000);
+  const modal = useStore(currentDialog);
+  const ref = useRef(/** @type {HTMLElement | null} */ (null));
+  useLayoutEffect(() => keepDraftsOf(user), [user]);
+  useLayoutEffect(() => {
+    ref.current?.focus();
+    ref.current?.scrollTo(0, 0);
+  }, [page]);
+  const lacksLeader = report.data && !report.data.leader_id;
+  return h(
+    ReportContext.Provider,
+    { value: report },
+    div(
+      'shell',
+      h(Sidebar, { page, onSignOut }),
+      main(
+        { ref, tabIndex: 0 },
+        lacksLeader &&
+          notice(
+            'critical',
+            strong('', 'This member has no leader. '),
+            'You see its own copy of the data, which may be out of date. Changes are not possible.',
+          ),
+        h(CurrentPage, { key: page, path: page, params }),
+      ),
+    ),
+    modal,
+    h(Toast, null),
+  );
+}
+
+/** @param {{ path: string, params: Params }} props */
+function CurrentPage({ path, params }) {
+  const { isRoot } = useAccess();
+  const page = PAGES.find((candidate) => candidate.path === path);
+  const title = page?.title ?? 'Not found';
+  useLayoutEffect(() => {
+    document.title = `${title} · Kvorum`;
+  }, [title]);
+  if (page && (isRoot || !page.needsRoot)) {
+    return h(page.component, { params });
+  }
+  const reason = page
+    ? emptyState('lock', 'This page needs the root role', 'It shows data about all keys and all users.')
+    : emptyState('search', 'There is no such page', 'Check the address, or choose a page from the menu.');
+  return fragment(pageHeader(title, null), div('card', reason));
+}
