@@ -65,6 +65,7 @@
             <moduleInfoSource>
               module dev.kvorum.client {
                   exports dev.kvorum.api;
+                exports dev.kvorum.api.doctor;
                 exports dev.kvorum.api.net;
                 exports dev.kvorum.api.tls;
                 exports dev.kvorum.client;

@@ -82,7 +82,8 @@ final class DoctorDisplay {
       print("  $ " + finding.command(this::line));
       print("");
     }
-    String count = findings.isEmpty() ? "No findings" : findings.size() + (findings.size() == 1 ? " finding" : " findings");
+    String count =
+        findings.isEmpty() ? "No findings" : findings.size() + (findings.size() == 1 ? " finding" : " findings");
     int tolerated = report.failuresTolerated();
     print(
         count + (ignored == 0 ? "" : " (" + ignored + " ignored)") + ". Members up: " + reachable + " of "

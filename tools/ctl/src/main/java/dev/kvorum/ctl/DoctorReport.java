@@ -72,7 +72,8 @@ record DoctorReport(
         found.add(
             new Finding(
                 Problem.DIFFERENT_CLUSTERS, true, 0,
-                "The endpoint %s belongs to cluster %x, not to cluster %x.".formatted(answer.getKey(), otherId, clusterId),
+                "The endpoint %s belongs to cluster %x, not to cluster %x."
+                    .formatted(answer.getKey(), otherId, clusterId),
                 "Clients with these endpoints write to both clusters. Correct the endpoints.",
                 new Step(Step.AS_LISTED, answer.getKey(), "member list --consistency=s -w table")));
       }

@@ -70,7 +70,8 @@ final class EtcdFacts {
   private Syncs syncs() {
     long count = value(SYNCS + "_count");
     long meanNanos = (long) (series.getOrDefault(SYNCS + "_sum", 0.0) * 1e9) / Math.max(1, count);
-    return new Syncs(count, syncsAbove(Syncs.SLOW_MILLIS), syncsAbove(Syncs.STALLED_MILLIS), meanNanos, uptimeSeconds());
+    return new Syncs(
+        count, syncsAbove(Syncs.SLOW_MILLIS), syncsAbove(Syncs.STALLED_MILLIS), meanNanos, uptimeSeconds());
   }
 
   private long syncsAbove(int millis) {

@@ -37,7 +37,7 @@ final class QuorumRules {
         Problem.NO_LEADER, true, 0,
         "The cluster has no leader, although " + cluster.reachableVoters() + " of " + cluster.voters().size()
             + " voters answer. Writes and linearizable reads fail.",
-        "An election takes a few seconds. If it takes longer, check the peer ports, the peer certificates and the disks.",
+        "An election takes a few seconds. If it takes longer, check the peer ports, peer certificates and disks.",
         cluster.statusOfAll());
   }
 

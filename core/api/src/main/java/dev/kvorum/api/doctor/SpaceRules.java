@@ -121,16 +121,17 @@ final class SpaceRules {
     if (!isOld && !isLarge) {
       return Optional.empty();
     }
+    String age = Figures.time(history.uncompactedSeconds());
     long revision = history.revision() - Math.min(REVISIONS_KEPT, history.revisions() / 10);
     return Optional.of(
         new Finding(
             Problem.NO_COMPACTION, false, 0,
-            "The history has "
-                + (isNever ? "never been compacted" : "not been compacted for " + Figures.time(history.uncompactedSeconds()))
+            "The history has " + (isNever ? "never been compacted" : "not been compacted for " + age)
                 + ". It holds " + Figures.count(history.revisions(), "revision", "revisions") + " for "
                 + Figures.count(history.keys(), "key", "keys") + ".",
             "Set --auto-compaction-retention=1h on all members, or repair the job that compacts. "
-                + compactionWarning(revision),
+                + compactionWarning(revision)
+                + (quota().isPresent() ? " Skip this command if you compact because of the quota." : ""),
             compact(revision)));
   }
 

@@ -47,7 +47,7 @@ public final class DiagnosisService {
     LocalFacts facts = new LocalFacts(parts, sampler, around, backup);
     parts.methods().answer(FACTS, (query, reply) -> facts.tell(reply));
     parts.methods().answer(
-        TIMELINE, (query, reply) -> reply.complete(Timelines.of(sampler.readings(), clock.nanos(), clock.wallMillis())));
+        TIMELINE, (query, reply) -> reply.complete(Timelines.of(sampler.readings(), sampler.nowMillis())));
   }
 
   public void start() {

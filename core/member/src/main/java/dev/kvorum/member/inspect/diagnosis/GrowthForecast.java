@@ -3,13 +3,16 @@ package dev.kvorum.member.inspect.diagnosis;
 import dev.kvorum.api.doctor.MemberFacts.Growth;
 import java.util.Arrays;
 
-/// The smallest and largest size of the database in each minute of the last six hours. Immutable.
+/// The smallest and largest size of the database in each minute of the last eight hours. Immutable.
 ///
 /// A period counts as growth if both sizes rise from each quarter of the period to the next. The rate is the smallest
 /// of these rises. One bulk load is therefore no growth, and neither is a size that each compaction takes back.
 final class GrowthForecast {
   static final GrowthForecast EMPTY = new GrowthForecast(new long[0], new long[0]);
-  private static final int MINUTES_MAX = 360;
+
+  /// A quarter is a whole number of hours, the longest period of automatic compaction.
+  private static final int MINUTES_MAX = 480;
+
   private static final int QUARTER_MINUTES_MIN = 3;
 
   private final long[] lows;

@@ -3,6 +3,7 @@ package dev.kvorum.member.inspect.diagnosis;
 import dev.kvorum.api.inspectpb.PeerLatencies;
 import dev.kvorum.member.metrics.Histogram;
 import java.util.Arrays;
+import java.util.List;
 
 /// Durations in the buckets of etcd's histograms: up to 1 ms, up to 2 ms, up to 4 ms and so on. Immutable.
 final class Latencies {
@@ -27,7 +28,8 @@ final class Latencies {
   }
 
   PeerLatencies toMessage() {
-    return PeerLatencies.newBuilder().addAllCounts(Arrays.stream(counts).boxed().toList()).setSumNanos(sumNanos).build();
+    List<Long> boxed = Arrays.stream(counts).boxed().toList();
+    return PeerLatencies.newBuilder().addAllCounts(boxed).setSumNanos(sumNanos).build();
   }
 
   Latencies plus(Latencies other) {

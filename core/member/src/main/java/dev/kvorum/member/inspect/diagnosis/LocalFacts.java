@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Tells this member's facts. It waits neither for the disk nor for a loop, so a slow member still answers. Thread-safe.
+/// Tells this member's facts. It waits neither for the disk nor for a loop, so a slow member answers. Thread-safe.
 final class LocalFacts {
   private static final long SYNC_WINDOW_SECONDS = 60;
   private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);

@@ -23,6 +23,7 @@ final class Sampler {
   private final MemberParts parts;
   private final Clock clock;
   private final @Nullable EtcdMetrics metrics;
+  private final long originMillis;
   private volatile List<Reading> readings = List.of();
   private volatile GrowthForecast forecast = GrowthForecast.EMPTY;
   private long minuteEndNanos;
@@ -33,6 +34,7 @@ final class Sampler {
     this.parts = parts;
     this.clock = parts.world().clock();
     this.metrics = parts.meters().metrics();
+    this.originMillis = clock.wallMillis() - TimeUnit.NANOSECONDS.toMillis(clock.nanos());
     this.minuteEndNanos = clock.nanos() + MINUTE_NANOS;
   }
 
@@ -41,6 +43,11 @@ final class Sampler {
     if (metrics != null) {
       parts.loop().execute(this::sample);
     }
+  }
+
+  /// The wall time of the start plus the monotonic time since, so that a step of the wall clock moves no sample.
+  long nowMillis() {
+    return originMillis + TimeUnit.NANOSECONDS.toMillis(clock.nanos());
   }
 
   /// The oldest first.
@@ -59,7 +66,7 @@ final class Sampler {
     readings = kept;
     recordSize(now);
     // All members sample at the same times of the day, so that their samples can be added.
-    long delayMillis = nearestSlot(now.wallMillis()) + INTERVAL_MILLIS - now.wallMillis();
+    long delayMillis = nearestSlot(now.timeMillis()) + INTERVAL_MILLIS - now.timeMillis();
     parts.loop().schedule(TimeUnit.MILLISECONDS.toNanos(delayMillis), this::sample);
   }
 
@@ -90,7 +97,7 @@ final class Sampler {
     try (KvView view = parts.state().view()) {
       long compacted = Math.max(0, view.compactRevision());
       return new Reading(
-          nanos, clock.wallMillis(), requests(READS), requests(WRITES),
+          nanos, nowMillis(), requests(READS), requests(WRITES),
           metrics == null ? Latencies.NONE : Latencies.of(metrics.walSyncDuration), parts.state().backendSize(),
           view.count(KeyRange.all(), 0), commitIndex, view.currentRevision(), compacted,
           last != null && last.compactRevision() == compacted ? last.compactedAtNanos() : nanos, snapshots,

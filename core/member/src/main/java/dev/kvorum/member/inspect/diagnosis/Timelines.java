@@ -16,15 +16,14 @@ final class Timelines {
 
   private Timelines() {}
 
-  /// The times follow the monotonic clock back from `nowMillis`, so a step of the wall clock does not reorder them.
-  static PeerTimeline of(List<Reading> readings, long nowNanos, long nowMillis) {
+  static PeerTimeline of(List<Reading> readings, long nowMillis) {
     PeerTimeline.Builder timeline = PeerTimeline.newBuilder().setNowMillis(nowMillis);
     for (int i = 1; i < readings.size(); i++) {
       Reading from = readings.get(i - 1);
       Reading to = readings.get(i);
       timeline.addSamples(
           PeerSample.newBuilder()
-              .setTimeMillis(Sampler.nearestSlot(nowMillis - TimeUnit.NANOSECONDS.toMillis(nowNanos - to.nanos())))
+              .setTimeMillis(Sampler.nearestSlot(to.timeMillis()))
               .setIntervalMillis(TimeUnit.NANOSECONDS.toMillis(to.nanos() - from.nanos()))
               .setReads(to.reads().since(from.reads()).toMessage())
               .setWrites(to.writes().since(from.writes()).toMessage())
