@@ -13,12 +13,17 @@ public record SelfSigned(Path certificate, Path privateKey) {
   private static final String PASSWORD = "password";
 
   public static SelfSigned create(Path directory) throws Exception {
+    return create(directory, 0);
+  }
+
+  /// The certificate is valid for 90 days, of which `ageDays` have passed.
+  public static SelfSigned create(Path directory, int ageDays) throws Exception {
     Path store = directory.resolve("store");
     Process keytool =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair", "-alias", "own",
                 "-keyalg", "EC", "-dname", "CN=own", "-ext", "san=ip:127.0.0.1", "-storetype", "PKCS12",
-                "-storepass", PASSWORD, "-keystore", store.toString())
+                "-storepass", PASSWORD, "-keystore", store.toString(), "-startdate", "-" + ageDays + "d")
             .inheritIO()
             .start();
     assertThat(keytool.waitFor()).isZero();

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -216,6 +217,10 @@ final class Node implements AutoCloseable {
     if (running != null) {
       Commands.run("kill", "-" + signal, Long.toString(running.pid()));
     }
+  }
+
+  long pid() {
+    return Objects.requireNonNull(process).pid();
   }
 
   /// Whether it can be asked.

@@ -1,0 +1,182 @@
+package dev.kvorum.api.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.api.doctor.MemberFacts.Backup;
+import dev.kvorum.api.doctor.MemberFacts.Growth;
+import dev.kvorum.api.doctor.MemberFacts.History;
+import dev.kvorum.api.doctor.MemberFacts.Raft;
+import dev.kvorum.api.doctor.MemberFacts.Space;
+import dev.kvorum.api.doctor.MemberFacts.Syncs;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class DoctorTest {
+  private static final long MB = 1_000_000;
+  private static final long HOUR = 3_600;
+  private static final long DAY_MILLIS = 86_400_000;
+
+  private final Draft leader = new Draft();
+  private final Draft follower = new Draft();
+  private final List<Draft> all = new ArrayList<>(List.of(leader, follower, new Draft()));
+  private boolean noSpace;
+  private boolean corrupt;
+
+  /// A healthy member, until a test changes it.
+  private static final class Draft {
+    Raft raft = new Raft(2, 1, 100, 100, 90);
+    Space space = new Space(MB, MB, 100 * MB, false, Growth.NONE);
+    History history = new History(100, 0, 99, 60, false);
+    Syncs syncs = new Syncs(1_000, 20, 4, 2_000_000, 60);
+    Backup backup = new Backup(false, 60, 0);
+    List<Certificate> certificates = List.of();
+    boolean isUp = true;
+    boolean isLearner;
+    boolean isDamaged;
+
+    ExaminedMember build(int id) {
+      MemberFacts facts = new MemberFacts(raft, space, history, syncs, backup, certificates, isDamaged);
+      return new ExaminedMember(id, "m" + id, List.of("http://m" + id), isLearner, isUp, isUp ? facts : null);
+    }
+  }
+
+  private List<Finding> findings() {
+    List<ExaminedMember> members = all.stream().map(draft -> draft.build(all.indexOf(draft) + 1)).toList();
+    return Doctor.examine(new ClusterFacts(members, noSpace, corrupt, 0));
+  }
+
+  /// @param codes critical ones end with `!`
+  private void assertFound(String... codes) {
+    assertThat(findings()).map(each -> each.code() + (each.isCritical() ? "!" : "")).containsExactly(codes);
+  }
+
+  private String command() {
+    return findings().get(0).command(Step::line);
+  }
+
+  @Test
+  void aMemberIsBehindByTimeAndNotByEntries() {
+    leader.raft = new Raft(2, 1, 50_000, 50_000, 100);
+    assertFound();
+    leader.raft = new Raft(2, 1, 101, 101, 101);
+    assertFound("member-behind", "member-behind");
+  }
+
+  @Test
+  void aLostVoterIsCriticalOnlyWithoutAReserve() {
+    follower.isUp = false;
+    assertFound("member-down!");
+    all.addAll(List.of(new Draft(), new Draft()));
+    assertFound("member-down");
+    all.forEach(draft -> draft.raft = new Raft(3, 0, 100, 100, 90));
+    assertFound("no-leader!", "member-down");
+  }
+
+  @Test
+  void learnersAreNoVoters() {
+    follower.isLearner = true;
+    assertFound("even-voters");
+    assertThat(command()).isEqualTo("ETCDCTL_ENDPOINTS=http://m1 etcdctl member promote 2");
+    all.add(new Draft());
+    assertFound();
+  }
+
+  @Test
+  void leadershipMovesOnlyToAFasterDisk() {
+    leader.syncs = new Syncs(3, 3, 1, 100_000_000, 60);
+    assertFound();
+    leader.syncs = new Syncs(20, 15, 0, 50_000_000, 60);
+    follower.syncs = new Syncs(400, 5, 5, 1_000_000, 60);
+    assertFound("slow-disk", "slow-disk");
+    assertThat(command()).endsWith("move-leader 3");
+    all.get(2).syncs = leader.syncs;
+    assertThat(command()).startsWith("iostat");
+  }
+
+  @Test
+  void freePagesCountOnlyInEtcdAndNeedNoCompaction() {
+    follower.space = new Space(90 * MB, 10 * MB, 100 * MB, false, Growth.NONE);
+    assertFound();
+    follower.space = new Space(90 * MB, 10 * MB, 100 * MB, true, Growth.NONE);
+    assertFound("quota-near");
+    assertThat(command()).isEqualTo("ETCDCTL_ENDPOINTS=http://m2 etcdctl --command-timeout=10m defrag");
+    follower.space = new Space(90 * MB, 10 * MB, 0, true, Growth.NONE);
+    assertFound();
+  }
+
+  @Test
+  void onlyADatabaseWithHistoryIsCompacted() {
+    leader.space = new Space(96 * MB, 96 * MB, 100 * MB, false, Growth.NONE);
+    assertFound("quota-near!");
+    assertThat(command()).endsWith(" du");
+    leader.history = new History(500, 10, 5, 60, false);
+    assertThat(command()).endsWith("compaction --physical 500");
+    assertThat(findings().get(0).advice()).contains("permanently discards");
+  }
+
+  @Test
+  void noCommandDisarmsTheCorruptAlarm() {
+    noSpace = true;
+    assertThat(command()).endsWith("alarm disarm");
+    corrupt = true;
+    assertFound("corrupt-alarm!", "nospace-alarm!");
+    assertThat(findings()).noneMatch(finding -> finding.command(Step::line).contains("disarm"));
+  }
+
+  @Test
+  void aSnapshotIsNotTakenFromADamagedMember() {
+    leader.isDamaged = true;
+    assertFound("member-damaged!");
+    assertThat(command()).contains("//m2 etcdctl snapshot save");
+  }
+
+  @Test
+  void aShortGrowthIsNotExtrapolatedFar() {
+    leader.space = new Space(MB, MB, 100 * MB, false, new Growth(10 * MB, 10 * HOUR, HOUR));
+    assertFound();
+    leader.space = new Space(MB, MB, 100 * MB, false, new Growth(10 * MB, 10 * HOUR, 2 * HOUR));
+    assertFound("quota-soon");
+    assertThat(findings().get(0).message()).endsWith("At 10 MB an hour, it is full in 10 hours.");
+  }
+
+  @Test
+  void compactionFromOutsideCounts() {
+    leader.history = new History(900_000, 500_000, 100, 300, false);
+    assertFound();
+    leader.history = new History(900_000, 500_000, 100, 26 * HOUR, false);
+    assertFound("no-compaction");
+    assertThat(command()).endsWith(" 899000");
+    leader.history = new History(900_000, 0, 899_000, 26 * HOUR, false);
+    assertFound();
+  }
+
+  @Test
+  void aSnapshotFromAnyMemberIsABackup() {
+    all.forEach(draft -> draft.backup = new Backup(false, 26 * HOUR, 0));
+    assertFound("no-recent-backup");
+    follower.backup = new Backup(false, HOUR, 0);
+    assertFound();
+    follower.isUp = false;
+    assertFound("member-down!");
+  }
+
+  @Test
+  void theLagOfABackupIsJudgedByItsInterval() {
+    leader.backup = new Backup(true, 600, 600);
+    assertFound();
+    leader.backup = new Backup(true, 600, 1);
+    assertFound("no-recent-backup");
+  }
+
+  @Test
+  void aShortLivedCertificateIsReportedOnlyNearItsEnd() {
+    leader.certificates = List.of(new Certificate("peer certificate", "", -2 * DAY_MILLIS, DAY_MILLIS));
+    assertFound();
+    leader.certificates = List.of(new Certificate("peer certificate", "", -345 * DAY_MILLIS, 20 * DAY_MILLIS));
+    follower.certificates = List.of(new Certificate("peer certificate", "/it's $x", -9 * DAY_MILLIS, -3 * DAY_MILLIS));
+    assertFound("certificate-expiry!", "certificate-expiry");
+    assertThat(findings().get(0).message()).startsWith("The peer certificate of member m2 expired 3 days ago");
+    assertThat(command()).contains(" '/it'\\''s $x' ");
+  }
+}

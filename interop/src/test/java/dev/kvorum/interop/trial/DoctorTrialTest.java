@@ -1,0 +1,253 @@
+package dev.kvorum.interop.trial;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import dev.kvorum.api.etcdserverpb.AlarmRequest;
+import dev.kvorum.api.etcdserverpb.AlarmType;
+import dev.kvorum.api.etcdserverpb.KVGrpc;
+import dev.kvorum.api.etcdserverpb.MaintenanceGrpc;
+import dev.kvorum.api.etcdserverpb.PutRequest;
+import dev.kvorum.interop.RealPrograms;
+import dev.kvorum.interop.SelfSigned;
+import dev.kvorum.testing.CiTier;
+import dev.kvorum.testing.LongTier;
+import dev.kvorum.testing.Ports;
+import dev.kvorum.testing.Repository;
+import dev.kvorum.testing.SeededTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Provokes the findings of `etcdctl doctor` in processes of Kvorum and of etcd, and runs the printed commands.
+/// `DiagnosisTest` provokes the findings that take hours.
+class DoctorTrialTest {
+  private static final Program OURS = new Program("ours", Repository.server());
+  private static final Program ETCD = new Program("etcd", RealPrograms.directory().resolve("etcd"));
+
+  /// The disk of a busy test machine can really be slow.
+  private static final String ANY_DISK = "--ignore=slow-disk";
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  static List<Program> programs() {
+    return List.of(OURS, ETCD);
+  }
+
+  private DoctorRun doctor(Node node) {
+    return DoctorRun.of(directory, node.clientUrl(), ANY_DISK);
+  }
+
+  private DoctorRun await(Node node, String code) {
+    List<DoctorRun> runs = new ArrayList<>();
+    Patience.until(
+        "doctor finds " + code,
+        Duration.ofMinutes(2),
+        () -> {
+          Patience.pause(runs.isEmpty() ? 0 : 1_000_000_000);
+          runs.add(DoctorRun.of(directory, node.clientUrl(), ""));
+          return runs.getLast().codes().contains(code);
+        });
+    return runs.getLast();
+  }
+
+  private static void put(Node node, int times, int bytes) {
+    ByteString value = ByteString.copyFrom(new byte[bytes]);
+    PutRequest request = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).setValue(value).build();
+    for (int i = 0; i < times; i++) {
+      var _ = KVGrpc.newBlockingStub(node.channel()).withDeadlineAfter(30, TimeUnit.SECONDS).put(request);
+    }
+  }
+
+  private static Node follower(Cluster cluster) {
+    Node leader = cluster.leader();
+    return cluster.up().stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
+  }
+
+  @CiTier
+  @ParameterizedTest
+  @MethodSource("programs")
+  void theCommandForAFullDatabaseMakesItWritable(Program program) {
+    try (Cluster cluster = Cluster.start(directory, List.of(program), "--quota-backend-bytes=4000000")) {
+      Node node = cluster.leader();
+      assertThat(doctor(node).codes()).isEmpty();
+      assertThatThrownBy(() -> put(node, 10_000, 15_000)).hasMessageContaining("database space exceeded");
+      DoctorRun full = doctor(node);
+      assertThat(full.codes()).containsExactly("nospace-alarm", "no-compaction");
+      full.follow("nospace-alarm");
+      put(node, 1, 15_000);
+      assertThat(doctor(node).codes()).isEmpty();
+    }
+  }
+
+  @LongTier
+  @ParameterizedTest
+  @MethodSource("programs")
+  void onlyEtcdNeedsADefragmentationAfterTheCompaction(Program program) {
+    try (Cluster cluster = Cluster.start(directory, List.of(program), "--quota-backend-bytes=20000000")) {
+      Node node = cluster.leader();
+      put(node, 1_030, 16_000);
+      await(node, "quota-near").follow("no-compaction");
+      put(node, 1, 1);
+      if (program.equals(ETCD)) {
+        DoctorRun compacted = doctor(node);
+        assertThat(compacted.command("quota-near")).endsWith("defrag").doesNotContain("compaction");
+        compacted.follow("quota-near");
+      }
+      assertThat(doctor(node).codes()).isEmpty();
+    }
+  }
+
+  @LongTier
+  @ParameterizedTest
+  @MethodSource("programs")
+  void aClusterIsHealthyUnderLoadUntilMembersFail(Program program) {
+    try (Cluster cluster = Cluster.start(directory, Collections.nCopies(3, program))) {
+      Node leader = cluster.leader();
+      try (ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
+        var load = Stream.generate(() -> CompletableFuture.runAsync(() -> put(leader, 700, 256), writers));
+        CompletableFuture<Void> all = CompletableFuture.allOf(load.limit(32).toArray(CompletableFuture<?>[]::new));
+        while (!all.isDone()) {
+          assertThat(DoctorRun.of(directory, leader.clientUrl(), "").codes()).isEmpty();
+        }
+        all.join();
+      }
+      follower(cluster).kill();
+      assertThat(await(leader, "member-down").codes()).containsExactly("member-down");
+      follower(cluster).kill();
+      assertThat(await(leader, "no-quorum").codes()).containsExactly("no-quorum", "member-down", "member-down");
+    }
+  }
+
+  @LongTier
+  @ParameterizedTest
+  @MethodSource("programs")
+  void aSlowLeaderHandsOverAndAHangingDiskLeavesItBehind(Program program) throws Exception {
+    try (Cluster cluster = Cluster.start(directory, Collections.nCopies(3, program))) {
+      Node slow = cluster.leader();
+      try (var _ = delaySyncs(slow, "300ms")) {
+        for (int i = 0; i < 8; i++) {
+          put(slow, 1, 1);
+          Patience.pause(300_000_000); // one sync for each put
+        }
+      }
+      await(slow, "slow-disk").follow("slow-disk");
+      Node leader = cluster.leader();
+      assertThat(leader).isNotEqualTo(slow);
+      try (var _ = delaySyncs(slow, "60s")) {
+        put(leader, 20, 1);
+        assertThat(await(leader, "member-behind").follow("member-behind")).contains(slow.clientUrl());
+      }
+    }
+  }
+
+  private AutoCloseable delaySyncs(Node node, String delay) throws IOException {
+    Process strace =
+        new ProcessBuilder(
+                "strace", "-f", "-o", directory.resolve("syncs").toString(), "-e", "trace=fdatasync", "-e",
+                "inject=fdatasync:delay_exit=" + delay, "-p", Long.toString(node.pid()))
+            .start();
+    assertThat(strace.errorReader().readLine()).contains("attached");
+    return () -> strace.destroyForcibly().waitFor();
+  }
+
+  @LongTier
+  @Test
+  void eachMemberOfAMixedClusterSeesTheOthers() {
+    try (Cluster cluster = Cluster.start(directory, List.of(OURS, ETCD))) {
+      Node ours = cluster.nodes().getFirst();
+      Node learner = cluster.add(OURS, true);
+      assertThat(cluster.nodes()).allSatisfy(node -> assertThat(doctor(node).codes()).containsExactly("even-voters"));
+      doctor(learner).follow("even-voters");
+      assertThat(doctor(ours).output()).contains("No findings", "3 of 3", "Member m1 runs etcd");
+
+      AlarmRequest alarm =
+          AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).setAlarm(AlarmType.CORRUPT).build();
+      var _ = MaintenanceGrpc.newBlockingStub(ours.channel()).alarm(alarm);
+      assertThat(cluster.nodes())
+          .allSatisfy(node -> assertThat(await(node, "corrupt-alarm").follow("corrupt-alarm")).contains("HASH"));
+    }
+  }
+
+  @LongTier
+  @ParameterizedTest
+  @MethodSource("programs")
+  void aMemberWithAnUnreachableClientUrlIsNotDown(Program program) {
+    String closed = "--advertise-client-urls=http://127.0.0.1:" + Ports.reserve();
+    try (Cluster cluster = Cluster.start(directory, Collections.nCopies(2, program), closed)) {
+      DoctorRun run = doctor(cluster.leader());
+      assertThat(run.codes()).containsExactly("even-voters");
+      assertThat(run.command("even-voters")).contains(cluster.leader().clientUrl());
+    }
+  }
+
+  @LongTier
+  @SeededTest
+  void aDamagedMemberReportsItself(long seed) {
+    String quickScrub = "--scrub-bytes-per-second=100000000";
+    try (Cluster cluster = Cluster.start(directory, Collections.nCopies(3, OURS), quickScrub)) {
+      Node damaged = follower(cluster);
+      put(damaged, 20, 3_000);
+      Etcdctl.run(damaged, "defrag");
+      ByteFlips.inDatabase(damaged.data(), new SplittableRandom(seed));
+      assertThat(await(damaged, "member-damaged").follow("member-damaged")).contains("Snapshot saved");
+    }
+  }
+
+  @LongTier
+  @ParameterizedTest
+  @MethodSource("programs")
+  void aCertificateIsReportedUntilItsFileIsReplaced(Program program) throws Exception {
+    SelfSigned old = SelfSigned.create(Files.createDirectory(directory.resolve("it's old")), 80);
+    String secure = "https://127.0.0.1:" + Ports.reserve();
+    try (Node node = new Node("m0", program, Host.LOOPBACK, directory.resolve("m0"))) {
+      node.usePeerTls();
+      node.configure(
+          List.of(
+              "--listen-client-urls=" + node.clientUrl() + "," + secure, "--advertise-client-urls=" + secure,
+              "--initial-cluster=m0=" + node.peerUrl(), "--cert-file=" + old.certificate(),
+              "--key-file=" + old.privateKey(), "--peer-cert-file=" + old.certificate(),
+              "--peer-key-file=" + old.privateKey(), "--peer-trusted-ca-file=" + old.certificate()));
+      node.start();
+      node.awaitReady();
+      Etcdctl.run(node, "user add root:secret");
+      Etcdctl.run(node, "user add guest:secret");
+      Etcdctl.run(node, "auth enable");
+      String flags = ANY_DISK + " --cacert i*/cert.pem --cert i*/cert.pem --key i*/key.pem --password=secret --user=";
+
+      DoctorRun root = DoctorRun.of(directory, secure, flags + "root");
+      assertThat(root.output())
+          .contains("server certificate of member m0 expires in 10 days", "client certificate of this etcdctl")
+          .doesNotContain("no /metrics");
+      assertThat(root.codes()).hasSize(program.equals(OURS) ? 5 : 3).containsOnly("certificate-expiry");
+      assertThat(root.follow("certificate-expiry")).contains("own", "GMT");
+      DoctorRun guest = DoctorRun.of(directory, secure, flags + "guest");
+      assertThat(guest.codes()).hasSize(3);
+      assertThat(guest.output()).doesNotContain(directory.toString());
+      assertThat(guest.follow("certificate-expiry")).contains("notAfter=");
+
+      SelfSigned renewed = SelfSigned.create(directory);
+      Files.copy(renewed.certificate(), old.certificate(), StandardCopyOption.REPLACE_EXISTING);
+      Files.copy(renewed.privateKey(), old.privateKey(), StandardCopyOption.REPLACE_EXISTING);
+      assertThat(DoctorRun.of(directory, secure, flags + "root").codes()).isEmpty();
+    }
+  }
+}

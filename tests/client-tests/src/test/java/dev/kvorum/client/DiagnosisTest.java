@@ -1,0 +1,176 @@
+package dev.kvorum.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.MessageLite;
+import dev.kvorum.api.inspectpb.BackupSpan;
+import dev.kvorum.api.inspectpb.BackupsRequest;
+import dev.kvorum.api.inspectpb.BackupsResponse;
+import dev.kvorum.api.inspectpb.Finding;
+import dev.kvorum.api.inspectpb.ReportRequest;
+import dev.kvorum.api.inspectpb.ReportResponse;
+import dev.kvorum.api.inspectpb.Sample;
+import dev.kvorum.api.inspectpb.TimelineRequest;
+import dev.kvorum.api.inspectpb.TimelineResponse;
+import dev.kvorum.client.rpc.CallOptions;
+import dev.kvorum.embed.EmbeddedMember;
+import dev.kvorum.embed.Kvorum;
+import dev.kvorum.testing.LongTier;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.support.ReflectionSupport;
+
+/// The service `Diagnosis` of real members, whose clock the test moves.
+class DiagnosisTest {
+  private static byte[] ask(Etcd client, String method, MessageLite request) throws Exception {
+    return call(client, method, request).get(30, TimeUnit.SECONDS);
+  }
+
+  /// A manual clock allows no socket, and the public client lacks these calls.
+  private static CompletableFuture<byte[]> call(Etcd client, String method, MessageLite request) throws Exception {
+    var requests =
+        (Requests) ReflectionSupport.tryToReadFieldValue(Etcd.class.getDeclaredField("requests"), client).get();
+    return Objects.requireNonNull(requests).calls()
+        .ask("inspectpb.Diagnosis/" + method, request.toByteArray(), CallOptions.NONE);
+  }
+
+  private static List<String> codes(Etcd client) throws Exception {
+    ReportResponse report = ReportResponse.parseFrom(ask(client, "Report", ReportRequest.getDefaultInstance()));
+    return report.getFindingsList().stream().map(Finding::getCode).toList();
+  }
+
+  private static Kvorum.Builder withFewTicks() {
+    return Kvorum.builder()
+        .manualClock()
+        .heartbeatInterval(Duration.ofSeconds(5))
+        .electionTimeout(Duration.ofSeconds(25));
+  }
+
+  @Test
+  void aFrozenMemberDelaysTheReportByOneSecond() throws Exception {
+    try (Kvorum cluster = Kvorum.builder().members(3).manualClock().start()) {
+      cluster.clock().advance(Duration.ofSeconds(20));
+      assertThat(codes(cluster.client())).isEmpty();
+      follower(cluster).pause();
+      var answer = call(cluster.client(), "Report", ReportRequest.getDefaultInstance());
+      cluster.clock().advance(Duration.ofMillis(1_001));
+      ReportResponse report = ReportResponse.parseFrom(answer.get(30, TimeUnit.SECONDS));
+      assertThat(report.getFindingsList()).map(Finding::getCode).containsExactly("member-down");
+      assertThat(report.getFailuresTolerated()).isZero();
+      assertThat(report.getLeaderId()).isEqualTo(cluster.leader().id());
+    }
+  }
+
+  private static EmbeddedMember follower(Kvorum cluster) {
+    return cluster.members().stream().filter(member -> !member.isLeader()).findFirst().orElseThrow();
+  }
+
+  @Test
+  void aMemberThatWasCutOffIsBehindUntilItCatchesUp() throws Exception {
+    try (Kvorum cluster = Kvorum.builder().members(3).manualClock().start()) {
+      EmbeddedMember follower = follower(cluster);
+      follower.cutOff();
+      cluster.client().keys().put("a", "1");
+      cluster.clock().advance(Duration.ofSeconds(15));
+      assertThat(codes(follower.client())).containsExactly("no-quorum", "member-down", "member-down");
+      follower.reconnect();
+      assertThat(codes(cluster.client())).containsExactly("no-leader", "member-behind");
+      cluster.clock().advance(Duration.ofSeconds(2));
+      assertThat(codes(cluster.client())).isEmpty();
+    }
+  }
+
+  @Test
+  void theTimelineCountsTheRequestsOfAllMembersButNoInspections() throws Exception {
+    try (Kvorum cluster = withFewTicks().members(3).start()) {
+      cluster.clock().advance(Duration.ofMinutes(20));
+      for (EmbeddedMember member : cluster.members()) {
+        member.client().keys().put(member.name(), "1");
+        member.client().keys().get(member.name());
+        assertThat(codes(member.client())).isEmpty();
+      }
+      cluster.clock().advance(Duration.ofSeconds(20));
+      List<Sample> samples = timeline(cluster, 0);
+      // The members sample at different times here, which can move each end by a sample.
+      assertThat(samples.size()).isBetween(178, 181);
+      assertThat(samples.stream().mapToLong(Sample::getReads).sum()).isEqualTo(3);
+      assertThat(samples.stream().mapToLong(Sample::getWrites).sum()).isEqualTo(3);
+      assertThat(samples.getLast().getKeys()).isEqualTo(3);
+      assertThat(timeline(cluster, follower(cluster).id()).stream().mapToLong(Sample::getWrites).sum()).isOne();
+      assertThatThrownBy(() -> timeline(cluster, 7)).hasMessageContaining("member not found");
+    }
+  }
+
+  private static List<Sample> timeline(Kvorum cluster, long memberId) throws Exception {
+    TimelineRequest request = TimelineRequest.newBuilder().setMemberId(memberId).build();
+    return TimelineResponse.parseFrom(ask(cluster.client(), "Timeline", request)).getSamplesList();
+  }
+
+  @Test
+  void steadyGrowthIsReportedUnlessCompactionWillLimitIt() throws Exception {
+    assertThat(codesAfterGrowth("0")).containsExactly("quota-soon");
+    assertThat(codesAfterGrowth("20m")).isEmpty();
+  }
+
+  private static List<String> codesAfterGrowth(String retention) throws Exception {
+    try (Kvorum etcd = withFewTicks().quotaBackendBytes(8 << 20).flag("auto-compaction-retention", retention).start()) {
+      for (int i = 0; i < 80; i++) {
+        etcd.client().keys().put("key", "v".repeat(25_000));
+        etcd.clock().advance(Duration.ofSeconds(15));
+      }
+      return codes(etcd.client());
+    }
+  }
+
+  @LongTier
+  @Test
+  void aDayWithoutSnapshotAndCompactionIsReportedUntilBothAreMade() throws Exception {
+    try (Kvorum etcd = withFewTicks().start()) {
+      for (int i = 0; i < 10_100; i++) {
+        etcd.client().keys().put("key", "v");
+      }
+      etcd.clock().advance(Duration.ofHours(24));
+      assertThat(codes(etcd.client())).isEmpty();
+      etcd.clock().advance(Duration.ofHours(2));
+      assertThat(codes(etcd.client())).containsExactly("no-recent-backup", "no-compaction");
+      etcd.client().maintenance().snapshot(OutputStream.nullOutputStream());
+      etcd.compact();
+      assertThat(codes(etcd.client())).isEmpty();
+    }
+  }
+
+  @Test
+  void aBackupIsListedAndItsFailureIsReported(@TempDir Path directory) throws Exception {
+    Path store = directory.resolve("store");
+    try (Kvorum etcd = withFewTicks().flag("backup-url", "file://" + store).start()) {
+      etcd.client().keys().put("a", "1");
+      etcd.clock().advance(Duration.ofMinutes(3));
+      BackupsResponse listed = backups(etcd);
+      assertThat(listed.getUrl()).isEqualTo("file://" + store);
+      assertThat(listed.getSpansList()).map(BackupSpan::getLastRevision).containsExactly(2L);
+      assertThat(listed.getStoredBytes()).isGreaterThan(listed.getSnapshots(0).getBytes());
+      assertThat(codes(etcd.client())).isEmpty();
+
+      Files.move(store, directory.resolve("moved"));
+      Files.createFile(store);
+      assertThat(backups(etcd)).isEqualTo(listed);
+      etcd.client().keys().put("a", "2");
+      etcd.clock().advance(Duration.ofMinutes(2));
+      assertThat(backups(etcd).getError()).startsWith("cannot list");
+      assertThat(codes(etcd.client())).containsExactly("no-recent-backup");
+    }
+  }
+
+  private static BackupsResponse backups(Kvorum etcd) throws Exception {
+    return BackupsResponse.parseFrom(ask(etcd.client(), "Backups", BackupsRequest.getDefaultInstance()));
+  }
+}

@@ -1,0 +1,61 @@
+package dev.kvorum.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.ctl.Etcdctl.Outcome;
+import dev.kvorum.embed.Kvorum;
+import dev.kvorum.testing.Ports;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// `DoctorTrialTest` in `interop` provokes the findings in processes, and runs the printed commands.
+class DoctorCommandTest {
+  private final Etcdctl tool = new Etcdctl(Kvorum.start());
+
+  @AfterEach
+  void stop() {
+    tool.close();
+  }
+
+  @Test
+  void aHealthyMemberHasNoFindings() {
+    assertThat(tool.run("doctor"))
+        .isEqualTo(new Outcome(0, "No findings. Members up: 1 of 1. Voters that may still fail: 0.\n", ""));
+    assertThat(tool.run("doctor -w json").out())
+        .isEqualTo(
+            "{\"status\":\"ok\",\"members\":1,\"members_up\":1,\"failures_tolerated\":0,\"ignored\":0,\"findings\":[],"
+                + "\"unchecked\":[]}\n");
+    assertThat(tool.run("doctor --ignore slow").err()).contains("unknown code \"slow\"", "slow-disk");
+    assertThat(tool.run("doctor -w table").status()).isEqualTo(4);
+  }
+
+  @Test
+  void theExitStatusTellsFindingsFromAFailureToAsk() {
+    String closed = "doctor --endpoints 127.0.0.1:" + Ports.reserve();
+    Outcome unanswered = tool.run(closed);
+    assertThat(unanswered.status()).isEqualTo(2);
+    assertThat(unanswered.err()).contains("cannot examine the cluster", "connection refused");
+
+    Outcome warned = tool.run(closed + "," + tool.endpoint());
+    assertThat(warned.status()).isEqualTo(10);
+    assertThat(warned.out()).startsWith("WARNING endpoint-down: ");
+    assertThat(tool.run(closed + "," + tool.endpoint() + " --ignore endpoint-down").status()).isZero();
+
+    try (Etcdctl other = new Etcdctl(Kvorum.builder().initialClusterToken("other").start())) {
+      Outcome critical = tool.run(closed + "," + tool.endpoint() + "," + other.endpoint());
+      assertThat(critical.status()).isEqualTo(11);
+      assertThat(critical.out()).startsWith("CRITICAL different-clusters: ");
+    }
+  }
+
+  @Test
+  void commandsHaveTheEndpointAndTheUserButNoPassword() {
+    tool.run("member add late --learner --peer-urls http://127.0.0.1:" + Ports.reserve());
+    List.of("user add root:secret", "user add o'neil:secret", "auth enable").forEach(tool::run);
+    assertThat(tool.run("doctor").status()).isEqualTo(2);
+    assertThat(tool.run("doctor --user o'neil:secret").out())
+        .contains("$ ETCDCTL_ENDPOINTS=" + tool.endpoint() + " etcdctl --user='o'\\''neil' member remove ")
+        .doesNotContain("secret");
+  }
+}
