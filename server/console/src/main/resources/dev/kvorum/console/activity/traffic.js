@@ -14,9 +14,11 @@ import {
   formatSeconds,
   plural,
 } from '../data/format.js';
-import { pageUrl } from '../state/route.js';
+import { pageUrl, route, urlWith } from '../state/route.js';
 
 /** @import { Amount } from '../data/format.js' */
+
+const TOP_ROWS = 6;
 
 /** @param {Api.Traffic} row */
 const requestsOf = (row) => amount(row.reads) + amount(row.writes);
@@ -27,7 +29,7 @@ const bytesOf = (row) => amount(row.received_bytes) + amount(row.sent_bytes);
 /** @param {Api.Traffic} row */
 const meanTime = (row) => (requestsOf(row) ? formatNanos(amount(row.nanos) / requestsOf(row)) : '–');
 
-/** @param {Bytes} name a prefix, or a key without a slash */
+/** @param {Bytes} name */
 function prefixLink(name) {
   return a({ href: pageUrl('keys', { prefix: name }) }, keyText(name));
 }
@@ -37,6 +39,7 @@ function prefixLink(name) {
  * @param {string} order
  */
 export function trafficCards({ total = {}, prefixes = [], clients = [], methods = [], window_millis: millis }, order) {
+  const showsAll = Boolean(route.value.params.all);
   const perSecond = (/** @type {Amount | undefined} */ value) => (1000 * amount(value)) / (amount(millis) || 1);
   const weigh = (/** @type {Api.Traffic} */ row) =>
     order === 'TIME' ? amount(row.nanos) : order === 'BYTES' ? bytesOf(row) : requestsOf(row);
@@ -49,8 +52,16 @@ export function trafficCards({ total = {}, prefixes = [], clients = [], methods 
   const ranking = (title, rows, showName) =>
     rows.length > 0 &&
     card(
-      { title },
-      dataTable(rows, [
+      {
+        title,
+        aside:
+          rows.length > TOP_ROWS &&
+          a(
+            { class: 'link', href: urlWith({ all: showsAll ? '' : '1' }) },
+            showsAll ? 'Show fewer' : `Show ${rows.length}`,
+          ),
+      },
+      dataTable(showsAll ? rows : rows.slice(0, TOP_ROWS), [
         {
           title: 'Name',
           kind: 'wide',

@@ -15,8 +15,10 @@ const EXPLANATIONS = [
   [/has been compacted/, 'A compaction has removed this revision.'],
   [/too large|larger than max/, 'The request is too large for the member. Its limit is --max-request-bytes.'],
   [/space exceeded/, 'The database has reached its quota. The overview shows how to free space.'],
-  [/lease not found/, 'The lease does not exist. It may have expired.'],
 ];
+
+/** What was asked for does not exist, so there is no use in asking again. */
+export class NotFoundError extends Error {}
 
 /** Whether the member has refused the token since the last sign-in. */
 export const sessionExpired = new Store(false);
@@ -32,6 +34,9 @@ export function hasToken() {
 
 /** @param {string} message of the member */
 export function explain(message) {
+  if (message.includes('lease not found')) {
+    return new NotFoundError('The lease does not exist. It may have expired.');
+  }
   const known = EXPLANATIONS.find(([pattern]) => pattern.test(message));
   return new Error(known?.[1] ?? capitalize(message.replace(/^etcdserver: (mvcc: )?/, '')));
 }
@@ -65,7 +70,7 @@ export async function post(path, body, signal) {
   if (token) {
     headers.set('Authorization', token);
   }
-  if (/^(auth|lease|kv\/txn)/.test(path)) {
+  if (/^(auth|lease|kv\/txn|kv\/deleterange)/.test(path)) {
     // Without a leader, these calls then fail at once.
     headers.set('Grpc-Metadata-Hasleader', 'true');
   }

@@ -109,6 +109,7 @@ declare namespace Api {
       { kvs?: KeyValue[]; count?: Int64 },
     ];
     'kv/txn': [{ compare: Compare[]; success: Operation[] }, { succeeded?: boolean }];
+    'kv/deleterange': [Interval, unknown];
     'lease/revoke': [{ ID: Int64 }, unknown];
     'auth/authenticate': [{ name: string; password: string }, { token: string }];
     'auth/user/list': [Empty, { users?: string[] }];

@@ -59,8 +59,16 @@ export function FormDialog({ title, action, onSubmit, done, destroys, disabled =
     }
   }
 
+  /** @param {Event} event */
+  function onCancel(event) {
+    // A request that has been sent cannot be taken back.
+    if (isBusy) {
+      event.preventDefault();
+    }
+  }
+
   return dialog(
-    { ref, 'aria-labelledby': 'dialog-title', onClose: closeDialog },
+    { ref, 'aria-labelledby': 'dialog-title', onClose: closeDialog, onCancel },
     form(
       { class: 'stack', onSubmit: submitHandler((values) => start(() => submit(values))) },
       h2({ id: 'dialog-title' }, title),
@@ -68,7 +76,7 @@ export function FormDialog({ title, action, onSubmit, done, destroys, disabled =
       error && notice('critical', error.message),
       div(
         'row end',
-        textButton('Cancel', () => ref.current?.close()),
+        textButton('Cancel', () => ref.current?.close(), { disabled: isBusy }),
         button({ class: `button ${destroys ? 'danger' : 'primary'}`, disabled, 'aria-busy': isBusy }, action),
       ),
     ),

@@ -4,7 +4,12 @@ import { plural } from './format.js';
 import { HEX_ROW_BYTES, hexDump } from './hex.js';
 import { indentJson, isJsonDocument } from './json.js';
 
-/** @typedef {{ kind: 'same' | 'added' | 'removed' | 'gap', text: string }} DiffLine */
+/**
+ * @typedef {object} DiffLine
+ * @property {'same' | 'added' | 'removed' | 'gap'} kind
+ * @property {string} text
+ * @property {{ head: number, tail: number }} [kept] the code points at both ends that a replaced line has kept
+ */
 
 const CONTEXT_LINES = 3;
 /** @type {import('diff').BaseOptions & { maxEditLength: number }} */
@@ -58,6 +63,27 @@ function abridge(kind, texts) {
 }
 
 /**
+ * Pairs removed lines with the added lines that follow them.
+ * @param {DiffLine[]} lines
+ */
+function markKeptEnds(lines) {
+  /** @type {DiffLine[]} */
+  let removed = [];
+  for (const line of lines) {
+    const old = line.kind === 'added' ? removed.shift() : undefined;
+    if (old) {
+      line.kept = commonEnds([...old.text], [...line.text]);
+      old.kept = line.kept;
+    } else if (line.kind === 'removed') {
+      removed.push(line);
+    } else if (line.kind === 'same') {
+      removed = [];
+    }
+  }
+  return lines;
+}
+
+/**
  * If the shortest edit is too costly to find, all lines between the equal ends count as replaced.
  * @param {string[]} before
  * @param {string[]} after
@@ -73,7 +99,7 @@ function compareLines(before, after) {
   );
   return [
     ...abridge('same', before.slice(0, head)),
-    ...(middle ?? [...abridge('removed', removed), ...abridge('added', added)]),
+    ...markKeptEnds(middle ?? [...abridge('removed', removed), ...abridge('added', added)]),
     ...abridge('same', before.slice(before.length - tail)),
   ];
 }

@@ -4,7 +4,7 @@ import { call } from '../client/gateway.js';
 import { ABSENT, deleteIfNoneCreated, readEntry, writeIfUnchanged } from '../client/kv.js';
 import { FormDialog, ask } from '../components/dialog.js';
 import { code, div, fragment, p } from '../components/elements.js';
-import { textField } from '../components/form.js';
+import { checkbox, textField } from '../components/form.js';
 import { keyText } from '../components/names.js';
 import { notice, whenLoaded } from '../components/states.js';
 import { escapeKey, parseKey } from '../data/bytes.js';
@@ -78,10 +78,15 @@ export function DeletePrefixDialog({ prefix }) {
   const interval = toInterval(prefixRange(prefix));
   const query = useQuery(() => call('kv/range', { ...interval, count_only: true, serializable: true }), []);
   const count = amount(query.data?.count);
-  const keys = query.data ? plural(count, 'key') : 'the keys';
+  const [isGrowing, setGrowing] = useState(false);
+  const [includesNew, setIncludesNew] = useState(false);
+  const keys = query.data ? plural(count, 'key') + (includesNew ? ' or more' : '') : 'the keys';
 
   async function onSubmit() {
-    if (!(await deleteIfNoneCreated(interval, query.data?.header.revision ?? ABSENT))) {
+    if (includesNew) {
+      await call('kv/deleterange', interval);
+    } else if (!(await deleteIfNoneCreated(interval, query.data?.header.revision ?? ABSENT))) {
+      setGrowing(true);
       throw new Error('Keys were added after the count, so nothing was deleted. Check the new count.');
     }
   }
@@ -102,6 +107,7 @@ export function DeletePrefixDialog({ prefix }) {
         p('callout', keyText(prefix)),
         p('muted', 'Until the next compaction, ', code('', 'etcdctl revert'), ' can restore them.'),
         count >= MANY_KEYS && textField('Type “delete” to confirm', { pattern: 'delete' }),
+        isGrowing && checkbox('Also delete keys that are added in the meantime', includesNew, setIncludesNew),
       ),
     ),
   );

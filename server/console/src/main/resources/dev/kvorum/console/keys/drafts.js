@@ -49,6 +49,14 @@ export function setDraft(key, draft) {
   drafts.set(all);
 }
 
+/** @param {Bytes} key */
+export function dropIfUnmodified(key) {
+  const draft = drafts.value.get(key);
+  if (draft && !isModified(draft)) {
+    setDraft(key, null);
+  }
+}
+
 /** @param {Entry | null} base */
 export function newDraft(base) {
   return { base, ...toContent(base?.value ?? '') };

@@ -9,7 +9,7 @@ import { notice } from '../components/states.js';
 import { showToast } from '../components/toast.js';
 import { refreshAll, useAction } from '../state/query.js';
 import { DiffView } from './diff-view.js';
-import { isModified, setDraft } from './drafts.js';
+import { dropIfUnmodified, isModified, setDraft } from './drafts.js';
 import { ValueInput, requireBytes } from './value-input.js';
 
 /** @import { Draft } from './drafts.js' */
@@ -19,6 +19,8 @@ export function Editor({ name, draft, current, onClose }) {
   const { start, isBusy, error } = useAction();
   // The version that the conflict shows. Overwriting replaces this version only, and never a later one.
   const [conflict, setConflict] = useState(/** @type {{ theirs: Entry | null } | null} */ (null));
+
+  useLayoutEffect(() => () => dropIfUnmodified(name), []);
 
   /** @param {Entry | null} expected */
   async function save(expected) {

@@ -43,7 +43,7 @@ export function KeysPage({ params }) {
       ),
       div(
         'browser-detail',
-        breadcrumbs(folder, (parent) => selectionUrl({ prefix: parent })),
+        (key || prefix) && breadcrumbs(folder, (parent) => selectionUrl({ prefix: parent })),
         key ? h(KeyView, { key, name: key, params }) : h(PrefixView, { key: prefix, prefix }),
       ),
     ),

@@ -4,6 +4,7 @@ import { submitHandler } from '../components/form.js';
 import { icon } from '../components/icon.js';
 import { keyText } from '../components/names.js';
 import { encodeUtf8, printable } from '../data/bytes.js';
+import { refreshAll } from '../state/query.js';
 import { navigate, urlWith } from '../state/route.js';
 
 /** @param {{ params: Params, folder: Bytes }} props */
@@ -52,7 +53,11 @@ export function SearchForm({ params, folder }) {
   const scope = params.under ?? folder;
   const title = params.values ? 'Search values' : 'Search keys';
   return form(
-    { class: 'search', role: 'search', onSubmit: submitHandler(() => search({})) },
+    {
+      class: 'search',
+      role: 'search',
+      onSubmit: submitHandler(() => (encodeUtf8(text) === params.q ? refreshAll() : search({}))),
+    },
     div(
       'search-box',
       icon('search'),

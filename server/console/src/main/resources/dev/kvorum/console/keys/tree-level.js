@@ -76,7 +76,7 @@ export function TreeLevel({ prefix, depth, tree }) {
   }
   const { children = [], next } = data;
   return fragment(
-    start && pageRow('up', 'Previous page', cursor.back),
+    start && pageRow('up', cursor.page === 1 ? 'First page' : 'Back', cursor.back),
     children.map((child, index) =>
       h(TreeNode, {
         key: `${child.key}:${String(child.is_prefix)}`,

@@ -1,4 +1,4 @@
-import { useEffect, useMemo, useRef } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { textButton } from '../components/controls.js';
 import { div, input, span, textarea } from '../components/elements.js';
 import { badge } from '../components/layout.js';
@@ -32,7 +32,7 @@ export function ValueInput({ draft, onChange }) {
   const isText = encoding === 'lf' || encoding === 'crlf';
   const wasJson = useMemo(() => isJsonDocument(base?.value ?? ''), [base]);
   const isValidJson = useMemo(() => isText && isJsonDocument(text), [isText, text]);
-  useEffect(() => {
+  useLayoutEffect(() => {
     area.current?.setSelectionRange(0, 0);
     area.current?.focus();
   }, []);

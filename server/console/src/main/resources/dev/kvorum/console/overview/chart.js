@@ -43,7 +43,7 @@ function plotOptions({ series, format, emptyMax, steps }, onHover) {
   return {
     ms: 1,
     legend: { show: false },
-    padding: [8, 8, 0, 0],
+    padding: [8, 16, 0, 0],
     cursor: { y: false, drag: { x: false }, sync: { key: 'timeline' } },
     scales: { y: { range: (_plot, _min, max) => [0, max * 1.2 || emptyMax] } },
     series: [{}, ...lines],

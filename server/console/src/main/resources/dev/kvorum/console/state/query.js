@@ -1,10 +1,12 @@
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
-import { asError } from '../client/gateway.js';
+import { NotFoundError, asError } from '../client/gateway.js';
 import { Store, useStore } from './store.js';
 
 /** A poll waits this many times as long as its last call took, so costly calls put little load on the member. */
 const BACKOFF_FACTOR = 10;
-const MAX_BACKOFF_MILLIS = 15_000;
+
+/** In an incident all calls are slow, and the page must still follow it. */
+const MAX_BACKOFF_INTERVALS = 3;
 
 const generation = new Store(0);
 
@@ -35,18 +37,23 @@ export function useQuery(load, inputs, pollMillis) {
       const started = performance.now();
       const result = await load(controller.signal, slot.value.data).then(
         (data) => ({ data }),
-        (/** @type {unknown} */ thrown) => ({ data: slot.value.data, error: asError(thrown) }),
+        (/** @type {unknown} */ thrown) => ({
+          data: thrown instanceof NotFoundError ? undefined : slot.value.data,
+          error: asError(thrown),
+        }),
       );
       if (controller.signal.aborted) {
         return;
       }
       slot.set(result);
-      if (isPolling) {
-        const backoff = Math.min(BACKOFF_FACTOR * (performance.now() - started), MAX_BACKOFF_MILLIS);
-        timer = window.setTimeout(() => void run(), Math.max(pollMillis ?? 0, backoff));
+      if (isPolling && !(slot.value.error instanceof NotFoundError)) {
+        const backoff = Math.min(BACKOFF_FACTOR * (performance.now() - started), MAX_BACKOFF_INTERVALS * pollMillis);
+        timer = window.setTimeout(() => void run(), Math.max(pollMillis, backoff));
       }
     }
-    void run();
+    if (tabVisible.value || pollMillis === undefined || slot.value.data === undefined) {
+      void run();
+    }
     return () => {
       controller.abort();
       clearTimeout(timer);

@@ -17,7 +17,8 @@ const TABS = { '': 'Users', roles: 'Roles' };
 /** @param {{ params: Params }} props */
 export function UsersPage({ params }) {
   const { isRoot, hasAuth, user, readable, writable } = useAccess();
-  const hasLeader = useReport().data?.leader_id !== undefined;
+  const report = useReport();
+  const hasLeader = report.data?.leader_id !== undefined;
   if (!isRoot) {
     return fragment(
       pageHeader('Users and roles', ['The rights of ', nameText(user), '. Managing users needs the root role.']),
@@ -44,16 +45,14 @@ export function UsersPage({ params }) {
         '.',
       ),
     choiceLinks('tabs', 'Users or roles', 'tab', TABS),
-    h(Lists, { showsRoles }),
-  );
-}
-
-/** @param {{ showsRoles: boolean }} props */
-function Lists({ showsRoles }) {
-  return whenLoaded(useReport(), (report) =>
-    report.leader_id
-      ? h(showsRoles ? RoleList : UserList, null)
-      : div('card', emptyState('user', 'This list needs a leader', 'It appears when the cluster has a leader again.')),
+    whenLoaded(report, () =>
+      hasLeader
+        ? h(showsRoles ? RoleList : UserList, null)
+        : div(
+            'card',
+            emptyState('user', 'This list needs a leader', 'It appears when the cluster has a leader again.'),
+          ),
+    ),
   );
 }
 
