@@ -74,6 +74,15 @@ public final class KeyCursor {
     return walk.foundMain();
   }
 
+  public long createRevision() {
+    return walk.foundCreated();
+  }
+
+  /// 0 for none.
+  public int leaseSlot() {
+    return walk.lease();
+  }
+
   public long valueBytes() {
     return sums().liveBytes() - walk.keyLength();
   }

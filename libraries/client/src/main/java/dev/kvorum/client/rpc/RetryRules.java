@@ -40,7 +40,7 @@ public final class RetryRules {
       // a learner may have been asked among voters
       return endpoints > 1 && failure.text().equals(EtcdError.NOT_SUPPORTED_FOR_LEARNER.message());
     }
-    return !failure.reached() || !isOnce && REPEATABLE.contains(method);
+    return !failure.reached() || !isOnce && (REPEATABLE.contains(method) || method.startsWith("inspectpb."));
   }
 
   /// Whether a call was refused for its token alone, so that a new one may help.

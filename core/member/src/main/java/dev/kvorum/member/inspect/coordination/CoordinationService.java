@@ -1,7 +1,6 @@
 package dev.kvorum.member.inspect.coordination;
 
 import dev.kvorum.api.Encoded;
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.inspectpb.LeasesRequest;
 import dev.kvorum.api.inspectpb.LocksRequest;
 import dev.kvorum.api.inspectpb.LocksResponse;
@@ -13,8 +12,6 @@ import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.inspect.Inspection;
 import dev.kvorum.member.lease.LeaseKeeper;
 import dev.kvorum.member.watch.WatchHub;
-import dev.kvorum.state.auth.AuthView;
-import dev.kvorum.state.auth.Judgement;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.lease.LeasesView;
 import java.io.IOException;
@@ -43,11 +40,7 @@ public final class CoordinationService {
   }
 
   public void watchers(WatchersRequest request, Caller caller, Reply<Encoded> reply) {
-    try {
-      watchers.list(request, caller, Inspection.toClient(caller, reply));
-    } catch (EtcdException invalid) {
-      reply.refuse(invalid);
-    }
+    watchers.list(request, caller, Inspection.toClient(caller, reply));
   }
 
   public void leases(LeasesRequest request, Caller caller, Reply<Encoded> reply) {
@@ -68,18 +61,13 @@ public final class CoordinationService {
                 .read(range -> inspection.readable(caller, range))
                 .setHeader(inspection.header(view)),
         page -> {
-          if (page.getLocksCount() > 0 && isRoot(caller)) {
+          if (page.getLocksCount() > 0 && inspection.rightsOf(caller).ruling() == null) {
             lookup.addClients(page, caller, client);
           } else {
             client.complete(page.build());
           }
         },
         reply);
-  }
-
-  private boolean isRoot(Caller caller) {
-    AuthView rights = state.rights();
-    return new Judgement(rights, caller.login().in(rights), Judgement.Attached.UNKNOWN).ruling() == null;
   }
 
   private <P> void read(PageReader<P> reader, Consumer<P> then, Reply<?> reply) {

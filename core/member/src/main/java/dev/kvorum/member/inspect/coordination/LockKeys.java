@@ -1,13 +1,14 @@
 package dev.kvorum.member.inspect.coordination;
 
 import dev.kvorum.env.Bytes;
+import dev.kvorum.state.keys.KeyCursor;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
-import dev.kvorum.state.keys.LeaseSlotCursor;
 import dev.kvorum.state.keys.StoredKv;
 import dev.kvorum.state.lease.LeasesView;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -31,23 +32,23 @@ final class LockKeys {
     return steps;
   }
 
-  LeaseSlotCursor cursor(KeyRange range) {
-    return new LeaseSlotCursor(view, range);
+  KeyCursor cursor(KeyRange range) {
+    return new KeyCursor(view, List.of(range), Bytes.EMPTY);
   }
 
-  boolean advance(LeaseSlotCursor cursor) {
+  boolean advance(KeyCursor cursor) {
     steps++;
     return cursor.next();
   }
 
   /// `NAME/` if the cursor is at the key of a holder or waiter, otherwise null.
-  @Nullable Bytes lockPrefix(LeaseSlotCursor cursor) throws IOException {
-    if (cursor.slot() == 0) {
+  @Nullable Bytes lockPrefix(KeyCursor cursor) throws IOException {
+    if (!cursor.isLive() || cursor.leaseSlot() == 0) {
       return null;
     }
-    Bytes key = cursor.key();
+    Bytes key = Bytes.wrap(cursor.key());
     steps += key.size() / BYTES_PER_STEP;
-    long lease = cursor.modRevision() <= leasesRevision ? leases.idOf(cursor.slot()) : read(key).lease();
+    long lease = cursor.modRevision() <= leasesRevision ? leases.idOf(cursor.leaseSlot()) : read(key).lease();
     int length = lengthBeforeId(key, lease);
     return length > 0 && key.at(length - 1) == '/' ? Bytes.wrap(Arrays.copyOf(key.array(), length)) : null;
   }

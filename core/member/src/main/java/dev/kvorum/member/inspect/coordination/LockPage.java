@@ -6,9 +6,9 @@ import dev.kvorum.api.inspectpb.LocksRequest;
 import dev.kvorum.api.inspectpb.LocksResponse;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.inspect.Inspection;
+import dev.kvorum.state.keys.KeyCursor;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KeySpans;
-import dev.kvorum.state.keys.LeaseSlotCursor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,8 +50,8 @@ final class LockPage {
     Bytes from = start.compareTo(prefix) > 0 ? start : prefix;
     Bytes end = KeyRange.prefix(prefix).end();
     for (KeyRange part : readableParts.apply(end == null ? KeyRange.from(from) : KeyRange.range(from, end))) {
-      for (LeaseSlotCursor cursor = keys.cursor(part); keys.advance(cursor); ) {
-        Bytes next = keys.steps() > stepsMax ? cursor.key() : examine(cursor);
+      for (KeyCursor cursor = keys.cursor(part); keys.advance(cursor); ) {
+        Bytes next = keys.steps() > stepsMax ? Bytes.wrap(cursor.key()) : examine(cursor);
         if (next != null) {
           return page.setNext(ByteString.copyFrom(next.array()));
         }
@@ -61,12 +61,12 @@ final class LockPage {
   }
 
   /// Returns the start of the next page if this page is full.
-  private @Nullable Bytes examine(LeaseSlotCursor cursor) throws IOException {
+  private @Nullable Bytes examine(KeyCursor cursor) throws IOException {
     Bytes lock = keys.lockPrefix(cursor);
     if (lock == null || !lock.startsWith(prefix) || handled.contains(lock)) {
       return null;
     }
-    Bytes key = cursor.key();
+    Bytes key = Bytes.wrap(cursor.key());
     handled.removeIf(each -> !key.startsWith(each));
     handled.add(lock);
     LockQueue queue = new LockQueue(keys, lock);

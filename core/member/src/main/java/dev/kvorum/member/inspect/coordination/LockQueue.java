@@ -3,9 +3,9 @@ package dev.kvorum.member.inspect.coordination;
 import dev.kvorum.api.inspectpb.Contender;
 import dev.kvorum.api.inspectpb.LockInfo;
 import dev.kvorum.env.Bytes;
+import dev.kvorum.state.keys.KeyCursor;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KeySpans;
-import dev.kvorum.state.keys.LeaseSlotCursor;
 import dev.kvorum.state.keys.StoredKv;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -66,14 +66,14 @@ final class LockQueue {
       return null;
     }
     if (otherHalf != null) {
-      for (LeaseSlotCursor cursor = keys.cursor(otherHalf); keys.advance(cursor); ) {
+      for (KeyCursor cursor = keys.cursor(otherHalf); keys.advance(cursor); ) {
         addOther(cursor);
       }
     }
     long otherHalfRevision = oldestOther.createRevision();
-    for (LeaseSlotCursor cursor = keys.cursor(KeyRange.prefix(prefix)); keys.advance(cursor); ) {
+    for (KeyCursor cursor = keys.cursor(KeyRange.prefix(prefix)); keys.advance(cursor); ) {
       if (isContender(cursor)) {
-        addContender(new Key(cursor.key(), cursor.createRevision()), otherHalfRevision);
+        addContender(new Key(Bytes.wrap(cursor.key()), cursor.createRevision()), otherHalfRevision);
       } else if (!isOfReaders) { // a reader waits only for writers
         addOther(cursor);
       }
@@ -82,7 +82,7 @@ final class LockQueue {
   }
 
   private boolean hasContenderBefore(Bytes end) throws IOException {
-    for (LeaseSlotCursor cursor = keys.cursor(KeyRange.range(prefix, end)); keys.advance(cursor); ) {
+    for (KeyCursor cursor = keys.cursor(KeyRange.range(prefix, end)); keys.advance(cursor); ) {
       if (isContender(cursor)) {
         return true;
       }
@@ -90,13 +90,13 @@ final class LockQueue {
     return false;
   }
 
-  private boolean isContender(LeaseSlotCursor cursor) throws IOException {
+  private boolean isContender(KeyCursor cursor) throws IOException {
     return Objects.equals(prefix, keys.lockPrefix(cursor));
   }
 
-  private void addOther(LeaseSlotCursor cursor) {
+  private void addOther(KeyCursor cursor) {
     if (cursor.isLive() && cursor.createRevision() < oldestOther.createRevision()) {
-      oldestOther = new Key(cursor.key(), cursor.createRevision());
+      oldestOther = new Key(Bytes.wrap(cursor.key()), cursor.createRevision());
     }
   }
 
