@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The members of one cluster, and what an operator does to it. Closing it ends their processes.
-final class Cluster implements AutoCloseable {
+public final class Cluster implements AutoCloseable {
   /// The strict check of a change wants everybody connected for 5 s, and a new member has to come up first.
   private static final Duration RECONFIGURATION = Duration.ofSeconds(90);
 
@@ -55,7 +55,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /// A cluster on this machine's loopback address, serving.
-  static Cluster start(Path directory, List<Program> programs, String... flags) {
+  public static Cluster start(Path directory, List<Program> programs, String... flags) {
     Cluster cluster = new Cluster(directory, List.of(flags), _ -> Host.LOOPBACK);
     try {
       cluster.found(programs);
@@ -101,12 +101,12 @@ final class Cluster implements AutoCloseable {
     return nodes.stream().map(node -> node.name() + "=" + node.peerUrl()).collect(Collectors.joining(","));
   }
 
-  List<Node> nodes() {
+  public List<Node> nodes() {
     return nodes;
   }
 
   /// Those that can be asked.
-  List<Node> up() {
+  public List<Node> up() {
     return nodes.stream().filter(Node::isUp).toList();
   }
 
@@ -125,7 +125,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /// Waits until somebody leads.
-  Node leader() {
+  public Node leader() {
     Node[] found = new Node[1];
     Patience.until(
         "somebody leads",

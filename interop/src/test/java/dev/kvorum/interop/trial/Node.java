@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One member: its ports, its directory, at most one process, and our connection to it. Which program it runs may
 /// change between starts; the rest stays.
-final class Node implements AutoCloseable {
+public final class Node implements AutoCloseable {
   static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
   private static final int LOG_TAIL_LINES = 12;
@@ -77,7 +77,7 @@ final class Node implements AutoCloseable {
     }
   }
 
-  String name() {
+  public String name() {
     return name;
   }
 
@@ -85,7 +85,7 @@ final class Node implements AutoCloseable {
     return program;
   }
 
-  String clientUrl() {
+  public String clientUrl() {
     return "http://" + host.address() + ":" + clientPort;
   }
 
@@ -177,7 +177,7 @@ final class Node implements AutoCloseable {
   }
 
   /// SIGKILL. Returns once the process is gone.
-  void kill() {
+  public void kill() {
     Process running = process;
     if (running != null) {
       running.destroyForcibly();

@@ -33,6 +33,17 @@ class ArgumentsTest {
   }
 
   @Test
+  void theConsoleTurnsOffTheDefaultsForOtherSites(@TempDir Path folder) throws Exception {
+    Path file = Files.writeString(folder.resolve("etcd.yml"), "enable-ui: true\ncors:\n");
+    for (var variables : List.of(Map.of("ETCD_ENABLE_UI", "true"), Map.of("ETCD_CONFIG_FILE", file.toString()))) {
+      ServerConfig config = ((StartRequest.Serve) Arguments.read("etcd", List.of(), variables, () -> "")).config();
+      assertThat(config.monitoring().console()).isTrue();
+      assertThat(config.security().cors()).isEmpty();
+      assertThat(config.security().hostWhitelist()).isEmpty();
+    }
+  }
+
+  @Test
   void withoutAnythingTheDefaultsHold() {
     ServerConfig config = config();
     assertThat(config.name()).isEqualTo("default");

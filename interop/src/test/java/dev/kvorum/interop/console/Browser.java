@@ -1,0 +1,169 @@
+package dev.kvorum.interop.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.testing.Repository;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.openqa.selenium.InvalidElementStateException;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
+import org.openqa.selenium.StaleElementReferenceException;
+import org.openqa.selenium.WebElement;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.interactions.Actions;
+import org.openqa.selenium.logging.LogEntry;
+import org.openqa.selenium.logging.LogType;
+
+/// One browser tab. Controls are found by their label or text, and each action waits until it is possible.
+final class Browser implements AutoCloseable {
+  private static final Path SCREENSHOTS = Repository.module("interop").resolve("target/screenshots");
+  private static final long POLL_NANOS = 40_000_000;
+
+  private static final String FIND =
+      """
+      const [selector, name] = arguments;
+      const scope = document.querySelector('dialog[open]') ?? document;
+      return [...scope.querySelectorAll(selector)].find((control) => control.checkVisibility() && !control.disabled
+          && (control.ariaLabel ?? (control.labels?.[0] ?? control).innerText).trim().split('\\n')[0] === name);
+      """;
+  private static final String SERIOUS_FINDINGS =
+      """
+      return axe.run({...arguments[0], resultTypes: ['violations'], preload: false}).then(({violations}) => violations
+          .filter(({impact}) => impact === 'serious' || impact === 'critical')
+          .flatMap(({id, nodes}) => nodes.map((node) => `${id}: ${node.html} ${node.failureSummary}`)));
+      """;
+
+  private final ChromeDriver driver = Chromium.start();
+
+  void open(String url) {
+    driver.get(url);
+  }
+
+  void reload() {
+    driver.navigate().refresh();
+  }
+
+  void back() {
+    driver.navigate().back();
+  }
+
+  /// If the script returns a promise, this waits for its value.
+  @Nullable Object run(String script, Object... arguments) {
+    return driver.executeScript(script, arguments);
+  }
+
+  void click(String name) {
+    eventually(() -> find("a, button, [role=treeitem]", name).click());
+  }
+
+  /// Replaces the content of a field.
+  void type(String label, String text) {
+    eventually(() -> find("input, textarea", label).sendKeys(Keys.chord(Keys.CONTROL, "a"), text));
+  }
+
+  void press(CharSequence... keys) {
+    new Actions(driver).sendKeys(keys).perform();
+  }
+
+  void tabTo(String role, String name) {
+    eventually(
+        () -> {
+          press(Keys.TAB);
+          WebElement focused = driver.switchTo().activeElement();
+          assertThat(focused.getAriaRole() + " " + focused.getAccessibleName()).isEqualTo(role + " " + name);
+        });
+  }
+
+  private WebElement find(String selector, String name) {
+    if (run(FIND, selector, name) instanceof WebElement control) {
+      return control;
+    }
+    throw new AssertionError("no control \"" + name + "\" in: " + text("body"));
+  }
+
+  /// The visible text of all matching elements, with single spaces between the words.
+  String text(String selector) {
+    String script = "return [...document.querySelectorAll(arguments[0])].map((found) => found.innerText).join(' ')";
+    return String.valueOf(run(script, selector)).replaceAll("[\\s\\h]+", " ");
+  }
+
+  void awaitText(String... texts) {
+    awaitTextIn("body", texts);
+  }
+
+  void awaitTextIn(String selector, String... texts) {
+    eventually(() -> assertThat(text(selector)).as(selector).contains(texts));
+  }
+
+  void awaitCount(String selector, long count) {
+    String script = "return document.querySelectorAll(arguments[0]).length";
+    eventually(() -> assertThat(run(script, selector)).as(selector).isEqualTo(count));
+  }
+
+  void awaitLoaded() {
+    awaitCount("[aria-busy=true]", 0);
+  }
+
+  /// In both themes, saves a screenshot and requires that axe has no serious finding. The page must fit the window.
+  void audit(String name) throws IOException {
+    awaitLoaded();
+    if (Boolean.FALSE.equals(run("return 'axe' in window"))) {
+      try (InputStream axe = Objects.requireNonNull(Browser.class.getResourceAsStream("/axe.min.js"))) {
+        run(new String(axe.readAllBytes(), StandardCharsets.UTF_8));
+      }
+    }
+    audit(name, "dark", Map.of("runOnly", List.of("color-contrast", "link-in-text-block")));
+    audit(name, "light", Map.of());
+    assertThat(run("return [...document.querySelectorAll('html, main')].some((e) => e.scrollWidth > e.clientWidth)"))
+        .as("%s scrolls sideways", name)
+        .isEqualTo(false);
+  }
+
+  private void audit(String name, String theme, Map<String, Object> axeOptions) throws IOException {
+    driver.executeCdpCommand(
+        "Emulation.setEmulatedMedia",
+        Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", theme))));
+    awaitCount("html[data-theme=" + theme + "]", 1);
+    screenshot(name + "-" + theme);
+    assertThat((List<?>) run(SERIOUS_FINDINGS, axeOptions)).as("axe on %s, %s", name, theme).isEmpty();
+  }
+
+  private void screenshot(String name) throws IOException {
+    Files.write(Files.createDirectories(SCREENSHOTS).resolve(name + ".png"), driver.getScreenshotAs(OutputType.BYTES));
+  }
+
+  /// The errors and warnings in the browser's console since the last call.
+  List<String> takeErrors() {
+    return driver.manage().logs().get(LogType.BROWSER).getAll().stream().map(LogEntry::getMessage).toList();
+  }
+
+  /// Repeats `step` until it succeeds. After the timeout, it throws the last failure.
+  static void eventually(Runnable step) {
+    long deadline = System.nanoTime() + Chromium.TIMEOUT.toNanos();
+    while (true) {
+      try {
+        step.run();
+        return;
+      } catch (AssertionError | StaleElementReferenceException | InvalidElementStateException failure) {
+        if (System.nanoTime() - deadline > 0) {
+          throw failure;
+        }
+        LockSupport.parkNanos(POLL_NANOS);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    driver.quit();
+  }
+}
