@@ -32,6 +32,7 @@ export function followChanges(ranges, store) {
   let received = { events: 0, bytes: 0 };
   let retryTimer = 0;
   let overloadedAt = -Infinity;
+  const connectedState = () => (performance.now() - overloadedAt < 2 * PAUSE_MILLIS ? 'Sampling' : 'Live');
 
   function reconnectLater() {
     controller.abort();
@@ -51,7 +52,7 @@ export function followChanges(ranges, store) {
     const latest = events.slice(-MAX_CHANGES).map(toChange).reverse();
     feed = {
       changes: [...latest, ...feed.changes].slice(0, MAX_CHANGES),
-      state: performance.now() - overloadedAt < 2 * PAUSE_MILLIS ? 'Sampling' : 'Live',
+      state: connectedState(),
     };
   }
 
@@ -68,6 +69,9 @@ export function followChanges(ranges, store) {
 
   const ticker = setInterval(() => {
     received = { events: 0, bytes: 0 };
+    if (feed.state === 'Sampling') {
+      feed = { ...feed, state: connectedState() };
+    }
     store.set(feed);
   }, TICK_MILLIS);
   connect();

@@ -41,15 +41,20 @@ export function LiveChanges({ ranges }) {
       notice('neutral', 'There are too many changes to show all. Choose a longer prefix to see each one.'),
     changes.length === 0
       ? emptyState('activity', 'No changes yet', 'Puts and deletions appear here while this tab is visible.')
-      : dataTable(changes, [
-          { title: 'Time', cell: (change) => span('muted', formatTime(change.millis)) },
-          { title: 'Change', cell: (change) => badge(TONES[change.kind], change.kind) },
-          { title: 'Key', kind: 'wide', cell: (change) => keyLink(change.key) },
-          {
-            title: 'Revision',
-            kind: 'number',
-            cell: ({ key, revision }) => a({ href: pageUrl('keys', { key, tab: 'history', rev: revision }) }, revision),
-          },
-        ]),
+      : dataTable(
+          changes,
+          [
+            { title: 'Time', cell: (change) => span('muted', formatTime(change.millis)) },
+            { title: 'Change', cell: (change) => badge(TONES[change.kind], change.kind) },
+            { title: 'Key', kind: 'wide', cell: (change) => keyLink(change.key) },
+            {
+              title: 'Revision',
+              kind: 'number',
+              cell: ({ key, revision }) =>
+                a({ href: pageUrl('keys', { key, tab: 'history', rev: revision }) }, revision),
+            },
+          ],
+          ({ key, revision }) => ({ key: `${revision}:${key}` }),
+        ),
   );
 }

@@ -65,7 +65,12 @@ function drawTile({ data, children, x0, x1, y0, y1 }, measure) {
         '--history': `${100 * historyShare}%`,
       },
     },
-    hasLabel && span('tile-label', bdi('clip', data.name), y1 - y0 > 46 && span('small clip', size)),
+    hasLabel &&
+      span(
+        'tile-label',
+        bdi('clip', data.name),
+        y1 - y0 > 46 && x1 - x0 > (children ? 140 : 68) && span('small clip', size),
+      ),
   );
 }
 
