@@ -307,7 +307,7 @@ class ConsoleTest {
     open("keys?key=/large/value");
     browser.awaitText("v".repeat(1_000));
     assertThat(browser.text("body").length()).isLessThan(100_000);
-    browser.click("Previous page"); // the long key fills a page of the tree
+    browser.click("First page"); // the long key fills a page of the tree
     browser.click("k".repeat(200) + "…");
     browser.awaitText("of the long key");
     assertThat(browser.text("body").length()).isLessThan(100_000);
