@@ -27,6 +27,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The sums by prefix equal a count made by ranges, under random writes, compactions and restarts.
@@ -45,15 +46,19 @@ class UsageModelTest {
   /// @param goneAt the first revision at which a compaction removes it
   private record Old(String key, long bytes, long goneAt) {}
 
+  @BeforeEach
+  void start(long seed) throws Exception {
+    random = new Random(seed);
+    server = new InspectedServer(directory);
+  }
+
   @AfterEach
   void stop() throws Exception {
     server.close();
   }
 
   @SeededTest
-  void sumsEqualACountMadeByRanges(long seed) throws Exception {
-    random = new Random(seed);
-    server = new InspectedServer(directory);
+  void sumsEqualACountMadeByRanges() throws Exception {
     Map<String, String> rights = new TreeMap<>();
     for (int i = 0; i < 8; i++) {
       String start = key(4);
