@@ -111,7 +111,8 @@ export function trafficCards({ total = {}, prefixes = [], clients = [], methods 
     ranking('Methods', methods, (name) => name),
     p(
       'muted small',
-      'Under high load, these figures are estimates. A prefix does not include longer prefixes that have their own row.',
+      'Under high load, these figures are estimates. ',
+      'A prefix does not include longer prefixes that have their own row.',
     ),
   );
 }

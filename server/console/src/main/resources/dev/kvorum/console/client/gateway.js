@@ -23,6 +23,12 @@ export class NotFoundError extends Error {}
 /** Whether the member has refused the token since the last sign-in. */
 export const sessionExpired = new Store(false);
 
+/**
+ * Whether the page says that there is no leader. A member accepts writes for one election timeout after it has lost the
+ * leader, and they can time out with an unknown result. So the console sends no write in this state.
+ */
+export const leaderMissing = new Store(false);
+
 /** @param {string} token empty to sign out */
 export function setToken(token) {
   sessionStorage.setItem(TOKEN_ITEM, token);
@@ -71,6 +77,9 @@ export async function post(path, body, signal) {
     headers.set('Authorization', token);
   }
   if (/^(auth|lease|kv\/txn|kv\/deleterange)/.test(path)) {
+    if (leaderMissing.value) {
+      throw explain('no leader');
+    }
     // Without a leader, these calls then fail at once.
     headers.set('Grpc-Metadata-Hasleader', 'true');
   }

@@ -79,7 +79,8 @@ function Conflict({ base, theirs, onOverwrite, onDiscard }) {
   const ref = useRef(/** @type {HTMLDivElement | null} */ (null));
   useLayoutEffect(() => ref.current?.focus(), [theirs]);
   const change = theirs
-    ? `Another client has ${base ? 'changed' : 'created'} this key at revision ${theirs.revision}, as shown here. You can merge that into your version below.`
+    ? `Another client has ${base ? 'changed' : 'created'} this key at revision ${theirs.revision}, as shown here. ` +
+      'You can merge that into your version below.'
     : 'The key has been deleted. Overwriting creates it again, without a lease.';
   return div(
     { ref, class: 'conflict card', tabIndex: -1 },

@@ -82,7 +82,9 @@ export function SearchResults({ params }) {
     fragment(
       p(
         { class: 'result-count muted small', role: 'status' },
-        `${plural(matches.length, 'match', 'matches')} in ${searched < total ? `${formatCount(searched)} of ` : ''}${plural(total, 'key')}`,
+        `${plural(matches.length, 'match', 'matches')} in `,
+        searched < total && `${formatCount(searched)} of `,
+        plural(total, 'key'),
       ),
       matches.length > 0
         ? ul(

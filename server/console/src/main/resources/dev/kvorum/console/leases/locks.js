@@ -59,7 +59,8 @@ function confirmRelease({ key, create_revision: created }) {
     p('callout', keyText(fromBase64(key))),
     notice(
       'warning',
-      'The next waiter takes over at once. A holder that is still running may not notice, and both may then work at the same time.',
+      'The next waiter takes over at once. ',
+      'A holder that is still running may not notice, and both may then work at the same time.',
     ),
   );
 }

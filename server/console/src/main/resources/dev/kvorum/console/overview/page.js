@@ -1,12 +1,12 @@
 import { h } from 'preact';
 import { call } from '../client/gateway.js';
-import { dl, fragment } from '../components/elements.js';
+import { a, div, dl, fragment } from '../components/elements.js';
 import { pageHeader, stat, statusDot } from '../components/layout.js';
-import { whenLoaded } from '../components/states.js';
+import { emptyState, whenLoaded } from '../components/states.js';
 import { formatCount, parseId, plural } from '../data/format.js';
 import { databaseStat } from '../space/quota.js';
 import { useAccess } from '../state/access.js';
-import { healthOf, memberName, ownMember, useReport } from '../state/cluster.js';
+import { healthOf, memberName, membersByName, ownMember, useReport } from '../state/cluster.js';
 import { useQuery } from '../state/query.js';
 import { findingsCard } from './findings.js';
 import { membersCard } from './members.js';
@@ -20,28 +20,30 @@ export function OverviewPage({ params }) {
   const health = healthOf(query);
   return fragment(
     pageHeader('Overview', 'The health and the load of the cluster.'),
-    whenLoaded(query, (report) =>
-      fragment(
-        dl(
-          'stats',
-          stat(
-            'Health',
-            statusDot(health.tone, health.text),
-            report.leader_id ? `${memberName(report, report.leader_id)} is the leader` : 'Writes are not possible',
+    query.error
+      ? unknownHealth(query.error, query.data)
+      : whenLoaded(query, (report) =>
+          fragment(
+            dl(
+              'stats',
+              stat(
+                'Health',
+                statusDot(health.tone, health.text),
+                report.leader_id ? `${memberName(report, report.leader_id)} is the leader` : 'Writes are not possible',
+              ),
+              toleranceStat(report),
+              stat(
+                isRoot ? 'Keys' : 'Keys you may read',
+                usage.data ? formatCount(usage.data.total?.keys) : '–',
+                `At revision ${report.header.revision ?? '0'}`,
+              ),
+              databaseStat(ownMember(report)),
+            ),
+            membersCard(report),
+            findingsCard(report),
+            h(Timeline, { report, memberId: parseId(params.member) }),
           ),
-          toleranceStat(report),
-          stat(
-            isRoot ? 'Keys' : 'Keys you may read',
-            usage.data ? formatCount(usage.data.total?.keys) : '–',
-            `At revision ${report.header.revision ?? '0'}`,
-          ),
-          databaseStat(ownMember(report)),
         ),
-        membersCard(report),
-        findingsCard(report),
-        h(Timeline, { report, memberId: parseId(params.member) }),
-      ),
-    ),
   );
 }
 
@@ -53,5 +55,22 @@ function toleranceStat({ members = [], failures_tolerated: tolerated = 0 }) {
     'May still fail',
     tolerated < 0 ? 'No quorum' : plural(tolerated, 'member'),
     `${reachable.length} of ${plural(voters.length, 'voter')} reachable`,
+  );
+}
+
+/**
+ * Replaces the last report, which would show a member that has just stopped as healthy.
+ * @param {Error} error
+ * @param {Api.Report | undefined} lastReport
+ */
+function unknownHealth(error, lastReport) {
+  const others = membersByName(lastReport).filter((member) => member !== ownMember(lastReport));
+  const links = others.map(({ id, client_urls: urls }) => {
+    const url = urls?.find((candidate) => /^https?:\/\//.test(candidate));
+    return url && a({ class: 'button', href: `${url}/ui/` }, `Try ${memberName(lastReport, id)}`);
+  });
+  return div(
+    { class: 'card', role: 'alert' },
+    emptyState('alert', 'The health is unknown', error.message, div('row wrap', links)),
   );
 }

@@ -1,6 +1,6 @@
 import { h } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { call } from '../client/gateway.js';
+import { call, leaderMissing } from '../client/gateway.js';
 import { currentDialog } from '../components/dialog.js';
 import { div, fragment, main, strong } from '../components/elements.js';
 import { pageHeader } from '../components/layout.js';
@@ -27,7 +27,10 @@ export function Shell({ onSignOut }) {
     ref.current?.focus();
     ref.current?.scrollTo(0, 0);
   }, [page]);
-  const lacksLeader = report.data && !report.data.leader_id;
+  const lacksLeader = !report.error && report.data !== undefined && !report.data.leader_id;
+  // An effect would be too late: the effects of the page run first, and start its calls.
+  leaderMissing.set(lacksLeader);
+  useLayoutEffect(() => () => leaderMissing.set(false), []);
   return h(
     ReportContext.Provider,
     { value: report },

@@ -40,7 +40,8 @@ export function UsersPage({ params }) {
     !hasAuth &&
       notice(
         'accent',
-        'Authentication is off, so every client has all rights. To turn it on, give a user named root the root role, and run ',
+        'Authentication is off, so every client has all rights. ',
+        'To turn it on, give a user named root the root role, and run ',
         code('', 'etcdctl auth enable'),
         '.',
       ),
