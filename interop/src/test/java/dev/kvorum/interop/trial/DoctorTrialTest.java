@@ -140,6 +140,38 @@ class DoctorTrialTest {
   @LongTier
   @ParameterizedTest
   @MethodSource("programs")
+  void aMissingLeaderIsFoundAlthoughItPreventsTheLogin(Program program) {
+    try (Cluster cluster = Cluster.start(directory, Collections.nCopies(2, program))) {
+      Node node = cluster.leader();
+      List.of("user add root:pw", "auth enable").forEach(command -> Etcdctl.run(node, command));
+      cluster.nodes().stream().filter(other -> !other.equals(node)).forEach(Node::kill);
+
+      String line = "etcdctl doctor --user=root:pw --endpoints=" + node.clientUrl() + " || echo status $?";
+
+      assertThat(DoctorRun.shell(directory, line)).contains("CRITICAL no-leader: ", "status 11");
+    }
+  }
+
+  @LongTier
+  @Test
+  void aBackupWhoseDirectoryIsGoneIsFound() throws Exception {
+    Path store = Files.createDirectory(directory.resolve("backup"));
+    try (Cluster cluster = Cluster.start(directory, List.of(OURS), "--backup-url=file://" + store)) {
+      Node node = cluster.leader();
+      assertThat(doctor(node).codes()).isEmpty();
+      node.pause();
+      Files.move(store, directory.resolve("moved"));
+      Files.createFile(store);
+      node.resume();
+      put(node, 1, 1);
+
+      assertThat(await(node, "no-recent-backup").follow("no-recent-backup")).contains("Snapshot saved");
+    }
+  }
+
+  @LongTier
+  @ParameterizedTest
+  @MethodSource("programs")
   void aSlowLeaderHandsOverAndAHangingDiskLeavesItBehind(Program program) throws Exception {
     try (Cluster cluster = Cluster.start(directory, Collections.nCopies(3, program))) {
       Node slow = cluster.leader();

@@ -11,12 +11,14 @@ import dev.kvorum.cli.Command;
 import dev.kvorum.cli.Flag;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.ToolException;
+import dev.kvorum.client.rpc.HttpPage;
 import dev.kvorum.client.rpc.Tls;
 import dev.kvorum.env.GoQuote;
 import dev.kvorum.env.NativeText;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,8 +52,7 @@ final class DoctorCommand {
       if (!reports.received().isEmpty() && DoctorReport.of(reports).lacksMembers()) {
         reports = reports.askAgain(cluster, DoctorReport.METHOD);
       }
-      DoctorReport report =
-          reports.received().isEmpty() ? new EtcdExamination(cluster, reports).run() : DoctorReport.of(reports);
+      DoctorReport report = reports.received().isEmpty() ? withoutReport(cluster, reports) : DoctorReport.of(reports);
       List<Finding> findings = new ArrayList<>(report.findings());
       findings.addAll(report.endpointFindings());
       for (Certificate certificate : ownCertificates(cluster.settings().tls())) {
@@ -64,6 +65,23 @@ final class DoctorCommand {
         throw new ToolException(shown.getFirst().isCritical() ? CRITICAL : WARNING, "");
       }
     }
+  }
+
+  /// A login with a password needs a leader. Without one, only `/metrics` tells why no call is answered.
+  private static DoctorReport withoutReport(Session cluster, EndpointAnswers refusals)
+      throws ToolException, IOException, InterruptedException {
+    List<String> leaderless = new ArrayList<>();
+    if (refusals.down().equals(refusals.failed())) {
+      Iterator<HttpPage> pages = EtcdExamination.metricsPages(cluster, refusals.failed().keySet()).iterator();
+      for (String endpoint : refusals.failed().keySet()) {
+        if (pages.next().body().contains("\netcd_server_has_leader 0\n")) {
+          leaderless.add(endpoint);
+        }
+      }
+    }
+    return leaderless.isEmpty()
+        ? new EtcdExamination(cluster, refusals).run()
+        : DoctorReport.withoutLogin(leaderless, refusals);
   }
 
   private static List<String> ignoredCodes(Invocation call) throws ToolException {

@@ -86,8 +86,9 @@ final class DoctorDisplay {
         findings.isEmpty() ? "No findings" : findings.size() + (findings.size() == 1 ? " finding" : " findings");
     int tolerated = report.failuresTolerated();
     print(
-        count + (ignored == 0 ? "" : " (" + ignored + " ignored)") + ". Members up: " + reachable + " of "
-            + report.members().size() + "." + (tolerated < 0 ? "" : " Voters that may still fail: " + tolerated + "."));
+        count + (ignored == 0 ? "" : " (" + ignored + " ignored)") + "."
+            + (reachable == 0 ? "" : " Members up: " + reachable + " of " + report.members().size() + ".")
+            + (tolerated < 0 ? "" : " Voters that may still fail: " + tolerated + "."));
     if (!report.unchecked().isEmpty()) {
       print("");
       print("Not checked:");

@@ -48,6 +48,25 @@ record DoctorReport(
     return new DoctorReport(clusterId, members, best.number(4), (int) best.number(5), findings, best.texts(6), reports);
   }
 
+  /// A report without members.
+  ///
+  /// @param leaderless the endpoints whose metrics show no leader
+  static DoctorReport withoutLogin(List<String> leaderless, EndpointAnswers refusals) {
+    Finding finding =
+        new Finding(
+            Problem.NO_LEADER, true, 0,
+            "There is no leader at " + String.join(", ", leaderless) + ". Writes and logins with a password fail.",
+            "Start the stopped members on their data, or repair the network. The command succeeds once there is a"
+                + " leader.",
+            new Step(Step.AS_LISTED, leaderless.getFirst(), "endpoint status -w table"));
+    Map<String, CallException> others = new LinkedHashMap<>(refusals.failed());
+    leaderless.forEach(others::remove);
+    return new DoctorReport(
+        0, List.of(), 0, -1, List.of(finding),
+        List.of("Everything else. Without a leader, it needs a client certificate or --auth-jwt-token."),
+        new EndpointAnswers(Map.of(), others));
+  }
+
   boolean lacksMembers() {
     return members.stream().anyMatch(member -> !member.isReachable());
   }

@@ -10,6 +10,7 @@ import dev.kvorum.client.rpc.HttpPage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -102,18 +103,22 @@ final class EtcdExamination {
   }
 
   private void readPages(long settledIndex) throws InterruptedException {
+    Iterator<HttpPage> pages = metricsPages(cluster, endpoints.values()).iterator();
+    statuses.forEach(
+        (id, status) -> facts.put(id, new EtcdFacts(status, pages.next(), settledIndex, System.currentTimeMillis())));
+  }
+
+  /// In the order of the endpoints. A page that could not be read is empty.
+  static List<HttpPage> metricsPages(Session cluster, Collection<String> endpoints) throws InterruptedException {
     List<Callable<HttpPage>> requests = new ArrayList<>();
-    for (String endpoint : endpoints.values()) {
+    for (String endpoint : endpoints) {
       requests.add(() -> HttpPage.get(cluster.settings(), endpoint, "/metrics"));
     }
     long timeoutNanos = Objects.requireNonNull(cluster.patience().patience()).toNanos();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      Iterator<Future<HttpPage>> pages = threads.invokeAll(requests, timeoutNanos, TimeUnit.NANOSECONDS).iterator();
-      for (Map.Entry<Long, Message> status : statuses.entrySet()) {
-        Future<HttpPage> call = pages.next();
-        HttpPage page = call.state() == Future.State.SUCCESS ? call.resultNow() : new HttpPage("", List.of());
-        facts.put(status.getKey(), new EtcdFacts(status.getValue(), page, settledIndex, System.currentTimeMillis()));
-      }
+      return threads.invokeAll(requests, timeoutNanos, TimeUnit.NANOSECONDS).stream()
+          .map(call -> call.state() == Future.State.SUCCESS ? call.resultNow() : new HttpPage("", List.of()))
+          .toList();
     }
   }
 
