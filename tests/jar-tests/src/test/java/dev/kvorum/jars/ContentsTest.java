@@ -26,7 +26,7 @@ class ContentsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "client, dev/kvorum/(client/(rpc/)?|api/(net/|tls/)?)[^/]+",
+    "client, dev/kvorum/(client/(rpc/)?|api/(doctor/|net/|tls/)?)[^/]+",
     "embed, dev/kvorum/embed/.*|META-INF/services/dev\\.kvorum\\.embed\\..*",
     "junit, dev/kvorum/junit/.*",
     "recipes, dev/kvorum/recipes/.*",
