@@ -20,7 +20,14 @@ declare namespace Api {
   type Operation =
     { request_put: { key: Base64; value: Base64; ignore_lease: boolean } } | { request_delete_range: Interval };
   type Event = { type?: 'DELETE'; kv: KeyValue };
-  type WatchLine = { result?: { canceled?: boolean; cancel_reason?: string; events?: Event[] }; error?: Failure };
+  interface WatchResponse extends Header, Numbers<'watch_id' | 'compact_revision'> {
+    created?: boolean;
+    canceled?: boolean;
+    cancel_reason?: string;
+    fragment?: boolean;
+    events?: Event[];
+  }
+  type WatchLine = { result?: WatchResponse; error?: Failure };
   type Permission = Interval & { permType?: string };
 
   type Access = {
@@ -82,7 +89,14 @@ declare namespace Api {
     is_damaged?: boolean;
     has_details?: boolean;
   }
-  type Finding = { severity?: 'CRITICAL'; member_id?: Int64; message: string; advice?: string; command?: string };
+  type Finding = {
+    code: string;
+    severity?: 'CRITICAL';
+    member_id?: Int64;
+    message: string;
+    advice?: string;
+    command?: string;
+  };
   interface Report extends Header {
     members?: Member[];
     findings?: Finding[];

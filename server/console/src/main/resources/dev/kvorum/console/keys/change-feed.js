@@ -1,15 +1,28 @@
 import { asError } from '../client/gateway.js';
 import { watchRanges } from '../client/watch.js';
 import { fromBase64 } from '../data/bytes.js';
+import { amount } from '../data/format.js';
 
 /** @typedef {{ key: Bytes, kind: 'Created' | 'Updated' | 'Deleted', revision: Api.Int64, millis: number }} Change */
-/** @typedef {{ changes: Change[], state: 'Connecting' | 'Live' | 'Sampling', error?: Error }} Feed */
+
+/**
+ * @typedef {object} Feed
+ * @property {Change[]} changes
+ * @property {'Connecting' | 'Live' | 'Sampling'} state
+ * @property {number[]} starts for each range, the revision at which its next watch continues
+ * @property {boolean} [hasGap] whether revisions were skipped
+ * @property {Error} [error]
+ */
 
 const MAX_CHANGES = 50;
 const TICK_MILLIS = 500;
 const MAX_EVENTS_PER_TICK = 250;
 const MAX_BYTES_PER_TICK = 2 ** 20;
 const PAUSE_MILLIS = 4000;
+const CONNECT_MILLIS = 5000;
+
+/** To catch up, the member reads the revisions of all keys, however few of them are watched. */
+const MAX_CATCH_UP_REVISIONS = 10_000;
 
 /**
  * @param {Api.Event} event
@@ -18,6 +31,20 @@ const PAUSE_MILLIS = 4000;
 function toChange({ type, kv }) {
   const kind = type === 'DELETE' ? 'Deleted' : kv.version === '1' ? 'Created' : 'Updated';
   return { key: fromBase64(kv.key), kind, revision: kv.mod_revision, millis: Date.now() };
+}
+
+/**
+ * Ranges catch up independently, and a revision that was received in part is repeated.
+ * @param {Change[]} changes
+ * @param {Api.Event[]} events
+ */
+function merge(changes, events) {
+  const added = events
+    .slice(-MAX_CHANGES)
+    .map(toChange)
+    .reverse()
+    .filter(({ key, revision }) => !changes.some((known) => known.revision === revision && known.key === key));
+  return [...added, ...changes].sort((x, y) => amount(y.revision) - amount(x.revision)).slice(0, MAX_CHANGES);
 }
 
 /**
@@ -30,39 +57,56 @@ export function followChanges(ranges, store) {
   let feed = store.value;
   let controller = new AbortController();
   let received = { events: 0, bytes: 0 };
-  let retryTimer = 0;
+  let timer = 0;
   let overloadedAt = -Infinity;
   const connectedState = () => (performance.now() - overloadedAt < 2 * PAUSE_MILLIS ? 'Sampling' : 'Live');
 
-  function reconnectLater() {
+  /** @param {number} millis */
+  function reconnectAfter(millis) {
     controller.abort();
-    retryTimer = window.setTimeout(connect, PAUSE_MILLIS);
+    clearTimeout(timer);
+    timer = window.setTimeout(connect, millis);
+  }
+
+  /** @param {number} pauseMillis */
+  function skipAhead(pauseMillis) {
+    feed = { ...feed, starts: [], hasGap: true, state: connectedState() };
+    reconnectAfter(pauseMillis);
   }
 
   /**
-   * @param {Api.Event[]} events
+   * @param {Api.WatchResponse} response
    * @param {number} bytes
    */
-  function onResponse(events, bytes) {
+  function onResponse({ header, watch_id: id, created, fragment, compact_revision: compacted, events = [] }, bytes) {
+    clearTimeout(timer);
+    const starts = [...feed.starts];
+    const start = starts[amount(id)] ?? amount(header.revision) + 1;
+    const last = events.at(-1);
+    starts[amount(id)] = last ? amount(last.kv.mod_revision) + (fragment ? 0 : 1) : start;
+    feed = { changes: merge(feed.changes, events), state: connectedState(), starts, hasGap: feed.hasGap };
     received = { events: received.events + events.length, bytes: received.bytes + bytes };
-    if (received.events > MAX_EVENTS_PER_TICK || received.bytes > MAX_BYTES_PER_TICK) {
+    // This is negative after a restore of an older backup.
+    const behind = created ? amount(header.revision) + 1 - start : 0;
+    if (compacted || behind < 0 || behind > MAX_CATCH_UP_REVISIONS) {
+      skipAhead(0);
+    } else if (received.events > MAX_EVENTS_PER_TICK || received.bytes > MAX_BYTES_PER_TICK) {
       overloadedAt = performance.now();
-      reconnectLater();
+      skipAhead(PAUSE_MILLIS);
     }
-    const latest = events.slice(-MAX_CHANGES).map(toChange).reverse();
-    feed = {
-      changes: [...latest, ...feed.changes].slice(0, MAX_CHANGES),
-      state: connectedState(),
-    };
   }
 
   function connect() {
     controller = new AbortController();
     const { signal } = controller;
-    watchRanges(ranges, signal, onResponse).catch((/** @type {unknown} */ thrown) => {
+    timer = window.setTimeout(() => {
+      const error = new Error('The watch has no answer yet. If you use a proxy, turn off its buffering of responses.');
+      feed = { ...feed, state: 'Connecting', error };
+    }, CONNECT_MILLIS);
+    watchRanges(ranges, feed.starts, signal, onResponse).catch((/** @type {unknown} */ thrown) => {
       if (!signal.aborted) {
         feed = { ...feed, state: 'Connecting', error: asError(thrown) };
-        reconnectLater();
+        reconnectAfter(PAUSE_MILLIS);
       }
     });
   }
@@ -77,7 +121,8 @@ export function followChanges(ranges, store) {
   connect();
   return () => {
     controller.abort();
+    store.set({ ...feed, state: 'Connecting' });
     clearInterval(ticker);
-    clearTimeout(retryTimer);
+    clearTimeout(timer);
   };
 }

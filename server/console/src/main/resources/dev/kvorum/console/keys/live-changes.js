@@ -1,4 +1,4 @@
-import { useEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { textButton } from '../components/controls.js';
 import { a, span } from '../components/elements.js';
 import { badge, card, statusDot } from '../components/layout.js';
@@ -24,27 +24,31 @@ const TONES = /** @type {const} */ ({
 
 /** @param {{ ranges: KeyRange[] }} props */
 export function LiveChanges({ ranges }) {
-  const [store] = useState(() => new Store(/** @type {Feed} */ ({ changes: [], state: 'Connecting' })));
+  const store = useMemo(
+    () => new Store(/** @type {Feed} */ ({ changes: [], state: 'Connecting', starts: [] })),
+    [JSON.stringify(ranges)],
+  );
   const [isPaused, setPaused] = useState(false);
   // A browser has only six connections to a host for all tabs, so a hidden tab gives up its watch.
   const isWatching = useStore(tabVisible) && !isPaused;
-  useEffect(() => (isWatching ? followChanges(ranges, store) : undefined), [isWatching, JSON.stringify(ranges)]);
-  const { changes, state, error } = useStore(store);
+  useLayoutEffect(() => (isWatching ? followChanges(ranges, store) : undefined), [isWatching, store]);
+  const { changes, state, hasGap, error } = useStore(store);
   const aside = [
     isPaused ? statusDot('neutral', 'Paused') : statusDot(TONES[state], state),
     textButton(isPaused ? 'Resume' : 'Pause', () => setPaused(!isPaused), { kind: 'quiet' }),
   ];
   return card(
     { title: 'Live changes', aside },
-    error && notice('warning', 'The watch was interrupted, so changes may be missing. ', error.message),
+    error && notice('warning', 'This list is not being updated. ', error.message),
+    hasGap && state !== 'Sampling' && notice('neutral', 'The watch has skipped revisions, so changes may be missing.'),
     state === 'Sampling' &&
       notice('neutral', 'There are too many changes to show all. Choose a longer prefix to see each one.'),
     changes.length === 0
-      ? emptyState('activity', 'No changes yet', 'Puts and deletions appear here while this tab is visible.')
+      ? emptyState('activity', 'No changes yet', 'Puts and deletions appear here as they happen.')
       : dataTable(
           changes,
           [
-            { title: 'Time', cell: (change) => span('muted', formatTime(change.millis)) },
+            { title: 'Received', cell: (change) => span('muted', formatTime(change.millis)) },
             { title: 'Change', cell: (change) => badge(TONES[change.kind], change.kind) },
             { title: 'Key', kind: 'wide', cell: (change) => keyLink(change.key) },
             {
