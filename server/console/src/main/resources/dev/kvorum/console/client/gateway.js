@@ -14,14 +14,17 @@ const EXPLANATIONS = [
   [/timed out/, 'The request has timed out, possibly for lack of a leader. A change may still take effect.'],
   [/has been compacted/, 'A compaction has removed this revision.'],
   [/too large|larger than max/, 'The request is too large for the member. Its limit is --max-request-bytes.'],
+  [/not supported for learner/, 'This member is a learner, which cannot do this. Open the console of a voting member.'],
+  [/HTTP status 413/, 'The request is too large for the member or for a proxy in front of it.'],
+  [/HTTP status 50[24]/, 'The proxy has no answer from the member. A change may still take effect.'],
   [/space exceeded/, 'The database has reached its quota. The overview shows how to free space.'],
 ];
 
 /** What was asked for does not exist, so there is no use in asking again. */
 export class NotFoundError extends Error {}
 
-/** Whether the member has refused the token since the last sign-in. */
-export const sessionExpired = new Store(false);
+/** Why the member has asked for a sign-in since the last one, or empty. */
+export const signInReason = new Store('');
 
 /**
  * Whether the page says that there is no leader. A member accepts writes for one election timeout after it has lost the
@@ -90,9 +93,9 @@ export async function post(path, body, signal) {
     return response;
   }
   const message = await failureMessage(response);
-  if (token && NEEDS_SIGN_IN.test(message) && token === sessionStorage.getItem(TOKEN_ITEM)) {
+  if (NEEDS_SIGN_IN.test(message) && token === sessionStorage.getItem(TOKEN_ITEM)) {
     setToken('');
-    sessionExpired.set(true);
+    signInReason.set(token ? 'Your session has expired.' : signInReason.value || 'Authentication has been turned on.');
   }
   throw explain(message);
 }

@@ -26,10 +26,10 @@ window.addEventListener('beforeunload', (event) => {
 
 /**
  * Drafts survive a new sign-in of the same user only.
- * @param {string} user
+ * @param {string} user empty while authentication is off
  */
 export function keepDraftsOf(user) {
-  if (owner && owner !== user) {
+  if (user && owner && owner !== user) {
     drafts.set(new Map());
   }
   owner = user;

@@ -1,6 +1,6 @@
 import { h } from 'preact';
 import { useState } from 'preact/hooks';
-import { call, hasToken, sessionExpired, setToken } from '../client/gateway.js';
+import { call, hasToken, setToken, signInReason } from '../client/gateway.js';
 import { closeDialog } from '../components/dialog.js';
 import { main } from '../components/elements.js';
 import { whenLoaded } from '../components/states.js';
@@ -12,14 +12,16 @@ import { SignIn } from './sign-in.js';
 
 /** Shows the log-in or the pages, depending on who the member says the user is. */
 export function App() {
-  const isExpired = useStore(sessionExpired);
+  const reason = useStore(signInReason);
+  const [wantsPassword, setWantsPassword] = useState(false);
   const [session, setSession] = useState(0);
-  const query = useQuery(() => call('inspect/access', {}), [session, isExpired], 10_000);
+  const query = useQuery(() => call('inspect/access', {}), [session, reason], 10_000);
 
   /** @param {string} token */
   function changeSession(token) {
     setToken(token);
-    sessionExpired.set(false);
+    signInReason.set('');
+    setWantsPassword(false);
     closeDialog();
     setSession(session + 1);
   }
@@ -31,9 +33,11 @@ export function App() {
       whenLoaded(query, () => null),
     );
   }
-  if (access.auth_enabled && !access.user) {
-    return h(SignIn, { isExpired, onToken: changeSession });
+  // Without a token, the user is that of the client certificate. An expired session must not silently become that user.
+  if (access.auth_enabled && (!access.user || wantsPassword || reason)) {
+    return h(SignIn, { reason, certificateUser: access.user, onToken: changeSession });
   }
-  const onSignOut = hasToken() ? () => changeSession('') : undefined;
-  return h(AccessContext.Provider, { value: access }, h(Shell, { key: access.user, onSignOut }));
+  const onSignIn = access.auth_enabled && !hasToken() ? () => setWantsPassword(true) : undefined;
+  const onSignOut = access.auth_enabled && hasToken() ? () => changeSession('') : undefined;
+  return h(AccessContext.Provider, { value: access }, h(Shell, { key: access.user, onSignIn, onSignOut }));
 }

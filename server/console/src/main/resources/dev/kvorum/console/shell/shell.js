@@ -15,8 +15,8 @@ import { useStore } from '../state/store.js';
 import { PAGES } from './pages.js';
 import { Sidebar } from './sidebar.js';
 
-/** @param {{ onSignOut?: () => void }} props */
-export function Shell({ onSignOut }) {
+/** @param {{ onSignIn?: () => void, onSignOut?: () => void }} props */
+export function Shell({ onSignIn, onSignOut }) {
   const { page, params } = useStore(route);
   const { user } = useAccess();
   const report = useQuery(() => call('inspect/report', {}), [], page === '' ? 2000 : 5000);
@@ -36,7 +36,7 @@ export function Shell({ onSignOut }) {
     { value: report },
     div(
       'shell',
-      h(Sidebar, { page, onSignOut }),
+      h(Sidebar, { page, onSignIn, onSignOut }),
       main(
         { ref, tabIndex: 0 },
         lacksLeader &&

@@ -30,8 +30,8 @@ function confirmSignOut(signOut) {
   );
 }
 
-/** @param {{ page: string, onSignOut?: () => void }} props */
-export function Sidebar({ page, onSignOut }) {
+/** @param {{ page: string, onSignIn?: () => void, onSignOut?: () => void }} props */
+export function Sidebar({ page, onSignIn, onSignOut }) {
   const { user, hasAuth } = useAccess();
   const report = useReport();
   const health = healthOf(report);
@@ -52,6 +52,7 @@ export function Sidebar({ page, onSignOut }) {
       'account',
       span('grow clip muted', hasAuth ? nameText(user) : 'Authentication off'),
       iconButton('theme', `Switch to the ${otherTheme} theme`, toggleTheme),
+      onSignIn && iconButton('user', 'Sign in with a password', () => confirmSignOut(onSignIn)),
       onSignOut && iconButton('leave', 'Sign out', () => confirmSignOut(onSignOut)),
     ),
   );

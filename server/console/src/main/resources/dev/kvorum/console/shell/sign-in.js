@@ -1,5 +1,6 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { call } from '../client/gateway.js';
+import { textButton } from '../components/controls.js';
 import { button, div, form, h1, img, main, p } from '../components/elements.js';
 import { submitHandler, textField } from '../components/form.js';
 import { notice } from '../components/states.js';
@@ -7,8 +8,8 @@ import { useAction } from '../state/query.js';
 
 /** @import { FormValues } from '../components/form.js' */
 
-/** @param {{ isExpired: boolean, onToken: (token: string) => void }} props */
-export function SignIn({ isExpired, onToken }) {
+/** @param {{ reason: string, certificateUser?: string, onToken: (token: string) => void }} props */
+export function SignIn({ reason, certificateUser, onToken }) {
   const { start, isBusy, error } = useAction();
   const ref = useRef(/** @type {HTMLInputElement | null} */ (null));
   useLayoutEffect(() => {
@@ -28,11 +29,12 @@ export function SignIn({ isExpired, onToken }) {
       { class: 'card stack sign-in', onSubmit: submitHandler((values) => start(() => signIn(values))) },
       img({ src: 'logo.svg', alt: '', width: 40, height: 40 }),
       div('', h1('', 'Sign in to Kvorum'), p('muted', `With your etcd user on ${location.host}`)),
-      isExpired && !error && notice('accent', 'Your session has expired. Sign in again to continue.'),
+      reason && !error && notice('accent', reason, ' Sign in to continue.'),
       error && notice('critical', error.message),
       textField('User', { ref, name: 'user', autocomplete: 'username' }),
       textField('Password', { name: 'password', type: 'password', autocomplete: 'current-password' }),
       button({ class: 'button primary', 'aria-busy': isBusy }, 'Sign in'),
+      certificateUser && textButton('Use my client certificate', () => onToken('')),
       !window.isSecureContext && p('muted small', 'This connection has no TLS, so the password is sent unencrypted.'),
     ),
   );
