@@ -1,5 +1,5 @@
 import { h } from 'preact';
-import { useRef } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import { call } from '../client/gateway.js';
 import { readEntry } from '../client/kv.js';
 import { copyButton } from '../components/clipboard.js';
@@ -50,6 +50,13 @@ function ReadableKey({ name, params }) {
   const heading = useRef(/** @type {HTMLHeadingElement | null} */ (null));
   /** @type {Query<KeyState>} */
   const query = useQuery((_, known) => loadKey(name, known), [], 1000);
+  const isAbsent = query.data?.entry === null;
+  useLayoutEffect(() => {
+    // A deletion removes the button that had the focus.
+    if (isAbsent && document.activeElement === document.body) {
+      heading.current?.focus();
+    }
+  }, [isAbsent]);
 
   /** @param {Entry | null} entry */
   function edit(entry) {
