@@ -74,7 +74,11 @@ function missingMembers(report, ids) {
     ids &&
     notice(
       'warning',
-      `The figures are incomplete. No answer from: ${ids.map((id) => memberName(report, id)).join(', ')}.`,
+      'The figures are incomplete. These members do not answer, or run etcd or an older Kvorum: ',
+      `${ids
+        .map((id) => memberName(report, id))
+        .sort()
+        .join(', ')}.`,
     )
   );
 }

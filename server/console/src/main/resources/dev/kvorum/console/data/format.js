@@ -1,5 +1,8 @@
 /** @typedef {Api.Int64 | number} Amount */
 
+const BYTE_UNITS = ['B', 'kB', 'MB', 'GB', 'TB'];
+
+const tenths = new Intl.NumberFormat('en', { minimumFractionDigits: 1, maximumFractionDigits: 1 });
 const whole = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
 const rounded = new Intl.NumberFormat('en', { maximumSignificantDigits: 3 });
 const compact = new Intl.NumberFormat('en', { notation: 'compact', maximumFractionDigits: 1 });
@@ -43,9 +46,17 @@ function scaled(value, base, units) {
   return `${rounded.format(value / base ** power)} ${units[power] ?? ''}`;
 }
 
-/** @param {Amount} [bytes] */
+/**
+ * With the units and the rounding of the doctor's findings.
+ * @param {Amount} [bytes]
+ */
 export function formatBytes(bytes) {
-  return scaled(Math.round(amount(bytes)), 1024, ['B', 'KiB', 'MiB', 'GiB', 'TiB']);
+  const power = Math.max(
+    0,
+    BYTE_UNITS.findLastIndex((_, index) => amount(bytes) >= 999.5 * 1000 ** (index - 1)),
+  );
+  const value = amount(bytes) / 1000 ** power;
+  return `${(power > 0 && value < 9.95 ? tenths : whole).format(value)} ${BYTE_UNITS[power] ?? ''}`;
 }
 
 /** @param {Amount} [nanos] */

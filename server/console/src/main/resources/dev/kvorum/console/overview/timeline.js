@@ -1,9 +1,10 @@
 import { h } from 'preact';
 import { call } from '../client/gateway.js';
 import { memberSelect } from '../components/controls.js';
-import { div, fragment, h2 } from '../components/elements.js';
+import { div, fragment, h2, p } from '../components/elements.js';
 import { emptyState, whenLoaded } from '../components/states.js';
 import { amount, formatBytes, formatCompact, formatNanos } from '../data/format.js';
+import { memberName, membersByName } from '../state/cluster.js';
 import { useQuery } from '../state/query.js';
 import { Chart } from './chart.js';
 
@@ -44,8 +45,8 @@ const CHARTS = [
   {
     title: 'Database size',
     format: formatBytes,
-    emptyMax: 1024,
-    steps: Array.from({ length: 44 }, (_, power) => 2 ** power),
+    emptyMax: 1000,
+    steps: Array.from({ length: 13 }, (_, power) => [1, 2, 5].map((step) => step * 10 ** power)).flat(),
     series: [
       { title: 'In use', value: gauge('db_bytes_in_use') },
       { title: 'File', value: gauge('db_bytes') },
@@ -56,8 +57,12 @@ const CHARTS = [
 /** @param {{ report: Api.Report, memberId?: Api.Int64 }} props */
 export function Timeline({ report, memberId }) {
   const query = useQuery(() => call('inspect/timeline', { member_id: memberId }), [memberId], 5000);
+  const missing = membersByName(report)
+    .filter((member) => !memberId && !member.has_details)
+    .map(({ id }) => memberName(report, id));
   return fragment(
     div('row', h2('grow', 'Recent load'), memberSelect(report)),
+    missing.length > 0 && p('muted small', `The charts do not include ${missing.join(', ')}.`),
     whenLoaded(query, ({ samples = [] }) =>
       samples.length < 2
         ? div('card', emptyState('activity', 'No samples yet', 'A running member takes a sample every five seconds.'))

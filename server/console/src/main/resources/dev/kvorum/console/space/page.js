@@ -23,7 +23,9 @@ export function SpacePage({ params }) {
   const { prefix = '' } = params;
   const measure = params.by === 'keys' ? 'KEYS' : 'BYTES';
   const query = useQuery((signal) => loadUsage(prefix, measure, signal), [prefix, measure], 30_000);
-  const member = ownMember(useReport().data);
+  const report = useReport().data;
+  const member = ownMember(report);
+  const alarm = report?.findings?.find((finding) => finding.code === 'nospace-alarm');
   const total = query.data?.total;
   return fragment(
     pageHeader(
@@ -32,6 +34,7 @@ export function SpacePage({ params }) {
       choiceLinks('segments', 'Measure', 'by', { '': 'By size', keys: 'By keys' }),
       a({ class: 'button', href: pageUrl('keys', { prefix }) }, icon('key'), 'Browse keys'),
     ),
+    alarm && notice('critical', alarm.message, ' The overview shows how to free space.'),
     dl(
       'stats',
       stat(

@@ -58,7 +58,7 @@ export function useQuery(load, inputs, pollMillis) {
       controller.abort();
       clearTimeout(timer);
     };
-  }, [slot, isPolling, refreshes]);
+  }, [slot, isPolling, pollMillis, refreshes]);
   return useStore(slot);
 }
 
