@@ -101,7 +101,7 @@ class ConsoleTest {
   @Test
   void spaceIsShownByPrefix() throws IOException {
     open("space?prefix=/app/");
-    browser.awaitText("In 121 keys", "/app/jobs/");
+    browser.awaitText("In 121 keys", "/app/jobs/", "of the 2.1 GB quota");
     browser.awaitTextIn("[aria-label='Tree map']", "jobs/");
     browser.audit("space");
   }
@@ -167,7 +167,7 @@ class ConsoleTest {
   }
 
   @Test
-  void aKeyIsFoundAndEditedWithTheKeyboardAlone() {
+  void aKeyIsFoundEditedAndDeletedWithTheKeyboardAlone() {
     etcd.keys().put("keyboard", "old");
     open("space");
     browser.tabTo("link", "Keys");
@@ -183,6 +183,13 @@ class ConsoleTest {
     browser.tabTo("button", "Save");
     browser.press(Keys.ENTER);
     awaitValue("keyboard", "older");
+    browser.tabTo("button", "Delete");
+    browser.awaitText("Version 2");
+    browser.press(Keys.ENTER);
+    browser.tabTo("button", "Delete 1 key");
+    browser.press(Keys.ENTER);
+    browser.awaitText("This key does not exist");
+    browser.awaitCount("h2:focus", 1);
   }
 
   @Test
@@ -206,11 +213,14 @@ class ConsoleTest {
   }
 
   @Test
-  void anEditKeepsLineEndsAndBinaryBytes() {
-    etcd.keys().put("/bytes/crlf", "\ufeffa\r\né");
+  void anEditKeepsLineEndsTheByteOrderMarkBinaryBytesAndTheLease() {
+    try (Lease lease = etcd.leases().keep(Duration.ofMinutes(10))) {
+      etcd.keys().run(Put.of("/bytes/crlf", "\ufeffa\r\né").lease(lease.id()));
+      append("/bytes/crlf", "\nb");
+      awaitValue("/bytes/crlf", "\ufeffa\r\né\r\nb");
+      assertThat(etcd.keys().get("/bytes/crlf").map(KeyValue::lease)).contains(lease.id());
+    }
     etcd.keys().put("/bytes/binary", "\0\r");
-    append("/bytes/crlf", "\nb");
-    awaitValue("/bytes/crlf", "\ufeffa\r\né\r\nb");
     append("/bytes/binary", " 01");
     awaitValue("/bytes/binary", "\0\r\1");
   }
@@ -243,6 +253,52 @@ class ConsoleTest {
     browser.awaitText("before");
     etcd.keys().put("/live/a", "afterwards");
     browser.awaitText("afterwards");
+  }
+
+  @Test
+  void liveChangesCatchUpAfterAnInterruptionOrReportTheGap() {
+    open("keys?prefix=/gap/");
+    browser.awaitText("/gap/", "Live changes Live");
+    browser.click("Pause");
+    browser.awaitText("Paused");
+    etcd.keys().put("/gap/missed", "");
+    browser.click("Resume");
+    browser.awaitText("Created /gap/missed");
+    assertThat(browser.text("main")).doesNotContain("may be missing");
+
+    browser.click("Pause");
+    browser.awaitText("Paused");
+    etcd.keys().put("/gap/compacted", "");
+    etcd.keys().compact(etcd.keys().put("/gap/compacted", "").revision(), false);
+    browser.click("Resume");
+    browser.awaitText("Live changes Live", "may be missing");
+  }
+
+  @Test
+  void anUnsavedEditSurvivesTurningAuthenticationOnAndOff() {
+    expectedErrors = refused(".*", 401) + "|" + refused(".*", 400);
+    etcd.keys().put("/draft", "old");
+    open("keys?key=/draft");
+    browser.click("Edit");
+    browser.type("Value", "unsaved");
+    etcd.users().enableAuth();
+    try (Etcd root = Etcd.connect(Settings.of(member).timeout(Chromium.TIMEOUT).user("root", "pw"))) {
+      try {
+        browser.awaitText("Authentication has been turned on");
+        browser.type("User", "root");
+        browser.type("Password", "pw" + Keys.ENTER);
+        browser.awaitCount("textarea", 1);
+      } finally {
+        root.users().disableAuth();
+      }
+    }
+    // This saves the wait for the next poll of the user's rights.
+    browser.run("return import('./state/query.js').then((query) => query.refreshAll())");
+    browser.awaitText("Authentication off");
+    browser.click("Save");
+    awaitValue("/draft", "unsaved");
+    browser.awaitCount("textarea", 0);
+    browser.run("sessionStorage.clear()");
   }
 
   @Test
