@@ -125,6 +125,11 @@ public final class Inspection {
     queue.submit(() -> readNow(reply, reading), () -> reply.refuse(EtcdException.of(EtcdError.TOO_MANY_REQUESTS)));
   }
 
+  /// As [#read], for work that users can make slow. All other inspections go first.
+  public <A> void readLast(Reply<A> reply, Reading<A> reading) {
+    queue.submitSlow(() -> readNow(reply, reading), () -> reply.refuse(EtcdException.of(EtcdError.TOO_MANY_REQUESTS)));
+  }
+
   private <A> void readNow(Reply<A> reply, Reading<A> reading) {
     if (reply.isCancelled()) {
       reply.refuse(EtcdException.of(GrpcCode.CANCELED, "context canceled"));

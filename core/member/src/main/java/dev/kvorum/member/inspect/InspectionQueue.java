@@ -12,6 +12,7 @@ public final class InspectionQueue {
 
   private final Executor workers;
   private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
+  private final Queue<Task> slowTasks = new ConcurrentLinkedQueue<>();
   private final AtomicInteger unfinished = new AtomicInteger();
 
   private record Task(Runnable work, Runnable onRejected) {}
@@ -22,18 +23,27 @@ public final class InspectionQueue {
 
   /// Exactly one of the two runs.
   public void submit(Runnable work, Runnable onRejected) {
-    if (unfinished.get() >= TASKS_MAX) {
-      onRejected.run();
+    add(new Task(work, onRejected), tasks, TASKS_MAX);
+  }
+
+  /// A slow task waits until there are no others, and leaves room for them.
+  void submitSlow(Runnable work, Runnable onRejected) {
+    add(new Task(work, onRejected), slowTasks, TASKS_MAX / 4);
+  }
+
+  private void add(Task task, Queue<Task> queue, int unfinishedMax) {
+    if (unfinished.get() >= unfinishedMax) {
+      task.onRejected().run();
       return;
     }
-    tasks.add(new Task(work, onRejected));
+    queue.add(task);
     if (unfinished.getAndIncrement() == 0) {
       startNext();
     }
   }
 
   private void startNext() {
-    Task task = tasks.remove();
+    Task task = tasks.isEmpty() ? slowTasks.remove() : tasks.remove();
     try {
       workers.execute(() -> finishWith(task.work()));
     } catch (RejectedExecutionException full) {

@@ -32,6 +32,20 @@ class InspectionQueueTest {
   }
 
   @Test
+  void otherTasksOvertakeSlowOnes() {
+    Queue<Runnable> workers = new ArrayDeque<>();
+    InspectionQueue queue = new InspectionQueue(workers::add);
+    IntStream.range(0, 100).forEach(number -> queue.submitSlow(() -> events.add("slow"), () -> {}));
+    submit(queue, 0);
+
+    while (!workers.isEmpty()) {
+      workers.remove().run();
+    }
+
+    assertThat(events).hasSize(9).startsWith("slow", "ran 0", "slow");
+  }
+
+  @Test
   void itGoesOnAfterTheWorkersWereFull() {
     InspectionQueue queue =
         new InspectionQueue(

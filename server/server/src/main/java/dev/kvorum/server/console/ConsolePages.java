@@ -45,6 +45,7 @@ public final class ConsolePages implements HttpHandler {
     if (path.startsWith(API)) {
       // A WebSocket takes its token from a cookie, which a site on any other port of this host can set.
       query.headers().remove(HttpHeaderNames.COOKIE);
+      exchange.answerWith("X-Accel-Buffering", "no"); // otherwise nginx holds back the events of a watch
       gateway.serveConsole(exchange, path.substring(API.length()));
     } else if (!query.isGet() && !query.method().equals("HEAD")) {
       exchange.answer(HttpAnswer.methodNotAllowed("GET, HEAD"));

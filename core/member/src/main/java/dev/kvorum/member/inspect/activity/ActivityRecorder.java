@@ -76,7 +76,7 @@ public final class ActivityRecorder {
         || request.nanos() > interval.slowNanos
         || request.receivedBytes() + request.sentBytes() >= LARGE_BYTES) {
       enqueue(interval, request, 1);
-    } else if (scramble(number) % SAMPLE_WEIGHT == 0) {
+    } else if (scramble(scramble(interval.fromMillis) + number) % SAMPLE_WEIGHT == 0) {
       enqueue(interval, request, SAMPLE_WEIGHT);
     }
   }

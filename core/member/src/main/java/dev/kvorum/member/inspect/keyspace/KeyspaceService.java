@@ -41,7 +41,7 @@ public final class KeyspaceService {
   }
 
   public void search(SearchRequest request, Caller caller, Reply<Encoded> reply) {
-    inspection.read(
+    inspection.readLast(
         Inspection.toClient(caller, reply),
         view ->
             new SearchPage(request, inspection.parts().world().clock())

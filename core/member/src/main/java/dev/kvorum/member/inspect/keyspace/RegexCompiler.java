@@ -18,7 +18,7 @@ final class RegexCompiler {
   /// RE2/J 1.8 loops for ever when it folds the case of U+1C80 to U+1C88. These are all ways to include them: the
   /// characters, a range across them, and a long escape.
   private static final Pattern UNFOLDABLE =
-      Pattern.compile("[\\x{1c80}-\\x{1c88}]|[\\x00-\\x{1c7f}]-\\\\?[^\\x00-\\x{1c7f}](?s:.*)\\]|\\\\x\\{\\w{4}");
+      Pattern.compile("[\\x{1c80}-\\x{1c88}]|\\[(?s:.*)[\\x00-\\x{1c7f}]-\\\\?[^\\x00-\\x{1c7f}]|\\\\x\\{\\w{4}");
 
   private RegexCompiler() {}
 
@@ -54,7 +54,7 @@ final class RegexCompiler {
 
   private static void requireSmall(boolean isSmall) {
     if (!isSmall) {
-      throw Inspection.invalid("the regular expression is too large; use fewer or smaller repetitions");
+      throw Inspection.invalid("the regular expression is too large; use smaller repetitions, and fewer of groups");
     }
   }
 }

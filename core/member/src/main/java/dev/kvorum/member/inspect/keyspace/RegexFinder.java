@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Finds a regular expression with RE2/J, which does not backtrack.
 final class RegexFinder implements Finder {
   /// For one text. Linear time is still long for a large pattern in a large value.
-  private static final long MILLIS_MAX = 2_000;
+  private static final long MILLIS_MAX = 1_000;
 
   private static final int UNTIMED_BYTES_MAX = 4 << 10;
   private static final int LITERALS_MAX = 4;

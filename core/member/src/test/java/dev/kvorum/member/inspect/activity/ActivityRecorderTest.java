@@ -96,6 +96,15 @@ class ActivityRecorderTest {
   }
 
   @Test
+  void theErrorsOfTheIntervalsAverageOut() {
+    for (int i = 0; i < 75_000; i++) {
+      record(put("k"), "a:1", 0, 4_000_000);
+    }
+
+    assertThat(summary(300).getTotal().getWrites()).isBetween(73_000L, 77_000L);
+  }
+
+  @Test
   void waitingForALockIsNotSlowness() {
     record(LockRequest.newBuilder().setName(ByteString.copyFromUtf8("lock")).build(), "a:1", 0, 1_000_000_000);
 

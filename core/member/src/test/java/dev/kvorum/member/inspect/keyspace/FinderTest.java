@@ -84,7 +84,7 @@ class FinderTest {
   @ValueSource(
       strings = {
         "(a+)+$", "(a|aa)*b", "(.*a){20}b", "\\w{8}-\\w{4}-\\w{4}-\\w{4}-\\w{12}", "(\\d{1,3}\\.){3}\\d{1,3}",
-        "[а-я一-龥]", "app-日本", "\\p{Cyrillic}", "[^a!]"
+        "[а-я一-龥]", "app-日本", "\\p{Cyrillic}", "[^a!]", "web-日本[0-9]"
       })
   void usualAndBacktrackingPatternsEnd(String pattern) {
     assertThat(finder(pattern, true, 0).find(utf8("a".repeat(5_000) + "!"))).isNull();
@@ -94,7 +94,8 @@ class FinderTest {
   @ValueSource(
       strings = {
         "((a{1000}){1000}){1000}", "((a{1000,}){1,1000}){1000,}", "a{999}\\Q\\E{999}\\Q\\E{999}", "(ab?){1000}", "ᲀ",
-        "[a-日]", "[\\x{1000}-\\x{2000}]"
+        "[a-日]", "([(]a{999}){999}", "(a{999}\\(b){999}", "(a{999}[(]b){999}", "a{999}(?i){999}(?i){999}",
+        "[\\x{1000}-\\x{2000}]"
       })
   void patternsThatWouldNotFinishCompilingAreRefused(String pattern) {
     assertThatThrownBy(() -> finder(pattern, true, 0)).hasMessageMatching(".*(too large|cannot ignore the case).*");
