@@ -95,7 +95,7 @@ class FinderTest {
       strings = {
         "((a{1000}){1000}){1000}", "((a{1000,}){1,1000}){1000,}", "a{999}\\Q\\E{999}\\Q\\E{999}", "(ab?){1000}", "ᲀ",
         "[a-日]", "([(]a{999}){999}", "(a{999}\\(b){999}", "(a{999}[(]b){999}", "a{999}(?i){999}(?i){999}",
-        "[\\x{1000}-\\x{2000}]"
+        "[a-日", "[\\x{1000}-\\x{2000}]"
       })
   void patternsThatWouldNotFinishCompilingAreRefused(String pattern) {
     assertThatThrownBy(() -> finder(pattern, true, 0)).hasMessageMatching(".*(too large|cannot ignore the case).*");
