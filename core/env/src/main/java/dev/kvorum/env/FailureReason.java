@@ -5,6 +5,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.util.Locale;
 
 /// Why the operating system refused something, in the words that operators search for.
@@ -17,6 +18,7 @@ public final class FailureReason {
       case NoSuchFileException ignored -> "no such file or directory";
       case AccessDeniedException ignored -> "permission denied";
       case FileAlreadyExistsException ignored -> "not a directory";
+      case NotDirectoryException ignored -> "not a directory";
       case FileSystemException e when e.getReason() != null -> lowerFirst(e.getReason());
       default -> lowerFirst(String.valueOf(failure.getMessage()));
     };
