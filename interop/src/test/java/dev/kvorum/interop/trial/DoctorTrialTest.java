@@ -203,13 +203,37 @@ class DoctorTrialTest {
 
   @LongTier
   @Test
+  void theEtcdMemberOfAMixedClusterIsDefragmented() {
+    try (Cluster cluster = Cluster.start(directory, List.of(OURS, OURS, ETCD), "--quota-backend-bytes=8000000")) {
+      Node ours = cluster.nodes().getFirst();
+      Node etcd = cluster.nodes().getLast();
+      put(etcd, 410, 16_000);
+      Etcdctl.run(etcd, "compaction --physical 411");
+      put(etcd, 1, 1);
+      assertThat(doctor(ours).output()).contains("quota-near: The database of member m2");
+      assertThatThrownBy(() -> put(etcd, 1, 1_400_000)).hasMessageContaining("database space exceeded");
+      DoctorRun full = doctor(ours);
+      assertThat(full.codes()).containsExactly("nospace-alarm");
+      assertThat(full.output()).contains("member m2", "defrag").doesNotContain("room again");
+      full.follow("nospace-alarm");
+      put(etcd, 1, 1_400_000);
+      assertThat(doctor(ours).codes()).isEmpty();
+
+      String both = " --endpoints=" + etcd.clientUrl() + "," + ours.clientUrl();
+      String line = "for i in 1 2 3; do etcdctl du" + both + "; etcdctl top" + both + "; done 2>&1";
+      assertThat(DoctorRun.shell(directory, line)).contains("Database: ", "METHOD").doesNotContain("needs a Kvorum");
+    }
+  }
+
+  @LongTier
+  @Test
   void eachMemberOfAMixedClusterSeesTheOthers() {
     try (Cluster cluster = Cluster.start(directory, List.of(OURS, ETCD))) {
       Node ours = cluster.nodes().getFirst();
       Node learner = cluster.add(OURS, true);
       assertThat(cluster.nodes()).allSatisfy(node -> assertThat(doctor(node).codes()).containsExactly("even-voters"));
       doctor(learner).follow("even-voters");
-      assertThat(doctor(ours).output()).contains("No findings", "3 of 3", "Member m1 runs etcd");
+      assertThat(doctor(ours).output()).contains("No findings", "3 of 3", "etcd or an older Kvorum (m1)");
 
       AlarmRequest alarm =
           AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).setAlarm(AlarmType.CORRUPT).build();

@@ -110,6 +110,25 @@ class DiagnosisTest {
     }
   }
 
+  @Test
+  void theTimelineTellsARestrictedUserNoKeyCount() throws Exception {
+    try (Kvorum etcd = withFewTicks().start()) {
+      etcd.client().keys().put("a", "1");
+      etcd.client().users().add("root", "pw");
+      etcd.client().users().add("guest", "pw");
+      etcd.client().users().grantRole("root", "root");
+      etcd.client().users().enableAuth();
+      etcd.clock().advance(Duration.ofSeconds(20));
+      assertThat(keyCount(etcd.newClient("root", "pw"))).isOne();
+      assertThat(keyCount(etcd.newClient("guest", "pw"))).isZero();
+    }
+  }
+
+  private static long keyCount(Etcd client) throws Exception {
+    byte[] answer = ask(client, "Timeline", TimelineRequest.getDefaultInstance());
+    return TimelineResponse.parseFrom(answer).getSamplesList().getLast().getKeys();
+  }
+
   private static List<Sample> timeline(Kvorum cluster, long memberId) throws Exception {
     TimelineRequest request = TimelineRequest.newBuilder().setMemberId(memberId).build();
     return TimelineResponse.parseFrom(ask(cluster.client(), "Timeline", request)).getSamplesList();
@@ -165,7 +184,7 @@ class DiagnosisTest {
       assertThat(backups(etcd)).isEqualTo(listed);
       etcd.client().keys().put("a", "2");
       etcd.clock().advance(Duration.ofMinutes(2));
-      assertThat(backups(etcd).getError()).startsWith("cannot list");
+      assertThat(backups(etcd).getError()).startsWith("cannot list").endsWithIgnoringCase("not a directory");
       assertThat(codes(etcd.client())).containsExactly("no-recent-backup");
     }
   }

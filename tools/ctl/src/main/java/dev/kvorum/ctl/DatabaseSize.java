@@ -27,7 +27,7 @@ record DatabaseSize(long bytes, long bytesInUse, long quotaBytes, long growthByt
       return size + "The quota is reached.";
     }
     if (growthBytesPerHour <= 0) {
-      return size + "No growth measured.";
+      return size + "A forecast needs 12 minutes of steady growth.";
     }
     String end = secondsUntilQuota > 0 ? " and reaches the quota in about " + timeUntilQuota() : "";
     return size + "It grows by " + ByteSize.text(growthBytesPerHour) + " an hour" + end + ".";

@@ -2,6 +2,7 @@ package dev.kvorum.ctl;
 
 import dev.kvorum.api.doctor.Certificate;
 import dev.kvorum.api.doctor.CertificateRules;
+import dev.kvorum.api.doctor.ClusterFacts;
 import dev.kvorum.api.doctor.Finding;
 import dev.kvorum.api.doctor.Problem;
 import dev.kvorum.api.tls.Authorities;
@@ -52,7 +53,8 @@ final class DoctorCommand {
       if (!reports.received().isEmpty() && DoctorReport.of(reports).lacksMembers()) {
         reports = reports.askAgain(cluster, DoctorReport.METHOD);
       }
-      DoctorReport report = reports.received().isEmpty() ? withoutReport(cluster, reports) : DoctorReport.of(reports);
+      DoctorReport report =
+          reports.received().isEmpty() ? withoutReport(cluster, reports) : MixedCluster.examine(cluster, reports);
       List<Finding> findings = new ArrayList<>(report.findings());
       findings.addAll(report.endpointFindings());
       for (Certificate certificate : ownCertificates(cluster.settings().tls())) {
@@ -80,7 +82,7 @@ final class DoctorCommand {
       }
     }
     return leaderless.isEmpty()
-        ? new EtcdExamination(cluster, refusals).run()
+        ? new EtcdExamination(cluster, refusals).run(ClusterFacts.UNKNOWN)
         : DoctorReport.withoutLogin(leaderless, refusals);
   }
 

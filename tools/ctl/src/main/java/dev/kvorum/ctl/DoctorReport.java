@@ -1,6 +1,7 @@
 package dev.kvorum.ctl;
 
 import dev.kvorum.api.WireFormatException;
+import dev.kvorum.api.doctor.ClusterFacts;
 import dev.kvorum.api.doctor.ExaminedMember;
 import dev.kvorum.api.doctor.Finding;
 import dev.kvorum.api.doctor.Problem;
@@ -18,11 +19,11 @@ import java.util.Map;
 /// @param endpoints how the user's endpoints have answered
 record DoctorReport(
     long clusterId, List<ExaminedMember> members, long leaderId, int failuresTolerated, List<Finding> findings,
-    List<String> unchecked, EndpointAnswers endpoints) {
+    List<String> unchecked, long historyBytes, EndpointAnswers endpoints) {
   static final String METHOD = "inspectpb.Diagnosis/Report";
 
   /// In a partition, the report of the member that reaches the most voters counts.
-  static DoctorReport of(EndpointAnswers reports) throws ToolException, WireFormatException {
+  static Message best(EndpointAnswers reports) throws ToolException, WireFormatException {
     Message best = reports.first();
     long clusterId = EndpointAnswers.clusterId(best);
     for (Message report : reports.received().values()) {
@@ -30,6 +31,12 @@ record DoctorReport(
         best = report;
       }
     }
+    return best;
+  }
+
+  static DoctorReport of(EndpointAnswers reports) throws ToolException, WireFormatException {
+    Message best = best(reports);
+    long clusterId = EndpointAnswers.clusterId(best);
     List<ExaminedMember> members = new ArrayList<>();
     for (Message member : best.messages(2)) {
       boolean isLearner = member.number(4) == 2;
@@ -45,7 +52,8 @@ record DoctorReport(
       findings.add(
           new Finding(finding.text(2), finding.truth(1), finding.number(3), finding.text(4), finding.text(5), steps));
     }
-    return new DoctorReport(clusterId, members, best.number(4), (int) best.number(5), findings, best.texts(6), reports);
+    return new DoctorReport(
+        clusterId, members, best.number(4), (int) best.number(5), findings, best.texts(6), best.number(7), reports);
   }
 
   /// A report without members.
@@ -64,7 +72,7 @@ record DoctorReport(
     return new DoctorReport(
         0, List.of(), 0, -1, List.of(finding),
         List.of("Everything else. Without a leader, it needs a client certificate or --auth-jwt-token."),
-        new EndpointAnswers(Map.of(), others));
+        ClusterFacts.UNKNOWN, new EndpointAnswers(Map.of(), others));
   }
 
   boolean lacksMembers() {

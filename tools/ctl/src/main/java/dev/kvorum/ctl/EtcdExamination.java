@@ -4,28 +4,36 @@ import dev.kvorum.api.WireFormatException;
 import dev.kvorum.api.doctor.ClusterFacts;
 import dev.kvorum.api.doctor.Doctor;
 import dev.kvorum.api.doctor.ExaminedMember;
+import dev.kvorum.api.doctor.Finding;
 import dev.kvorum.api.doctor.MemberFacts;
 import dev.kvorum.cli.ToolException;
+import dev.kvorum.client.rpc.Credentials;
 import dev.kvorum.client.rpc.HttpPage;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Collects the facts for `doctor` through etcd's API. No call needs a leader, so the alarms come from `Status`.
 final class EtcdExamination {
   private static final String STATUS = "etcdserverpb.Maintenance/Status";
+  private static final Pattern ALARM_MEMBER = Pattern.compile("memberID: *(\\d+)");
   private static final Duration POLL = Duration.ofMillis(250);
 
   private final Session cluster;
@@ -43,7 +51,7 @@ final class EtcdExamination {
     this.clusterId = EndpointAnswers.clusterId(given.first());
   }
 
-  DoctorReport run() throws ToolException, IOException, InterruptedException {
+  DoctorReport run(long historyBytes) throws ToolException, IOException, InterruptedException {
     record(given);
     List<Message> listed =
         EndpointAnswers.ask(cluster, endpoints.values(), "etcdserverpb.Cluster/MemberList").first().messages(2);
@@ -63,9 +71,15 @@ final class EtcdExamination {
     members.sort(Comparator.comparing(ExaminedMember::name));
     unchecked.add("etcd's API tells no growth, no peer or CA certificates, and no time of the last snapshot.");
     unchecked.add("Disk times cover a member's whole uptime, so a recent slowdown can be missed.");
-    ClusterFacts all = new ClusterFacts(members, hasAlarm("NOSPACE"), hasAlarm("CORRUPT"), System.currentTimeMillis());
+    ClusterFacts all =
+        new ClusterFacts(
+            members, raisers("NOSPACE"), !raisers("CORRUPT").isEmpty(), historyBytes, System.currentTimeMillis());
+    List<Finding> findings = Doctor.examine(all);
+    if (cluster.settings().credentials() instanceof Credentials.Password login && !login.user().equals("root")) {
+      findings = findings.stream().map(Finding::withRootNotice).toList();
+    }
     return new DoctorReport(
-        clusterId, members, all.leaderId(), all.failuresTolerated(), Doctor.examine(all), unchecked, given);
+        clusterId, members, all.leaderId(), all.failuresTolerated(), findings, unchecked, historyBytes, given);
   }
 
   /// An advertised URL such as `localhost:2379` can lead to another member or cluster.
@@ -141,12 +155,16 @@ final class EtcdExamination {
     return member;
   }
 
-  private boolean hasAlarm(String type) throws WireFormatException {
+  private Set<Long> raisers(String alarm) throws WireFormatException {
+    Set<Long> ids = new HashSet<>();
     for (Message status : statuses.values()) {
-      if (status.texts(8).stream().anyMatch(error -> error.contains(type))) {
-        return true;
+      for (String error : status.texts(8)) {
+        if (error.contains(alarm)) {
+          Matcher id = ALARM_MEMBER.matcher(error);
+          ids.add(id.find() ? new BigInteger(id.group(1)).longValue() : 0);
+        }
       }
     }
-    return false;
+    return ids;
   }
 }

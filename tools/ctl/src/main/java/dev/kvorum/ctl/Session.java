@@ -15,6 +15,7 @@ import dev.kvorum.client.rpc.Cluster;
 import dev.kvorum.client.rpc.ClusterSettings;
 import dev.kvorum.client.rpc.Credentials;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /// The cluster that a command speaks to, as the global flags have it, and the way in which its answers are shown.
 final class Session implements AutoCloseable {
@@ -39,6 +41,9 @@ final class Session implements AutoCloseable {
   private final Shared shared;
   private final AtomicBoolean isMonitored = new AtomicBoolean();
   private final CountDownLatch closed = new CountDownLatch(1);
+
+  /// Without the endpoints that lack Kvorum's calls, once one has refused such a call.
+  private @Nullable Session kvorumOnly;
 
   /// What the sessions of one command have in common.
   ///
@@ -125,16 +130,26 @@ final class Session implements AutoCloseable {
   ///
   /// @param method such as `Keyspace/Usage`
   Message inspect(String method, ProtoWriter request) throws ToolException, InterruptedException {
+    if (kvorumOnly != null) {
+      return kvorumOnly.inspect(method, request);
+    }
     try {
       return new Message(await(calls.ask("inspectpb." + method, request.toByteArray(), patience()), patience()));
     } catch (CallException e) {
-      if (e.code() == GrpcCode.UNIMPLEMENTED) {
-        throw new ToolException(
-            ExitStatus.BAD_FEATURE,
-            "this command needs a Kvorum member; the server is etcd, a gRPC proxy or an older Kvorum");
+      if (e.code() != GrpcCode.UNIMPLEMENTED) {
+        throw failure(e);
       }
-      throw failure(e);
     }
+    EndpointAnswers reports = EndpointAnswers.ask(this, endpoints(), DoctorReport.METHOD);
+    List<String> rest = new ArrayList<>(reports.received().keySet());
+    rest.addAll(reports.down().keySet());
+    if (rest.isEmpty() || rest.size() == endpoints().size()) {
+      throw new ToolException(
+          ExitStatus.BAD_FEATURE,
+          "this command needs a Kvorum member; the server is etcd, a gRPC proxy or an older Kvorum");
+    }
+    kvorumOnly = new Session(settings.withEndpoints(rest), shared);
+    return kvorumOnly.inspect(method, request);
   }
 
   private Message ask(String method, ProtoWriter request, CallOptions options)
@@ -291,5 +306,8 @@ final class Session implements AutoCloseable {
   public void close() {
     closed.countDown();
     calls.close();
+    if (kvorumOnly != null) {
+      kvorumOnly.close();
+    }
   }
 }

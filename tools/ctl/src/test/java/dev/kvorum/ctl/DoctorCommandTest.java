@@ -1,11 +1,14 @@
 package dev.kvorum.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.ctl.Etcdctl.Outcome;
 import dev.kvorum.embed.Kvorum;
 import dev.kvorum.testing.Ports;
 import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -56,6 +59,39 @@ class DoctorCommandTest {
     assertThat(tool.run("doctor").status()).isEqualTo(2);
     assertThat(tool.run("doctor --user o'neil:secret").out())
         .contains("$ ETCDCTL_ENDPOINTS=" + tool.endpoint() + " etcdctl --user='o'\\''neil' member remove ")
+        .contains("needs the root role")
         .doesNotContain("secret");
+    assertThat(tool.run("doctor --user root:secret").out()).contains("member remove").doesNotContain("root role");
+  }
+
+  @Test
+  void manySmallRevisionsAreNotWorthACompaction() {
+    assertThat(doctorWhenFull(i -> "heartbeat", i -> "large" + i))
+        .contains("A compaction frees only about ", "etcdctl du")
+        .doesNotContain("--physical");
+  }
+
+  @Test
+  void aFewLargeRevisionsAreWorthACompaction() {
+    assertThat(doctorWhenFull(i -> "small" + i, i -> "large"))
+        .containsPattern("A compaction frees about \\S+ MB")
+        .contains("--physical", "alarm disarm");
+  }
+
+  private static String doctorWhenFull(IntFunction<String> smallKey, IntFunction<String> largeKey) {
+    Kvorum server = Kvorum.builder().quotaBackendBytes(3 << 20).start();
+    try (Etcdctl full = new Etcdctl(server)) {
+      var keys = server.client().keys();
+      IntStream.range(0, 200).forEach(i -> keys.put(smallKey.apply(i), "v"));
+      assertThatThrownBy(() -> IntStream.range(0, 200).forEach(i -> keys.put(largeKey.apply(i), "v".repeat(300_000))))
+          .hasMessageContaining("database space exceeded");
+      return full.run("doctor").out();
+    }
+  }
+
+  @Test
+  void noCommandNeedsALostQuorum() {
+    tool.run("member add typo --peer-urls http://127.0.0.1:" + Ports.reserve());
+    assertThat(tool.run("doctor").out()).contains("etcdutl recover").doesNotContain("member remove", "even-voters");
   }
 }

@@ -48,6 +48,7 @@ class DuAndTopTest {
 
             Database:\
             """);
+    assertThat(output("du")).endsWith("A forecast needs 12 minutes of steady growth.\n");
     assertThat(output("du --sort keys")).containsSubsequence("/a/", "/b/");
     assertThat(output("du /b --depth 0")).contains("NAME\n   1  16 B      9 B  (in total)");
     assertThat(output("du --delimiter x")).contains(" /b/x\n", " /a/1\n");

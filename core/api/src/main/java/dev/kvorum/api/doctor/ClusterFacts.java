@@ -3,14 +3,18 @@ package dev.kvorum.api.doctor;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// All that the rules judge.
 ///
 /// @param members not empty
+/// @param noSpaceIds the members that have raised the `NOSPACE` alarm
+/// @param historyBytes of the keys and values that a compaction removes, or [#UNKNOWN]
 /// @param nowMillis since 1970
 public record ClusterFacts(
-    List<ExaminedMember> members, boolean hasNoSpaceAlarm, boolean hasCorruptAlarm, long nowMillis) {
+    List<ExaminedMember> members, Set<Long> noSpaceIds, boolean hasCorruptAlarm, long historyBytes, long nowMillis) {
+  public static final long UNKNOWN = -1;
 
   /// The members that have told their facts.
   List<ExaminedMember> answering() {

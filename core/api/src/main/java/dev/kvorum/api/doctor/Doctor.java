@@ -19,4 +19,10 @@ public final class Doctor {
     findings.sort(Finding.WORST_FIRST);
     return findings;
   }
+
+  /// For members that run, but have told no facts.
+  public static String uncheckedSentence(List<ExaminedMember> members) {
+    return "Members with etcd or an older Kvorum (" + ExaminedMember.labels(members)
+        + ") are examined only by an etcdctl doctor that reaches their client URLs.";
+  }
 }

@@ -21,6 +21,16 @@ public record ExaminedMember(
     return isReachable && (answer == null || !answer.isDamaged());
   }
 
+  /// The member runs, but has told no facts.
+  public boolean isUnexamined() {
+    return isReachable && answer == null;
+  }
+
+  /// Separated by commas.
+  public static String labels(List<ExaminedMember> members) {
+    return String.join(", ", members.stream().map(ExaminedMember::label).toList());
+  }
+
   String hexId() {
     return Long.toHexString(id);
   }

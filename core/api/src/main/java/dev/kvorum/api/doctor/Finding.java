@@ -18,6 +18,13 @@ public record Finding(String code, boolean isCritical, long memberId, String mes
     this(problem.code(), isCritical, memberId, message, advice, List.of(steps));
   }
 
+  /// For a user who may lack the root role.
+  public Finding withRootNotice() {
+    return steps.stream().anyMatch(Step::needsRoot)
+        ? new Finding(code, isCritical, memberId, message, advice + " The command needs the root role.", steps)
+        : this;
+  }
+
   /// All steps as one line for a POSIX shell.
   public String command(Function<Step, String> line) {
     return steps.stream().map(line).collect(Collectors.joining(" && "));

@@ -17,7 +17,7 @@ final class QuorumRules {
         findings.add(disconnected(cluster, member));
       }
     }
-    if (cluster.voters().size() % 2 == 0) {
+    if (cluster.voters().size() % 2 == 0 && cluster.failuresTolerated() >= 0) {
       findings.add(evenVoters(cluster));
     }
   }
@@ -53,10 +53,18 @@ final class QuorumRules {
     boolean isCritical = !member.isLearner() && cluster.failuresTolerated() <= 0;
     String effect = isCritical && cluster.failuresTolerated() == 0 ? " One more failure stops the cluster." : "";
     if (member.name().isEmpty()) {
+      String message = "Member " + member.label() + " was added, but has never started." + effect;
+      if (cluster.failuresTolerated() < 0) {
+        return new Finding(
+            Problem.MEMBER_DOWN, isCritical, member.id(), message,
+            "A removal needs a quorum. Start the member at the peer URL that the command shows. If no majority of the"
+                + " voters can be started, stop all members, copy the newest data directory, and run"
+                + " \"etcdutl recover --data-dir\" on it, which removes all other members.",
+            cluster.etcdctl("member list --consistency=s -w table"));
+      }
       return new Finding(
-          Problem.MEMBER_DOWN, isCritical, member.id(),
-          "Member " + member.label() + " was added, but has never started." + effect,
-          "Start the member. If it was added by mistake, the command removes it, which needs a leader.",
+          Problem.MEMBER_DOWN, isCritical, member.id(), message,
+          "Start the member. If it was added by mistake, the command removes it.",
           cluster.etcdctl("member remove " + member.hexId()));
     }
     return new Finding(
@@ -73,11 +81,16 @@ final class QuorumRules {
             + Figures.count(voters - cluster.quorum(), "failure", "failures") + ", the same as with " + (voters - 1)
             + ".";
     for (ExaminedMember member : cluster.members()) {
-      if (member.isLearner()) {
+      if (member.isLearner() && member.isHealthy()) {
         return new Finding(
             Problem.EVEN_VOTERS, false, 0, message, "Promote the learner " + member.label() + " when it has caught up.",
             cluster.etcdctl("member promote " + member.hexId()));
       }
+    }
+    if (cluster.members().stream().anyMatch(ExaminedMember::isLearner)) {
+      return new Finding(
+          Problem.EVEN_VOTERS, false, 0, message, "Start or replace the learner. It can vote once it is promoted.",
+          cluster.etcdctl("member list -w table"));
     }
     return new Finding(
         Problem.EVEN_VOTERS, false, 0, message,

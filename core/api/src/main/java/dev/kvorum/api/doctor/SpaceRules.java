@@ -18,6 +18,9 @@ final class SpaceRules {
   /// A forecast reaches at most so many times as far as the growth has lasted.
   private static final int FORECAST_FACTOR = 6;
 
+  /// About what the database stores for a revision besides its key and value.
+  private static final long REVISION_OVERHEAD_BYTES = 60;
+
   private static final long REVISIONS_KEPT = 1_000;
   private static final String PATIENT = "--command-timeout=10m ";
   private static final String DEFRAG_WARNING = " An etcd member serves no requests while it is defragmented.";
@@ -52,9 +55,8 @@ final class SpaceRules {
             + (space.quotaBytes() <= 0
                 ? "."
                 : ", " + space.percent() + "% of its quota of " + Figures.bytes(space.quotaBytes()) + ".");
-    if (cluster.hasNoSpaceAlarm()) {
-      String message = "The NOSPACE alarm is active, and the cluster refuses puts. " + usage;
-      return finding(Problem.NOSPACE_ALARM, true, message, alarmRemedy());
+    if (!cluster.noSpaceIds().isEmpty()) {
+      return alarm(usage);
     }
     Growth growth = space.growth();
     long left = growth.secondsUntilQuota();
@@ -73,13 +75,33 @@ final class SpaceRules {
     return Optional.of(new Finding(problem.code(), isCritical, member.id(), message, remedy.advice(), remedy.steps()));
   }
 
+  private Optional<Finding> alarm(String usage) {
+    List<ExaminedMember> raisers =
+        cluster.members().stream().filter(each -> cluster.noSpaceIds().contains(each.id())).toList();
+    String message =
+        "The NOSPACE alarm" + (raisers.isEmpty() ? "" : " of " + ExaminedMember.labels(raisers))
+            + " is active, and the cluster refuses puts. ";
+    for (ExaminedMember raiser : raisers) {
+      if (raiser.answer() == null && space.percent() < NEAR_PERCENT) {
+        return Optional.of(
+            new Finding(
+                Problem.NOSPACE_ALARM, true, raiser.id(),
+                message + "The database size of member " + raiser.label() + " is unknown.",
+                "Examine that member before you disarm the alarm. An etcd member may need a defragmentation.",
+                raiser.etcdctl("endpoint status -w table")));
+      }
+    }
+    return finding(Problem.NOSPACE_ALARM, true, message + usage, alarmRemedy());
+  }
+
   private Remedy alarmRemedy() {
     if (cluster.hasCorruptAlarm()) {
       return new Remedy(
           "Resolve the CORRUPT alarm first: it prevents compaction, and \"alarm disarm\" clears both alarms.",
           List.of(cluster.etcdctl("alarm list")), false);
     }
-    Remedy first = space.percent() < NEAR_PERCENT ? new Remedy("There is room again.", List.of(), true) : remedy();
+    String room = "There is room again on " + ExaminedMember.labels(cluster.answering()) + ".";
+    Remedy first = space.percent() < NEAR_PERCENT ? new Remedy(room, List.of(), true) : remedy();
     List<Step> steps = new ArrayList<>(first.steps());
     if (first.freesSpace()) {
       steps.add(cluster.etcdctl("alarm disarm"));
@@ -99,15 +121,35 @@ final class SpaceRules {
       String advice = "Defragmentation frees " + Figures.bytes(freeBytes) + ", and loses no data.";
       return new Remedy(advice + DEFRAG_WARNING, steps, true);
     }
-    if (history != null && history.obsoleteRevisions() > history.keys() / 10) {
-      String advice = compactionWarning(history.revision()) + (steps.isEmpty() ? "" : DEFRAG_WARNING);
+    if (history != null && isWorthCompacting(history)) {
+      String advice = gain(history) + compactionWarning(history.revision()) + (steps.isEmpty() ? "" : DEFRAG_WARNING);
       steps.add(0, compact(history.revision()));
       return new Remedy(advice, steps, true);
     }
     return new Remedy(
-        "Find what fills the database, delete the keys that you do not need, and compact the history"
+        (history == null ? "" : gain(history))
+            + "Find what fills the database, delete the keys that you do not need, and compact the history"
             + (steps.isEmpty() ? "" : " and defragment") + ". Or raise --quota-backend-bytes on all members.",
         List.of(cluster.etcdctl(steps.isEmpty() ? "du" : "get '' --prefix --keys-only --limit=1000")), false);
+  }
+
+  /// Without the bytes, the number of revisions is the only hint.
+  private boolean isWorthCompacting(History history) {
+    return cluster.historyBytes() == ClusterFacts.UNKNOWN
+        ? history.obsoleteRevisions() > history.keys() / 10
+        : freedBytes(history) > space.inUseBytes() / 10;
+  }
+
+  private long freedBytes(History history) {
+    return Math.min(space.inUseBytes(), cluster.historyBytes() + REVISION_OVERHEAD_BYTES * history.obsoleteRevisions());
+  }
+
+  private String gain(History history) {
+    if (cluster.historyBytes() == ClusterFacts.UNKNOWN) {
+      return "How much a compaction frees is unknown. ";
+    }
+    String about = isWorthCompacting(history) ? "about " : "only about ";
+    return "A compaction frees " + about + Figures.bytes(freedBytes(history)) + ". ";
   }
 
   /// A daily job is enough, unless a history that was never compacted already takes half of the quota.
@@ -118,7 +160,7 @@ final class SpaceRules {
     boolean isNever = history.compactRevision() == 0;
     boolean isOld = history.uncompactedSeconds() > 25 * HOUR_SECONDS && history.obsoleteRevisions() >= 10_000;
     boolean isLarge = isNever && space.percent() >= 50 && history.obsoleteRevisions() > Math.max(100, history.keys());
-    if (!isOld && !isLarge) {
+    if (!isOld && !(isLarge && isWorthCompacting(history))) {
       return Optional.empty();
     }
     String age = Figures.time(history.uncompactedSeconds());
@@ -127,8 +169,7 @@ final class SpaceRules {
         new Finding(
             Problem.NO_COMPACTION, false, 0,
             "The history has " + (isNever ? "never been compacted" : "not been compacted for " + age)
-                + ". It holds " + Figures.count(history.revisions(), "revision", "revisions") + " for "
-                + Figures.count(history.keys(), "key", "keys") + ".",
+                + ". It holds " + Figures.count(history.revisions(), "revision", "revisions") + ".",
             "Set --auto-compaction-retention=1h on all members, or repair the job that compacts. "
                 + compactionWarning(revision)
                 + (quota().isPresent() ? " Skip this command if you compact because of the quota." : ""),

@@ -42,7 +42,9 @@ final class SpeedRules {
             "The disk of member %s is slow: in the last %s, %,d of %,d WAL syncs took over %d ms. The mean is %d ms.",
             member.label(), Figures.time(syncs.seconds()), stalls(syncs) ? syncs.stalled() : syncs.slow(),
             syncs.count(), stalls(syncs) ? Syncs.STALLED_MILLIS : Syncs.SLOW_MILLIS, syncs.meanNanos() / 1_000_000);
-    String advice = "Move other programs off the disk, or put the WAL on a faster disk with --wal-dir. ";
+    String advice =
+        "Move other programs off the disk. Or stop the member, move the files of member/wal to a faster disk, and"
+            + " start it with --wal-dir. ";
     Optional<ExaminedMember> faster =
         cluster.answering().stream()
             .filter(other -> other.isHealthy() && !other.isLearner() && !hasSlowDisk(other) && !cluster.isBehind(other))

@@ -1,5 +1,7 @@
 package dev.kvorum.api.doctor;
 
+import java.util.regex.Pattern;
+
 /// One command of a remedy. `etcdctl` completes it with the user's own endpoints and flags.
 ///
 /// @param memberId the member that the command must reach, or 0 if any voter will do
@@ -9,8 +11,14 @@ public record Step(long memberId, String endpoint, String words) {
   /// In place of a member ID: the command needs all URLs in `endpoint`.
   public static final long AS_LISTED = -1;
 
+  private static final Pattern FOR_ANY_USER = Pattern.compile("endpoint status|member list|alarm list|du$");
+
   static Step shell(String line) {
     return new Step(0, "", line);
+  }
+
+  boolean needsRoot() {
+    return !endpoint.isEmpty() && !FOR_ANY_USER.matcher(words).lookingAt();
   }
 
   public String line() {

@@ -10,6 +10,7 @@ import dev.kvorum.api.doctor.MemberFacts.Space;
 import dev.kvorum.api.doctor.MemberFacts.Syncs;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class DoctorTest {
@@ -20,7 +21,7 @@ class DoctorTest {
   private final Draft leader = new Draft();
   private final Draft follower = new Draft();
   private final List<Draft> all = new ArrayList<>(List.of(leader, follower, new Draft()));
-  private boolean noSpace;
+  private Set<Long> noSpace = Set.of();
   private boolean corrupt;
 
   /// A healthy member, until a test changes it.
@@ -43,7 +44,7 @@ class DoctorTest {
 
   private List<Finding> findings() {
     List<ExaminedMember> members = all.stream().map(draft -> draft.build(all.indexOf(draft) + 1)).toList();
-    return Doctor.examine(new ClusterFacts(members, noSpace, corrupt, 0));
+    return Doctor.examine(new ClusterFacts(members, noSpace, corrupt, ClusterFacts.UNKNOWN, 0));
   }
 
   /// @param codes critical ones end with `!`
@@ -90,6 +91,7 @@ class DoctorTest {
     follower.syncs = new Syncs(400, 5, 5, 1_000_000, 60);
     assertFound("slow-disk", "slow-disk");
     assertThat(command()).endsWith("move-leader 3");
+    assertThat(findings().get(0).advice()).containsSubsequence("stop the member", "member/wal", "--wal-dir");
     all.get(2).syncs = leader.syncs;
     assertThat(command()).startsWith("iostat");
   }
@@ -112,12 +114,12 @@ class DoctorTest {
     assertThat(command()).endsWith(" du");
     leader.history = new History(500, 10, 5, 60, false);
     assertThat(command()).endsWith("compaction --physical 500");
-    assertThat(findings().get(0).advice()).contains("permanently discards");
+    assertThat(findings().get(0).advice()).contains("frees is unknown", "permanently discards");
   }
 
   @Test
   void noCommandDisarmsTheCorruptAlarm() {
-    noSpace = true;
+    noSpace = Set.of(1L);
     assertThat(command()).endsWith("alarm disarm");
     corrupt = true;
     assertFound("corrupt-alarm!", "nospace-alarm!");
@@ -178,5 +180,21 @@ class DoctorTest {
     assertFound("certificate-expiry!", "certificate-expiry");
     assertThat(findings().get(0).message()).startsWith("The peer certificate of member m2 expired 3 days ago");
     assertThat(command()).contains(" '/it'\\''s $x' ");
+  }
+
+  @Test
+  void theAlarmOfAMemberWithoutFactsIsNotDisarmed() {
+    noSpace = Set.of(2L);
+    follower.isUp = false;
+    assertThat(findings().get(0).message()).endsWith("member m2 is unknown.");
+    assertThat(command()).contains("//m2 etcdctl endpoint status");
+  }
+
+  @Test
+  void aLearnerThatDoesNotRunIsNotPromoted() {
+    follower.isLearner = true;
+    follower.isUp = false;
+    assertFound("member-down", "even-voters");
+    assertThat(findings()).noneMatch(finding -> finding.command(Step::line).contains("promote"));
   }
 }

@@ -23,12 +23,13 @@ import dev.kvorum.state.membership.ClusterMember;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /// Builds the answer of `Report` from the members' facts.
 ///
 /// @param isRoot other users learn only of the certificate that a TLS handshake shows, and of no file
 record ClusterReport(MemberParts parts, Inspection.Answers<PeerFacts> answers, boolean isRoot) {
-  ReportResponse.Builder build() {
+  ReportResponse.Builder build(long historyBytes) {
     List<ExaminedMember> members =
         parts.state().membership().members().stream()
             .filter(member -> answers.received().containsKey(member.id()) || answers.missing().containsKey(member.id()))
@@ -38,19 +39,18 @@ record ClusterReport(MemberParts parts, Inspection.Answers<PeerFacts> answers, b
     if (members.stream().allMatch(member -> member.answer() == null)) {
       throw EtcdException.of(GrpcCode.UNAVAILABLE, "etcdserver: the member is starting or stopping");
     }
-    List<AlarmType> alarms = parts.state().alarms().stream().map(AlarmMember::type).toList();
     ClusterFacts cluster =
         new ClusterFacts(
-            members, alarms.contains(AlarmType.NOSPACE), alarms.contains(AlarmType.CORRUPT),
+            members, raisers(AlarmType.NOSPACE), !raisers(AlarmType.CORRUPT).isEmpty(), historyBytes,
             parts.world().clock().wallMillis());
     ReportResponse.Builder report =
         ReportResponse.newBuilder().setLeaderId(cluster.leaderId()).setFailuresTolerated(cluster.failuresTolerated());
     for (ExaminedMember member : members) {
       report.addMembers(describe(cluster, member));
-      if (member.isReachable() && member.answer() == null) {
-        report.addUnchecked(
-            "Member " + member.label() + " runs etcd or an older Kvorum. Run etcdctl doctor with only its endpoint.");
-      }
+    }
+    List<ExaminedMember> unexamined = members.stream().filter(ExaminedMember::isUnexamined).toList();
+    if (!unexamined.isEmpty()) {
+      report.addUnchecked(Doctor.uncheckedSentence(unexamined));
     }
     if (!isRoot && answers.received().values().stream().anyMatch(facts -> facts.getCertificatesCount() > 0)) {
       report.addUnchecked("Peer and CA certificates are checked only for users with the root role.");
@@ -62,11 +62,16 @@ record ClusterReport(MemberParts parts, Inspection.Answers<PeerFacts> answers, b
               .setCode(finding.code())
               .setMemberId(finding.memberId())
               .setMessage(finding.message())
-              .setAdvice(finding.advice())
+              .setAdvice((isRoot ? finding : finding.withRootNotice()).advice())
               .setCommand(finding.command(Step::line))
               .addAllSteps(finding.steps().stream().map(ClusterReport::encode).toList()));
     }
-    return report;
+    return report.setHistoryBytes(historyBytes);
+  }
+
+  private Set<Long> raisers(AlarmType type) {
+    return Set.copyOf(
+        parts.state().alarms().stream().filter(each -> each.type().equals(type)).map(AlarmMember::memberId).toList());
   }
 
   private static CommandStep encode(Step step) {

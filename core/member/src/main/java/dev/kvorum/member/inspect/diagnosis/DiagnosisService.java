@@ -22,10 +22,11 @@ import dev.kvorum.member.healing.MemberParts;
 import dev.kvorum.member.host.Surroundings;
 import dev.kvorum.member.inspect.Inspection;
 import dev.kvorum.member.peer.PeerMethod;
+import dev.kvorum.state.keys.KeyRange;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Serves `inspectpb.Diagnosis`. No call needs a leader, or waits behind other inspections. Thread-safe.
+/// Serves `inspectpb.Diagnosis`. No call needs a leader. Thread-safe.
 public final class DiagnosisService {
   private static final PeerMethod<DiagnosisQuery, PeerFacts> FACTS =
       new PeerMethod<>("facts", DiagnosisQuery.parser(), PeerFacts.parser());
@@ -58,12 +59,17 @@ public final class DiagnosisService {
     boolean isRoot = inspection.rightsOf(caller).ruling() == null;
     inspection.ask(
         0, FACTS, DiagnosisQuery.getDefaultInstance(), caller,
-        answers ->
-            answer(caller, reply, header -> new ClusterReport(parts, answers, isRoot).build().setHeader(header)));
+        answers -> {
+          ClusterReport report = new ClusterReport(parts, answers, isRoot);
+          new HistorySize(inspection).measure(
+              answers.received().values(), caller.home(),
+              bytes -> answer(caller, reply, header -> report.build(bytes).setHeader(header)));
+        });
   }
 
   public void timeline(TimelineRequest request, Caller caller, Reply<Encoded> reply) {
     long id = request.getMemberId();
+    boolean readsAll = inspection.readable(caller, KeyRange.all()).contains(KeyRange.all());
     long nowMillis = clock.wallMillis();
     inspection.ask(
         id, TIMELINE, DiagnosisQuery.getDefaultInstance(), caller,
@@ -72,7 +78,10 @@ public final class DiagnosisService {
             reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "etcdserver: that member is down or has no timeline"));
             return;
           }
-          var samples = Timelines.merge(answers.received().values(), nowMillis, request.getAfterMillis());
+          var samples =
+              Timelines.merge(answers.received().values(), nowMillis, request.getAfterMillis()).stream()
+                  .map(sample -> readsAll ? sample : sample.toBuilder().clearKeys().build())
+                  .toList();
           answer(caller, reply, header -> TimelineResponse.newBuilder().setHeader(header).addAllSamples(samples));
         });
   }
