@@ -120,7 +120,7 @@ public final class Member {
             readIndex, own.proposals, state::rights, around.credentials(), state::currentRevision, headers);
     this.downgrades =
         new DowngradeService(readIndex, own.proposals, state::membership, state::currentRevision, headers);
-    Inspection inspection = new Inspection(own.parts, headers);
+    Inspection inspection = new Inspection(own.parts, headers, admission);
     this.keyspace = new KeyspaceService(inspection);
     this.activity = new ActivityService(inspection);
     this.coordination = new CoordinationService(inspection, own.watchHub, own.leaseKeeper);

@@ -5,7 +5,6 @@ import static dev.kvorum.member.access.Access.BY_CONTENT;
 import static dev.kvorum.member.access.Access.ROOT;
 import static dev.kvorum.member.access.Access.SIGNED_IN;
 
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.AlarmRequest;
 import dev.kvorum.api.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.kvorum.api.etcdserverpb.AuthRoleAddRequest;
@@ -205,32 +204,19 @@ public final class RpcTable {
   /// Kvorum's own methods. Those that list keys leave out what the caller may not read.
   private void inspection(Member member) {
     var keyspace = member.keyspace();
-    inspecting("Keyspace/Usage", SIGNED_IN, UsageRequest::parseFrom, keyspace::usage);
-    inspecting("Keyspace/Search", SIGNED_IN, SearchRequest::parseFrom, keyspace::search);
-    inspecting("Keyspace/Versions", BY_CONTENT, VersionsRequest::parseFrom, keyspace::versions);
-    inspecting("Keyspace/Access", BY_CONTENT, AccessRequest::parseFrom, keyspace::access);
-    inspecting("Activity/Top", ROOT, TopRequest::parseFrom, member.activity()::top);
+    unary("inspectpb.Keyspace/Usage", SIGNED_IN, UsageRequest::parseFrom, keyspace::usage);
+    unary("inspectpb.Keyspace/Search", SIGNED_IN, SearchRequest::parseFrom, keyspace::search);
+    unary("inspectpb.Keyspace/Versions", BY_CONTENT, VersionsRequest::parseFrom, keyspace::versions);
+    unary("inspectpb.Keyspace/Access", BY_CONTENT, AccessRequest::parseFrom, keyspace::access);
+    unary("inspectpb.Activity/Top", ROOT, TopRequest::parseFrom, member.activity()::top);
     var coordination = member.coordination();
-    inspecting("Coordination/Watchers", ROOT, WatchersRequest::parseFrom, coordination::watchers);
-    inspecting("Coordination/Leases", SIGNED_IN, LeasesRequest::parseFrom, coordination::leases);
-    inspecting("Coordination/Locks", SIGNED_IN, LocksRequest::parseFrom, coordination::locks);
+    unary("inspectpb.Coordination/Watchers", ROOT, WatchersRequest::parseFrom, coordination::watchers);
+    unary("inspectpb.Coordination/Leases", SIGNED_IN, LeasesRequest::parseFrom, coordination::leases);
+    unary("inspectpb.Coordination/Locks", SIGNED_IN, LocksRequest::parseFrom, coordination::locks);
     var diagnosis = member.diagnosis();
-    inspecting("Diagnosis/Report", SIGNED_IN, ReportRequest::parseFrom, diagnosis::report);
-    inspecting("Diagnosis/Timeline", SIGNED_IN, TimelineRequest::parseFrom, diagnosis::timeline);
-    inspecting("Diagnosis/Backups", ROOT, BackupsRequest::parseFrom, diagnosis::backups);
-  }
-
-  /// @param handler may throw its refusal
-  private <Q> void inspecting(String name, Access access, Rpc.Parse<Q> parse, Rpc.Handler<Q> handler) {
-    Rpc.Handler<Q> catching =
-        (request, caller, reply) -> {
-          try {
-            handler.call(request, caller, reply);
-          } catch (EtcdException refusal) {
-            reply.refuse(refusal);
-          }
-        };
-    unary("inspectpb." + name, access, parse, catching);
+    unary("inspectpb.Diagnosis/Report", SIGNED_IN, ReportRequest::parseFrom, diagnosis::report);
+    unary("inspectpb.Diagnosis/Timeline", SIGNED_IN, TimelineRequest::parseFrom, diagnosis::timeline);
+    unary("inspectpb.Diagnosis/Backups", ROOT, BackupsRequest::parseFrom, diagnosis::backups);
   }
 
   /// Most methods are of one package.

@@ -47,7 +47,7 @@ final class DoctorCommand {
   static void run(Invocation call) throws ToolException, IOException, InterruptedException {
     List<String> ignored = ignoredCodes(call);
     try (Session cluster = Session.open(call)) {
-      DoctorDisplay.requireFormat(cluster.display());
+      InspectionCommands.requireFormat(cluster.display());
       EndpointAnswers reports = EndpointAnswers.ask(cluster, cluster.endpoints(), DoctorReport.METHOD);
       // A member that has just started, or a first handshake, can miss the second that a member waits for its peers.
       if (!reports.received().isEmpty() && DoctorReport.of(reports).lacksMembers()) {

@@ -6,7 +6,6 @@ import dev.kvorum.api.doctor.Finding;
 import dev.kvorum.api.doctor.Problem;
 import dev.kvorum.api.doctor.Step;
 import dev.kvorum.cli.Invocation;
-import dev.kvorum.cli.ToolException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -24,13 +23,6 @@ final class DoctorDisplay {
     this.report = report;
     this.reached = report.reached();
     this.flags = flags(call);
-  }
-
-  static void requireFormat(Display display) throws ToolException {
-    switch (display.format()) {
-      case SIMPLE, JSON -> {}
-      case TABLE, FIELDS, PROTOBUF -> throw display.unsupported();
-    }
   }
 
   private static String flags(Invocation call) {

@@ -28,10 +28,10 @@ final class DuCommand {
     Bytes prefix = call.words().isEmpty() ? Bytes.EMPTY : Bytes.wrap(NativeText.encode(call.words().getFirst()));
     UsageTree tree = new UsageTree(call);
     try (Session session = Session.open(call)) {
-      boolean isJson = InspectionCommands.isJson(session.display());
+      InspectionCommands.requireFormat(session.display());
       Node top = tree.read(session, prefix);
       DatabaseSize database = database(session, call.err());
-      if (isJson) {
+      if (session.display().format() == Display.Format.JSON) {
         printJson(session.display().json(), top, database);
       } else {
         new DuCommand(session.display()).print(top, database);

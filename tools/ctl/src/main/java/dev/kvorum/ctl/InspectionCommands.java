@@ -65,11 +65,9 @@ final class InspectionCommands {
   }
 
   /// @throws ToolException unless the format is `json` or `simple`
-  static boolean isJson(Display display) throws ToolException {
-    return switch (display.format()) {
-      case JSON -> true;
-      case SIMPLE -> false;
-      default -> throw display.unsupported();
-    };
+  static void requireFormat(Display display) throws ToolException {
+    if (display.format() != Display.Format.JSON && display.format() != Display.Format.SIMPLE) {
+      throw display.unsupported();
+    }
   }
 }

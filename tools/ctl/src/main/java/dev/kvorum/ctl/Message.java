@@ -47,15 +47,12 @@ final class Message {
   /// The numbers of a packed repeated field.
   List<Long> numbers(int field) throws WireFormatException {
     List<Long> all = new ArrayList<>();
-    long number = 0;
-    int shift = 0;
-    for (byte next : bytes(field)) {
-      number |= (long) (next & 0x7f) << shift;
-      shift += 7;
-      if (next >= 0) {
-        all.add(number);
-        number = 0;
-        shift = 0;
+    ProtoReader in = reader();
+    for (int next = in.next(); next != 0; next = in.next()) {
+      if (next == field) {
+        in.numbers(all::add);
+      } else {
+        in.skip();
       }
     }
     return all;

@@ -23,9 +23,9 @@ final class TopCommand {
       throw new ArgumentsException("--interval must be at least 100ms");
     }
     try (Session session = Session.open(call)) {
-      boolean isJson = InspectionCommands.isJson(session.display());
+      InspectionCommands.requireFormat(session.display());
       TopDisplay first = read(session, request);
-      if (isJson) {
+      if (session.display().format() == Display.Format.JSON) {
         first.printJson();
       } else if (call.truth("once") || !Screen.isAvailable(call.terminal())) {
         call.out().text(first.text());

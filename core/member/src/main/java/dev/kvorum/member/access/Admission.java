@@ -67,7 +67,8 @@ public final class Admission {
     return rights.get().isEnabled() ? judge(caller).refusal(request) : null;
   }
 
-  private Judgement judge(Caller caller) {
+  /// The caller's current rights, without regard to the keys of leases.
+  public Judgement judge(Caller caller) {
     AuthView now = rights.get();
     return new Judgement(now, caller.login().in(now), Judgement.Attached.UNKNOWN);
   }

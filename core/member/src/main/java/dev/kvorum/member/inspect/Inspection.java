@@ -6,14 +6,15 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.etcdserverpb.ResponseHeader;
+import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.apply.DiskFailure;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Headers;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.healing.Gather;
 import dev.kvorum.member.healing.MemberParts;
 import dev.kvorum.member.peer.PeerMethod;
-import dev.kvorum.state.auth.AuthView;
 import dev.kvorum.state.auth.Judgement;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
@@ -22,9 +23,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +35,7 @@ public final class Inspection {
 
   private final MemberParts parts;
   private final Headers headers;
+  private final Admission admission;
   private final InspectionQueue queue;
 
   /// A limited amount of work on a view. It may throw an [EtcdException].
@@ -47,9 +47,10 @@ public final class Inspection {
   /// What the members have answered, and why the others have not, by member ID.
   public record Answers<A>(Map<Long, A> received, Map<Long, EtcdException> missing) {}
 
-  public Inspection(MemberParts parts, Headers headers) {
+  public Inspection(MemberParts parts, Headers headers, Admission admission) {
     this.parts = parts;
     this.headers = headers;
+    this.admission = admission;
     this.queue = new InspectionQueue(parts.world().loops().workers());
   }
 
@@ -92,8 +93,7 @@ public final class Inspection {
   }
 
   public Judgement rightsOf(Caller caller) {
-    AuthView rights = parts.state().rights();
-    return new Judgement(rights, caller.login().in(rights), Judgement.Attached.UNKNOWN);
+    return admission.judge(caller);
   }
 
   /// Sends a message to a client, if the memory budget has room for it.
@@ -168,23 +168,19 @@ public final class Inspection {
     }
     List<Long> asked = memberId == 0 ? members : List.of(memberId);
     Answers<A> answers = new Answers<>(new ConcurrentSkipListMap<>(), new ConcurrentSkipListMap<>());
-    AtomicInteger pending = new AtomicInteger(asked.size() + 1);
-    Executor counted =
-        record -> {
-          record.run();
-          if (pending.decrementAndGet() == 0) {
-            caller.home().execute(() -> then.accept(answers));
+    Gather.all(
+        asked,
+        (id, ended) -> {
+          Consumer<A> received = answer -> answers.received().put(id, answer);
+          Consumer<EtcdException> failed = why -> answers.missing().put(id, why);
+          Reply<A> reply =
+              Reply.on(Runnable::run, received.andThen(answer -> ended.run()), failed.andThen(why -> ended.run()));
+          if (id == parts.memberId()) {
+            method.callLocally(parts.methods(), request, reply);
+          } else {
+            parts.links().ask(id, method.question(request), PEER_TIMEOUT_NANOS, reply);
           }
-        };
-    for (long id : asked) {
-      Reply<A> reply =
-          Reply.on(counted, answer -> answers.received().put(id, answer), why -> answers.missing().put(id, why));
-      if (id == parts.memberId()) {
-        method.callLocally(parts.methods(), request, reply);
-      } else {
-        parts.links().ask(id, method.question(request), PEER_TIMEOUT_NANOS, reply);
-      }
-    }
-    counted.execute(() -> {});
+        },
+        () -> caller.home().execute(() -> then.accept(answers)));
   }
 }

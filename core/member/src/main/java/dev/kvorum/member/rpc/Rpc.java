@@ -31,7 +31,7 @@ public sealed interface Rpc<Q> {
     Q from(byte[] bytes) throws IOException;
   }
 
-  /// What a method with a single answer does.
+  /// What a method with a single answer does. It may throw its refusal.
   @FunctionalInterface
   interface Handler<Q> {
     void call(Q request, Caller caller, Reply<Encoded> reply);
@@ -71,11 +71,8 @@ public sealed interface Rpc<Q> {
     }
 
     private void answer(Q request, Caller known, Reply<Encoded> reply) {
-      if (witness == Witness.NONE) {
-        handler.call(request, known, reply);
-        return;
-      }
-      Reply<Encoded> witnessed = new WitnessedReply(witness, new Witness.Asked(name, request, known), reply);
+      Reply<Encoded> witnessed =
+          witness == Witness.NONE ? reply : new WitnessedReply(witness, new Witness.Asked(name, request, known), reply);
       try {
         handler.call(request, known, witnessed);
       } catch (EtcdException refusal) {

@@ -57,8 +57,8 @@ final class RequestFields {
 
   private RequestFields() {}
 
-  /// Whether `request` changes something, signs somebody in, searches values, or takes the whole database away. What
-  /// nobody thought of here does.
+  /// Whether a successful `request` is logged: a change, a login, a search of values or a snapshot download. An
+  /// unlisted request is logged, unless it belongs to `inspectpb`.
   static boolean isDeed(Object request) {
     return switch (request) {
       case Request.Range ignored -> false;
@@ -75,7 +75,7 @@ final class RequestFields {
       case HashKVRequest ignored -> false;
       case WatchCreateRequest ignored -> false;
       case SearchRequest search -> search.getInValues();
-      default -> !request.getClass().getPackageName().equals(SearchRequest.class.getPackageName()); // they only read
+      default -> !request.getClass().getPackageName().equals(SearchRequest.class.getPackageName());
     };
   }
 
