@@ -15,6 +15,7 @@ import dev.kvorum.client.Lock;
 import dev.kvorum.client.Put;
 import dev.kvorum.client.PutResult;
 import dev.kvorum.client.RequestException;
+import dev.kvorum.client.Scheduler;
 import dev.kvorum.client.Watch;
 import dev.kvorum.testing.Tier;
 import java.time.Duration;
@@ -182,6 +183,32 @@ class ManualClockTest {
       etcd.clock().advance(SECOND);
       assertThat(restartedAt).isCompletedWithValueMatching(elapsed -> elapsed.compareTo(SECOND) < 0);
       assertThat(value(etcd.client(), "k")).isEqualTo("v");
+    }
+  }
+
+  @Test
+  void theClockWaitsForAClientTaskThatHasBeenInterrupted() {
+    try (Kvorum etcd = start(1)) {
+      Scheduler scheduler = etcd.client().scheduler();
+      for (int round = 0; round < 1_000; round++) {
+        CompletableFuture<Thread> thread = new CompletableFuture<>();
+        CompletableFuture<Duration> interruptedAt = new CompletableFuture<>();
+        scheduler.run(
+            () -> {
+              thread.complete(Thread.currentThread());
+              try {
+                scheduler.pause(Long.MAX_VALUE, new CompletableFuture<>());
+              } catch (InterruptedException e) {
+                interruptedAt.complete(etcd.clock().elapsed());
+              }
+            });
+        Duration due = etcd.clock().elapsed().plusNanos(1);
+        scheduler.after(1, () -> thread.join().interrupt());
+
+        etcd.clock().advance(Duration.ofMillis(1));
+
+        assertThat(interruptedAt).isCompletedWithValue(due);
+      }
     }
   }
 

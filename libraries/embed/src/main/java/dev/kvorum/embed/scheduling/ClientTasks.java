@@ -9,13 +9,30 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Knows whether the clients' blocking tasks, such as watch readers and listeners, have work left. A task is *busy*
-/// from its submission to its end, except while it waits in [#await] for a future that is not done. Thread-safe.
+/// from its submission to its end, except while it waits in [#await] for a future that is not done, and has not been
+/// interrupted. Thread-safe.
 final class ClientTasks {
   private static final class Task {
-    @Nullable CompletableFuture<?> awaited;
+    @Nullable Wait wait;
+  }
+
+  private record Wait(Thread thread, CompletableFuture<?> future) {
+    boolean isOver() {
+      return future.isDone() || thread.isInterrupted();
+    }
+
+    /// Unlike `get`, this keeps the interrupt status, so that an interrupted task never looks idle.
+    void park(long timeoutNanos) {
+      future.whenComplete((result, failure) -> LockSupport.unpark(thread));
+      long startNanos = System.nanoTime();
+      for (long waited = 0; waited < timeoutNanos && !isOver(); waited = System.nanoTime() - startNanos) {
+        LockSupport.parkNanos(future, timeoutNanos - waited);
+      }
+    }
   }
 
   private final Runnable onIdle;
@@ -62,21 +79,24 @@ final class ClientTasks {
   /// [CompletableFuture#get(long, TimeUnit)], on any thread.
   <T> T await(CompletableFuture<T> future, long timeoutNanos)
       throws InterruptedException, ExecutionException, TimeoutException {
-    if (setAwaited(future)) {
-      onIdle.run();
+    Wait wait = new Wait(Thread.currentThread(), future);
+    if (!setWait(wait)) {
+      return future.get(timeoutNanos, TimeUnit.NANOSECONDS);
     }
     try {
-      return future.get(timeoutNanos, TimeUnit.NANOSECONDS);
+      onIdle.run();
+      wait.park(timeoutNanos);
     } finally {
-      setAwaited(null);
+      setWait(null);
     }
+    return future.get(0, TimeUnit.NANOSECONDS);
   }
 
   /// @return false if the calling thread runs no task
-  private synchronized boolean setAwaited(@Nullable CompletableFuture<?> future) {
+  private synchronized boolean setWait(@Nullable Wait wait) {
     Task task = running.get(Thread.currentThread());
     if (task != null) {
-      task.awaited = future;
+      task.wait = wait;
       tracked.add(task);
     }
     return task != null;
@@ -97,6 +117,6 @@ final class ClientTasks {
   }
 
   private static boolean isBusy(Task task) {
-    return task.awaited == null || task.awaited.isDone();
+    return task.wait == null || task.wait.isOver();
   }
 }
