@@ -45,6 +45,7 @@ final class InspectQueries {
         new Query("search of keys", SEARCH_MILLIS, search("POD-00000x", false, false)),
         new Query("search of keys, regular expression", SEARCH_MILLIS, search("ns-4\\d/pod-0+[x-z]$", true, false)),
         new Query("search of keys, expression without a literal", SEARCH_MILLIS, search("\\d{4}[x-z]", true, false)),
+        new Query("search of keys, alternatives", SEARCH_MILLIS, search("(nginx|redis)-\\d+", true, false)),
         new Query("search of values", NO_TARGET, search("no such value", false, true)));
   }
 

@@ -13,19 +13,9 @@ final class RegexCompiler {
   /// A counted repetition. It can contain another one only if it follows a group or a quotation.
   private static final Pattern REPETITION = Pattern.compile("(\\)|\\\\E)?\\{(?:\\d+,)?(\\d{1,4}),?\\}");
 
-  private static final Pattern CASE_FLAG = Pattern.compile("\\(\\?[a-zA-Z]*i");
-
-  /// RE2/J 1.8 loops for ever when it folds the case of U+1C80 to U+1C88. These are all ways to include them: the
-  /// characters, a range across them, and a long escape.
-  private static final Pattern UNFOLDABLE =
-      Pattern.compile("[\\x{1c80}-\\x{1c88}]|\\[(?s:.*)[\\x00-\\x{1c7f}]-\\\\?[^\\x00-\\x{1c7f}]|\\\\x\\{\\w{4}");
-
   private RegexCompiler() {}
 
   static Pattern compile(String regex, boolean ignoreCase) {
-    if ((ignoreCase || CASE_FLAG.matcher(regex).find()) && UNFOLDABLE.matcher(regex).find()) {
-      throw Inspection.invalid("the search cannot ignore the case of some characters in the pattern");
-    }
     requireSmall(estimateInstructions(regex) <= ESTIMATE_MAX);
     try {
       Pattern pattern = Pattern.compile(regex, ignoreCase ? Pattern.CASE_INSENSITIVE : 0);

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Finds a regular expression with RE2/J, which does not backtrack.
@@ -16,43 +15,30 @@ final class RegexFinder implements Finder {
   private static final long MILLIS_MAX = 1_000;
 
   private static final int UNTIMED_BYTES_MAX = 4 << 10;
-  private static final int LITERALS_MAX = 4;
 
   /// Stands for a byte that is not UTF-8. It has one byte too, so that offsets stay right.
   private static final char SUBSTITUTE = 0x1a;
 
   private final Matcher matcher;
-  private final List<LiteralFinder> required;
+  private final @Nullable RegexFilter filter;
   private final Clock clock;
 
   RegexFinder(String regex, boolean ignoreCase, Clock clock) {
     this.matcher = RegexCompiler.compile(regex, ignoreCase).matcher("");
-    this.required =
-        RequiredLiterals.of(regex).stream()
-            .limit(LITERALS_MAX)
-            .map(literal -> new LiteralFinder(literal.getBytes(StandardCharsets.US_ASCII), ignoreCase))
-            .toList();
+    this.filter = RegexFilterParser.parse(regex, ignoreCase);
     this.clock = clock;
   }
 
   @Override
   public @Nullable Found find(byte[] bytes) {
     String text = decode(bytes);
-    // Two letters outside ASCII equal "k" and "s" when case is ignored.
-    if (text.length() == bytes.length && lacksLiteral(bytes)) {
+    CharSequence input =
+        bytes.length <= UNTIMED_BYTES_MAX ? text : new TimedText(text, new PageBudget(clock, MILLIS_MAX));
+    if (filter != null && !filter.mayMatch(input)) {
       return null;
     }
-    matcher.reset(bytes.length <= UNTIMED_BYTES_MAX ? text : new TimedText(text, new PageBudget(clock, MILLIS_MAX)));
+    matcher.reset(input);
     return matcher.find() ? new Found(byteOffset(text, matcher.start()), byteOffset(text, matcher.end())) : null;
-  }
-
-  private boolean lacksLiteral(byte[] text) {
-    for (LiteralFinder literal : required) {
-      if (literal.find(text) == null) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private static int byteOffset(String text, int index) {

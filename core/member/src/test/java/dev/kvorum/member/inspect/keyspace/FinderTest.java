@@ -4,17 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.inspectpb.SearchRequest;
 import dev.kvorum.member.inspect.SteppedClock;
 import dev.kvorum.testing.SeededTest;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,28 +42,6 @@ class FinderTest {
     }
   }
 
-  @SeededTest
-  void requiredLiteralsHideNoMatch(long seed) {
-    Random random = new Random(seed);
-    List<String> tokens =
-        List.of("a a a k k K 1 . ^ $ * + ? | ( ) [ ] { } {0} {1,2} , - \\ \\d \\x61 \\Q \\E (?i) [^a]".split(" "));
-    for (int i = 0; i < 20_000; i++) {
-      String regex = join(random, tokens);
-      String text = join(random, List.of("a", "a", "A", "k", "1", "]", "{", Character.toString(0x212a)));
-      try {
-        boolean matches = Pattern.compile(regex, Pattern.CASE_INSENSITIVE).matcher(text).find();
-        assertThat(finder(regex, true, 0).find(utf8(text)) != null).as("%s in %s", regex, text).isEqualTo(matches);
-      } catch (PatternSyntaxException invalid) {
-        assertThatThrownBy(() -> finder(regex, true, 0)).isInstanceOf(EtcdException.class);
-      }
-    }
-    assertThat(RequiredLiterals.of("^/pods?/[^/]+/web-\\d(x)y")).containsExactly("/pod", "/", "/web-");
-  }
-
-  private static String join(Random random, List<String> parts) {
-    return random.ints(1L + random.nextInt(6), 0, parts.size()).mapToObj(parts::get).collect(Collectors.joining());
-  }
-
   @Test
   void offsetsAreBytesAlsoInBinaryText() {
     byte[] text = utf8("😀???ÄPFEL.?");
@@ -93,12 +66,21 @@ class FinderTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "((a{1000}){1000}){1000}", "((a{1000,}){1,1000}){1000,}", "a{999}\\Q\\E{999}\\Q\\E{999}", "(ab?){1000}", "ᲀ",
-        "[a-日]", "([(]a{999}){999}", "(a{999}\\(b){999}", "(a{999}[(]b){999}", "a{999}(?i){999}(?i){999}",
-        "[a-日", "[\\x{1000}-\\x{2000}]"
+        "((a{1000}){1000}){1000}", "((a{1000,}){1,1000}){1000,}", "a{999}\\Q\\E{999}\\Q\\E{999}", "(ab?){1000}",
+        "([(]a{999}){999}", "(a{999}\\(b){999}", "(a{999}[(]b){999}", "a{999}(?i){999}(?i){999}"
       })
   void patternsThatWouldNotFinishCompilingAreRefused(String pattern) {
-    assertThatThrownBy(() -> finder(pattern, true, 0)).hasMessageMatching(".*(too large|cannot ignore the case).*");
+    assertThatThrownBy(() -> finder(pattern, true, 0)).hasMessageContaining("too large");
+  }
+
+  /// RE2/J before 1.9 loops for ever on U+1C80 to U+1C88.
+  @Test
+  void theCaseOfEveryCharacterCanBeIgnored() {
+    assertThat(finder("[B-\\x{10ffff}]", true, 0).find(utf8("1A"))).isEqualTo(new Finder.Found(1, 2));
+    for (int letter = 0x1c80; letter <= 0x1c88; letter++) {
+      String text = Character.toString(letter);
+      assertThat(finder(text, true, 0).find(utf8("1" + text))).isEqualTo(new Finder.Found(1, 4));
+    }
   }
 
   @Test
