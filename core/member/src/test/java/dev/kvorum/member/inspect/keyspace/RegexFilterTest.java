@@ -20,7 +20,8 @@ class RegexFilterTest {
   private static final String SHARES_SLOT_OF_A = Character.toString(0x1061);
   private static final List<String> LETTERS =
       List.of("a", "a", "a", "A", "k", "k", "1", "]", "{", "-", "\n", "Я", "😀", KELVIN_SIGN, SHARES_SLOT_OF_A);
-  private static final List<String> ATOMS = words("a a k K 1 я 😀 . ^ $ \\b \\d \\W \\p{Lu} [^a] []a] [\\]-k] (?:z{61}|a)");
+  private static final List<String> ATOMS =
+      words("a a k K 1 я 😀 . ^ $ \\b \\d \\W \\p{Lu} [^a] []a] [\\]-k] (?:z{61}|a)");
   private static final List<String> REPETITIONS = words("* + ? *? {0} {2} {1,2} {2,} {0,3}?");
   private static final List<String> SYNTAX = words("| ( ) [ ] { } {01} , - \\ \\x61 \\Q \\E (?i) (?m) (?: [:alpha:]");
 
