@@ -1,6 +1,5 @@
 package dev.kvorum.state.keys;
 
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// The older revisions of one key, oldest first, shared by all the [KeyEntry]s that key has had since its last
@@ -10,24 +9,26 @@ import org.jspecify.annotations.Nullable;
 /// array serves them all; each entry knows how many slots are its own, and the writer (the apply loop) only ever writes
 /// a slot that no published entry covers. That makes a put into a key with 100,000 revisions cost what any put costs.
 ///
-/// One word per revision: `main << 1 | tombstone`. Sub-revisions are zero for all but multi-operation txns, so their
-/// array exists only once one is not. `baseCreated` and `baseVersion` are those of the revision in slot 0, whose
-/// generation may have lost its beginning to compaction; later generations begin inside the log and are counted from
-/// there.
+/// A slot has three ints: the two halves of the word `main << 1 | tombstone`, and the length of the value. They share
+/// one array, because a second array costs each put a cache miss. Sub-revisions are zero for all but multi-operation
+/// txns, so their array exists only once one is not. `baseCreated` and `baseVersion` are those of the revision in slot
+/// 0, whose generation may have lost its beginning to compaction; later generations begin inside the log and are
+/// counted from there.
 final class RevisionLog {
   private static final int CAPACITY_MIN = 1;
+  private static final int SLOT_INTS = 3;
 
   final long baseCreated;
   final long baseVersion;
-  private final long[] words;
-  private final int[] valueBytes;
+  private final int capacity;
+  private final int[] slots;
   private int @Nullable [] subs;
 
   RevisionLog(long baseCreated, long baseVersion, int capacity) {
     this.baseCreated = baseCreated;
     this.baseVersion = baseVersion;
-    this.words = new long[Math.max(capacity, CAPACITY_MIN)];
-    this.valueBytes = new int[words.length];
+    this.capacity = Math.max(capacity, CAPACITY_MIN);
+    this.slots = new int[this.capacity * SLOT_INTS];
   }
 
   /// The one older revision that a leaf's row keeps, behind which stands a revision at `main`.
@@ -46,7 +47,7 @@ final class RevisionLog {
   /// This log with one more revision in slot `count`, or a larger copy of it when it is full.
   RevisionLog append(int count, long main, int sub, boolean tombstone, int bytes) {
     RevisionLog log = this;
-    if (count == words.length) {
+    if (count == capacity) {
       log = new RevisionLog(baseCreated, baseVersion, count + (count >> 1) + 1);
       log.copy(this, 0, count);
     }
@@ -62,30 +63,35 @@ final class RevisionLog {
   }
 
   private void copy(RevisionLog source, int from, int to) {
-    System.arraycopy(source.words, from, words, 0, to - from);
-    System.arraycopy(source.valueBytes, from, valueBytes, 0, to - from);
+    System.arraycopy(source.slots, from * SLOT_INTS, slots, 0, (to - from) * SLOT_INTS);
     int[] sourceSubs = source.subs;
     if (sourceSubs != null) {
-      int[] own = new int[words.length];
+      int[] own = new int[capacity];
       System.arraycopy(sourceSubs, from, own, 0, to - from);
       subs = own;
     }
   }
 
   private void set(int slot, long main, int sub, boolean tombstone, int bytes) {
-    words[slot] = main << 1 | (tombstone ? 1 : 0);
-    valueBytes[slot] = bytes;
+    long word = main << 1 | (tombstone ? 1 : 0);
+    slots[slot * SLOT_INTS] = (int) (word >>> Integer.SIZE);
+    slots[slot * SLOT_INTS + 1] = (int) word;
+    slots[slot * SLOT_INTS + 2] = bytes;
     if (sub != 0 || subs != null) {
       // A reader that sees the fresh array early reads zeros, which is what its slots hold.
       if (subs == null) {
-        subs = new int[words.length];
+        subs = new int[capacity];
       }
       subs[slot] = sub;
     }
   }
 
+  private long word(int slot) {
+    return (long) slots[slot * SLOT_INTS] << Integer.SIZE | Integer.toUnsignedLong(slots[slot * SLOT_INTS + 1]);
+  }
+
   long main(int slot) {
-    return words[slot] >>> 1;
+    return word(slot) >>> 1;
   }
 
   int sub(int slot) {
@@ -94,27 +100,29 @@ final class RevisionLog {
   }
 
   int valueBytes(int slot) {
-    return valueBytes[slot];
+    return slots[slot * SLOT_INTS + 2];
   }
 
   boolean isTombstone(int slot) {
-    return (words[slot] & 1) != 0;
+    return (word(slot) & 1) != 0;
   }
 
   /// The last of the first `count` slots whose main is at most `main`; -1 when there is none.
   int lastAtOrBelow(long main, int count) {
-    if (count > 0 && words[count - 1] >>> 1 <= main) {
+    if (count > 0 && main(count - 1) <= main) {
       return count - 1;
     }
-    int found = Arrays.binarySearch(words, 0, count, main << 1 | 1);
-    if (found < 0) {
-      return -found - 2;
+    int low = 0;
+    int high = count;
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (main(middle) <= main) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
     }
-    // Words of one txn on one key are equal when both are tombstones: take the last.
-    while (found + 1 < count && words[found + 1] >>> 1 == main) {
-      found++;
-    }
-    return found;
+    return low - 1;
   }
 
   /// The slot where the generation that `slot` belongs to begins.
@@ -129,6 +137,6 @@ final class RevisionLog {
   /// Bytes on the heap, as a compressed-pointer JVM lays them out.
   long heapBytes() {
     int[] array = subs;
-    return 40 + 2 * 16 + 12L * words.length + (array == null ? 0 : 16 + 4L * array.length);
+    return 40 + 16 + 12L * capacity + (array == null ? 0 : 16 + 4L * array.length);
   }
 }

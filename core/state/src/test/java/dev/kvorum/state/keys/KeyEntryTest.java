@@ -33,6 +33,21 @@ class KeyEntryTest {
   }
 
   @Test
+  void olderRevisionsKeepAllTheirBits() {
+    long[] mains = {(1L << 30) - 1, 1L << 30, (1L << 31) - 1, 1L << 31, 1L << 32, (1L << 62) + 1, Long.MAX_VALUE};
+    KeyEntry entry = KeyEntry.created(mains[0], 0, 0, Integer.MAX_VALUE);
+    for (int i = 1; i < mains.length; i++) {
+      entry = entry.put(mains[i], 0, 0, Integer.MAX_VALUE - i);
+    }
+    for (int i = 0; i < mains.length; i++) {
+      assertThat(entry.mainAt(i)).isEqualTo(mains[i]);
+      assertThat(entry.valueBytesAt(i)).isEqualTo(Integer.MAX_VALUE - i);
+      assertThat(entry.liveAt(mains[i])).isEqualTo(i);
+      assertThat(entry.liveAt(mains[i] - 1)).isEqualTo(i - 1);
+    }
+  }
+
+  @Test
   void aKeyIsAbsentBetweenItsGenerations() {
     KeyEntry entry = example();
     assertThat(entry.liveAt(1)).isEqualTo(-1);

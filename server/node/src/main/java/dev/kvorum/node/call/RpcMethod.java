@@ -3,12 +3,17 @@ package dev.kvorum.node.call;
 /// The name and type of a method.
 ///
 /// @param fullName `package.Service/Method`
-public record RpcMethod(String fullName, Type type) {
+/// @param isInspection whether it is one of Kvorum's own methods, which describe the cluster
+public record RpcMethod(String fullName, Type type, boolean isInspection) {
   /// How many requests and responses a call has.
   public enum Type {
     UNARY,
     SERVER_STREAM,
     BIDI_STREAM
+  }
+
+  public RpcMethod(String fullName, Type type) {
+    this(fullName, type, fullName.startsWith("inspectpb."));
   }
 
   public String service() {
@@ -25,10 +30,5 @@ public record RpcMethod(String fullName, Type type) {
 
   public boolean hasResponseStream() {
     return type != Type.UNARY;
-  }
-
-  /// Whether it is one of Kvorum's own methods, which describe the cluster.
-  public boolean isInspection() {
-    return fullName.startsWith("inspectpb.");
   }
 }
