@@ -65,6 +65,7 @@
                 <artifactItem>
                   <groupId>org.webjars.npm</groupId>
                   <artifactId>preact</artifactId>
+                  <!-- The later WebJars, up to 10.28.0, have CVE-2026-22028. -->
                   <version>10.26.4</version>
                   <includes>**/preact/*/LICENSE,**/dist/preact.module.js,**/dist/hooks.module.js</includes>
                   <fileMappers>
