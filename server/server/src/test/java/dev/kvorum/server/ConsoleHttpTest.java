@@ -95,6 +95,11 @@ class ConsoleHttpTest {
   }
 
   @Test
+  void aProxyIsAskedNotToBufferTheAnswers() throws IOException {
+    assertThat(ask(port, CONSOLE_RANGE, LOCAL)).startsWith("200").contains("X-Accel-Buffering: no");
+  }
+
+  @Test
   void anotherOriginMayOnlyLink() throws IOException {
     String crossSite = LOCAL + "; Sec-Fetch-Site: cross-site; Sec-Fetch-Dest: ";
     assertThat(ask(port, "GET /ui", crossSite + "document")).startsWith("307");
