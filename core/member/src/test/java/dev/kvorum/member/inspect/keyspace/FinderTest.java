@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.inspectpb.SearchRequest;
 import dev.kvorum.member.inspect.SteppedClock;
 import dev.kvorum.testing.SeededTest;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +45,27 @@ class FinderTest {
       assertThat(finder(pattern, false, 0).find(utf8(text)))
           .isEqualTo(at < 0 ? null : new Finder.Found(at, at + pattern.length()));
     }
+  }
+
+  @SeededTest
+  void anExpressionIsFoundOrRefusedAsByRe2j(long seed) {
+    Random random = new Random(seed);
+    List<String> tokens =
+        List.of("a a a k k K 1 . ^ $ * + ? | ( ) [ ] { } {0} {1,2} , - \\ \\d \\x61 \\Q \\E (?i) [^a]".split(" "));
+    for (int i = 0; i < 20_000; i++) {
+      String regex = join(random, tokens);
+      String text = join(random, List.of("a", "a", "A", "k", "1", "]", "{", Character.toString(0x212a)));
+      try {
+        boolean matches = Pattern.compile(regex, Pattern.CASE_INSENSITIVE).matcher(text).find();
+        assertThat(finder(regex, true, 0).find(utf8(text)) != null).as("%s in %s", regex, text).isEqualTo(matches);
+      } catch (PatternSyntaxException invalid) {
+        assertThatThrownBy(() -> finder(regex, true, 0)).isInstanceOf(EtcdException.class);
+      }
+    }
+  }
+
+  private static String join(Random random, List<String> parts) {
+    return random.ints(1L + random.nextInt(6), 0, parts.size()).mapToObj(parts::get).collect(Collectors.joining());
   }
 
   @Test
@@ -83,9 +109,11 @@ class FinderTest {
     }
   }
 
-  @Test
-  void aSlowSearchInOneValueIsStopped() {
-    Finder finder = finder("a*[bc]", true, TimeUnit.SECONDS.toNanos(1));
+  /// The first search is stopped in the filter. The second passes the filter at once, and is stopped in RE2/J.
+  @ParameterizedTest
+  @ValueSource(strings = {"a*[bc]", "a+"})
+  void aSlowSearchInOneValueIsStopped(String pattern) {
+    Finder finder = finder(pattern, true, TimeUnit.SECONDS.toNanos(1));
 
     assertThatThrownBy(() -> finder.find(utf8("a".repeat(1_500_000)))).hasMessageContaining("takes too long");
   }
