@@ -15,6 +15,8 @@ interface Finder {
   record Found(int start, int end) {}
 
   /// The first match, or null.
+  ///
+  /// @throws dev.kvorum.api.EtcdException if the search takes too long
   @Nullable Found find(byte[] text);
 
   /// @throws dev.kvorum.api.EtcdException if the pattern is invalid or too large

@@ -4,6 +4,7 @@ import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import dev.kvorum.member.inspect.Inspection;
+import java.util.stream.Stream;
 
 /// Compiles a user's regular expression, unless RE2/J would run out of memory or time while it does so.
 final class RegexCompiler {
@@ -22,8 +23,21 @@ final class RegexCompiler {
       requireSmall(pattern.programSize() <= INSTRUCTIONS_MAX);
       return pattern;
     } catch (PatternSyntaxException e) {
-      throw Inspection.invalid("invalid regular expression: " + e.getDescription());
+      throw Inspection.invalid("invalid regular expression: " + describe(e));
     }
+  }
+
+  /// Replaces RE2/J's misleading descriptions. It quotes no part of the pattern, because errors go to the audit log.
+  private static String describe(PatternSyntaxException error) {
+    String fragment = error.getPattern();
+    String description = error.getDescription();
+    if (Stream.of("(?=", "(?!", "(?<=", "(?<!").anyMatch(fragment::startsWith)) {
+      return "look-around is not supported";
+    }
+    if (description.endsWith("class range") && (fragment.startsWith("\\p") || fragment.startsWith("\\P"))) {
+      return "unknown Unicode class";
+    }
+    return fragment.equals("stack underflow") ? "unexpected )" : description;
   }
 
   /// RE2/J writes repetitions out, and has no limit for nested ones. The estimate takes all groups as nested.

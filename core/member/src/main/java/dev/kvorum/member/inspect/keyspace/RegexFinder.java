@@ -2,22 +2,17 @@ package dev.kvorum.member.inspect.keyspace;
 
 import com.google.re2j.Matcher;
 import dev.kvorum.env.Clock;
+import dev.kvorum.env.NativeText;
 import dev.kvorum.member.inspect.Inspection;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Finds a regular expression with RE2/J, which does not backtrack.
+/// Finds a regular expression with RE2/J, which does not backtrack. As in Go, each byte that is not UTF-8 matches as
+/// U+FFFD.
 final class RegexFinder implements Finder {
   /// For one text. Linear time is still long for a large pattern in a large value.
   private static final long MILLIS_MAX = 1_000;
 
   private static final int UNTIMED_BYTES_MAX = 4 << 10;
-
-  /// Stands for a byte that is not UTF-8. It has one byte too, so that offsets stay right.
-  private static final char SUBSTITUTE = 0x1a;
 
   private final Matcher matcher;
   private final @Nullable RegexFilter filter;
@@ -31,33 +26,22 @@ final class RegexFinder implements Finder {
 
   @Override
   public @Nullable Found find(byte[] bytes) {
-    String text = decode(bytes);
+    String lossless = NativeText.decode(bytes);
+    String text = NativeText.printable(lossless);
     CharSequence input =
         bytes.length <= UNTIMED_BYTES_MAX ? text : new TimedText(text, new PageBudget(clock, MILLIS_MAX));
     if (filter != null && !filter.mayMatch(input)) {
       return null;
     }
     matcher.reset(input);
-    return matcher.find() ? new Found(byteOffset(text, matcher.start()), byteOffset(text, matcher.end())) : null;
+    if (!matcher.find()) {
+      return null;
+    }
+    return new Found(byteOffset(lossless, matcher.start()), byteOffset(lossless, matcher.end()));
   }
 
-  private static int byteOffset(String text, int index) {
-    return text.substring(0, index).getBytes(StandardCharsets.UTF_8).length;
-  }
-
-  private static String decode(byte[] bytes) {
-    String lenient = new String(bytes, StandardCharsets.UTF_8);
-    if (lenient.indexOf(0xfffd) < 0) {
-      return lenient;
-    }
-    CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    CharBuffer out = CharBuffer.allocate(bytes.length);
-    while (decoder.decode(in, out, true).isError()) {
-      in.position(in.position() + 1);
-      out.put(SUBSTITUTE);
-    }
-    return out.flip().toString();
+  private static int byteOffset(String lossless, int index) {
+    return NativeText.encode(lossless.substring(0, index)).length;
   }
 
   /// RE2/J has no timeout, so the text ends the search.

@@ -1,23 +1,29 @@
 package dev.kvorum.member.inspect.keyspace;
 
 import com.google.protobuf.ByteString;
+import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.inspectpb.Match;
 import dev.kvorum.api.inspectpb.SearchRequest;
 import dev.kvorum.api.inspectpb.SearchResponse;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.CorruptionException;
+import dev.kvorum.env.GoQuote;
+import dev.kvorum.env.NativeText;
 import dev.kvorum.member.inspect.Inspection;
 import dev.kvorum.state.keys.KeyCursor;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
+import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Answers one `Search` request.
 final class SearchPage {
   private static final long MILLIS_MAX = 250;
   private static final int EXCERPT_BYTES = 200;
   private static final int BYTES_BEFORE_MATCH = 40;
+  private static final int KEY_BYTES_IN_ERROR = 256;
 
   private final SearchRequest request;
   private final int limit;
@@ -54,7 +60,7 @@ final class SearchPage {
   private void search(KeyCursor cursor, byte[] key) throws CorruptionException {
     searched++;
     byte[] text = request.getInValues() ? cursor.value() : key;
-    Finder.Found found = finder.find(text);
+    Finder.Found found = find(text, key);
     if (request.getInValues()) {
       budget.check();
     }
@@ -66,6 +72,16 @@ final class SearchPage {
       match.setKey(ByteString.copyFrom(key)).setModRevision(cursor.modRevision()).setValueBytes(cursor.valueBytes());
       page.addMatches(match);
       keyBytes += key.length;
+    }
+  }
+
+  private Finder.@Nullable Found find(byte[] text, byte[] key) {
+    try {
+      return finder.find(text);
+    } catch (EtcdException timeout) {
+      byte[] shown = Arrays.copyOf(key, Math.min(key.length, KEY_BYTES_IN_ERROR));
+      String quoted = GoQuote.of(NativeText.decode(shown)) + (shown.length < key.length ? "..." : "");
+      throw EtcdException.of(timeout.code(), timeout.text() + " (key " + quoted + ")");
     }
   }
 

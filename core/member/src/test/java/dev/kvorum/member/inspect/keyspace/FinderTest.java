@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FinderTest {
@@ -77,6 +78,30 @@ class FinderTest {
 
     assertThat(finder("äpfel.", false, 0).find(text)).isEqualTo(new Finder.Found(7, 14));
     assertThat(finder("p\\w+", true, 0).find(text)).isEqualTo(new Finder.Found(9, 13));
+  }
+
+  @Test
+  void aByteThatIsNotUtf8MatchesAsTheReplacementCharacter() {
+    byte[] text = utf8("a?" + Character.toString(0xfffd) + "b");
+    text[1] = (byte) 0xff;
+
+    assertThat(finder("[^\\x00-\\x7f]", true, 0).find(text)).isEqualTo(new Finder.Found(1, 2));
+    assertThat(finder("\\x{fffd}+", true, 0).find(text)).isEqualTo(new Finder.Found(1, 5));
+    assertThat(finder("[[:cntrl:]]", true, 0).find(text)).isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a), unexpected )",
+    "(?<!a)b, look-around is not supported",
+    "a(?=b), look-around is not supported",
+    "\\p{Foo}, unknown Unicode class",
+    "\\p{L}(a, missing closing )",
+    "[z-a], invalid character class range"
+  })
+  void aSyntaxErrorIsNamedWithoutThePattern(String pattern, String reason) {
+    assertThatThrownBy(() -> RegexCompiler.compile(pattern, false))
+        .hasMessageEndingWith("invalid regular expression: " + reason);
   }
 
   @ParameterizedTest
