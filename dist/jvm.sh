@@ -187,6 +187,63 @@ set_heap() {
     *-XX:+Use*GC*) collector= ;; # the user's own, without our options for it
     *) set_collector ;;
   esac
+  limit_threads
+}
+
+# Lowers processors to the CPU quota of the cgroup $2 below the mount $1, and of those above it.
+lower_to_quota() {
+  cgroup=$2
+  while :; do
+    if read -r quota period <"$1$cgroup/cpu.max" ||
+      { read -r quota <"$1$cgroup/cpu.cfs_quota_us" && read -r period <"$1$cgroup/cpu.cfs_period_us"; }; then
+      case $quota in
+        *[!0-9]* | '') ;; # "max" or -1
+        *) [ "$quota" -ge $((processors * period)) ] || processors=$(((quota + period - 1) / period)) ;;
+      esac
+    fi
+    case $cgroup in
+      */*) cgroup=${cgroup%/*} ;;
+      *) return ;;
+    esac
+  done
+}
+
+# Sets processors to the number that the JVM will see: what it is told, else what the affinity mask and cgroups allow.
+set_processors() {
+  processors=0
+  case ${KVORUM_JAVA_OPTS:-} in
+    *-XX:ActiveProcessorCount=[1-9]*)
+      processors=${KVORUM_JAVA_OPTS##*-XX:ActiveProcessorCount=}
+      processors=${processors%%[!0-9]*}
+      return
+      ;;
+  esac
+  while read -r name ranges; do
+    [ "$name" != Cpus_allowed_list: ] || break
+  done </proc/self/status
+  # such as "0-3,8"
+  while [ -n "${ranges:-}" ]; do
+    range=${ranges%%,*}
+    processors=$((processors + ${range#*-} - ${range%-*} + 1))
+    ranges=${ranges#"$range"}
+    ranges=${ranges#,}
+  done
+  while IFS=: read -r _ controllers path; do
+    case ,$controllers, in
+      ,,) lower_to_quota /sys/fs/cgroup "${path%/}" ;;
+      *,cpu,*) lower_to_quota /sys/fs/cgroup/cpu "${path%/}" ;;
+    esac
+  done </proc/self/cgroup
+}
+
+# Limits the threads of the collector and the compilers on a machine that has more processors than heap_kib is good for.
+# The class Processors limits all other threads by the same rule.
+limit_threads() {
+  usable=$((heap_kib / 65536))
+  [ "$usable" -ge 2 ] || usable=2
+  set_processors 2>/dev/null
+  [ "${processors:-0}" -le "$usable" ] ||
+    heap_options="$heap_options -XX:ParallelGCThreads=$usable -XX:CICompilerCount=$((2 + usable / 4))"
 }
 
 # Chooses the collector and its options for heap_kib. docs/adr/0008 has the reasons.

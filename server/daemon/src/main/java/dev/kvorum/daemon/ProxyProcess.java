@@ -2,6 +2,7 @@ package dev.kvorum.daemon;
 
 import dev.kvorum.daemon.Main.Ending;
 import dev.kvorum.daemon.log.Logs;
+import dev.kvorum.env.Processors;
 import dev.kvorum.proxy.DiscoveredMembers;
 import dev.kvorum.proxy.GrpcProxy;
 import dev.kvorum.proxy.TcpGateway;
@@ -38,7 +39,7 @@ final class ProxyProcess {
     StartupCache.warnIfUnused();
     Runnable stop;
     try {
-      EventLoops loops = new EventLoops(Runtime.getRuntime().availableProcessors());
+      EventLoops loops = new EventLoops(Processors.usable());
       // a client's connection may take a second one, to a member
       stop = service.start(loops, Connections.within(ProcessMetrics.maxFiles() / 2));
     } catch (IOException | RuntimeException e) {

@@ -1,6 +1,7 @@
 package dev.kvorum.proxy;
 
 import dev.kvorum.api.etcdserverpb.Member;
+import dev.kvorum.env.Processors;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.server.config.GoUrl;
@@ -50,7 +51,7 @@ public final class GrpcProxy {
   public GrpcProxy(ProxyConfig proxy, EventLoops loops, Connections connections) throws IOException {
     this.config = proxy.port();
     this.connections = connections;
-    this.tls = new MemberTls(config, new Handshakes(Runtime.getRuntime().availableProcessors(), HANDSHAKES_MAX));
+    this.tls = new MemberTls(config, new Handshakes(Processors.usable(), HANDSHAKES_MAX));
     this.members = new Members(endpoints(proxy, loops), proxy, loops);
     for (String flag : proxy.inertFlags()) {
       LOG.atWarn().addKeyValue("flag", flag).log("flag accepted; it has no effect here");

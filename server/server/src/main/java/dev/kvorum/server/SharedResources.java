@@ -5,6 +5,7 @@ import dev.kvorum.env.Disks;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.Linux;
 import dev.kvorum.env.Loops;
+import dev.kvorum.env.Processors;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.ThreadLoops;
 import dev.kvorum.member.call.MemoryBudget;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What belongs to the process: all servers in it share these, however many they are.
 ///
-/// @param loops threads for long work, as many as there are processors
+/// @param loops threads for long work, one for each of the usable [Processors]
 /// @param connections threads that carry what clients say and are told
 /// @param peers threads that carry what members say to each other: however many clients there are, and however long one
 ///     that has just started takes for them, a leader is heard, and stays one
@@ -66,7 +67,7 @@ record SharedResources(
   static SharedResources create(ProcessMemory memory, Failpoints failpoints) {
     // Also without enabled native access: a server prefers the JVM's warning to weaker locks.
     Disk disk = Linux.find().map(Linux::disk).orElseGet(Disks::portable);
-    return create(disk, Runtime.getRuntime().availableProcessors(), memory, failpoints);
+    return create(disk, Processors.usable(), memory, failpoints);
   }
 
   /// The resources of a [ThrowAwayCluster], which ends them with [#endEventLoops]. Its other threads end when idle.

@@ -2,6 +2,7 @@ package dev.kvorum.server;
 
 import dev.kvorum.env.ByteSize;
 import dev.kvorum.env.GoDuration;
+import dev.kvorum.env.Processors;
 import dev.kvorum.node.BuildInfo;
 import dev.kvorum.server.config.FeatureGates.Gate;
 import dev.kvorum.server.config.GoUrl;
@@ -93,14 +94,13 @@ final class StartReport {
   }
 
   private void program() {
-    int processors = Runtime.getRuntime().availableProcessors();
     add("etcd-version", BuildInfo.ETCD_VERSION);
     add("git-sha", BuildInfo.gitSha());
     add("go-version", BuildInfo.runtime());
     add("go-os", BuildInfo.os());
     add("go-arch", BuildInfo.architecture());
-    add("max-cpu-set", processors);
-    add("max-cpu-available", processors);
+    add("max-cpu-set", Processors.usable());
+    add("max-cpu-available", Runtime.getRuntime().availableProcessors());
   }
 
   private void directories(ServerConfig config, boolean initialized) {

@@ -5,6 +5,7 @@ import dev.kvorum.embed.scheduling.ClusterScheduler;
 import dev.kvorum.embed.scheduling.OwnedThreads;
 import dev.kvorum.env.Cancellable;
 import dev.kvorum.env.Loop;
+import dev.kvorum.env.Processors;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -44,7 +45,7 @@ public final class ClientScheduler implements Scheduler {
   private volatile boolean isStopped;
 
   public ClientScheduler(ClusterScheduler cluster, OwnedThreads threads) {
-    int processors = Math.max(2, Runtime.getRuntime().availableProcessors());
+    int processors = Math.max(2, Processors.usable());
     this.cluster = cluster;
     this.threads = threads;
     this.loop = cluster.loop(threads, "client", Integer.MAX_VALUE, () -> {}, ClientScheduler::report);

@@ -5,6 +5,7 @@ import dev.kvorum.embed.scheduling.OwnedThreads;
 import dev.kvorum.env.Cancellable;
 import dev.kvorum.env.Loop;
 import dev.kvorum.env.Loops;
+import dev.kvorum.env.Processors;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -26,7 +27,7 @@ final class MemberLoops implements Loops {
   private volatile boolean isKilled;
 
   MemberLoops(ClusterScheduler scheduler, OwnedThreads threads) {
-    int processors = Runtime.getRuntime().availableProcessors();
+    int processors = Processors.usable();
     this.scheduler = scheduler;
     this.threads = threads;
     this.workers = scheduler.pool(threads, "worker", processors, WORKER_BACKLOG_MAX);

@@ -1,6 +1,7 @@
 package dev.kvorum.server.metrics;
 
 import com.sun.management.GcInfo;
+import dev.kvorum.env.Processors;
 import dev.kvorum.member.metrics.MetricsRegistry;
 import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
@@ -112,8 +113,7 @@ public final class ProcessMetrics {
     registry
         .counter("go_memstats_alloc_bytes_total", "Bytes of heap allocated since the start.")
         .readFrom(ProcessMetrics::allocatedBytes);
-    gauge("go_sched_gomaxprocs_threads", "Processors the JVM uses.",
-        () -> Runtime.getRuntime().availableProcessors());
+    gauge("go_sched_gomaxprocs_threads", "Processors that the thread pools are sized for.", Processors::usable);
     gauge("go_gc_gomemlimit_bytes", "Bytes the heap may grow to.", () -> Runtime.getRuntime().maxMemory());
   }
 
