@@ -46,6 +46,7 @@
     <module>libraries/grpc-resolver</module>
     <module>tests/client-tests</module>
     <module>tests/recipe-faults</module>
+    <module>tests/rig</module>
     <module>tests/jar-tests</module>
     <module>tools/cli</module>
     <module>tools/ctl</module>
@@ -245,6 +246,11 @@
       <dependency>
         <groupId>dev.kvorum</groupId>
         <artifactId>utl</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>rig</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

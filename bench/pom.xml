@@ -39,7 +39,13 @@
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>
+      <artifactId>rig</artifactId>
+    </dependency>
+    <dependency>
+      <!-- the rig reserves its ports with it -->
+      <groupId>dev.kvorum</groupId>
       <artifactId>testing</artifactId>
+      <scope>compile</scope>
     </dependency>
   </dependencies>
   <build>

@@ -71,6 +71,11 @@
       <artifactId>embed</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>rig</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- what the trials of clusters speak, and judge by -->
     <dependency>
       <groupId>dev.kvorum</groupId>

@@ -28,7 +28,7 @@ final class Backup {
       int entries,
       @Nullable Path keep,
       Path binary,
-      Path dataDir) {
+      Site site) {
     static Options parse(Path root, String[] args) {
       Arguments arguments = new Arguments(args);
       Sides sides = Sides.parse(root, arguments);
@@ -51,7 +51,7 @@ final class Backup {
               arguments.number("--entries", 1_000_000, 1, 10_000_000),
               keep.isEmpty() ? null : Path.of(keep).toAbsolutePath(),
               sides.onlyOurs(COMMAND),
-              sides.dataDir());
+              sides.site());
       arguments.mustBeUsedUp();
       if (!Files.isExecutable(options.etcdutl())) {
         throw new IllegalArgumentException("no program is at " + options.etcdutl());

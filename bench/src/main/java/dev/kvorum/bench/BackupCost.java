@@ -54,8 +54,8 @@ final class BackupCost {
   /// @return whether all loads have met the target
   boolean run() throws IOException, InterruptedException {
     for (int round = 0; round < options.rounds(); round++) {
-      try (Cluster on = new Cluster("backup", options.binary(), options.dataDir(), 3);
-          Cluster off = new Cluster("off", options.binary(), options.dataDir(), 3)) {
+      try (Cluster on = new Cluster("backup", options.binary(), options.site(), 3);
+          Cluster off = new Cluster("off", options.binary(), options.site(), 3)) {
         BackupDirectory backup = new BackupDirectory(on.leader().directory(), options);
         backup.start(on);
         off.start();

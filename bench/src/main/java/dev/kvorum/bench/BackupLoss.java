@@ -37,8 +37,8 @@ final class BackupLoss {
 
   private double lostSeconds(long loadMillis) throws IOException, InterruptedException {
     Template put = options.put(options.values().getFirst());
-    try (Cluster cluster = new Cluster("loss", options.binary(), options.dataDir(), 3);
-        ServerProcess restored = new ServerProcess("restored", options.binary(), options.dataDir())) {
+    try (Cluster cluster = new Cluster("loss", options.binary(), options.site(), 3);
+        ServerProcess restored = new ServerProcess("restored", options.binary(), options.site())) {
       BackupDirectory backup = new BackupDirectory(restored.directory(), options);
       backup.start(cluster);
       Map<ByteString, Long> answeredNanos = new ConcurrentHashMap<>();

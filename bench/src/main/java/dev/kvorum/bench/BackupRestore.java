@@ -20,7 +20,7 @@ final class BackupRestore {
 
   /// @return whether the restore has met both targets
   boolean run() throws IOException, InterruptedException {
-    try (ServerProcess restored = new ServerProcess("restored", options.binary(), options.dataDir())) {
+    try (ServerProcess restored = new ServerProcess("restored", options.binary(), options.site())) {
       Path directory = options.keep() == null ? restored.directory() : options.keep().resolve(name());
       Path summary = directory.resolve("summary");
       BackupDirectory backup = new BackupDirectory(directory, options);
@@ -59,7 +59,7 @@ final class BackupRestore {
   /// @return the [KeyScan#summary] at the end of the backup
   private String fill(BackupDirectory backup) throws IOException, InterruptedException {
     Values values = options.values().getFirst();
-    try (Cluster source = new Cluster("source", options.binary(), options.dataDir(), 1)) {
+    try (Cluster source = new Cluster("source", options.binary(), options.site(), 1)) {
       source.start();
       int keys =
           LeaderPuts.fill(source, Template.put(Keys.REGISTRY, SNAPSHOT_VALUE_BYTES, values), options.megabytes());

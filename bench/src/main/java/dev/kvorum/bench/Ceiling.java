@@ -1,5 +1,6 @@
 package dev.kvorum.bench;
 
+import dev.kvorum.rig.Conditions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,9 +108,7 @@ final class Ceiling implements AutoCloseable {
   }
 
   Map<String, String> environment() {
-    return group == null
-        ? Map.of("KVORUM_MEMORY", Long.toString(bytes), "GOMEMLIMIT", Long.toString(bytes))
-        : Map.of();
+    return group == null ? Conditions.memoryVariables(bytes) : Map.of();
   }
 
   /// For the user.

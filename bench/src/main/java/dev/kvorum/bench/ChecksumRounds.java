@@ -26,8 +26,8 @@ final class ChecksumRounds {
     CostRatios bursts = new CostRatios(TARGET);
     CostRatios steady = new CostRatios(TARGET);
     for (int round = 0; round < options.rounds(); round++) {
-      try (Cluster checked = new Cluster("defaults", options.binary(), options.dataDir(), options.members());
-          Cluster unchecked = new Cluster("off", options.binary(), options.dataDir(), options.members())) {
+      try (Cluster checked = new Cluster("defaults", options.binary(), options.site(), options.members());
+          Cluster unchecked = new Cluster("off", options.binary(), options.site(), options.members())) {
         for (Cluster cluster : round % 2 == 0 ? List.of(checked, unchecked) : List.of(unchecked, checked)) {
           LeaderPuts.startAndFill(cluster, cluster == checked ? List.of() : OFF, options.megabytes());
         }

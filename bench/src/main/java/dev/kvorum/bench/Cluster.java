@@ -16,17 +16,16 @@ final class Cluster implements Server {
   private final List<ServerProcess> members = new ArrayList<>();
   private double readySeconds;
 
-  /// @param parent where their directories go
-  Cluster(String label, Path binary, Path parent, int size) throws IOException {
+  Cluster(String label, Path binary, Site site, int size) throws IOException {
     this.label = label;
     for (int i = 0; i < size; i++) {
-      members.add(new ServerProcess(label, binary, parent));
+      members.add(new ServerProcess(label, binary, site));
     }
     setInitialCluster();
   }
 
   private void setInitialCluster() {
-    String founders = members.stream().map(ServerProcess::asFounder).collect(Collectors.joining(","));
+    String founders = dev.kvorum.rig.Cluster.initialCluster(members.stream().map(ServerProcess::node).toList());
     members.forEach(member -> member.foundWith(founders));
   }
 
@@ -58,9 +57,7 @@ final class Cluster implements Server {
   @Override
   public void start() throws IOException, InterruptedException {
     long begun = System.nanoTime();
-    for (ServerProcess member : members) {
-      member.launch();
-    }
+    members.forEach(ServerProcess::launch);
     for (ServerProcess member : members) {
       member.awaitHealthy();
     }
@@ -106,12 +103,10 @@ final class Cluster implements Server {
   /// Sends SIGKILL to all members before it waits for any.
   ///
   /// @return the `System.nanoTime` of the last signal
-  long kill() throws InterruptedException {
+  long kill() {
     members.forEach(ServerProcess::sendKill);
     long killedNanos = System.nanoTime();
-    for (ServerProcess member : members) {
-      member.kill();
-    }
+    members.forEach(ServerProcess::kill);
     return killedNanos;
   }
 

@@ -40,7 +40,7 @@ final class ClusterRounds {
 
   private void measure(String label, Path binary, List<Figures> all) throws InterruptedException {
     System.out.printf("%n  %s%n", label);
-    try (Cluster cluster = new Cluster(label, binary, sides.dataDir(), members)) {
+    try (Cluster cluster = new Cluster(label, binary, sides.site(), members)) {
       try {
         Figures figures = new Figures();
         round.run(cluster, figures);

@@ -23,7 +23,7 @@ final class Cold {
   record Options(int valueBytes, int keys, int seconds, int rounds, Sides sides) {
     /// For the row of `all`.
     static Options of(dev.kvorum.bench.Options all) {
-      Sides sides = new Sides(all.ours(), all.other(), all.dataDir());
+      Sides sides = new Sides(all.ours(), all.other(), all.site());
       return new Options(all.valueBytes(), all.keys(), SECONDS, Math.max(ROUNDS, all.rounds()), sides);
     }
 
@@ -89,7 +89,7 @@ final class Cold {
     if (binary == null) {
       return;
     }
-    try (ServerProcess server = new ServerProcess("warm-up", binary, options.sides().dataDir())) {
+    try (ServerProcess server = new ServerProcess("warm-up", binary, options.sides().site())) {
       server.start();
       new Load(options.valueBytes(), options.keys()).burst(server.endpoint(), WARM_UP_NANOS);
     } catch (IOException e) {
@@ -102,7 +102,7 @@ final class Cold {
       throws InterruptedException {
     System.out.printf("%n  %s, round %d%n", label, round);
     Figures figures = new Figures();
-    try (ServerProcess server = new ServerProcess(label, binary, options.sides().dataDir())) {
+    try (ServerProcess server = new ServerProcess(label, binary, options.sides().site())) {
       Sample sample = new ColdRound(options, server, figures).run();
       allFigures.add(figures);
       samples.add(sample);

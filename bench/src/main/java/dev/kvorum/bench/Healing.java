@@ -14,7 +14,7 @@ final class Healing {
   /// @param turns of each cluster in a round of [ChecksumRounds], for each load
   /// @param members of the clusters of [ChecksumRounds]
   record Options(
-      List<String> parts, int megabytes, int rate, int rounds, int turns, int members, Path binary, Path dataDir) {
+      List<String> parts, int megabytes, int rate, int rounds, int turns, int members, Path binary, Site site) {
     static Options parse(Path root, String[] args) {
       Arguments arguments = new Arguments(args);
       Sides sides = Sides.parse(root, arguments);
@@ -27,7 +27,7 @@ final class Healing {
               arguments.number("--turns", 8, 1, 100),
               arguments.number("--members", 1, 1, 9),
               sides.onlyOurs(COMMAND),
-              sides.dataDir());
+              sides.site());
       arguments.mustBeUsedUp();
       return options;
     }

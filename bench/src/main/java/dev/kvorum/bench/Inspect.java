@@ -11,7 +11,7 @@ final class Inspect {
   /// The command line, checked.
   ///
   /// @param older a build without the bookkeeping; null to measure the queries instead of the cost
-  record Options(int keys, int rate, int rounds, int turns, Path ours, @Nullable Path older, Path dataDir) {
+  record Options(int keys, int rate, int rounds, int turns, Path ours, @Nullable Path older, Site site) {
     static Options parse(Path root, String[] args) {
       Arguments arguments = new Arguments(args);
       Sides sides = Sides.parse(root, arguments);
@@ -27,7 +27,7 @@ final class Inspect {
               arguments.number("--turns", 10, 1, 100),
               ours,
               sides.other(),
-              sides.dataDir());
+              sides.site());
       arguments.mustBeUsedUp();
       return options;
     }

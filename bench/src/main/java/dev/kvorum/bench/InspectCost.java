@@ -20,8 +20,8 @@ final class InspectCost {
     CostRatios bursts = new CostRatios(TARGET);
     CostRatios steady = new CostRatios(TARGET);
     for (int round = 0; round < options.rounds(); round++) {
-      try (Cluster with = new Cluster("ours", options.ours(), options.dataDir(), 1);
-          Cluster without = new Cluster("older", older, options.dataDir(), 1)) {
+      try (Cluster with = new Cluster("ours", options.ours(), options.site(), 1);
+          Cluster without = new Cluster("older", older, options.site(), 1)) {
         for (Cluster cluster : round % 2 == 0 ? List.of(with, without) : List.of(without, with)) {
           cluster.members().getFirst().addFlags(List.of("--scrub-bytes-per-second=0"));
           options.startAndFill(cluster);

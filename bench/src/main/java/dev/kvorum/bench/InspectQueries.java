@@ -80,7 +80,7 @@ final class InspectQueries {
 
   /// @return whether each median has met its target
   boolean run() throws IOException, InterruptedException {
-    try (Cluster cluster = new Cluster("ours", options.ours(), options.dataDir(), 1)) {
+    try (Cluster cluster = new Cluster("ours", options.ours(), options.site(), 1)) {
       options.startAndFill(cluster);
       try (LoadLoop loop = new LoadLoop(cluster.port());
           SteadyPuts puts =

@@ -1,5 +1,6 @@
 package dev.kvorum.bench;
 
+import dev.kvorum.rig.AnonymousPeak;
 import java.io.IOException;
 
 /// One cluster's follower is stopped, all keys are written, and the follower is started again. Puts leave at a steady

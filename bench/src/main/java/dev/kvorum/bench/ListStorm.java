@@ -80,7 +80,8 @@ final class ListStorm {
     System.out.println("\n  " + label);
     try (Ceiling ceiling = Ceiling.of(options.memoryBytes(), label)) {
       System.out.println("  " + ceiling.description());
-      try (ServerProcess server = new ServerProcess(label, binary, options.sides().dataDir(), ceiling)) {
+      try (ServerProcess server = new ServerProcess(label, binary, options.sides().site())) {
+        server.limitMemory(ceiling);
         ListStormRun.Outcome outcome = new ListStormRun(options, server, ceiling).run();
         outcomes.add(outcome);
         return !outcome.died();

@@ -109,8 +109,8 @@ public final class Main {
     try {
       server =
           options.members() == 1
-              ? new ServerProcess(label, binary, options.dataDir(), options.protection())
-              : new Cluster(label, binary, options.dataDir(), options.members());
+              ? new ServerProcess(label, binary, options.site(), options.protection())
+              : new Cluster(label, binary, options.site(), options.members());
       server.start();
       if (row.kind().readsKeys()) {
         load.populate(server.endpoint());

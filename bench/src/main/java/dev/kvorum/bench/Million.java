@@ -85,7 +85,7 @@ final class Million {
     System.out.printf("%n  %s, round %d%n", label, round);
     Figures figures = new Figures();
     all.add(figures);
-    try (ServerProcess server = new ServerProcess(label, binary, options.sides().dataDir())) {
+    try (ServerProcess server = new ServerProcess(label, binary, options.sides().site())) {
       try {
         new MillionRound(options, server, figures).run();
       } catch (IOException e) {

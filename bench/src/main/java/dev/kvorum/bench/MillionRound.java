@@ -5,6 +5,7 @@ import dev.kvorum.api.etcdserverpb.DefragmentRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.api.etcdserverpb.SnapshotRequest;
+import dev.kvorum.rig.ProcStat;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.SplittableRandom;

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// @param rounds runs per server and row, servers taking turns
 /// @param ours our `bin/etcd`; null when not measured
 /// @param other the etcd to compare with; null when not measured
-/// @param dataDir where servers keep their data, on a real disk
 /// @param protection what the clients have to come through
 record Options(
     String command,
@@ -31,7 +30,7 @@ record Options(
     int rounds,
     @Nullable Path ours,
     @Nullable Path other,
-    Path dataDir,
+    Site site,
     Protection protection) {
   /// The command for every row.
   static final String ALL = "all";
@@ -183,6 +182,9 @@ record Options(
         --ours PATH        our etcd (default bin/etcd)
         --only SIDE        measure only `ours` or only `other`
         --data-dir DIR     where the servers' data goes, not a tmpfs (default bench/target/data)
+        --rtt N            milliseconds of a round trip between members, through relays in this process
+        --client-rtt N     the same between clients and members
+        --memory N         MiB for each member, as KVORUM_MEMORY and GOMEMLIMIT (but see list-storm, large-values)
       """;
 
   private static final int CONNS_MAX = 10_000;
@@ -219,7 +221,7 @@ record Options(
             arguments.number("--rounds", 3, 1, 100),
             sides.ours(),
             sides.other(),
-            sides.dataDir(),
+            sides.site(),
             protection);
     arguments.mustBeUsedUp();
     return options;

@@ -10,6 +10,7 @@ import dev.kvorum.api.etcdserverpb.AuthUserAddRequest;
 import dev.kvorum.api.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.kvorum.api.etcdserverpb.AuthenticateRequest;
 import dev.kvorum.api.etcdserverpb.AuthenticateResponse;
+import dev.kvorum.rig.TrustAll;
 import java.io.IOException;
 import java.util.List;
 
@@ -32,14 +33,10 @@ record Protection(boolean tls, boolean tokens) {
     return new Protection(words.contains("tls"), words.contains("tokens"));
   }
 
-  String scheme() {
-    return tls ? "https" : "http";
-  }
-
   /// Where clients connect to a server that has started. The first time it gets its users; a token is good until it
   /// stops.
   Endpoint endpoint(int port, boolean isFirst) throws IOException {
-    Endpoint open = new Endpoint(port, tls ? TlsWire.trusting() : null, "");
+    Endpoint open = new Endpoint(port, tls ? TrustAll.context() : null, "");
     if (!tokens) {
       return open;
     }

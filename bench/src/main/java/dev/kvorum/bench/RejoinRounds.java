@@ -19,7 +19,7 @@ final class RejoinRounds {
   /// @return whether every round has met the target
   boolean run() throws IOException, InterruptedException {
     double[] seconds = new double[options.rounds()];
-    try (Cluster cluster = new Cluster("rejoin", options.binary(), options.dataDir(), 3)) {
+    try (Cluster cluster = new Cluster("rejoin", options.binary(), options.site(), 3)) {
       LeaderPuts.startAndFill(cluster, List.of("--self-heal"), options.megabytes());
       for (int round = 0; round < seconds.length; round++) {
         cluster.findLeader();

@@ -25,7 +25,7 @@ final class RestartRounds {
   int run() throws InterruptedException {
     Sides sides = options.sides();
     Path loader = Objects.requireNonNullElse(sides.ours(), sides.other());
-    try (ServerProcess server = new ServerProcess("restart", loader, sides.dataDir())) {
+    try (ServerProcess server = new ServerProcess("restart", loader, sides.site())) {
       server.allowLargeStore();
       server.start();
       new LargeStore(options, server).load();

@@ -1,5 +1,6 @@
 package dev.kvorum.bench;
 
+import dev.kvorum.rig.Conditions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -9,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param ours our `bin/etcd`; null when not measured
 /// @param other the etcd to compare with; null when not measured
-/// @param dataDir where servers keep their data, on a real disk
-record Sides(@Nullable Path ours, @Nullable Path other, Path dataDir) {
+record Sides(@Nullable Path ours, @Nullable Path other, Site site) {
   /// One side's measurement in one round.
   @FunctionalInterface
   interface Turn {
@@ -52,7 +52,9 @@ record Sides(@Nullable Path ours, @Nullable Path other, Path dataDir) {
     return new Sides(
         only.equals("other") ? null : program(ours, root.resolve("bin/etcd")),
         only.equals("ours") || against.isEmpty() ? null : program(against, null),
-        Path.of(arguments.text("--data-dir", root.resolve("bench/target/data").toString())).toAbsolutePath());
+        new Site(
+            Path.of(arguments.text("--data-dir", root.resolve("bench/target/data").toString())).toAbsolutePath(),
+            Conditions.parse((option, min, max) -> arguments.number(option, 0, min, max))));
   }
 
   /// Checked before any server is started: the other one's turn may be minutes away.

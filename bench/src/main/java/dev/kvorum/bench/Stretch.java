@@ -1,5 +1,6 @@
 package dev.kvorum.bench;
 
+import dev.kvorum.rig.ProcStat;
 import java.io.IOException;
 
 /// A measured stretch of a run, from its making to [#end]: what the clients got, and who used the processors meanwhile.

@@ -1,5 +1,6 @@
 package dev.kvorum.bench;
 
+import dev.kvorum.rig.AnonymousPeak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.api.mvccpb.KeyValue;
+import dev.kvorum.rig.TrustAll;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
@@ -77,7 +78,7 @@ class TlsWireTest {
             .intercept(new Doorman())
             .build()
             .start();
-    try (LoadLoop loop = new LoadLoop(new Endpoint(server.getPort(), TlsWire.trusting(), "t0ken"))) {
+    try (LoadLoop loop = new LoadLoop(new Endpoint(server.getPort(), TrustAll.context(), "t0ken"))) {
       Http2Connection connection = loop.connect();
       for (int size : new int[] {1, 1_000, 2_000_000, 16_384, 7}) {
         byte[] key = new byte[size];

@@ -3,6 +3,8 @@ package dev.kvorum.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.Repository;
 import java.io.IOException;
@@ -25,14 +27,14 @@ class BesideOlderLibrariesTest {
     Optional<Path> java = java17();
     assumeTrue(java.isPresent(), "no JDK 17: not in JAVA_HOME_17_X64, nor in /usr/lib/jvm");
     Path target = Repository.root().resolve("interop/beside/target");
-    try (EtcdProcess etcd = EtcdProcess.start(directory)) {
+    try (Node etcd = Node.alone(Program.underTest(), directory).serve()) {
       Process program =
           new ProcessBuilder(
                   java.get().toString(),
                   "-cp",
                   target.resolve("beside.jar") + ":" + target.resolve("lib") + "/*",
                   "dev.kvorum.beside.Main",
-                  etcd.endpoint())
+                  etcd.clientUrl())
               .redirectErrorStream(true)
               .start();
       String output = new String(program.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -10,6 +10,8 @@ import dev.kvorum.client.Put;
 import dev.kvorum.client.PutResult;
 import dev.kvorum.client.Settings;
 import dev.kvorum.client.Watch;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.Tier;
 import java.io.IOException;
@@ -33,13 +35,13 @@ class ClientBehindProxiesTest {
   private static final int PUTS = Tier.count(10, 500) * ReverseProxy.CALLS_PER_CONNECTION;
 
   @TempDir static Path serverDirectory;
-  private static EtcdProcess server;
+  private static Node server;
 
   @TempDir Path directory;
 
   @BeforeAll
   static void start() throws IOException, InterruptedException {
-    server = EtcdProcess.start(serverDirectory);
+    server = Node.alone(Program.underTest(), serverDirectory).serve();
   }
 
   @AfterAll
@@ -50,7 +52,7 @@ class ClientBehindProxiesTest {
   }
 
   private ReverseProxy proxy(ReverseProxy.Kind kind) throws IOException, InterruptedException {
-    return new ReverseProxy(kind, directory, URI.create(server.endpoint()).getPort());
+    return new ReverseProxy(kind, directory, URI.create(server.clientUrl()).getPort());
   }
 
   private static Etcd connect(ReverseProxy proxy) {

@@ -7,6 +7,8 @@ import dev.kvorum.client.Put;
 import dev.kvorum.client.Txn;
 import dev.kvorum.interop.bench.ClientProcess;
 import dev.kvorum.interop.bench.Workloads;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -49,11 +51,11 @@ final class ClientBenchmark {
 
   /// Takes the path of the server, an empty directory, and one part.
   public static void main(String[] arguments) throws Exception {
-    List<String> program = List.of(arguments[0], "--unsafe-no-fsync");
-    try (EtcdProcess server = EtcdProcess.awaited(EtcdProcess.launch(program, Path.of(arguments[1])));
-        ClientProcess ours = new ClientProcess(LIBRARIES.get(0), server.endpoint());
-        ClientProcess jetcd = new ClientProcess(LIBRARIES.get(1), server.endpoint())) {
-      ClientBenchmark benchmark = new ClientBenchmark(server.endpoint(), List.of(ours, jetcd));
+    Program program = new Program("server", Path.of(arguments[0]));
+    try (Node server = Node.alone(program, Path.of(arguments[1]), "--unsafe-no-fsync").serve();
+        ClientProcess ours = new ClientProcess(LIBRARIES.get(0), server.clientUrl());
+        ClientProcess jetcd = new ClientProcess(LIBRARIES.get(1), server.clientUrl())) {
+      ClientBenchmark benchmark = new ClientBenchmark(server.clientUrl(), List.of(ours, jetcd));
       switch (arguments[2]) {
         case "put", "get" -> benchmark.requests(arguments[2]);
         case "lock" -> benchmark.lock();

@@ -7,6 +7,7 @@ import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.RequestException;
 import dev.kvorum.embed.EmbeddedMember;
 import dev.kvorum.embed.Kvorum;
+import dev.kvorum.rig.Node;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.Ports;
 import java.nio.file.Path;
@@ -53,7 +54,7 @@ class EmbeddedBesideEtcdTest {
   @Test
   void twoEmbeddedMembersAndEtcdSurviveEachOthersRestarts() throws Exception {
     List.of("a", "b", "etcd").forEach(this::reservePeerUrl);
-    EtcdProcess process = launchEtcd();
+    Node process = launchEtcd();
     CompletableFuture<Kvorum> starting = embedded("b").startAsync();
     List<Server> servers = List.of(serverOf(embedded("a").start()), serverOf(starting.get()), serverOf(process));
     for (int i = 0; i < servers.size(); i++) {
@@ -159,13 +160,14 @@ class EmbeddedBesideEtcdTest {
     return builder;
   }
 
-  private EtcdProcess launchEtcd() throws Exception {
+  private Node launchEtcd() {
     String url = peerUrls.get("etcd");
     List<String> flags = new ArrayList<>(List.of("--name=etcd", "--initial-cluster=" + initialCluster()));
     flags.addAll(List.of("--listen-peer-urls=" + url, "--initial-advertise-peer-urls=" + url));
     FLAGS.forEach((name, value) -> flags.add("--" + name + "=" + value));
-    EtcdProcess process = EtcdProcess.launchReal(directory, flags);
+    Node process = Node.alone(RealPrograms.etcd(), directory, flags.toArray(String[]::new));
     opened.add(process);
+    process.start();
     return process;
   }
 
@@ -175,11 +177,11 @@ class EmbeddedBesideEtcdTest {
     return new Server(member.name(), kvorum.client(), member::stop, member::kill, member::restart);
   }
 
-  private Server serverOf(EtcdProcess process) throws Exception {
-    process.awaitReady();
-    Etcd client = Etcd.connect(process.endpoint());
+  private Server serverOf(Node process) {
+    process.awaitOutput(Node.READY);
+    Etcd client = Etcd.connect(process.clientUrl());
     opened.add(client);
-    return new Server("etcd", client, process::terminate, process::close, process::restart);
+    return new Server("etcd", client, process::stop, process::kill, process::serve);
   }
 
   private interface Action {

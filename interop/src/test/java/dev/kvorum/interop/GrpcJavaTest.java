@@ -27,6 +27,8 @@ import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.api.v3lockpb.LockGrpc;
 import dev.kvorum.api.v3lockpb.LockRequest;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.Tier;
 import io.grpc.CallOptions;
@@ -67,7 +69,7 @@ class GrpcJavaTest {
 
   @Test
   void itWorksWithoutTls() throws Exception {
-    try (EtcdProcess etcd = EtcdProcess.start(directory)) {
+    try (Node etcd = Node.alone(Program.underTest(), directory).serve()) {
       checkAll(etcd, InsecureChannelCredentials.create());
     }
   }
@@ -81,7 +83,7 @@ class GrpcJavaTest {
       "--trusted-ca-file=" + files.certificate(),
       "--client-cert-auth"
     };
-    try (EtcdProcess etcd = EtcdProcess.startTls(directory, flags)) {
+    try (Node etcd = Node.alone(Program.underTest(), directory, flags).useClientTls().serve()) {
       checkAll(
           etcd,
           TlsChannelCredentials.newBuilder()
@@ -91,9 +93,9 @@ class GrpcJavaTest {
     }
   }
 
-  private static void checkAll(EtcdProcess etcd, ChannelCredentials credentials) throws Exception {
+  private static void checkAll(Node etcd, ChannelCredentials credentials) throws Exception {
     ManagedChannel channel =
-        Grpc.newChannelBuilder(URI.create(etcd.endpoint()).getAuthority(), credentials)
+        Grpc.newChannelBuilder(URI.create(etcd.clientUrl()).getAuthority(), credentials)
             .disableRetry()
             .maxInboundMessageSize(64 << 20)
             .keepAliveTime(10, SECONDS)
@@ -113,7 +115,9 @@ class GrpcJavaTest {
         checkKeepalivePings(channel);
       }
       BlockingClientCall<WatchRequest, WatchResponse> watch = watch(channel, "stop");
-      assertThat(etcd.terminate()).isEqualTo(143);
+      Process process = etcd.process();
+      etcd.stop();
+      assertThat(process.exitValue()).isEqualTo(143);
       assertStatus(watch::read, Status.Code.UNAVAILABLE, ""); // etcd gives INTERNAL over TLS: it sends no status
     } finally {
       channel.shutdownNow();

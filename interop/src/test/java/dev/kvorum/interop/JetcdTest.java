@@ -3,6 +3,8 @@ package dev.kvorum.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -43,13 +45,13 @@ class JetcdTest {
   private static final long PATIENCE_SECONDS = 60;
 
   @TempDir static Path directory;
-  private static EtcdProcess etcd;
+  private static Node etcd;
   private static Client client;
 
   @BeforeAll
   static void start() throws IOException, InterruptedException {
-    etcd = EtcdProcess.start(directory);
-    client = Client.builder().endpoints(etcd.endpoint()).build();
+    etcd = Node.alone(Program.underTest(), directory).serve();
+    client = Client.builder().endpoints(etcd.clientUrl()).build();
   }
 
   @AfterAll
@@ -143,7 +145,8 @@ class JetcdTest {
       put("watch/a", "1");
       put("watch/a", "2");
       assertThat(take(seen, 2)).extracting(e -> e.getKeyValue().getValue()).containsExactly(bytes("1"), bytes("2"));
-      etcd.restart();
+      etcd.kill();
+      etcd.serve();
       await(client.getKVClient().delete(bytes("watch/a")));
       List<WatchEvent> after = take(seen, 1);
       assertThat(after.getFirst().getEventType()).isEqualTo(WatchEvent.EventType.DELETE);
@@ -198,12 +201,12 @@ class JetcdTest {
 
   @Test
   void maintenanceAndMembershipAnswer() throws Exception {
-    var status = await(client.getMaintenanceClient().statusMember(etcd.endpoint()));
+    var status = await(client.getMaintenanceClient().statusMember(etcd.clientUrl()));
     assertThat(status.getVersion()).isEqualTo("3.7.4");
     assertThat(await(client.getClusterClient().listMember()).getMembers()).hasSize(1);
     assertThat(await(client.getMaintenanceClient().listAlarms()).getAlarms()).isEmpty();
     KeyValue absent = await(client.getKVClient().get(bytes("none"))).getKvs().stream().findFirst().orElse(null);
     assertThat(absent).isNull();
-    await(client.getMaintenanceClient().defragmentMember(etcd.endpoint()));
+    await(client.getMaintenanceClient().defragmentMember(etcd.clientUrl()));
   }
 }

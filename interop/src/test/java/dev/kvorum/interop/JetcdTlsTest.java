@@ -2,6 +2,8 @@ package dev.kvorum.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -27,21 +29,21 @@ class JetcdTlsTest {
   void itIsServedOverEachVersionWithAndWithoutACertificate() throws Exception {
     SelfSigned files = SelfSigned.create(directory);
     String[] flags = {"--cert-file=" + files.certificate(), "--key-file=" + files.privateKey()};
-    try (EtcdProcess etcd = EtcdProcess.startTls(directory, flags)) {
+    try (Node etcd = Node.alone(Program.underTest(), directory, flags).useClientTls().serve()) {
       converse(etcd, files, "TLSv1.2", false);
       converse(etcd, files, "TLSv1.3", false);
     }
     String[] asking = {flags[0], flags[1], "--trusted-ca-file=" + files.certificate(), "--client-cert-auth"};
-    try (EtcdProcess etcd = EtcdProcess.startTls(directory, asking)) {
+    try (Node etcd = Node.alone(Program.underTest(), directory, asking).useClientTls().serve()) {
       converse(etcd, files, "TLSv1.2", true);
       converse(etcd, files, "TLSv1.3", true);
     }
   }
 
-  private void converse(EtcdProcess etcd, SelfSigned files, String version, boolean shown) throws Exception {
+  private void converse(Node etcd, SelfSigned files, String version, boolean shown) throws Exception {
     try (Client client =
         Client.builder()
-            .endpoints(etcd.endpoint())
+            .endpoints(etcd.clientUrl())
             .sslContext(
                 context -> {
                   context.trustManager(files.certificate().toFile()).protocols(version);

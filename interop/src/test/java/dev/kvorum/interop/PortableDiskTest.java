@@ -1,12 +1,13 @@
 package dev.kvorum.interop;
 
-import static dev.kvorum.interop.EtcdProcess.real;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.Get;
 import dev.kvorum.client.KeyValue;
 import dev.kvorum.client.Maintenance;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,15 +32,22 @@ class PortableDiskTest {
 
   /// What a server answers: all keys with their revisions, and the hash of the history.
   private record Served(List<KeyValue> keys, Maintenance.KeysHash hash) {
-    static Served by(EtcdProcess server) {
-      try (Etcd client = Etcd.connect(server.endpoint())) {
+    static Served by(Node server) {
+      try (Etcd client = Etcd.connect(server.clientUrl())) {
         return new Served(client.keys().run(Get.prefix("key")).keyValues(), client.maintenance().hashKeys(0));
       }
     }
   }
 
-  private EtcdProcess start(List<String> program) throws Exception {
-    return EtcdProcess.awaited(EtcdProcess.launch(program, directory));
+  private Node start(Program program) {
+    return Node.alone(program, directory).serve();
+  }
+
+  /// Starts a second server on the same data, and does not wait.
+  private Node launch(Program program) {
+    Node node = Node.alone(program, directory.resolve("second"), "--data-dir=" + directory.resolve("data"));
+    node.start();
+    return node;
   }
 
   private Path db() {
@@ -47,8 +55,8 @@ class PortableDiskTest {
   }
 
   /// About 6 MB, which is more than the block cache holds.
-  private static void write(EtcdProcess server, int round) {
-    try (Etcd client = Etcd.connect(server.endpoint())) {
+  private static void write(Node server, int round) {
+    try (Etcd client = Etcd.connect(server.clientUrl())) {
       long revision = 0;
       for (int i = 0; i < 200; i++) {
         revision = client.keys().put("key" + i % 150, (round + "/" + i + " ").repeat(i % 10 * 1_100)).revision();
@@ -64,7 +72,7 @@ class PortableDiskTest {
   void etcdServesWhatItWroteAndItServesWhatEtcdWrote() throws Exception {
     Served served = null;
     for (int round = 0; round < 4; round++) {
-      try (EtcdProcess server = start(round % 2 == 0 ? PortableMember.command() : real("etcd"))) {
+      try (Node server = start(round % 2 == 0 ? PortableMember.program() : RealPrograms.etcd())) {
         assertThat(kindOfLockOnDb()).isEqualTo(round % 2 == 0 ? "POSIX" : "FLOCK");
         if (served != null) {
           assertThat(Served.by(server)).as("round %d", round).isEqualTo(served);
@@ -72,7 +80,7 @@ class PortableDiskTest {
         write(server, round);
         served = Served.by(server);
         if (round == 0) {
-          server.terminate(); // the other rounds end by SIGKILL
+          server.stop(); // the other rounds end by SIGKILL
         }
       }
       assertSound();
@@ -81,18 +89,18 @@ class PortableDiskTest {
 
   @Test
   void itRefusesADirectoryInUseAndChangesNoFile() throws Exception {
-    for (List<String> owner : List.of(real("etcd"), EtcdProcess.server(), PortableMember.command())) {
-      try (EtcdProcess server = start(owner)) {
+    for (Program owner : List.of(RealPrograms.etcd(), Program.underTest(), PortableMember.program())) {
+      try (Node server = start(owner)) {
         write(server, 0);
         Served served = Served.by(server);
         Path unfinished = Files.writeString(db().resolveSibling("db.tmp.1"), "the owner's");
-        server.signal("STOP"); // so that the owner changes nothing either
+        server.pause(); // so that the owner changes nothing either
         Map<Path, FileTime> before = modificationTimes();
-        try (EtcdProcess second = EtcdProcess.launch(PortableMember.command(), directory)) {
+        try (Node second = launch(PortableMember.program())) {
           second.awaitOutput(IN_USE);
         }
-        assertThat(modificationTimes()).as(owner.getFirst()).isEqualTo(before).containsKey(unfinished);
-        server.signal("CONT");
+        assertThat(modificationTimes()).as(owner.name()).isEqualTo(before).containsKey(unfinished);
+        server.resume();
         assertThat(Served.by(server)).isEqualTo(served);
       }
     }
@@ -100,14 +108,14 @@ class PortableDiskTest {
 
   @Test
   void binEtcdWaitsForItAndThenTakesOver() throws Exception {
-    try (EtcdProcess portable = start(PortableMember.command())) {
+    try (Node portable = start(PortableMember.program())) {
       write(portable, 0); // the lock must outlast a defragmentation
-      try (EtcdProcess second = EtcdProcess.launch(EtcdProcess.server(), directory)) {
+      try (Node second = launch(Program.underTest())) {
         second.awaitOutput("db file is flocked by another process");
         write(portable, 1);
         Served served = Served.by(portable);
-        portable.terminate();
-        second.awaitReady();
+        portable.stop();
+        second.awaitOutput(Node.READY);
         assertThat(Served.by(second)).isEqualTo(served);
       }
     }
@@ -118,22 +126,23 @@ class PortableDiskTest {
   @Test
   void etcdEndsAtTheLockOfTheWalAndLeavesTheDataOfAPausedMemberIntact() throws Exception {
     Served served;
-    try (EtcdProcess portable = start(PortableMember.command())) {
+    try (Node portable = start(PortableMember.program())) {
       write(portable, 0);
       served = Served.by(portable);
-      portable.signal("STOP");
-      try (EtcdProcess second = EtcdProcess.launch(real("etcd"), directory)) {
+      portable.pause();
+      try (Node second = launch(RealPrograms.etcd())) {
         second.awaitOutput("file already locked");
       }
     }
     assertSound();
-    try (EtcdProcess again = start(PortableMember.command())) {
+    try (Node again = start(PortableMember.program())) {
       assertThat(Served.by(again)).isEqualTo(served);
     }
   }
 
   private void assertSound() throws Exception {
-    Process check = new ProcessBuilder(real("bbolt").getFirst(), "check", db().toString()).start();
+    String bbolt = RealPrograms.directory().resolve("bbolt").toString();
+    Process check = new ProcessBuilder(bbolt, "check", db().toString()).start();
     assertThat(check.getInputStream()).hasContent("OK");
   }
 

@@ -1,6 +1,8 @@
 package dev.kvorum.interop;
 
 import dev.kvorum.embed.Kvorum;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -9,11 +11,12 @@ import java.util.List;
 final class PortableMember {
   private PortableMember() {}
 
-  /// The command, for [EtcdProcess#launch].
-  static List<String> command() {
-    return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1", "-cp",
-        System.getProperty("java.class.path"), PortableMember.class.getName());
+  static Program program() {
+    return new Program(
+        "portable",
+        List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1", "-cp",
+            System.getProperty("java.class.path"), PortableMember.class.getName()));
   }
 
   public static void main(String[] flags) throws InterruptedException {
@@ -24,7 +27,7 @@ final class PortableMember {
     }
     Kvorum member = builder.start();
     Runtime.getRuntime().addShutdownHook(new Thread(member::close));
-    System.out.println(EtcdProcess.READY);
+    System.out.println(Node.READY);
     Thread.currentThread().join();
   }
 }

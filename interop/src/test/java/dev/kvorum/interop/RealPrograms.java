@@ -1,5 +1,6 @@
 package dev.kvorum.interop;
 
+import dev.kvorum.rig.Program;
 import dev.kvorum.testing.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,6 +21,10 @@ public final class RealPrograms {
       directory = given == null || given.isEmpty() ? build() : Path.of(given);
     }
     return directory;
+  }
+
+  public static Program etcd() {
+    return new Program("etcd", directory().resolve("etcd"));
   }
 
   private static Path build() {

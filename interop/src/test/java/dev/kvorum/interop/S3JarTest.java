@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.Repository;
 import dev.kvorum.testing.S3Server;
@@ -56,8 +58,8 @@ class S3JarTest {
 
   @Test
   void aMemberStartsWithWrongCredentialsAndTheLibraryLogsNothing(@TempDir Path directory) throws Exception {
-    try (EtcdProcess etcd = EtcdProcess.launch(command("etcd", "--log-level=debug", "--backup-url", url), directory)) {
-      etcd.awaitReady();
+    Program archive = new Program("the archive", command("etcd"));
+    try (Node etcd = Node.alone(archive, directory, "--log-level=debug", "--backup-url", url).serve()) {
       etcd.awaitOutput(ERROR);
       assertThat(etcd.output()).doesNotContain(TOKEN, "AWS4-HMAC", "SLF4J");
     }

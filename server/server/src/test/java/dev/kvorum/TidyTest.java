@@ -55,6 +55,7 @@ class TidyTest {
           Map.entry("grpc-resolver", Set.of("api", "client", "recipes")),
           Map.entry("spring-boot-starter", Set.of("api", "client", "recipes")),
           Map.entry("recipe-faults", Set.of("api", "client", "recipes", "embed", "sim")),
+          Map.entry("rig", Set.of("protos", "testing")),
           Map.entry("client-tests", Set.of()),
           Map.entry("jar-tests", Set.of()),
           Map.entry("ctl", Set.of("env", "env-linux", "cli", "api", "client")),
@@ -62,7 +63,7 @@ class TidyTest {
           Map.entry("dist", Set.of("ctl", "utl", "daemon", "s3")),
           Map.entry("interop", Set.of("env", "api", "protos", "state", "sim", "client", "embed", "junit")),
           Map.entry("interop/beside", Set.of("client")),
-          Map.entry("bench", Set.of("api", "protos")),
+          Map.entry("bench", Set.of("api", "protos", "rig")),
           Map.entry("fuzz", Set.of("env", "api", "protos", "raft", "bolt", "wal", "state")));
 
   /// What tests may use beside: our own bytes are held against the generated classes, and the client and its
@@ -79,7 +80,7 @@ class TidyTest {
           Map.entry("client-tests", Set.of("client", "recipes", "embed", "protos")),
           Map.entry("grpc-resolver", Set.of("junit")),
           Map.entry("spring-boot-starter", Set.of("embed", "junit")),
-          Map.entry("interop", Set.of("recipes", "recipe-faults", "grpc-resolver")),
+          Map.entry("interop", Set.of("recipes", "recipe-faults", "grpc-resolver", "rig")),
           Map.entry("jar-tests", Set.of("junit", "grpc-resolver", "spring-boot-starter")),
           Map.entry("ctl", Set.of("embed")),
           Map.entry("proxy", Set.of("embed")),

@@ -12,11 +12,10 @@ import dev.kvorum.client.Permission;
 import dev.kvorum.client.Put;
 import dev.kvorum.client.Settings;
 import dev.kvorum.client.Watch;
-import dev.kvorum.interop.trial.Cluster;
-import dev.kvorum.interop.trial.Node;
-import dev.kvorum.interop.trial.Program;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
-import dev.kvorum.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +56,7 @@ class ConsoleTest {
     browser = new Browser();
     cluster =
         Cluster.start(
-            directory, Collections.nCopies(3, new Program("ours", Repository.server())), "--enable-ui",
+            directory, Collections.nCopies(3, Program.underTest()), "--enable-ui",
             "--bcrypt-cost=4", "--unsafe-no-fsync", "--election-timeout=3000", "--auto-compaction-retention=1h",
             "--backup-url=file://" + Files.createDirectory(directory.resolve("backup")),
             "--cors=" + otherSite.origin("allowed.test"), "--host-whitelist=127.0.0.1," + Chromium.REMOTE_HOST);

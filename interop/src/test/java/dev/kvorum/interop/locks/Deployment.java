@@ -2,21 +2,26 @@ package dev.kvorum.interop.locks;
 
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.Settings;
-import dev.kvorum.interop.ServerVariables;
+import dev.kvorum.rig.ChildProcess;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Commands;
+import dev.kvorum.rig.Conditions;
+import dev.kvorum.rig.Host;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.testing.Ports;
 import dev.kvorum.testing.Repository;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /// A cluster of processes on the loopback, with Kvorum's and etcd's `grpc-proxy` in front of it.
 public final class Deployment implements AutoCloseable {
@@ -27,95 +32,50 @@ public final class Deployment implements AutoCloseable {
     ETCD_PROXY
   }
 
-  private record Member(String name, String clientUrl, String peerUrl) {}
-
   private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
   private final Path directory;
-  private final Path server;
+  private final Program server;
   private final Path realPrograms;
-  private final List<Member> members = new ArrayList<>();
-  private final List<Process> memberProcesses = new ArrayList<>();
+  private final Cluster cluster;
   private final Map<Route, String> proxyAddresses = new EnumMap<>(Route.class);
-  private final Map<Route, Process> proxyProcesses = new EnumMap<>(Route.class);
+  private final List<ChildProcess> proxies = new ArrayList<>();
   private int restores;
 
   public Deployment(Path directory, Path server, Path realPrograms) {
     this.directory = directory;
-    this.server = server;
+    this.server = new Program(server.toString(), server);
     this.realPrograms = realPrograms;
+    this.cluster = new Cluster(directory, Conditions.NONE, List.of(), _ -> Host.LOOPBACK);
   }
 
-  public void start(int size) throws IOException {
-    for (int i = 0; i < size; i++) {
-      members.add(new Member("m" + i, "http://127.0.0.1:" + Ports.reserve(), "http://127.0.0.1:" + Ports.reserve()));
-    }
-    startMembers(members);
+  public void start(int size) {
+    cluster.found(Collections.nCopies(size, server), _ -> {});
+    awaitService();
   }
 
-  void startProxies() throws IOException {
+  void startProxies() {
     startProxy(Route.KVORUM_PROXY, Repository.server());
     startProxy(Route.ETCD_PROXY, realPrograms.resolve("etcd"));
     awaitService();
   }
 
-  private void startMembers(List<Member> started) throws IOException {
-    for (Member member : started) {
-      List<String> words = new ArrayList<>(List.of(server.toString()));
-      words.addAll(identity(member));
-      words.add("--listen-client-urls=" + member.clientUrl());
-      words.add("--advertise-client-urls=" + member.clientUrl());
-      words.add("--listen-peer-urls=" + member.peerUrl());
-      memberProcesses.add(launch(member.name(), words));
-    }
-    awaitService(started.stream().map(Member::clientUrl).toArray(String[]::new));
-  }
-
-  /// The flags that a start and a restore share. They give a restored cluster the same ID as before.
-  private List<String> identity(Member member) {
-    return List.of(
-        "--name=" + member.name(),
-        "--data-dir=" + directory.resolve(member.name() + "-" + restores),
-        "--initial-advertise-peer-urls=" + member.peerUrl(),
-        "--initial-cluster="
-            + members.stream().map(each -> each.name() + "=" + each.peerUrl()).collect(Collectors.joining(",")));
-  }
-
-  private void startProxy(Route route, Path program) throws IOException {
+  private void startProxy(Route route, Path program) {
     String address = "127.0.0.1:" + Ports.reserve();
     proxyAddresses.put(route, address);
-    List<String> words =
+    ChildProcess proxy = new ChildProcess(route.name(), directory.resolve(route + ".log"));
+    proxies.add(proxy);
+    proxy.launch(
         List.of(
             program.toString(), "grpc-proxy", "start", "--endpoints=" + String.join(",", endpoints(Route.DIRECT)),
             "--listen-addr=" + address, "--advertise-client-url=" + address,
-            "--data-dir=" + directory.resolve(route.name()));
-    proxyProcesses.put(route, launch(route.name(), words));
-  }
-
-  private Process launch(String name, List<String> words) throws IOException {
-    return ServerVariables.applyTo(builder(words))
-        .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve(name + ".log").toFile()))
-        .start();
-  }
-
-  static ProcessBuilder builder(List<String> words) {
-    ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
-    builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD"));
-    return builder;
-  }
-
-  private static String run(String... words) throws IOException, InterruptedException {
-    Process process = builder(List.of(words)).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (process.waitFor() != 0) {
-      throw new IOException(String.join(" ", words) + " has failed:\n" + output);
-    }
-    return output;
+            "--data-dir=" + directory.resolve(route.name())),
+        Map.of());
   }
 
   public String[] endpoints(Route route) {
     return route == Route.DIRECT
-        ? members.stream().map(Member::clientUrl).toArray(String[]::new)
+        ? members().stream().map(Node::clientUrl).toArray(String[]::new)
         : new String[] {proxyAddresses.get(route)};
   }
 
@@ -125,34 +85,27 @@ public final class Deployment implements AutoCloseable {
 
   /// A client of one member.
   Etcd connectTo(int member) {
-    return Etcd.connect(Settings.of(members.get(member).clientUrl()).within(Duration.ofSeconds(30)));
+    return Etcd.connect(Settings.of(members().get(member).clientUrl()).within(Duration.ofSeconds(30)));
   }
 
   /// Waits until every member and both proxies serve.
   void awaitService() {
-    members.forEach(member -> awaitService(member.clientUrl()));
+    members().forEach(member -> awaitService(member.clientUrl()));
     proxyAddresses.values().forEach(Deployment::awaitService);
   }
 
-  private static void awaitService(String... endpoints) {
-    try (Etcd etcd = Etcd.connect(Settings.of(endpoints).within(START_TIMEOUT))) {
+  private static void awaitService(String endpoint) {
+    try (Etcd etcd = Etcd.connect(Settings.of(endpoint).within(START_TIMEOUT))) {
       etcd.keys().get("ready");
     }
   }
 
-  List<Process> memberProcesses() {
-    return List.copyOf(memberProcesses);
+  List<Node> members() {
+    return cluster.nodes();
   }
 
-  List<Process> proxyProcesses() {
-    return List.copyOf(proxyProcesses.values());
-  }
-
-  /// @param signal `STOP` or `CONT`
-  static void signal(String signal, List<Process> processes) throws IOException, InterruptedException {
-    for (Process process : processes) {
-      run("sh", "-c", "kill -s " + signal + " " + process.pid());
-    }
+  List<ChildProcess> proxies() {
+    return proxies;
   }
 
   public Path saveSnapshot() throws IOException, InterruptedException {
@@ -166,60 +119,58 @@ public final class Deployment implements AutoCloseable {
   }
 
   /// Kills all members and starts them from the snapshot, at the same addresses. The proxies keep running.
-  void restore(Path snapshot) throws IOException, InterruptedException {
+  void restore(Path snapshot) {
     restoreDataDirectories(snapshot, List.of());
     restartMembers();
   }
 
   /// Restores with these flags of `etcdutl`. The members first serve `firstClient` alone, on other ports.
-  public void restore(Path snapshot, List<String> flags, Consumer<Etcd> firstClient)
-      throws IOException, InterruptedException {
+  public void restore(Path snapshot, List<String> flags, Consumer<Etcd> firstClient) {
     restoreDataDirectories(snapshot, flags);
-    kill(memberProcesses);
-    List<Member> moved = new ArrayList<>();
-    for (Member member : members) {
-      moved.add(new Member(member.name(), "http://127.0.0.1:" + Ports.reserve(), member.peerUrl()));
+    members().forEach(Node::kill);
+    List<String> moved = new ArrayList<>();
+    for (Node member : members()) {
+      moved.add("http://127.0.0.1:" + Ports.reserve());
+      serveClientsAt(member, moved.getLast());
+      member.start();
+      serveClientsAt(member, member.clientUrl());
     }
-    startMembers(moved);
-    try (Etcd etcd = Etcd.connect(Settings.of(moved.getFirst().clientUrl()).within(START_TIMEOUT))) {
+    moved.forEach(Deployment::awaitService);
+    try (Etcd etcd = Etcd.connect(Settings.of(moved.getFirst()).within(START_TIMEOUT))) {
       firstClient.accept(etcd);
     }
     restartMembers();
   }
 
-  private void restoreDataDirectories(Path snapshot, List<String> flags) throws IOException, InterruptedException {
+  private static void serveClientsAt(Node member, String url) {
+    member.addFlags(List.of("--listen-client-urls=" + url, "--advertise-client-urls=" + url));
+  }
+
+  /// Writes new directories while the members still run. The restored cluster has the same ID as before.
+  private void restoreDataDirectories(Path snapshot, List<String> flags) {
     restores++;
-    for (Member member : members) {
+    for (Node member : members()) {
+      String dataFlag = "--data-dir=" + member.data() + "-" + restores;
       List<String> words =
           new ArrayList<>(
               List.of(realPrograms.resolve("etcdutl").toString(), "snapshot", "restore", snapshot.toString()));
-      words.addAll(identity(member));
+      words.addAll(member.identityFlags());
+      words.addAll(List.of(dataFlag, "--initial-cluster=" + cluster.initialCluster()));
       words.addAll(flags);
-      run(words.toArray(String[]::new));
+      Commands.run(words);
+      member.addFlags(List.of(dataFlag));
     }
   }
 
-  void restartMembers() throws IOException {
-    kill(memberProcesses);
-    memberProcesses.clear();
-    startMembers(members);
+  void restartMembers() {
+    members().forEach(Node::kill);
+    members().forEach(Node::start);
     awaitService();
-  }
-
-  private static void kill(List<Process> processes) {
-    processes.forEach(Process::destroyForcibly);
-    try {
-      for (Process process : processes) {
-        process.waitFor();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   @Override
   public void close() {
-    kill(proxyProcesses());
-    kill(memberProcesses);
+    proxies.forEach(ChildProcess::close);
+    cluster.close();
   }
 }

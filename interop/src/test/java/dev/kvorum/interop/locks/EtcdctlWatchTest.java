@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.client.Etcd;
 import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.interop.locks.Deployment.Route;
+import dev.kvorum.rig.ChildProcess;
+import dev.kvorum.rig.Commands;
+import dev.kvorum.rig.Node;
 import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.Repository;
 import java.nio.file.Files;
@@ -33,7 +36,7 @@ class EtcdctlWatchTest {
       String etcdctl = Repository.server().resolveSibling("etcdctl").toString();
       String endpoints = "--endpoints=" + String.join(",", deployment.endpoints(Route.DIRECT));
       Process watch =
-          Deployment.builder(List.of(etcdctl, endpoints, "watch", "key", "--rev=1"))
+          Commands.builder(List.of(etcdctl, endpoints, "watch", "key", "--rev=1"))
               .redirectOutput(output().toFile())
               .start();
       try (Etcd etcd = deployment.connect(Route.DIRECT)) {
@@ -63,11 +66,11 @@ class EtcdctlWatchTest {
     watching(
         3,
         (deployment, etcd, watch) -> {
-          for (Process alone : deployment.memberProcesses()) {
-            List<Process> others = deployment.memberProcesses().stream().filter(other -> other != alone).toList();
-            Deployment.signal("STOP", others);
+          for (Node alone : deployment.members()) {
+            List<Node> others = deployment.members().stream().filter(other -> other != alone).toList();
+            others.forEach(ChildProcess::pause);
             assertThat(watch.waitFor(8, TimeUnit.SECONDS)).as(Files.readString(output())).isFalse();
-            Deployment.signal("CONT", others);
+            others.forEach(ChildProcess::resume);
             assertShowsPut(etcd, watch, "after " + alone.pid());
           }
         });

@@ -11,6 +11,8 @@ import dev.kvorum.client.RestoredException;
 import dev.kvorum.client.Watch;
 import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.interop.locks.Deployment.Route;
+import dev.kvorum.rig.ChildProcess;
+import dev.kvorum.rig.Node;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.Repository;
@@ -162,13 +164,13 @@ class LockFaultsTest {
   /// Keys are deleted while a member, which may have the holder's watch or be the leader, does not answer.
   private void frozenMember(Deployment deployment, int member) throws Exception {
     List<Contest> contests = contests("frozen" + member, SHORT_TTL);
-    List<Process> frozen = List.of(deployment.memberProcesses().get(member));
-    Deployment.signal("STOP", frozen);
+    Node frozen = deployment.members().get(member);
+    frozen.pause();
     try (Etcd operator = deployment.connectTo((member + 1) % 3)) {
       contests.forEach(contest -> contest.deleteKey(operator));
       contests.forEach(Contest::assertTold);
     }
-    Deployment.signal("CONT", frozen);
+    frozen.resume();
     deployment.awaitService();
     for (Contest contest : contests) {
       contest.assertPassedOn();
@@ -179,9 +181,9 @@ class LockFaultsTest {
   /// The holders are told during the outage, and stay without their locks even if their leases survive it.
   private void frozenCluster(Deployment deployment) throws Exception {
     List<Contest> contests = contests("outage", SHORT_TTL);
-    Deployment.signal("STOP", deployment.memberProcesses());
+    deployment.members().forEach(ChildProcess::pause);
     contests.forEach(Contest::assertTold);
-    Deployment.signal("CONT", deployment.memberProcesses());
+    deployment.members().forEach(ChildProcess::resume);
     deployment.awaitService();
     for (Contest contest : contests) {
       assertThat(contest.writes(contest.holder().guard().get())).as(contest.name()).isFalse();
@@ -194,12 +196,12 @@ class LockFaultsTest {
   /// Only the holders are cut off. Each is told before its successor holds.
   private void frozenProxies(Deployment deployment) throws Exception {
     List<Contest> contests = contests("cut", SHORT_TTL, true);
-    Deployment.signal("STOP", deployment.proxyProcesses());
+    deployment.proxies().forEach(ChildProcess::pause);
     for (Contest contest : contests) {
       contest.awaitSuccessor();
       assertThat(contest.holder().lost()).as(contest.name()).isDone();
     }
-    Deployment.signal("CONT", deployment.proxyProcesses());
+    deployment.proxies().forEach(ChildProcess::resume);
     for (Contest contest : contests) {
       contest.assertPassedOn();
     }

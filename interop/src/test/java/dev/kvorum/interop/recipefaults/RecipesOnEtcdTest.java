@@ -10,7 +10,6 @@ import dev.kvorum.recipefaults.workload.Workload;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -21,12 +20,12 @@ class RecipesOnEtcdTest {
   @CiTier
   @SeededTest
   void everyRecipeKeepsItsGuaranteeOnThreeMembersOfEtcd(
-      long seed, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws IOException {
+      long seed, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) {
     FaultRun.Plan plan =
         new FaultRun.Plan(Workload.RECIPES, Tier.count(1, 12), Duration.ofMillis(600), Duration.ofSeconds(2));
     Journal journal;
-    try (ProcessCluster cluster = new ProcessCluster(RealPrograms.directory().resolve("etcd"), directory)) {
-      cluster.start();
+    try (ProcessCluster cluster = new ProcessCluster(directory)) {
+      cluster.start(RealPrograms.etcd());
       journal = FaultRun.run(cluster, seed, plan);
     }
     Coverage coverage = new Coverage();

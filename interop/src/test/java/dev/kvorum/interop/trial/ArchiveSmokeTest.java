@@ -2,6 +2,11 @@ package dev.kvorum.interop.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Commands;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,7 +58,7 @@ class ArchiveSmokeTest {
     List<String> command = new ArrayList<>(List.of(directory.resolve("bin/etcdctl").toString()));
     command.addAll(List.of("--endpoints=" + member.clientUrl(), "--dial-timeout=30s", "--command-timeout=30s"));
     command.addAll(List.of(words));
-    long deadline = System.nanoTime() + Patience.LONG.toNanos();
+    long deadline = System.nanoTime() + Await.LONG.toNanos();
     while (true) {
       try {
         return Commands.run(command);

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.interop.SelfSigned;
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.LongTier;
-import dev.kvorum.testing.Repository;
 import dev.kvorum.testing.Tier;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Processes with `--self-heal` that start without data.
 class AutoJoinTest {
-  private static final Program SERVER = new Program("ours", Repository.server());
+  private static final Program SERVER = Program.underTest();
 
   /// Twice the time after which empty members found a cluster.
   private static final long FOUNDING_NANOS = 6_000_000_000L;
@@ -46,7 +48,7 @@ class AutoJoinTest {
       founder.start();
       healing.awaitReplaced(founder, oldId);
 
-      assertThat(healing.cluster().hashes(2)).hasSameSizeAs(nodes);
+      assertThat(Verdict.equalHashes(healing.cluster(), 2)).hasSameSizeAs(nodes);
       for (Node node : nodes) {
         assertThat(Etcdctl.run(node, "--user=root:secret get amount")).isEqualTo("amount\n1000");
         assertThatThrownBy(() -> Etcdctl.run(node, "get amount")).hasMessageContaining("user name is empty");
@@ -93,7 +95,7 @@ class AutoJoinTest {
         assertThat(reports.logged()).extracting(HealingReports.Step::name).containsOnly("waiting");
         assertThat(node.data().resolve("member/wal")).doesNotExist();
       }
-      Patience.pause(FOUNDING_NANOS / 20);
+      Await.pause(FOUNDING_NANOS / 20);
     }
   }
 }

@@ -1,8 +1,12 @@
 package dev.kvorum.interop.trial;
 
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Node;
 import io.grpc.StatusRuntimeException;
 import java.net.URI;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 
 /// Outages of the store and leader kills, in a cluster under load. Each fault ends when the backup has caught up.
 record BackupFaults(Cluster cluster, FaultyStore store, SampledLoad load) {
@@ -34,7 +38,7 @@ record BackupFaults(Cluster cluster, FaultyStore store, SampledLoad load) {
     }
     for (int i = 0; i <= BUFFER_BYTES / LARGE_VALUE_BYTES; i++) {
       String key = "large" + i;
-      Patience.until("a put succeeds during the outage", Patience.LONG, () -> putLarge(key, random));
+      Await.until("a put succeeds during the outage", Await.LONG, () -> putLarge(key, random));
     }
     load.awaitSamples(2);
     for (Node node : cluster.nodes()) {
@@ -100,13 +104,13 @@ record BackupFaults(Cluster cluster, FaultyStore store, SampledLoad load) {
     await("a snapshot is saved", () -> metric(cluster.leader(), "kvorum_backup_last_snapshot_timestamp_seconds") > now);
   }
 
-  private static void await(String what, Patience.Look condition) {
-    Patience.until(
+  private static void await(String what, BooleanSupplier condition) {
+    Await.until(
         what,
-        Patience.LONG,
+        Await.LONG,
         () -> {
-          Patience.pause(POLL_NANOS);
-          return condition.isSo();
+          Await.pause(POLL_NANOS);
+          return condition.getAsBoolean();
         });
   }
 

@@ -1,5 +1,8 @@
 package dev.kvorum.interop.trial;
 
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Commands;
+import dev.kvorum.rig.Node;
 import dev.kvorum.sim.Finding;
 import java.nio.file.Path;
 import java.util.ArrayList;

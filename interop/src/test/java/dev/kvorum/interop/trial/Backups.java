@@ -4,6 +4,8 @@ import dev.kvorum.api.etcdserverpb.AuthEnableRequest;
 import dev.kvorum.api.etcdserverpb.AuthGrpc;
 import dev.kvorum.api.etcdserverpb.AuthUserAddRequest;
 import dev.kvorum.api.etcdserverpb.AuthUserGrantRoleRequest;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Node;
 import dev.kvorum.sim.Finding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,8 +36,8 @@ record Backups(StoreFactory stores) implements Trial {
       throw new IllegalArgumentException("this trial needs at least three members");
     }
     try (FaultyStore store = stores.create(stage.directory().resolve("store"));
-        Cluster cluster = new Cluster(stage.directory(), flags(stage, store), _ -> store.host())) {
-      cluster.found(Collections.nCopies(stage.members(), stage.program()), _ -> {});
+        Cluster cluster = stage.cluster(flags(stage, store), _ -> store.host())) {
+      cluster.found(stage.programs(), _ -> {});
       enableAuth(cluster);
       Observed observed = injectFaults(stage, cluster, store);
       cluster.nodes().forEach(Node::kill);

@@ -15,6 +15,9 @@ import dev.kvorum.client.TxnResult;
 import dev.kvorum.client.Watch;
 import dev.kvorum.client.WatchRequest;
 import dev.kvorum.env.Bytes;
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Node;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.client.Watching;
 import java.time.Duration;
@@ -91,7 +94,7 @@ final class ClientLoad implements AutoCloseable {
           }
         }
       }
-      Patience.pause(random.nextLong(2 * PAUSE_NANOS));
+      Await.pause(random.nextLong(2 * PAUSE_NANOS));
     }
   }
 
@@ -155,16 +158,16 @@ final class ClientLoad implements AutoCloseable {
       if (watcher.isDone()) {
         rethrow(watcher);
       }
-      Patience.pause(10_000_000);
+      Await.pause(10_000_000);
     }
   }
 
   /// Lets them go on until the watcher has heard of so many more revisions.
   void awaitRevisions(int count) {
     long goal = seen + count;
-    Patience.until(
+    Await.until(
         "the client has written, and told, " + count + " times more",
-        Patience.LONG,
+        Await.LONG,
         () -> {
           goOn(1);
           return seen >= goal;
@@ -189,9 +192,9 @@ final class ClientLoad implements AutoCloseable {
     asking = false;
     users.forEach(ClientLoad::rethrow);
     long[] last = {0};
-    Patience.until(
+    Await.until(
         "nothing changes any more, and the watcher knows all",
-        Patience.LONG,
+        Await.LONG,
         () -> {
           GetResult read = history.get(USERS, etcd.keys(), "k00");
           last[0] = read == null ? 0 : read.revision();
@@ -203,13 +206,13 @@ final class ClientLoad implements AutoCloseable {
     watching.streams().getFirst().responses().removeIf(response -> response.getHeader().getRevision() > last[0]);
     leases.forEach(
         (key, lease) -> {
-          Patience.until("the doubt about " + key + " ends", Patience.LONG, () -> lease.hold() != Lease.Hold.DOUBTFUL);
+          Await.until("the doubt about " + key + " ends", Await.LONG, () -> lease.hold() != Lease.Hold.DOUBTFUL);
           if (lease.hold() != Lease.Hold.SURE || etcd.keys().get(key).isEmpty()) {
             throw new Finding.Found("leases live", key + " is " + lease.hold());
           }
         });
     history.judge(written);
-    return Verdict.of(history.operations(), List.of(watching), cluster.hashes(last[0]), last[0]);
+    return Verdict.of(history.operations(), List.of(watching), Verdict.equalHashes(cluster, last[0]), last[0]);
   }
 
   @Override

@@ -1,7 +1,9 @@
 package dev.kvorum.interop.trial;
 
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Network;
+import dev.kvorum.rig.Node;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -26,14 +28,13 @@ record Clients(boolean isNetworked) implements Trial {
   @Override
   public String run(Stage stage) {
     if (!isNetworked) {
-      try (Cluster cluster =
-          Cluster.start(stage.directory(), Collections.nCopies(stage.members(), stage.program()))) {
+      try (Cluster cluster = stage.start(stage.programs())) {
         return run(stage, cluster, null);
       }
     }
     try (Network network = new Network(stage.members());
-        Cluster cluster = new Cluster(stage.directory(), List.of(), network::host)) {
-      cluster.found(Collections.nCopies(stage.members(), stage.program()), _ -> {});
+        Cluster cluster = stage.cluster(List.of(), network::host)) {
+      cluster.found(stage.programs(), _ -> {});
       return run(stage, cluster, network);
     }
   }

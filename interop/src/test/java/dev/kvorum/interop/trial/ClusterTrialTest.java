@@ -2,9 +2,10 @@ package dev.kvorum.interop.trial;
 
 import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.interop.trial.Options.Kind;
+import dev.kvorum.rig.Conditions;
+import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.LongTier;
-import dev.kvorum.testing.Repository;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The trials of `bin/trial`: a few faults each in CI, and that command's default numbers in the long tier.
 class ClusterTrialTest {
-  private static final Program SERVER = new Program("ours", Repository.server());
+  private static final Program SERVER = Program.underTest();
   private static final Path TOOLS = RealPrograms.directory();
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -35,7 +36,8 @@ class ClusterTrialTest {
   /// @param etcd the real program that a trial of mixed clusters uses
   private void passes(Kind kind, int members, int times, String etcd) {
     Program other = new Program(etcd, TOOLS.resolve(etcd));
-    Trial.Stage stage = new Trial.Stage(directory, new SplittableRandom(seed), members, times, SERVER, other, TOOLS);
+    Trial.Stage stage =
+        new Trial.Stage(directory, new SplittableRandom(seed), members, times, Conditions.NONE, SERVER, other, TOOLS);
     System.out.println(kind.word() + ": logs and data in " + directory + ", kept if the trial fails");
     System.out.println(kind.word() + ": " + kind.trial.run(stage));
   }

@@ -3,6 +3,11 @@ package dev.kvorum.interop.trial;
 import dev.kvorum.api.etcdserverpb.CompactionRequest;
 import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Host;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.RigException;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.testing.Ports;
 import io.grpc.StatusRuntimeException;
@@ -12,16 +17,12 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Followers and leaders crash in turn and are started again at once, behind [Relay]s that hide the crash. Each time
+/// Followers and leaders crash in turn and are started again at once, behind relays that hide the crash. Each time
 /// the member must become ready, catch up, and hold the same keys as the others.
 ///
 /// A leader keeps its log for 30 s after it has sent a database. The member that crashes is therefore always the last
@@ -44,12 +45,15 @@ final class Crashes implements Trial {
       throw new IllegalArgumentException("this trial takes at least three members");
     }
     List<Integer> failpointPorts = Stream.generate(Ports::reserve).limit(stage.members()).toList();
-    Map<Node, Relay> relays = new HashMap<>();
-    try (Cluster cluster = new Cluster(stage.directory(), FLAGS, number -> host(failpointPorts.get(number)))) {
+    try (Cluster cluster = stage.cluster(FLAGS, number -> host(failpointPorts.get(number)))) {
       cluster.found(
-          Collections.nCopies(stage.members(), stage.program()), node -> relays.put(node, node.putBehindRelay()));
+          stage.programs(),
+          node -> {
+            node.usePeerTls();
+            node.peerRelay();
+          });
       try (SteadyWriter writer = new SteadyWriter(cluster.leader())) {
-        return new Rounds(cluster, writer, relays, failpointPorts, stage.random()).run(stage.times());
+        return new Rounds(cluster, writer, failpointPorts, stage.random()).run(stage.times());
       }
     }
   }
@@ -67,7 +71,6 @@ final class Crashes implements Trial {
   private record Rounds(
       Cluster cluster,
       SteadyWriter writer,
-      Map<Node, Relay> relays,
       List<Integer> failpointPorts,
       SplittableRandom random) {
 
@@ -76,8 +79,8 @@ final class Crashes implements Trial {
       for (int round = 1; round <= times; round++) {
         try {
           returnNanos.add(play(round));
-        } catch (Finding.Found e) {
-          throw new Finding.Found(e.finding().judge(), "round " + round + ": " + e.finding().message());
+        } catch (Finding.Found | RigException e) {
+          throw new Finding.Found("round " + round, String.valueOf(e.getMessage()));
         }
         if (round % ROUNDS_PER_PROGRESS_LINE == 0) {
           System.out.printf("%d rounds; back after %s%n", round, Outages.of(returnNanos));
@@ -111,10 +114,10 @@ final class Crashes implements Trial {
       writer.awaitRevisions(1);
       long revision = writer.revision();
       for (Node node : cluster.nodes()) {
-        Patience.until(node + " reaches revision " + revision, Patience.LONG, () -> hasReached(node, revision));
+        Await.until(node + " reaches revision " + revision, Await.LONG, () -> hasReached(node, revision));
       }
       long tookNanos = System.nanoTime() - startNanos;
-      cluster.hashes(revision);
+      Verdict.equalHashes(cluster, revision);
       if (round % ROUNDS_PER_COMPACTION == 0) {
         compact(survivor, revision);
       }
@@ -125,11 +128,11 @@ final class Crashes implements Trial {
       int port = failpointPorts.get(cluster.nodes().indexOf(node));
       String request = "PUT /beforeCommit HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\n\r\npanic";
       try (Socket failpoints = new Socket(InetAddress.getLoopbackAddress(), port)) {
-        Objects.requireNonNull(relays.get(node))
+        node.peerRelay()
             .hide(
                 () -> {
                   send(failpoints, request);
-                  Patience.until(node + " ends at the failpoint", Patience.LONG, node::hasEnded);
+                  Await.until(node + " ends at the failpoint", Await.LONG, node::hasEnded);
                 });
       } catch (IOException e) {
         throw new Finding.Found("runs", node + " has no failpoints: " + e + "\n" + node.logTail());

@@ -2,6 +2,7 @@ package dev.kvorum.interop.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.rig.Commands;
 import dev.kvorum.testing.Repository;
 import java.nio.file.Path;
 import java.util.List;

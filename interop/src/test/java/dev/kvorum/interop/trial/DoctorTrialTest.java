@@ -11,10 +11,13 @@ import dev.kvorum.api.etcdserverpb.MaintenanceGrpc;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.interop.SelfSigned;
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.Ports;
-import dev.kvorum.testing.Repository;
 import dev.kvorum.testing.SeededTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,8 +42,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Provokes the findings of `etcdctl doctor` in processes of Kvorum and of etcd, and runs the printed commands.
 /// `DiagnosisTest` provokes the findings that take hours.
 class DoctorTrialTest {
-  private static final Program OURS = new Program("ours", Repository.server());
-  private static final Program ETCD = new Program("etcd", RealPrograms.directory().resolve("etcd"));
+  private static final Program OURS = Program.underTest();
+  private static final Program ETCD = RealPrograms.etcd();
 
   /// The disk of a busy test machine can really be slow.
   private static final String ANY_DISK = "--ignore=slow-disk";
@@ -58,11 +61,11 @@ class DoctorTrialTest {
 
   private DoctorRun await(Node node, String code) {
     List<DoctorRun> runs = new ArrayList<>();
-    Patience.until(
+    Await.until(
         "doctor finds " + code,
         Duration.ofMinutes(2),
         () -> {
-          Patience.pause(runs.isEmpty() ? 0 : 1_000_000_000);
+          Await.pause(runs.isEmpty() ? 0 : 1_000_000_000);
           runs.add(DoctorRun.of(directory, node.clientUrl(), ""));
           return runs.getLast().codes().contains(code);
         });
@@ -178,7 +181,7 @@ class DoctorTrialTest {
       try (var _ = delaySyncs(slow, "300ms")) {
         for (int i = 0; i < 8; i++) {
           put(slow, 1, 1);
-          Patience.pause(300_000_000); // one sync for each put
+          Await.pause(300_000_000); // one sync for each put
         }
       }
       await(slow, "slow-disk").follow("slow-disk");
@@ -274,7 +277,7 @@ class DoctorTrialTest {
   void aCertificateIsReportedUntilItsFileIsReplaced(Program program) throws Exception {
     SelfSigned old = SelfSigned.create(Files.createDirectory(directory.resolve("it's old")), 80);
     String secure = "https://127.0.0.1:" + Ports.reserve();
-    try (Node node = new Node("m0", program, Host.LOOPBACK, directory.resolve("m0"))) {
+    try (Node node = Node.alone(program, directory.resolve("m0"))) {
       node.usePeerTls();
       node.configure(
           List.of(

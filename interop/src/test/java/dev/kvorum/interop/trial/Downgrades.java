@@ -2,6 +2,10 @@ package dev.kvorum.interop.trial;
 
 import dev.kvorum.api.etcdserverpb.DowngradeRequest.DowngradeAction;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,7 +21,7 @@ final class Downgrades implements Trial {
   public String run(Stage stage) {
     List<Program> newer = new ArrayList<>(Collections.nCopies(stage.members() - 1, stage.program()));
     newer.add(new Program("etcd 3.7", stage.tool("etcd")));
-    try (Cluster cluster = Cluster.start(stage.directory(), newer);
+    try (Cluster cluster = stage.start(newer);
         Load load = Load.begin(cluster, stage.random(), 30)) {
       awaitStorage(cluster, NEWER);
       enable(cluster);
@@ -67,9 +71,9 @@ final class Downgrades implements Trial {
   }
 
   private static void await(String what, Cluster cluster, Predicate<StatusResponse> isSo) {
-    Patience.until(
+    Await.until(
         what,
-        Patience.LONG,
+        Await.LONG,
         () -> cluster.nodes().stream().map(Node::status).allMatch(status -> status != null && isSo.test(status)));
   }
 }

@@ -1,6 +1,8 @@
 package dev.kvorum.interop.trial;
 
 import dev.kvorum.interop.RealPrograms;
+import dev.kvorum.rig.Commands;
+import dev.kvorum.rig.Node;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,11 +2,18 @@ package dev.kvorum.interop.trial;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Commands;
+import dev.kvorum.rig.Host;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Relay;
 import dev.kvorum.testing.S3Server;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +37,7 @@ final class FaultyS3Store implements FaultyStore {
 
   FaultyS3Store(Path directory) throws IOException, InterruptedException {
     this.server = S3Server.start(directory);
-    this.relay = new Relay(server.port(), Requests::new);
+    this.relay = new Relay(server.port(), Duration.ZERO, Requests::new);
   }
 
   /// The bytes of one connection, on their way to the server.
@@ -108,7 +115,7 @@ final class FaultyS3Store implements FaultyStore {
   public Node killDuringUpload(Cluster cluster) {
     hasCutUpload = false;
     cutsUploads = true;
-    Patience.until("a snapshot is uploaded", Patience.LONG, () -> hasCutUpload);
+    Await.until("a snapshot is uploaded", Await.LONG, () -> hasCutUpload);
     cutsUploads = false;
     Node leader = cluster.leader();
     leader.kill();

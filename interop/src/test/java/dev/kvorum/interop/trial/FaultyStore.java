@@ -1,5 +1,8 @@
 package dev.kvorum.interop.trial;
 
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Host;
+import dev.kvorum.rig.Node;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SortedMap;

@@ -5,6 +5,10 @@ import dev.kvorum.api.etcdserverpb.ClusterGrpc.ClusterBlockingStub;
 import dev.kvorum.api.etcdserverpb.MemberAddRequest;
 import dev.kvorum.api.etcdserverpb.MemberPromoteRequest;
 import dev.kvorum.api.etcdserverpb.MemberRemoveRequest;
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.sim.Finding;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -17,7 +21,7 @@ final class Growth implements Trial {
   @Override
   public String run(Stage stage) {
     Program program = stage.program();
-    try (Cluster cluster = Cluster.start(stage.directory(), List.of(program), "--snapshot-count=200",
+    try (Cluster cluster = stage.start(List.of(program), "--snapshot-count=200",
             "--snapshot-catchup-entries=50");
         Load load = Load.begin(cluster, stage.random(), 30)) {
       requireRefusals(cluster);
@@ -80,9 +84,9 @@ final class Growth implements Trial {
   private static void requireStaysOut(Cluster cluster, Node node) {
     cluster.remove(node);
     Duration limit = Duration.ofSeconds(30);
-    Patience.until(node + ", which was removed, ends", limit, node::hasEnded);
+    Await.until(node + ", which was removed, ends", limit, node::hasEnded);
     node.start();
-    Patience.until(node + ", which was removed, ends again when it is started", limit, node::hasEnded);
+    Await.until(node + ", which was removed, ends again when it is started", limit, node::hasEnded);
     node.close();
   }
 }

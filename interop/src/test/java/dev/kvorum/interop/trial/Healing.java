@@ -2,6 +2,9 @@ package dev.kvorum.interop.trial;
 
 import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.interop.trial.HealingReports.Step;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Commands;
+import dev.kvorum.rig.Node;
 import dev.kvorum.sim.Finding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,7 +55,7 @@ final class Healing implements Trial {
     if (stage.members() < 3) {
       throw new IllegalArgumentException("this trial takes at least three members");
     }
-    try (HealingCluster healing = new HealingCluster(stage.directory(), stage.program(), FLAGS)) {
+    try (HealingCluster healing = new HealingCluster(stage.directory(), stage.conditions(), stage.program(), FLAGS)) {
       healing.growTo(stage.members());
       try (Load load = Load.begin(healing.cluster(), stage.random(), LEASE_SECONDS)) {
         return new Rounds(stage, healing, healing.cluster(), load).run();

@@ -3,9 +3,10 @@ package dev.kvorum.interop.trial;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.interop.RealPrograms;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.LongTier;
-import dev.kvorum.testing.Repository;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
 import java.nio.file.Path;
@@ -19,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Self-healing and checksums, when the real etcd takes over the directory of a member.
 class HealingBesideEtcdTest {
-  private static final Program SERVER = new Program("ours", Repository.server());
-  private static final Program ETCD = new Program("etcd", RealPrograms.directory().resolve("etcd"));
+  private static final Program SERVER = Program.underTest();
+  private static final Program ETCD = RealPrograms.etcd();
   private static final String VALUE = "v".repeat(3_000);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -131,7 +132,7 @@ class HealingBesideEtcdTest {
     healing.startKvorum(node);
     healing.awaitHealthy();
     assertThat(allKeys(node)).isEqualTo(after);
-    healing.cluster().hashes(Etcdctl.revision(node));
+    Verdict.equalHashes(healing.cluster(), Etcdctl.revision(node));
     assertThat(reports.count("damage_found")).isEqualTo(alarms);
     assertThat(reports.count("checksums_rebuilt")).isEqualTo(rebuilds + 1);
   }

@@ -4,6 +4,14 @@ import dev.kvorum.api.etcdserverpb.Member;
 import dev.kvorum.api.etcdserverpb.MemberListRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
 import dev.kvorum.interop.SelfSigned;
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Commands;
+import dev.kvorum.rig.Conditions;
+import dev.kvorum.rig.Host;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
+import dev.kvorum.rig.RigException;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.testing.Ports;
 import io.grpc.StatusRuntimeException;
@@ -14,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +41,11 @@ final class HealingCluster implements AutoCloseable {
   private @Nullable String rootPassword;
 
   HealingCluster(Path directory, Program program, String... flags) {
-    this.cluster = new Cluster(directory, List.of(), _ -> Host.LOOPBACK);
+    this(directory, Conditions.NONE, program, flags);
+  }
+
+  HealingCluster(Path directory, Conditions conditions, Program program, String... flags) {
+    this.cluster = new Cluster(directory, conditions, List.of(), _ -> Host.LOOPBACK);
     this.program = program;
     this.flags.addAll(List.of(flags));
   }
@@ -108,28 +121,22 @@ final class HealingCluster implements AutoCloseable {
     await(node + " is a healthy voter with a new ID", () -> isHealthy() && node.id() != oldId);
   }
 
-  private void await(String what, Patience.Look condition) {
+  private void await(String what, BooleanSupplier condition) {
     try {
-      Patience.until(
+      Await.until(
           what,
-          Patience.LONG,
+          Await.LONG,
           () -> {
-            Patience.pause(POLL_NANOS);
-            cluster.nodes().forEach(HealingCluster::requireRunning);
-            return condition.isSo();
+            Await.pause(POLL_NANOS);
+            cluster.nodes().forEach(Node::requireNotEnded);
+            return condition.getAsBoolean();
           });
-    } catch (Finding.Found e) {
-      StringBuilder message = new StringBuilder(e.finding().message());
+    } catch (RigException e) {
+      StringBuilder message = new StringBuilder(String.valueOf(e.getMessage()));
       for (Node node : cluster.nodes()) {
         message.append("%n%s: %s".formatted(node, reports(node).get("/readyz")));
       }
       throw new Finding.Found("healthy again", message.toString());
-    }
-  }
-
-  private static void requireRunning(Node node) {
-    if (node.hasEnded()) {
-      throw new Finding.Found("runs", node + " has ended:\n" + node.logTail());
     }
   }
 

@@ -1,5 +1,8 @@
 package dev.kvorum.interop.trial;
 
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Commands;
+import dev.kvorum.rig.Node;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -63,13 +66,13 @@ record HealingReports(Node node, int metricsPort) {
   /// @param why a part of the reason
   void await(String step, String why) {
     for (Path file : List.of(node.log(), auditLog())) {
-      Patience.until(
+      Await.until(
           file + " has the step " + step + ": " + why,
-          Patience.LONG,
+          Await.LONG,
           () -> stepsIn(file).stream().anyMatch(each -> each.name().equals(step) && each.why().contains(why)));
     }
     String series = "kvorum_healing_steps_total{step=\"" + step + "\"}";
-    Patience.until(node + " counts " + series, Patience.LONG, () -> metric(series) > 0);
+    Await.until(node + " counts " + series, Await.LONG, () -> metric(series) > 0);
   }
 
   /// NaN if the member does not answer, or has no such series.

@@ -10,6 +10,7 @@ import dev.kvorum.api.etcdserverpb.LeaseGrpc;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.TxnRequest;
+import dev.kvorum.rig.Node;
 import dev.kvorum.sim.model.Answer;
 import dev.kvorum.sim.model.Operation;
 import dev.kvorum.state.RequestCodec;

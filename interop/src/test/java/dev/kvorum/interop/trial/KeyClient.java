@@ -7,6 +7,8 @@ import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.RequestOp;
 import dev.kvorum.api.etcdserverpb.TxnRequest;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Node;
 import dev.kvorum.sim.model.Answer;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,8 @@
 package dev.kvorum.interop.trial;
 
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Node;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -14,8 +15,7 @@ final class Kills implements Trial {
   public String run(Stage stage) {
     SplittableRandom random = stage.random();
     List<Long> outages = new ArrayList<>();
-    try (Cluster cluster =
-            Cluster.start(stage.directory(), Collections.nCopies(stage.members(), stage.program()), FLAGS);
+    try (Cluster cluster = stage.start(stage.programs(), FLAGS);
         Load load = Load.begin(cluster, random, 10)) {
       for (int i = 0; i < stage.times(); i++) {
         load.goOn(random.nextLong(1_000_000_000L));

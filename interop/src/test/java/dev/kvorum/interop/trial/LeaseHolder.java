@@ -6,6 +6,8 @@ import dev.kvorum.api.etcdserverpb.LeaseGrpc;
 import dev.kvorum.api.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvorum.api.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvorum.api.etcdserverpb.PutRequest;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Node;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.model.Answer;
 import io.grpc.StatusException;

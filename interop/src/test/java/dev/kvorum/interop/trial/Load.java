@@ -3,6 +3,9 @@ package dev.kvorum.interop.trial;
 import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Node;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.model.Answer;
 import java.util.ArrayList;
@@ -62,8 +65,8 @@ final class Load implements AutoCloseable {
     for (int i = 0; i < WATCHERS; i++) {
       load.begin(new Watcher("watcher" + i, cluster, random.split()));
     }
-    Patience.until(
-        "each lease holds its key", Patience.LONG, () -> load.leases.stream().allMatch(LeaseHolder::isHolding));
+    Await.until(
+        "each lease holds its key", Await.LONG, () -> load.leases.stream().allMatch(LeaseHolder::isHolding));
     return load;
   }
 
@@ -73,7 +76,7 @@ final class Load implements AutoCloseable {
             () -> {
               while (asking) {
                 client.step();
-                Patience.pause(pauses.nextLong(2 * PAUSE_NANOS));
+                Await.pause(pauses.nextLong(2 * PAUSE_NANOS));
               }
             }));
   }
@@ -88,7 +91,7 @@ final class Load implements AutoCloseable {
                 if (System.nanoTime() >= next) {
                   next = System.nanoTime() + holder.stepNanos();
                 }
-                Patience.pause(PAUSE_NANOS);
+                Await.pause(PAUSE_NANOS);
               }
               return null;
             }));
@@ -114,8 +117,8 @@ final class Load implements AutoCloseable {
     CompletableFuture<Long> servedNanos = new CompletableFuture<>();
     ByteString key = ByteString.copyFromUtf8("probe");
     for (int i = 0; !servedNanos.isDone(); i++) {
-      if (System.nanoTime() - begunNanos > Patience.LONG.toNanos()) {
-        throw new Finding.Found("serves", "no write was acknowledged for " + Patience.LONG.toSeconds() + " s");
+      if (System.nanoTime() - begunNanos > Await.LONG.toNanos()) {
+        throw new Finding.Found("serves", "no write was acknowledged for " + Await.LONG.toSeconds() + " s");
       }
       List<Node> up = cluster.up();
       if (!up.isEmpty()) {
@@ -129,7 +132,7 @@ final class Load implements AutoCloseable {
                   }
                 }));
       }
-      Patience.pause(Math.max(PROBE_PAUSE_NANOS, (System.nanoTime() - begunNanos) / 20));
+      Await.pause(Math.max(PROBE_PAUSE_NANOS, (System.nanoTime() - begunNanos) / 20));
     }
     return servedNanos.join() - begunNanos;
   }
@@ -139,16 +142,16 @@ final class Load implements AutoCloseable {
     long until = System.nanoTime() + nanos;
     while (System.nanoTime() < until) {
       requireNothingFound();
-      Patience.pause(10_000_000);
+      Await.pause(10_000_000);
     }
   }
 
   /// Lets clients go on until they have written so many times more.
   void awaitWrites(int count) {
     long goal = watchers.getFirst().seen() + count;
-    Patience.until(
+    Await.until(
         count + " writes are made",
-        Patience.LONG,
+        Await.LONG,
         () -> {
           requireNothingFound();
           return watchers.getFirst().seen() >= goal;
@@ -179,9 +182,9 @@ final class Load implements AutoCloseable {
     ByteString all = ByteString.copyFrom(new byte[] {0});
     RangeRequest range = RangeRequest.newBuilder().setKey(all).setRangeEnd(all).build();
     Answer[] answer = new Answer[1];
-    Patience.until(
+    Await.until(
         "somebody tells all keys",
-        Patience.LONG,
+        Await.LONG,
         () -> {
           for (Node node : cluster.up()) {
             answer[0] = answer[0] == null ? history.range(JUDGE, node, range, 5_000) : answer[0];
@@ -195,9 +198,9 @@ final class Load implements AutoCloseable {
   private Answer.Ranged lastRevision() {
     while (true) {
       Answer.Ranged end = everything();
-      Patience.until(
+      Await.until(
           "watchers are told of revision " + end.revision(),
-          Patience.LONG,
+          Await.LONG,
           () -> watchers.stream().allMatch(watcher -> watcher.seen() >= end.revision()));
       if (watchers.stream().allMatch(watcher -> watcher.seen() == end.revision())) {
         return end;
@@ -208,7 +211,7 @@ final class Load implements AutoCloseable {
   /// Requires that all members have the same keys, while clients go on.
   void requireEqualMembers() {
     requireNothingFound();
-    var _ = cluster.hashes(everything().revision());
+    var _ = Verdict.equalHashes(cluster, everything().revision());
   }
 
   /// Ends the clients, all members being up, and judges what they heard.
@@ -229,7 +232,7 @@ final class Load implements AutoCloseable {
     return Verdict.of(
         history.operations(),
         watchers.stream().map(Watcher::watching).toList(),
-        cluster.hashes(end.revision()),
+        Verdict.equalHashes(cluster, end.revision()),
         end.revision());
   }
 

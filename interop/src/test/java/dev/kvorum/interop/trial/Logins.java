@@ -2,7 +2,8 @@ package dev.kvorum.interop.trial;
 
 import dev.kvorum.api.etcdserverpb.AuthGrpc;
 import dev.kvorum.api.etcdserverpb.AuthenticateRequest;
-import dev.kvorum.sim.Finding;
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Node;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -30,18 +31,16 @@ final class Logins {
 
   /// Waits until the member accepts root's password, and then makes the node's own channel root's.
   static Channel awaitRoot(Node node) {
-    Patience.until(
+    Await.until(
         node + " accepts root's password",
-        Patience.LONG,
+        Await.LONG,
         () -> {
-          if (node.hasEnded()) {
-            throw new Finding.Found("starts", node + " has ended:\n" + node.logTail());
-          }
+          node.requireNotEnded();
           try {
             node.logIn("root", PASSWORD);
             return true;
           } catch (StatusRuntimeException _) {
-            Patience.pause(50_000_000);
+            Await.pause(50_000_000);
             return false;
           }
         });

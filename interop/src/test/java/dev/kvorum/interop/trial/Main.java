@@ -1,5 +1,7 @@
 package dev.kvorum.interop.trial;
 
+import dev.kvorum.rig.Program;
+import dev.kvorum.rig.RigException;
 import dev.kvorum.sim.Finding;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,6 +41,7 @@ final class Main {
             new SplittableRandom(options.seed()),
             options.members(),
             options.times(),
+            options.conditions(),
             program,
             options.etcd(),
             options.tools());
@@ -46,7 +49,7 @@ final class Main {
       System.out.printf("%s, %d members: %s%n", program, options.members(), options.kind().trial.run(stage));
       delete(directory);
       return true;
-    } catch (Finding.Found e) {
+    } catch (Finding.Found | RigException e) {
       System.out.printf("%s, %d members: FOUND: %s%n", program, options.members(), e.getMessage());
       System.out.println("  logs and data: " + directory);
       return false;

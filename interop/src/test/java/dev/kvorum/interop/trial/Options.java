@@ -1,5 +1,7 @@
 package dev.kvorum.interop.trial;
 
+import dev.kvorum.rig.Conditions;
+import dev.kvorum.rig.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +23,7 @@ record Options(
     int members,
     int times,
     long seed,
+    Conditions conditions,
     Program server,
     @Nullable Program etcd,
     @Nullable Path tools,
@@ -76,6 +79,9 @@ record Options(
           --members N         members of the cluster, where that is free
           --times N           how often the harm is done, or how many revisions are restored
           --seed N            draws what the clients ask and when harm is done
+          --rtt N             milliseconds of a round trip between members (not for partitions and cuts)
+          --client-rtt N      the same between clients and members
+          --memory N          MiB for each member
           --server PATH       the server on trial (bin/etcd)
           --etcd PATH         an etcd to compare with, or to mix with
           --tools DIRECTORY   where etcd 3.7, etcdctl and etcdutl are
@@ -97,7 +103,9 @@ record Options(
     }
     Map<String, String> given = new LinkedHashMap<>();
     List<String> known =
-        List.of("--members", "--times", "--seed", "--server", "--etcd", "--tools", "--directory");
+        List.of(
+            "--members", "--times", "--seed", "--rtt", "--client-rtt", "--memory", "--server", "--etcd", "--tools",
+            "--directory");
     for (int i = 1; i < words.size(); i += 2) {
       if (!known.contains(words.get(i))) {
         throw new IllegalArgumentException("not understood: " + words.get(i));
@@ -110,11 +118,16 @@ record Options(
     @Nullable Path etcd = path(given, "--etcd");
     @Nullable Path server = path(given, "--server");
     @Nullable Path directory = path(given, "--directory");
+    Conditions conditions = Conditions.parse((option, min, max) -> number(given, option, 0, min, max));
+    if ((kind == Kind.PARTITIONS || kind == Kind.CUTS) && conditions.rttMillis() + conditions.clientRttMillis() > 0) {
+      throw new IllegalArgumentException(kind.word() + " has its own network, and takes no --rtt or --client-rtt");
+    }
     return new Options(
         kind,
-        number(given, "--members", kind.members, 9),
-        number(given, "--times", kind.times, 100_000),
-        number(given, "--seed", new SplittableRandom().nextInt(1, 1_000_000_000), Integer.MAX_VALUE),
+        number(given, "--members", kind.members, 1, 9),
+        number(given, "--times", kind.times, 1, 100_000),
+        number(given, "--seed", new SplittableRandom().nextInt(1, 1_000_000_000), 1, Integer.MAX_VALUE),
+        conditions,
         server == null ? new Program("kvorum", root.resolve("bin/etcd")) : new Program(server.toString(), server),
         etcd == null ? null : new Program("etcd", etcd),
         path(given, "--tools"),
@@ -133,20 +146,20 @@ record Options(
     return path;
   }
 
-  private static int number(Map<String, String> given, String option, int otherwise, int max) {
+  private static int number(Map<String, String> given, String option, int otherwise, int min, int max) {
     String text = given.get(option);
     if (text == null) {
       return otherwise;
     }
     try {
       int number = Integer.parseInt(text);
-      if (number >= 1 && number <= max) {
+      if (number >= min && number <= max) {
         return number;
       }
     } catch (NumberFormatException e) {
       // said below
     }
-    throw new IllegalArgumentException(option + " takes a number from 1 to " + max + ", not " + text);
+    throw new IllegalArgumentException(option + " takes a number from " + min + " to " + max + ", not " + text);
   }
 
   /// Who is to be tried, one after the other.

@@ -1,7 +1,9 @@
 package dev.kvorum.interop.trial;
 
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Network;
+import dev.kvorum.rig.Node;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +40,8 @@ final class Partitions implements Trial {
     SplittableRandom random = stage.random();
     Map<Fault, List<Long>> outages = new EnumMap<>(Fault.class);
     try (Network network = new Network(stage.members());
-        Cluster cluster = new Cluster(stage.directory(), List.of(), network::host)) {
-      cluster.found(Collections.nCopies(stage.members(), stage.program()), _ -> {});
+        Cluster cluster = stage.cluster(List.of(), network::host)) {
+      cluster.found(stage.programs(), _ -> {});
       try (Load load = Load.begin(cluster, random, 10)) {
         for (int i = 0; i < stage.times(); i++) {
           load.goOn(random.nextLong(1_000_000_000L));

@@ -20,6 +20,7 @@ import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.RequestOp;
 import dev.kvorum.api.etcdserverpb.TxnRequest;
+import dev.kvorum.rig.Node;
 import io.grpc.Channel;
 import java.util.SplittableRandom;
 

@@ -1,6 +1,11 @@
 package dev.kvorum.interop.trial;
 
 import dev.kvorum.embed.Kvorum;
+import dev.kvorum.rig.Commands;
+import dev.kvorum.rig.Conditions;
+import dev.kvorum.rig.Host;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.sim.Finding;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -49,7 +54,7 @@ record RestoreChecks(Trial.Stage stage, BackupTool tool) {
 
   private void serveByEtcd(String name, ServedState expected, Consumer<Path> restore) {
     Program etcd = new Program("etcd", stage.tool("etcd"));
-    try (Node node = new Node(name, etcd, Host.LOOPBACK, stage.directory().resolve(name))) {
+    try (Node node = new Node(name, etcd, Host.LOOPBACK, stage.directory().resolve(name), Conditions.NONE)) {
       restore.accept(node.data());
       node.configure(List.of("--heartbeat-interval=10", "--election-timeout=100"));
       node.start();

@@ -5,6 +5,8 @@ import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Node;
 import dev.kvorum.sim.Finding;
 import io.grpc.StatusException;
 import java.io.IOException;

@@ -1,10 +1,15 @@
 package dev.kvorum.interop.trial;
 
 import dev.kvorum.api.etcdserverpb.PutRequest;
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Commands;
+import dev.kvorum.rig.Host;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.client.Memory.KeyHash;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 
 /// A snapshot, saved by etcdctl from a cluster in use and restored by etcdutl for each member of a new one, is served
@@ -13,9 +18,9 @@ final class Restores implements Trial {
   @Override
   public String run(Stage stage) {
     String snapshot = stage.directory().resolve("snapshot.db").toString();
-    List<Program> programs = Collections.nCopies(stage.members(), stage.program());
+    List<Program> programs = stage.programs();
     String judged;
-    try (Cluster old = Cluster.start(stage.directory().resolve("old"), programs);
+    try (Cluster old = Cluster.start(stage.directory().resolve("old"), stage.conditions(), programs);
         Load load = Load.begin(old, stage.random(), 30)) {
       load.goOn(3_000_000_000L);
       Commands.run(
@@ -23,7 +28,8 @@ final class Restores implements Trial {
       load.goOn(500_000_000L);
       judged = load.judge().toString();
     }
-    try (Cluster restored = new Cluster(stage.directory().resolve("new"), List.of(), _ -> Host.LOOPBACK)) {
+    try (Cluster restored =
+        new Cluster(stage.directory().resolve("new"), stage.conditions(), List.of(), _ -> Host.LOOPBACK)) {
       restored.found(programs, node -> restore(stage.tool("etcdutl"), snapshot, node, restored));
       // only now: it writes to the file, which then does not fit its checksum any more
       requireSame(restored, Commands.run(stage.tool("etcdutl").toString(), "hashkv", snapshot));
@@ -48,7 +54,7 @@ final class Restores implements Trial {
   private static void requireSame(Cluster restored, String hash) {
     String[] words = hash.strip().split("[,\\s]+");
     long revision = Long.parseLong(words[1]);
-    for (KeyHash served : restored.hashes(revision)) {
+    for (KeyHash served : Verdict.equalHashes(restored, revision)) {
       if (Integer.toUnsignedLong(served.hash()) != Long.parseLong(words[0])) {
         throw new Finding.Found("a snapshot is served as it was", "etcdutl says " + hash + ", a member " + served);
       }
@@ -59,7 +65,7 @@ final class Restores implements Trial {
     History history = new History();
     for (Node node : cluster.nodes()) {
       PutRequest put = PutRequest.newBuilder().setKey(history.freshValue(0)).setValue(history.freshValue(0)).build();
-      Patience.until(node + " takes a write", Patience.LONG, () -> history.put(0, node, put, 5_000) != null);
+      Await.until(node + " takes a write", Await.LONG, () -> history.put(0, node, put, 5_000) != null);
     }
   }
 }

@@ -1,6 +1,8 @@
 package dev.kvorum.interop.trial;
 
 import dev.kvorum.api.etcdserverpb.StatusResponse;
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Node;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -60,7 +62,7 @@ final class SampledLoad implements AutoCloseable {
     try {
       requests.run();
     } catch (StatusRuntimeException _) {
-      Patience.pause(2_000_000); // refused, or the member is down
+      Await.pause(2_000_000); // refused, or the member is down
     }
   }
 
@@ -101,7 +103,7 @@ final class SampledLoad implements AutoCloseable {
   void awaitSamples(int count) {
     for (int i = 0; i < count; i++) {
       int before = samples.size();
-      Patience.until("the cluster serves a sample", Patience.LONG, () -> samples.size() > before || running.isDone());
+      Await.until("the cluster serves a sample", Await.LONG, () -> samples.size() > before || running.isDone());
     }
     if (running.isDone()) {
       throw new IllegalStateException("the load has ended", running.exceptionNow());
@@ -114,9 +116,9 @@ final class SampledLoad implements AutoCloseable {
   List<ServedState> finish() {
     close();
     int before = samples.size();
-    Patience.until(
+    Await.until(
         "the short leases expire",
-        Patience.LONG,
+        Await.LONG,
         () -> {
           attempt(this::sample);
           return samples.size() > before && !samples.getLast().hasShortLease();
@@ -127,7 +129,7 @@ final class SampledLoad implements AutoCloseable {
   @Override
   public void close() {
     isStopped = true;
-    Patience.until("the load ends", Patience.LONG, running::isDone);
+    Await.until("the load ends", Await.LONG, running::isDone);
     threads.close();
   }
 }

@@ -10,9 +10,13 @@ import dev.kvorum.api.inspectpb.SlowRequest;
 import dev.kvorum.api.inspectpb.TopRequest;
 import dev.kvorum.api.inspectpb.TopResponse;
 import dev.kvorum.env.GoDuration;
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Conditions;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.Ports;
-import dev.kvorum.testing.Repository;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -42,8 +46,8 @@ class SlowRequestsTest {
   @BeforeEach
   void start(@TempDir Path directory) {
     List<String> flags = List.of("--unsafe-no-fsync", "--election-timeout=3000");
-    cluster = new Cluster(directory, flags, number -> Crashes.host(ports.get(number)));
-    cluster.found(Collections.nCopies(3, new Program("ours", Repository.server())), node -> {});
+    cluster = new Cluster(directory, Conditions.NONE, flags, number -> Crashes.host(ports.get(number)));
+    cluster.found(Collections.nCopies(3, Program.underTest()), node -> {});
     leader = cluster.leader();
     followers = cluster.nodes().stream().filter(node -> !node.equals(leader)).toList();
   }
@@ -64,7 +68,7 @@ class SlowRequestsTest {
     assertThat(last.getMemberId()).isEqualTo(leader.id());
 
     String step = "'replication'  (duration: " + GoDuration.format(last.getReplicationNanos()) + ")";
-    Patience.until("the log has the same time", Patience.LONG, () -> leader.logged(step) == 1);
+    Await.until("the log has the same time", Await.LONG, () -> leader.logged(step) == 1);
     assertThat(Files.readAllLines(leader.log()))
         .filteredOn(line -> line.contains(step))
         .singleElement()
@@ -81,9 +85,9 @@ class SlowRequestsTest {
     var _ = KVGrpc.newBlockingStub(leader.channel()).put(PutRequest.newBuilder().setKey(key).build());
     set(nodes, failpoint, "off");
     List<SlowRequest> found = new ArrayList<>();
-    Patience.until(
+    Await.until(
         "a follower lists the put",
-        Patience.LONG,
+        Await.LONG,
         () -> found.addAll(top().getSlowestList().stream().filter(slow -> slow.getKey().equals(key)).toList()));
     return found.getFirst();
   }

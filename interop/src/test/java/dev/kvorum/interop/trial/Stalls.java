@@ -1,5 +1,7 @@
 package dev.kvorum.interop.trial;
 
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Node;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -14,7 +16,7 @@ final class Stalls implements Trial {
   @Override
   public String run(Stage stage) {
     SplittableRandom random = stage.random();
-    try (Cluster cluster = Cluster.start(stage.directory(), Collections.nCopies(stage.members(), stage.program()));
+    try (Cluster cluster = stage.start(stage.programs());
         Load load = Load.begin(cluster, random, TTL_SECONDS)) {
       for (int i = 0; i < stage.times(); i++) {
         load.goOn(random.nextLong(TTL_SECONDS * 1_000_000_000L));

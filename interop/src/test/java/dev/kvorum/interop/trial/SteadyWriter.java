@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.PutResponse;
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Node;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -38,7 +40,7 @@ final class SteadyWriter implements AutoCloseable {
   /// Waits until the cluster has acknowledged `count` more revisions.
   void awaitRevisions(int count) {
     long wanted = revision() + count;
-    Patience.until("revision " + wanted + " is acknowledged", Patience.LONG, () -> revision() >= wanted);
+    Await.until("revision " + wanted + " is acknowledged", Await.LONG, () -> revision() >= wanted);
   }
 
   private void put() {

@@ -1,7 +1,14 @@
 package dev.kvorum.interop.trial;
 
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Conditions;
+import dev.kvorum.rig.Host;
+import dev.kvorum.rig.Program;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// One kind of harm done to a cluster in use, and what must hold nevertheless.
@@ -19,9 +26,25 @@ interface Trial {
       SplittableRandom random,
       int members,
       int times,
+      Conditions conditions,
       Program program,
       @Nullable Program etcd,
       @Nullable Path tools) {
+
+    /// The server on trial, once for each member.
+    List<Program> programs() {
+      return Collections.nCopies(members, program);
+    }
+
+    /// A cluster without members.
+    Cluster cluster(List<String> flags, IntFunction<Host> hosts) {
+      return new Cluster(directory, conditions, flags, hosts);
+    }
+
+    /// A cluster that serves.
+    Cluster start(List<Program> programs, String... flags) {
+      return Cluster.start(directory, conditions, programs, flags);
+    }
 
     /// The other kind of member.
     Program other() {
@@ -41,5 +64,6 @@ interface Trial {
 
   /// @return what was seen, in one line
   /// @throws dev.kvorum.sim.Finding.Found when a promise was broken
+  /// @throws dev.kvorum.rig.RigException when a member has ended, or has not reacted in time
   String run(Stage stage);
 }

@@ -3,6 +3,7 @@ package dev.kvorum.interop.trial;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.env.Bytes;
+import dev.kvorum.rig.Cluster;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.client.Memory;
 import dev.kvorum.sim.client.Memory.KeyHash;
@@ -65,6 +66,23 @@ record Verdict(int acknowledged, int open, long revision) {
     memory.hashes().addAll(hashes);
     new Judges(memory, 0, new Known(changes, null), Map.of(), (from, to) -> 0).judge();
     return new Verdict(acknowledged, operations.size() - acknowledged, revision);
+  }
+
+  /// The HashKV of each member at `revision`.
+  ///
+  /// @throws Finding.Found if they differ
+  static List<KeyHash> equalHashes(Cluster cluster, long revision) {
+    List<KeyHash> hashes = new ArrayList<>();
+    cluster
+        .hashes(revision)
+        .forEach(
+            (node, hash) ->
+                hashes.add(
+                    new KeyHash(node.toString(), hash.getHashRevision(), hash.getCompactRevision(), hash.getHash())));
+    if (hashes.stream().mapToInt(KeyHash::hash).distinct().count() > 1) {
+      throw new Finding.Found("members agree", "they hash their keys to " + hashes);
+    }
+    return hashes;
   }
 
   /// What each revision did, as a watcher was told.

@@ -1,5 +1,8 @@
 package dev.kvorum.interop.trial;
 
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
 import dev.kvorum.sim.Finding;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -93,7 +96,7 @@ record Walk(Way way) implements Trial {
   @Override
   public String run(Stage stage) {
     int members = stage.members();
-    try (Cluster cluster = Cluster.start(stage.directory(), Collections.nCopies(members, stage.other()), FLAGS);
+    try (Cluster cluster = stage.start(Collections.nCopies(members, stage.other()), FLAGS);
         Load load = Load.begin(cluster, stage.random(), 10)) {
       // once all are of 3.7 so is the cluster, and no member of 3.6 comes back without a downgrade
       int oursMost = stage.other().version().startsWith("3.7.") ? members : members - 1;

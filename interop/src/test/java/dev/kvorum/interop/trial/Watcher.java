@@ -6,6 +6,9 @@ import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.env.Bytes;
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Node;
 import dev.kvorum.sim.client.Watching;
 import io.grpc.Metadata;
 import io.grpc.StatusException;
@@ -16,6 +19,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A client that watches all keys from the first revision on, by one member after another as they come and go: its
@@ -51,10 +55,10 @@ final class Watcher {
   }
 
   /// Watches by one member until that ends it, is paused, or `whether` says no more.
-  void follow(Patience.Look whether) throws InterruptedException {
+  void follow(BooleanSupplier whether) throws InterruptedException {
     List<Node> up = cluster.up();
     if (up.isEmpty()) {
-      Patience.pause(20_000_000);
+      Await.pause(20_000_000);
       return;
     }
     Node node = up.get(random.nextInt(up.size()));
@@ -72,11 +76,11 @@ final class Watcher {
               .setStartRevision(stream.from())
               .build();
       call.write(WatchRequest.newBuilder().setCreateRequest(create).build());
-      while (whether.isSo() && node.isUp() && hear(call, stream)) {
+      while (whether.getAsBoolean() && node.isUp() && hear(call, stream)) {
         // all that comes
       }
     } catch (StatusException | StatusRuntimeException e) {
-      Patience.pause(100_000_000); // it goes on with another
+      Await.pause(100_000_000); // it goes on with another
     } finally {
       call.cancel("enough", null);
     }

@@ -1,4 +1,4 @@
-package dev.kvorum.interop.trial;
+package dev.kvorum.rig;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -6,20 +6,25 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// Other programs, run to their end.
-final class Commands {
+public final class Commands {
   private Commands() {}
+
+  /// Merges both output streams, and removes etcd's variables from the environment, because they conflict with flags.
+  public static ProcessBuilder builder(List<String> commandLine) {
+    ProcessBuilder builder = new ProcessBuilder(commandLine).redirectErrorStream(true);
+    builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD"));
+    return builder;
+  }
 
   /// @return what it wrote, to either stream
   /// @throws IllegalStateException when it fails
-  static String run(String... commandLine) {
+  public static String run(String... commandLine) {
     return run(List.of(commandLine));
   }
 
-  static String run(List<String> commandLine) {
+  public static String run(List<String> commandLine) {
     try {
-      ProcessBuilder builder = new ProcessBuilder(commandLine).redirectErrorStream(true);
-      builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD")); // they conflict with flags
-      Process process = builder.start();
+      Process process = builder(commandLine).start();
       process.getOutputStream().close();
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       int status = process.waitFor();

@@ -1,11 +1,11 @@
-package dev.kvorum.bench;
+package dev.kvorum.rig;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// What Linux says about a process (proc(5)).
-final class ProcStat {
+public final class ProcStat {
   /// USER_HZ, which is 100 wherever Linux runs a JVM.
   private static final double TICKS_PER_SECOND = 100;
 
@@ -18,7 +18,7 @@ final class ProcStat {
   private ProcStat() {}
 
   /// User and system time of the process and of its children that ended; resolution 10 ms. 0 when it is gone.
-  static double cpuSeconds(long pid) throws IOException {
+  public static double cpuSeconds(long pid) throws IOException {
     Path path = Path.of("/proc/" + pid + "/stat");
     if (!Files.exists(path)) {
       return 0;
@@ -34,7 +34,7 @@ final class ProcStat {
   }
 
   /// Time that all processors of the machine spent on anything, in seconds since it started.
-  static double machineBusySeconds() throws IOException {
+  public static double machineBusySeconds() throws IOException {
     String[] fields = Files.readAllLines(Path.of("/proc/stat")).getFirst().split(" +");
     long ticks = 0;
     for (int i = 1; i <= STEAL; i++) {
@@ -44,17 +44,17 @@ final class ProcStat {
   }
 
   /// VmRSS. 0 when it is gone.
-  static long residentBytes(long pid) throws IOException {
+  public static long residentBytes(long pid) throws IOException {
     return statusBytes(pid, "VmRSS:");
   }
 
   /// VmHWM. 0 when it is gone.
-  static long peakResidentBytes(long pid) throws IOException {
+  public static long peakResidentBytes(long pid) throws IOException {
     return statusBytes(pid, "VmHWM:");
   }
 
   /// RssAnon, what of VmRSS is no mapped file. 0 when it is gone.
-  static long anonymousBytes(long pid) throws IOException {
+  public static long anonymousBytes(long pid) throws IOException {
     return statusBytes(pid, "RssAnon:");
   }
 

@@ -1,4 +1,4 @@
-package dev.kvorum.interop.trial;
+package dev.kvorum.rig;
 
 import dev.kvorum.api.etcdserverpb.ClusterGrpc;
 import dev.kvorum.api.etcdserverpb.ClusterGrpc.ClusterBlockingStub;
@@ -14,29 +14,31 @@ import dev.kvorum.api.etcdserverpb.MemberPromoteRequest;
 import dev.kvorum.api.etcdserverpb.MemberRemoveRequest;
 import dev.kvorum.api.etcdserverpb.MoveLeaderRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
-import dev.kvorum.sim.Finding;
-import dev.kvorum.sim.client.Memory.KeyHash;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The members of one cluster, and what an operator does to it. Closing it ends their processes.
+///
+/// A method that waits throws a [RigException] after a time limit.
 public final class Cluster implements AutoCloseable {
-  /// The strict check of a change wants everybody connected for 5 s, and a new member has to come up first.
+  /// The strict check of a change needs all members connected for 5 s, and a new member has to come up first.
   private static final Duration RECONFIGURATION = Duration.ofSeconds(90);
 
   private final Path directory;
+  private final Conditions conditions;
   private final List<String> flags;
   private final IntFunction<Host> hosts;
   private final List<Node> nodes = new CopyOnWriteArrayList<>();
@@ -44,21 +46,26 @@ public final class Cluster implements AutoCloseable {
 
   /// A cluster without members yet.
   ///
-  /// @param directory for what they keep
+  /// @param directory for the data and the logs
   /// @param flags of all members
-  /// @param hosts where each lives, by its number
-  Cluster(Path directory, List<String> flags, IntFunction<Host> hosts) {
+  /// @param hosts where each member runs, by its number
+  public Cluster(Path directory, Conditions conditions, List<String> flags, IntFunction<Host> hosts) {
     this.directory = directory;
+    this.conditions = conditions;
     this.flags = flags;
     this.hosts = hosts;
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> nodes.forEach(Node::kill)));
   }
 
   /// A cluster on this machine's loopback address, serving.
   public static Cluster start(Path directory, List<Program> programs, String... flags) {
-    Cluster cluster = new Cluster(directory, List.of(flags), _ -> Host.LOOPBACK);
+    return start(directory, Conditions.NONE, programs, flags);
+  }
+
+  /// The same with a distance or a memory limit.
+  public static Cluster start(Path directory, Conditions conditions, List<Program> programs, String... flags) {
+    Cluster cluster = new Cluster(directory, conditions, List.of(flags), _ -> Host.LOOPBACK);
     try {
-      cluster.found(programs);
+      cluster.found(programs, _ -> {});
     } catch (RuntimeException e) {
       cluster.close();
       throw e;
@@ -66,14 +73,10 @@ public final class Cluster implements AutoCloseable {
     return cluster;
   }
 
-  private void found(List<Program> programs) {
-    found(programs, _ -> {});
-  }
-
   /// Starts a new cluster of as many members as there are programs, and waits until it serves.
   ///
   /// @param prepare what is to be done for each before it is started
-  void found(List<Program> programs, Consumer<Node> prepare) {
+  public void found(List<Program> programs, Consumer<Node> prepare) {
     programs.forEach(program -> nodes.add(next(program)));
     nodes.forEach(prepare);
     for (Node node : nodes) {
@@ -84,9 +87,9 @@ public final class Cluster implements AutoCloseable {
   }
 
   /// A member that is not one yet.
-  Node next(Program program) {
+  public Node next(Program program) {
     int number = made++;
-    return new Node("m" + number, program, hosts.apply(number), directory.resolve("m" + number));
+    return new Node("m" + number, program, hosts.apply(number), directory.resolve("m" + number), conditions);
   }
 
   private void configure(Node node, String state) {
@@ -96,8 +99,12 @@ public final class Cluster implements AutoCloseable {
     node.configure(all);
   }
 
-  /// All members, as the flag of that name wants them.
-  String initialCluster() {
+  /// The value of `--initial-cluster`.
+  public String initialCluster() {
+    return initialCluster(nodes);
+  }
+
+  public static String initialCluster(List<Node> nodes) {
     return nodes.stream().map(node -> node.name() + "=" + node.peerUrl()).collect(Collectors.joining(","));
   }
 
@@ -105,13 +112,13 @@ public final class Cluster implements AutoCloseable {
     return nodes;
   }
 
-  /// Those that can be asked.
+  /// The members that run and are not paused.
   public List<Node> up() {
     return nodes.stream().filter(Node::isUp).toList();
   }
 
-  /// Who leads, by the newest term that anybody knows of; null while nobody does.
-  @Nullable Node leaderNow() {
+  /// The leader with the highest term, or null.
+  public @Nullable Node leaderNow() {
     Node leader = null;
     long newest = 0;
     for (Node node : nodes) {
@@ -124,12 +131,12 @@ public final class Cluster implements AutoCloseable {
     return leader;
   }
 
-  /// Waits until somebody leads.
+  /// Waits for a leader.
   public Node leader() {
     Node[] found = new Node[1];
-    Patience.until(
-        "somebody leads",
-        Patience.LONG,
+    Await.until(
+        "a member leads",
+        Await.LONG,
         () -> {
           Node leader = leaderNow();
           if (leader != null) {
@@ -141,7 +148,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   /// Hands the lead to `node`.
-  void lead(Node node) {
+  public void lead(Node node) {
     MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(node.id()).build();
     insist(
         node + " leads",
@@ -153,7 +160,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   /// Adds a member on an empty directory, starts it, and waits until it serves.
-  Node add(Program program, boolean isLearner) {
+  public Node add(Program program, boolean isLearner) {
     Node node = next(program);
     MemberAddRequest request =
         MemberAddRequest.newBuilder().addPeerURLs(node.peerUrl()).setIsLearner(isLearner).build();
@@ -168,7 +175,7 @@ public final class Cluster implements AutoCloseable {
     return node;
   }
 
-  void promote(Node learner) {
+  public void promote(Node learner) {
     change(
         learner + " is promoted",
         stub -> stub.memberPromote(MemberPromoteRequest.newBuilder().setID(learner.id()).build()),
@@ -176,7 +183,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   /// Removes a member. What becomes of its process is for the caller to see.
-  void remove(Node node) {
+  public void remove(Node node) {
     nodes.remove(node); // nobody asks it any more
     change(
         node + " is removed",
@@ -185,7 +192,7 @@ public final class Cluster implements AutoCloseable {
   }
 
   /// Validates, enables or cancels a downgrade to `version`.
-  void downgrade(DowngradeAction action, String version) {
+  public void downgrade(DowngradeAction action, String version) {
     DowngradeRequest request = DowngradeRequest.newBuilder().setAction(action).setVersion(version).build();
     insist(
         "downgrade " + action,
@@ -199,12 +206,12 @@ public final class Cluster implements AutoCloseable {
         });
   }
 
-  private void change(String what, Function<ClusterBlockingStub, Object> ask, Predicate<List<Member>> isDone) {
+  private void change(String what, Consumer<ClusterBlockingStub> ask, Predicate<List<Member>> isDone) {
     // of any member, and not linearizably: the change may have left too few for a quorum until the new member comes
     MemberListRequest list = MemberListRequest.getDefaultInstance();
     insist(
         what,
-        () -> ask.apply(operator(anyUp())),
+        () -> ask.accept(operator(anyUp())),
         () -> isDone.test(operator(anyUp()).memberList(list).getMembersList()));
   }
 
@@ -213,60 +220,52 @@ public final class Cluster implements AutoCloseable {
   }
 
   /// To ask `node` as an operator does.
-  static ClusterBlockingStub operator(Node node) {
+  public static ClusterBlockingStub operator(Node node) {
     return ClusterGrpc.newBlockingStub(node.channel()).withDeadlineAfter(10, TimeUnit.SECONDS);
   }
 
   /// Asks again and again, until the answer is no error, or it turns out that it was done for all that.
-  private static void insist(String what, Supplier<Object> ask, Patience.Look isDone) {
+  private static void insist(String what, Runnable ask, BooleanSupplier isDone) {
     String[] last = {"nothing"};
     try {
-      Patience.until(
+      Await.until(
           what,
           RECONFIGURATION,
           () -> {
             try {
-              var _ = ask.get();
+              ask.run();
               return true;
             } catch (StatusRuntimeException e) {
               last[0] = e.getMessage();
             }
-            Patience.pause(200_000_000);
+            Await.pause(200_000_000);
             try {
-              return isDone.isSo();
+              return isDone.getAsBoolean();
             } catch (StatusRuntimeException e) {
               return false;
             }
           });
-    } catch (Finding.Found e) {
-      throw new Finding.Found("changes", e.getMessage() + "; the last answer: " + last[0]);
+    } catch (RigException e) {
+      throw new RigException(e.getMessage() + "; the last answer: " + last[0]);
     }
   }
 
-  /// What each member's keys hash to at `revision`, once it has come that far.
-  ///
-  /// @throws Finding.Found when that is not the same
-  List<KeyHash> hashes(long revision) {
-    List<KeyHash> hashes = nodes.stream().map(node -> hash(node, revision)).toList();
-    if (hashes.stream().mapToInt(KeyHash::hash).distinct().count() > 1) {
-      throw new Finding.Found("members agree", "they hash their keys to " + hashes);
+  /// The HashKV of each member at `revision`, once the member has come that far.
+  public Map<Node, HashKVResponse> hashes(long revision) {
+    HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
+    Map<Node, HashKVResponse> hashes = new LinkedHashMap<>();
+    for (Node node : nodes) {
+      insist(
+          node + " tells its hash at revision " + revision,
+          () ->
+              hashes.put(
+                  node,
+                  MaintenanceGrpc.newBlockingStub(node.channel())
+                      .withDeadlineAfter(10, TimeUnit.SECONDS)
+                      .hashKV(request)),
+          () -> false);
     }
     return hashes;
-  }
-
-  private static KeyHash hash(Node node, long revision) {
-    HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
-    List<HashKVResponse> told = new ArrayList<>();
-    insist(
-        node + " tells its hash at revision " + revision,
-        () ->
-            told.add(
-                MaintenanceGrpc.newBlockingStub(node.channel())
-                    .withDeadlineAfter(10, TimeUnit.SECONDS)
-                    .hashKV(request)),
-        () -> false);
-    HashKVResponse hash = told.getFirst();
-    return new KeyHash(node.toString(), hash.getHashRevision(), hash.getCompactRevision(), hash.getHash());
   }
 
   @Override

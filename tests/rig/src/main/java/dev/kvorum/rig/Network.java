@@ -1,4 +1,4 @@
-package dev.kvorum.interop.trial;
+package dev.kvorum.rig;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -6,7 +6,7 @@ import java.util.stream.IntStream;
 
 /// A network of hosts on this machine, each a network namespace of its own, between which packets can be dropped, one
 /// way or both, be late, or queue. Takes root, `ip`, `tc` and `nft`. Closing it removes all of it.
-final class Network implements AutoCloseable {
+public final class Network implements AutoCloseable {
   /// A tenth of the addresses that are set aside for trying out networks (RFC 2544).
   private static final String SUBNET = "198.18.77.";
 
@@ -16,7 +16,7 @@ final class Network implements AutoCloseable {
   private final Thread removal = new Thread(this::remove);
 
   /// @param size how many hosts there are
-  Network(int size) {
+  public Network(int size) {
     name = "kv" + ProcessHandle.current().pid();
     hosts =
         IntStream.range(0, size)
@@ -52,12 +52,12 @@ final class Network implements AutoCloseable {
     return name + "-" + number;
   }
 
-  Host host(int number) {
+  public Host host(int number) {
     return hosts.get(number);
   }
 
   /// Nothing that `from` sends reaches `to` any more.
-  void cut(Host from, Host to) {
+  public void cut(Host from, Host to) {
     rule(to, "ip saddr " + from.address() + " drop");
   }
 
@@ -66,19 +66,19 @@ final class Network implements AutoCloseable {
   }
 
   /// Every so many packets that anybody is sent are lost, on average.
-  void lose(int oneIn) {
+  public void lose(int oneIn) {
     hosts.forEach(host -> rule(host, "numgen random mod " + oneIn + " 0 drop"));
   }
 
   /// Whatever anybody is sent comes about a tenth of a second later.
-  void delay() {
+  public void delay() {
     hosts.forEach(host -> rule(host, "udp dport " + Ballast.PORT + " drop"));
     queueForAll(Ballast.QUEUE);
     hosts.forEach(host -> ballast.add(new Ballast(host)));
   }
 
   /// Nobody receives more than 512 kbit a second. What is beyond that waits for up to a third of a second, or is lost.
-  void narrow() {
+  public void narrow() {
     queueForAll("tbf rate 512kbit burst 4kb latency 330ms");
   }
 
@@ -89,7 +89,7 @@ final class Network implements AutoCloseable {
   }
 
   /// Everybody reaches everybody again, and in time.
-  void heal() {
+  public void heal() {
     dropBallast();
     queueForAll("pfifo");
     hosts.forEach(host -> sh(String.join(" ", host.entry()) + " nft flush chain ip trial input"));

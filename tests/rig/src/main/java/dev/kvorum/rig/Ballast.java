@@ -1,4 +1,4 @@
-package dev.kvorum.interop.trial;
+package dev.kvorum.rig;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package dev.kvorum.bench;
+package dev.kvorum.rig;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,20 +9,20 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// The most that a process has had resident besides mapped files. Linux keeps the peak of both together only, which
 /// says little of a server that maps its database: so this looks again and again, until it is closed.
-final class AnonymousPeak implements AutoCloseable {
+public final class AnonymousPeak implements AutoCloseable {
   private static final long EVERY_MILLIS = 20;
 
   private final long pid;
   private final AtomicLong highest = new AtomicLong();
   private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
 
-  AnonymousPeak(long pid) {
+  public AnonymousPeak(long pid) {
     this.pid = pid;
     var _ = clock.scheduleWithFixedDelay(this::bytes, 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /// Up to now.
-  long bytes() {
+  public long bytes() {
     try {
       return highest.accumulateAndGet(ProcStat.anonymousBytes(pid), Math::max);
     } catch (IOException e) {
