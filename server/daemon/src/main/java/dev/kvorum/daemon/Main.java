@@ -23,8 +23,10 @@ import dev.kvorum.server.tls.ProcessTls;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -179,9 +181,7 @@ public final class Main {
       tellOf(cause);
     } else if (restart.isDone()) {
       signals.restarting();
-      Thread deadline = endInTime(new Ending(1), RESTART_MILLIS_MAX);
-      server.stop();
-      deadline.interrupt();
+      stopInTime(server, new Ending(1), RESTART_MILLIS_MAX, () -> {});
       return null;
     }
     return stop(server, new Ending(0, cause));
@@ -194,11 +194,17 @@ public final class Main {
   }
 
   private static Ending stop(EtcdServer server, Ending ending) {
-    Thread deadline = endInTime(ending, STOP_MILLIS_MAX);
-    server.stop();
-    Logs.stop();
-    deadline.interrupt();
+    stopInTime(server, ending, STOP_MILLIS_MAX, Logs::stop);
     return ending;
+  }
+
+  /// Ends the process if stopping the server and running `last` takes more than `millis` after the clients have gone.
+  private static void stopInTime(EtcdServer server, Ending ending, long millis, Runnable last) {
+    List<Thread> deadlines = new ArrayList<>();
+    deadlines.add(endInTime(ending, TimeUnit.NANOSECONDS.toMillis(server.drainNanosMax()) + millis));
+    server.stop(() -> deadlines.add(endInTime(ending, millis)));
+    last.run();
+    deadlines.forEach(Thread::interrupt);
   }
 
   /// A start may read for minutes, or wait for another process: nothing in it needs an orderly end.

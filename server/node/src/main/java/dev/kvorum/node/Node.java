@@ -206,6 +206,11 @@ public final class Node implements AutoCloseable {
     }
   }
 
+  /// Whether the node has been closed or abandoned.
+  public synchronized boolean isClosed() {
+    return closed;
+  }
+
   /// Saves the other members an election.
   private void transferLeadership() {
     boolean interrupted = Thread.interrupted();

@@ -135,7 +135,7 @@ public final class GrpcProxy {
   /// Gives the addresses back and ends all connections.
   public void stop() {
     listeners.forEach(Listener::refuse);
-    front.stop();
+    connections.drain();
     unregister.run();
     connections.cutAll();
     members.close();

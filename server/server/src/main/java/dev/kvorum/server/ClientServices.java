@@ -32,7 +32,7 @@ import java.util.function.Function;
 
 /// What a node offers to clients on a connection: gRPC, the JSON gateway, and pages such as `/health` and `/metrics`.
 ///
-/// The `serve` methods are called on the event loop of a new connection, the others on any thread.
+/// The `serve` methods are called on the event loop of a new connection.
 public final class ClientServices {
   private final Front front;
   private final HttpFront pages;
@@ -106,15 +106,5 @@ public final class ClientServices {
   /// Serves the pages without the gateway, as a metrics listener does.
   void servePages(ChannelPipeline pipeline) {
     front.serveHttp(pipeline, pages);
-  }
-
-  /// See [Front#stop].
-  void stop() {
-    front.stop();
-  }
-
-  /// See [Front#awaitClosed].
-  void awaitClosed(long timeoutNanos) throws InterruptedException {
-    front.awaitClosed(timeoutNanos);
   }
 }

@@ -23,6 +23,7 @@ import dev.kvorum.server.http.CleanPaths;
 import dev.kvorum.server.http.HttpDeadlines;
 import dev.kvorum.server.http.HttpFront;
 import dev.kvorum.server.http.StartupPages;
+import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.peer.Dialling;
 import dev.kvorum.server.peer.HttpLinks;
 import dev.kvorum.server.peer.LinkSettings;
@@ -47,7 +48,12 @@ import org.slf4j.LoggerFactory;
 /// these states.
 public final class EtcdServer {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
-  private static final long CONNECTIONS_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /// At a stop, how long a client may be silent after its last response before its connection is closed, as in etcd.
+  private static final long LAST_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /// At a stop, the time in which the statuses of the ended streams can leave, even if the calls have had all the time.
+  private static final long LAST_STATUS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /// How long another member may take to accept a connection, besides the time of an election.
   private static final long DIAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -308,15 +314,26 @@ public final class EtcdServer {
   /// Refuses new work, lets what is under way end, closes sockets and files. It waits for a slow disk,
   /// also on a thread that has been interrupted: half a stop would keep the directory from the next server.
   public void stop() {
+    stop(() -> {});
+  }
+
+  /// Like [#stop()].
+  ///
+  /// @param afterClients runs when the clients are gone, after [#drainNanosMax] at the latest
+  public void stop(Runnable afterClients) {
     boolean interrupted = Thread.interrupted();
     closingLine("closing etcd server");
     try {
-      endConnections();
+      drainClients();
     } catch (InterruptedException e) {
       interrupted = true;
     } catch (RuntimeException e) {
       LOG.atWarn().setCause(e).log("closing was not clean");
     }
+    listeners.clients().connections().cutAll();
+    listeners.metrics().refuse();
+    listeners.metrics().connections().cutAll();
+    afterClients.run();
     node.close();
     interrupted |= Thread.interrupted();
     stopPeers();
@@ -337,17 +354,22 @@ public final class EtcdServer {
     }
   }
 
-  /// Requests that are being answered have a moment still.
-  private void endConnections() throws InterruptedException {
+  /// How long a stop waits for the calls of clients: the request timeout, as in etcd. The calls of a member that was
+  /// removed or killed cannot complete.
+  public long drainNanosMax() {
+    return node.isClosed() || whenRemoved().isDone() ? 0 : member.config().requestTimeoutNanos();
+  }
+
+  /// The endless streams end last, so that clients can renew their leases for as long as this member may expire them.
+  private void drainClients() throws InterruptedException {
+    long deadline = System.nanoTime() + drainNanosMax();
     listeners.clients().refuse();
     listeners.clientHttp().refuse();
-    listeners.metrics().refuse();
-    clients.stop();
+    Connections connections = listeners.clients().connections(); // with those of clientHttp
+    connections.drain();
+    node.calls().running().awaitNone(deadline - System.nanoTime());
     node.calls().endStreams();
-    clients.awaitClosed(CONNECTIONS_GRACE_NANOS);
-    listeners.clients().connections().cutAll();
-    listeners.metrics().connections().cutAll();
-    clients.awaitClosed(CONNECTIONS_GRACE_NANOS);
+    connections.awaitClosed(LAST_SILENCE_NANOS, Math.max(deadline - System.nanoTime(), LAST_STATUS_NANOS));
   }
 
   private void closingLine(String message) {

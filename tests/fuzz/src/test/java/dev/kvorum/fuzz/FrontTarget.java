@@ -6,6 +6,7 @@ import dev.kvorum.server.front.Front;
 import dev.kvorum.server.front.GrpcLimits;
 import dev.kvorum.server.http.HttpDeadlines;
 import dev.kvorum.server.http.HttpFront;
+import dev.kvorum.server.net.Drainable;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -161,7 +162,7 @@ final class FrontTarget implements Target {
         case TIME -> channel.advanceTimeBy(input.u8(), TimeUnit.SECONDS);
         case TOGGLE_SOCKET -> channel.unsafe().outboundBuffer().setUserDefinedWritability(1, !channel.isWritable());
         case RUN_HANDLERS -> handlers.runPending();
-        default -> front.stop();
+        default -> Drainable.tryDrain(channel);
       }
       readOutput();
     }

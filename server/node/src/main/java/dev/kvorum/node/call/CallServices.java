@@ -13,6 +13,7 @@ record CallServices(
     RpcMetrics metrics,
     CallTracer tracer,
     OpenStreams streams,
+    RunningCalls running,
     RequestStats stats,
     int requestBytesMax,
     long stallNanos) {}

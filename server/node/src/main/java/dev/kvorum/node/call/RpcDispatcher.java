@@ -53,7 +53,7 @@ public final class RpcDispatcher implements CallHandler {
   public RpcDispatcher(Member member, Limits limits, RpcMetrics metrics, CallTracer tracer, Clock clock) {
     this.services =
         new CallServices(
-            member::expectsLeader, member::isLearner, metrics, tracer, new OpenStreams(),
+            member::expectsLeader, member::isLearner, metrics, tracer, new OpenStreams(), new RunningCalls(),
             new RequestStats(clock, limits.slowNanos(), member.activity().recorder()),
             limits.maxRequestBytes() + REQUEST_OVERHEAD_BYTES, limits.stallNanos());
     this.memory = member.memory();
@@ -136,6 +136,10 @@ public final class RpcDispatcher implements CallHandler {
   /// The budget in which transports open each call's [CallAccount].
   public MemoryBudget memory() {
     return memory;
+  }
+
+  public RunningCalls running() {
+    return services.running();
   }
 
   /// Ends the streams of clients that require a leader. Call it when there has been none for three election timeouts.

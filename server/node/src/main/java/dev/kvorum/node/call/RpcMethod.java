@@ -31,4 +31,10 @@ public record RpcMethod(String fullName, Type type, boolean isInspection) {
   public boolean hasResponseStream() {
     return type != Type.UNARY;
   }
+
+  /// Whether a call lasts as long as its client wants, as a watch does. A snapshot, for example, ends by itself.
+  public boolean isEndless() {
+    return type == Type.BIDI_STREAM
+        || type == Type.SERVER_STREAM && (fullName.endsWith("/Observe") || fullName.endsWith("/Watch"));
+  }
 }

@@ -52,6 +52,7 @@ abstract class ServedCall<Q> implements CallListener {
 
   /// Starts to serve the call, unless the memory budget has no room for it.
   final CallListener start() {
+    services.running().started(endpoint.method());
     if (endpoint.method().hasResponseStream()) {
       count();
     }
@@ -106,6 +107,7 @@ abstract class ServedCall<Q> implements CallListener {
 
   @Override
   public final void onClosed() {
+    services.running().closed(endpoint.method());
     boolean cancelled = !ended;
     if (cancelled) {
       ended = true;

@@ -45,7 +45,8 @@ final class ScriptedCall implements Call, CallLoop {
   static CallServices services(BooleanSupplier hasLeader) {
     return new CallServices(
         hasLeader, () -> false, new RpcMetrics(new EtcdMetrics(), false, STILL::nanos), CallTracer.NONE,
-        new OpenStreams(), new RequestStats(STILL, 1, new ActivityRecorder(STILL, Runnable::run, 1, () -> 0)), 100, 1);
+        new OpenStreams(), new RunningCalls(),
+        new RequestStats(STILL, 1, new ActivityRecorder(STILL, Runnable::run, 1, () -> 0)), 100, 1);
   }
 
   static Endpoint<byte[]> endpoint(RpcMethod.Type type, CallServices services) {

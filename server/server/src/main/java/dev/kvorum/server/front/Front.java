@@ -6,22 +6,15 @@ import dev.kvorum.server.http.HttpFront;
 import dev.kvorum.server.http2.Http2Connection;
 import dev.kvorum.server.http2.Http2Options;
 import dev.kvorum.server.http2.StreamHandler;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// Serves the connections of clients, and closes them gracefully when the server stops. The `serve` methods are called
-/// on the event loop of a connection, the others on any thread.
+/// Serves the connections of clients. The `serve` methods are called on the event loop of a connection.
 public final class Front {
   private final Function<GrpcCall, CallListener> calls;
   private final int messageBytesMax;
   private final Http2Options options;
-  private final Set<Http2Connection> connections = ConcurrentHashMap.newKeySet();
-  private volatile boolean stopping;
 
   /// @param calls starts each gRPC call, as [dev.kvorum.node.call.CallHandler#start] does
   /// @param memory the budget to which calls are charged
@@ -32,9 +25,14 @@ public final class Front {
   }
 
   /// Serves gRPC and plain HTTP. On HTTP/2, one connection may carry both.
+  ///
+  /// With TLS, etcd serves such a port through Go's HTTP server, which does not know gRPC's rules for pings.
   public void serveGrpcAndHttp(ChannelPipeline pipeline, HttpFront http) {
     Function<Http2Connection, StreamHandler> byContentType =
         connection -> {
+          if (pipeline.get(SslHandler.class) != null) {
+            connection.liftPingRules();
+          }
           StreamHandler grpc = grpcRequests(connection);
           StreamHandler plain = http.http2Requests(connection);
           return (stream, headers) -> (GrpcRequests.isGrpc(headers) ? grpc : plain).open(stream, headers);
@@ -53,8 +51,12 @@ public final class Front {
     if (pipeline.get(SslHandler.class) == null) {
       http.addTo(pipeline);
     } else {
-      pipeline.addLast(
-          new ProtocolSelector(pipeline.channel(), http::addTo, line -> addHttp2(line, http::http2Requests)));
+      Function<Http2Connection, StreamHandler> plain =
+          connection -> {
+            connection.liftPingRules();
+            return http.http2Requests(connection);
+          };
+      pipeline.addLast(new ProtocolSelector(pipeline.channel(), http::addTo, line -> addHttp2(line, plain)));
     }
   }
 
@@ -63,29 +65,6 @@ public final class Front {
   }
 
   private void addHttp2(ChannelPipeline pipeline, Function<Http2Connection, StreamHandler> newHandler) {
-    Channel channel = pipeline.channel();
-    Http2Connection connection = new Http2Connection(channel, options, newHandler);
-    pipeline.addLast(connection);
-    connections.add(connection);
-    channel.closeFuture().addListener(closed -> connections.remove(connection));
-    if (stopping) {
-      connection.closeGracefully();
-    }
-  }
-
-  /// Tells all HTTP/2 clients to open no more streams. Each connection closes when its streams are complete.
-  public void stop() {
-    stopping = true;
-    for (Http2Connection connection : connections) {
-      connection.channel().eventLoop().execute(connection::closeGracefully);
-    }
-  }
-
-  /// Waits until the HTTP/2 connections are closed, or until the time is over.
-  public void awaitClosed(long timeoutNanos) throws InterruptedException {
-    long deadline = System.nanoTime() + timeoutNanos;
-    for (Http2Connection connection : connections) {
-      connection.channel().closeFuture().await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-    }
+    pipeline.addLast(new Http2Connection(pipeline.channel(), options, newHandler));
   }
 }

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 
 /// Chooses HTTP/2 if a connection starts with its preface, and HTTP/1.1 otherwise. Then it leaves the pipeline.
 final class ProtocolSelector extends ByteToMessageDecoder {
-  /// etcd's limit for the headers of an HTTP request.
+  /// etcd's limit for the headers of an HTTP request. Before the first byte, there is none.
   private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private final Consumer<ChannelPipeline> http1;
@@ -31,11 +31,6 @@ final class ProtocolSelector extends ByteToMessageDecoder {
     this.http1 = http1;
     this.http2 = http2;
     this.timeout = new Patience(channel.eventLoop(), SILENCE_NANOS, () -> Connections.cut(channel));
-  }
-
-  @Override
-  public void handlerAdded(ChannelHandlerContext context) {
-    timeout.begin();
   }
 
   @Override
@@ -54,6 +49,8 @@ final class ProtocolSelector extends ByteToMessageDecoder {
       in.skipBytes(count);
       http2.accept(context.pipeline());
       context.pipeline().remove(this);
+    } else {
+      timeout.begin();
     }
   }
 

@@ -76,6 +76,11 @@ final class Http2Exchange implements HttpExchange, StreamListener {
     }
   }
 
+  /// Whether the handler has asked for the body. On a port for clients, only the gateway does.
+  boolean hasBodyReader() {
+    return body.hasReader();
+  }
+
   // ---- HttpExchange ----
 
   @Override

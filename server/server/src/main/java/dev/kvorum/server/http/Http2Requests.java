@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 /// Passes the plain HTTP requests of one HTTP/2 connection to an [HttpHandler].
 final class Http2Requests implements StreamHandler {
   /// A handler may go on working after its request was reset, so the rate of resets is limited (CVE-2023-44487).
+  /// The gateway is exempt, as gRPC is: a client ends every watch with a reset, and the memory budget limits the calls.
   private static final int RESETS_PER_PERIOD_MAX = 200;
 
   private static final long RESET_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -33,7 +34,7 @@ final class Http2Requests implements StreamHandler {
 
   @Override
   public StreamListener open(Http2Stream stream, HeaderFields headers) {
-    connection.allowAllPings();
+    connection.liftPingRules();
     HttpRequest request;
     try {
       request = toRequest(headers);
@@ -48,7 +49,7 @@ final class Http2Requests implements StreamHandler {
     }
     openRequests++;
     Http2Exchange exchange = new Http2Exchange(connection.channel(), stream, request, charge, front.deadlines());
-    exchange.whenOver(() -> closed(stream, charge));
+    exchange.whenOver(() -> closed(stream, exchange, charge));
     exchange.start(front.handler());
     return exchange;
   }
@@ -62,10 +63,10 @@ final class Http2Requests implements StreamHandler {
     return request;
   }
 
-  private void closed(Http2Stream stream, RequestCharge charge) {
+  private void closed(Http2Stream stream, Http2Exchange exchange, RequestCharge charge) {
     openRequests--;
     charge.release();
-    if (stream.wasResetByClient() && !stream.isResponseComplete()) {
+    if (stream.wasResetByClient() && !stream.isResponseComplete() && !exchange.hasBodyReader()) {
       countReset();
     }
   }

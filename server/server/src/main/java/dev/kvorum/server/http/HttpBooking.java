@@ -72,6 +72,9 @@ final class HttpBooking extends ChannelDuplexHandler {
       context.close();
     } else if (reading != Reading.HEAD || book(bytes)) {
       aheadBytes += reading == Reading.AHEAD ? bytes : 0;
+      if (reading == Reading.HEAD) {
+        context.fireUserEventTriggered(Reading.HEAD); // starts the deadline of the head
+      }
       context.fireChannelRead(message);
     } else {
       refused = true;

@@ -1,6 +1,8 @@
 package dev.kvorum.server.http;
 
 import dev.kvorum.server.net.Connections;
+import dev.kvorum.server.net.Drainable;
+import dev.kvorum.server.net.LingeringClose;
 import dev.kvorum.server.net.Patience;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -11,6 +13,7 @@ import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
+import io.netty.util.ReferenceCountUtil;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,13 +23,14 @@ import org.slf4j.LoggerFactory;
 ///
 /// Nothing is read before there is use for it. While a request is being answered the next may come, and no more: else
 /// nobody would notice that the client goes.
-final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadAhead.Taker {
+final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadAhead.Taker, Drainable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
   private final Channel channel;
   private final HttpHandler handler;
   private final Consumer<Reading> watch;
   private final ReadAhead input;
+  private final boolean keepsIdle;
   private final Patience forHead;
   private final Patience forBody;
   private final Patience forReader;
@@ -34,6 +38,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
   /// The answer to [#current] has left.
   private boolean answered;
   private @Nullable HttpRequest next;
+  /// The last answer has left, so further requests are ignored.
+  private boolean closing;
 
   /// What is being read.
   enum Reading {
@@ -49,6 +55,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
     this.handler = handler;
     this.watch = watch;
     this.input = new ReadAhead(channel, this);
+    this.keepsIdle = deadlines.keepsIdle();
     Runnable cut = () -> Connections.cut(channel);
     this.forHead = new Patience(channel.eventLoop(), deadlines.headNanos(), cut);
     this.forBody = new Patience(channel.eventLoop(), deadlines.silenceNanos(), cut);
@@ -72,7 +79,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
       begin(request);
     } else {
       watch.accept(Reading.HEAD);
-      forHead.begin();
+      if (!keepsIdle) {
+        forHead.begin();
+      }
       input.ask();
     }
   }
@@ -112,7 +121,25 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
     if (persistent && current != null) {
       goOn(current);
     } else {
+      closeAfterAnswer();
+    }
+  }
+
+  private void closeAfterAnswer() {
+    if (!closing) {
+      closing = true;
+      LingeringClose.start(channel);
+    }
+  }
+
+  @Override
+  public void drain() {
+    if (current == null && !closing) {
       channel.close();
+    } else if (current != null && !answered) {
+      current.stream().beLast();
+    } else {
+      closeAfterAnswer();
     }
   }
 
@@ -149,6 +176,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
 
   @Override
   public void take(HttpObject message) {
+    if (closing) {
+      ReferenceCountUtil.release(message);
+      return;
+    }
     if (message instanceof HttpRequest request) {
       if (current == null) {
         begin(request);
@@ -181,6 +212,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event == ChannelInputShutdownEvent.INSTANCE) {
       input.inputEnded();
+    } else if (event == Reading.HEAD && !forHead.isWaiting()) {
+      forHead.begin();
     }
     context.fireUserEventTriggered(event);
   }

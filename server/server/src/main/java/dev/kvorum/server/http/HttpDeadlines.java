@@ -4,18 +4,19 @@ import java.util.concurrent.TimeUnit;
 
 /// How long a port waits for who speaks HTTP to it, in nanoseconds.
 ///
-/// @param headNanos from one answer to the end of the next request's headers
+/// @param keepsIdle whether a connection may wait for its next request without a limit
+/// @param headNanos for a request's headers: from their first byte if `keepsIdle`, otherwise from the previous answer
 /// @param silenceNanos for the next piece of a request's body
 /// @param stallNanos for a client to take anything of its answer
-public record HttpDeadlines(long headNanos, long silenceNanos, long stallNanos) {
+public record HttpDeadlines(boolean keepsIdle, long headNanos, long silenceNanos, long stallNanos) {
   /// Etcd's deadline for headers, and its peers' for silence.
   private static final long HEAD_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   public static final HttpDeadlines OF_CLIENTS =
-      new HttpDeadlines(HEAD_NANOS, TimeUnit.MINUTES.toNanos(1), TimeUnit.SECONDS.toNanos(30));
+      new HttpDeadlines(true, HEAD_NANOS, TimeUnit.MINUTES.toNanos(1), TimeUnit.SECONDS.toNanos(30));
 
   /// See etcd's `--raft-read-timeout` and `--raft-write-timeout`.
   public static HttpDeadlines ofPeers(long readNanos, long writeNanos) {
-    return new HttpDeadlines(HEAD_NANOS, readNanos, writeNanos);
+    return new HttpDeadlines(false, HEAD_NANOS, readNanos, writeNanos);
   }
 }

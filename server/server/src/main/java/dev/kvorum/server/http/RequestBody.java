@@ -1,6 +1,7 @@
 package dev.kvorum.server.http;
 
 import dev.kvorum.server.http.HttpExchange.BodyReader;
+import dev.kvorum.server.net.LingeringClose;
 import dev.kvorum.server.net.Patience;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
@@ -9,9 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A request's body on its way to its reader: the connection is asked for a piece when there is room for it.
 final class RequestBody {
-  /// What is read of a body that nobody wants, so that the connection can be kept.
-  private static final long PASSED_OVER_BYTES_MAX = 2 << 20;
-
   private final Runnable ask;
   private final Patience silence;
   private @Nullable BodyReader reader;
@@ -29,6 +27,10 @@ final class RequestBody {
   /// Whether the connection has brought all of it.
   boolean isWhole() {
     return whole;
+  }
+
+  boolean hasReader() {
+    return reader != null;
   }
 
   void read(BodyReader reader) {
@@ -69,7 +71,7 @@ final class RequestBody {
   /// Has the rest brought for nobody. @return false when there is too much of it
   boolean passOver() {
     over = true;
-    if (!whole && passedOverBytes <= PASSED_OVER_BYTES_MAX) {
+    if (!whole && passedOverBytes <= LingeringClose.DISCARDED_BYTES_MAX) {
       silence.begin();
       ask.run();
       return true;

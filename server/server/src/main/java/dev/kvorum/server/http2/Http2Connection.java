@@ -1,5 +1,6 @@
 package dev.kvorum.server.http2;
 
+import dev.kvorum.server.net.Drainable;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -18,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One HTTP/2 connection: the last handler of its pipeline. Its input starts after the client's 24-byte preface.
-public final class Http2Connection extends ByteToMessageDecoder {
+public final class Http2Connection extends ByteToMessageDecoder implements Drainable {
   private static final Logger LOG = LoggerFactory.getLogger(Http2Connection.class);
   private static final int FRAME_TYPE_OFFSET = 3;
 
@@ -42,7 +43,7 @@ public final class Http2Connection extends ByteToMessageDecoder {
     this.streams = new StreamTable(channel.eventLoop(), flusher, options);
     this.keepAlive = new KeepAlive(channel, flusher.frames, options);
     this.pingPolicy = new PingPolicy(options.clientPingNanosMin());
-    this.gracefulClose = new GracefulClose(flusher.frames, streams);
+    this.gracefulClose = new GracefulClose(channel, flusher.frames, streams);
     this.dispatcher = new FrameDispatcher(flusher, streams, pingPolicy, gracefulClose, newHandler.apply(this));
     this.reader = new DefaultHttp2FrameReader(dispatcher.headersDecoder);
   }
@@ -51,14 +52,15 @@ public final class Http2Connection extends ByteToMessageDecoder {
     return channel;
   }
 
-  /// Lifts gRPC's limit on pings, which plain HTTP clients do not know.
-  public void allowAllPings() {
+  /// Lifts gRPC's rules for pings: the client may send any number, and need not answer those of the server.
+  public void liftPingRules() {
     pingPolicy.disable();
+    keepAlive.disableTimeout();
   }
 
-  /// Tells the client to open no more streams, and closes the connection when the open ones are complete.
-  public void closeGracefully() {
-    gracefulClose.start();
+  @Override
+  public void drain() {
+    gracefulClose.start(keepAlive.silentNanos());
   }
 
   /// Sends GOAWAY and closes the connection, without waiting for its streams.

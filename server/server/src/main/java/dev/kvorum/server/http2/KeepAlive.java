@@ -12,6 +12,7 @@ final class KeepAlive {
   private final FrameWriter frames;
   private final Patience beforePing;
   private final Patience afterPing;
+  private boolean hasTimeout = true;
 
   KeepAlive(Channel channel, FrameWriter frames, Http2Options options) {
     this.frames = frames;
@@ -24,6 +25,16 @@ final class KeepAlive {
     beforePing.begin();
   }
 
+  /// The time since the last input.
+  long silentNanos() {
+    return beforePing.elapsedNanos();
+  }
+
+  /// An unanswered ping no longer closes the connection. TCP still notices a client that is gone.
+  void disableTimeout() {
+    hasTimeout = false;
+  }
+
   void stop() {
     beforePing.stop();
     afterPing.stop();
@@ -31,6 +42,8 @@ final class KeepAlive {
 
   private void ping() {
     frames.ping(0, false);
-    afterPing.begin();
+    if (hasTimeout) {
+      afterPing.begin();
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.netty.channel.socket.nio.NioChannelOption;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import jdk.net.ExtendedSocketOptions;
 
 /// The open connections of some listeners. Any thread.
@@ -20,6 +21,9 @@ public final class Connections {
   private static final int SILENT_SECONDS = 30;
   private static final int PROBE_SECONDS = 15;
   private static final int PROBES = 9;
+
+  /// At a stop, the time that a new connection has left for its handshake and its first bytes.
+  private static final long FIRST_BYTES_MILLIS = 100;
 
   private final Set<Channel> open = ConcurrentHashMap.newKeySet();
   /// Listeners that wait for a connection to go before they accept the next.
@@ -73,6 +77,35 @@ public final class Connections {
         full.remove(listener);
         listener.config().setAutoRead(true);
       }
+    }
+  }
+
+  /// Tells the clients to send no more requests. Each connection closes when its running requests are complete.
+  public void drain() {
+    open.forEach(connection -> connection.eventLoop().execute(() -> drain(connection)));
+  }
+
+  private static void drain(Channel connection) {
+    Runnable lastTry =
+        () -> {
+          if (!Drainable.tryDrain(connection)) {
+            cut(connection);
+          }
+        };
+    if (!Drainable.tryDrain(connection)) {
+      connection.eventLoop().schedule(lastTry, FIRST_BYTES_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /// Waits until all connections are closed, or until the time is over. Not on an event loop.
+  ///
+  /// @param silenceNanos a connection whose client sends nothing for this time is closed
+  public void awaitClosed(long silenceNanos, long timeoutNanos) throws InterruptedException {
+    long deadline = System.nanoTime() + timeoutNanos;
+    List<Channel> all = List.copyOf(open);
+    all.forEach(connection -> connection.eventLoop().execute(() -> SilenceTimeout.start(connection, silenceNanos)));
+    for (Channel connection : all) {
+      connection.closeFuture().await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
   }
 

@@ -37,6 +37,11 @@ public final class Patience {
     }
   }
 
+  /// The time since the last [#begin].
+  public long elapsedNanos() {
+    return loop.ticker().nanoTime() - sinceNanos;
+  }
+
   public void end() {
     waiting = false;
   }
@@ -59,7 +64,7 @@ public final class Patience {
     if (!waiting) {
       return;
     }
-    long leftNanos = nanos - (loop.ticker().nanoTime() - sinceNanos);
+    long leftNanos = nanos - elapsedNanos();
     if (leftNanos > 0) {
       set(leftNanos);
     } else {

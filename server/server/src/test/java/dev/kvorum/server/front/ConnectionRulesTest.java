@@ -3,6 +3,7 @@ package dev.kvorum.server.front;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.server.net.Drainable;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2FrameTypes;
@@ -73,7 +74,7 @@ class ConnectionRulesTest {
 
   @Test
   void aGracefulStopServesTheRequestsThatWereOnTheirWay() {
-    client.front.stop();
+    Drainable.tryDrain(client.channel);
     List<String> notice = client.read();
     assertThat(notice).hasSize(2).startsWith("GOAWAY 2147483647 NO_ERROR graceful_stop");
     RecordedCall onItsWay = client.call(1);
@@ -85,6 +86,26 @@ class ConnectionRulesTest {
     onItsWay.call.close(GrpcCode.OK, "");
     assertThat(client.read().getFirst()).endsWith("grpc-status=0 END");
     assertThat(client.channel.isOpen()).isFalse();
+  }
+
+  @Test
+  void aGracefulStopWaitsOnlyBrieflyForAnIdleClientThatDoesNotRead() {
+    client.advance(Duration.ofSeconds(1));
+    Drainable.tryDrain(client.channel);
+    client.advance(Duration.ofMillis(100));
+    assertThat(client.read()).endsWith("GOAWAY 0 NO_ERROR graceful_stop");
+    assertThat(client.channel.isOpen()).isFalse();
+  }
+
+  /// The answer to the ping may wait behind a response that is still on its way.
+  @Test
+  void aGracefulStopWaitsForAClientThatWasActive() {
+    client.advance(Duration.ofSeconds(1));
+    client.call(1).call.close(GrpcCode.OK, "");
+    client.read();
+    Drainable.tryDrain(client.channel);
+    client.advance(Duration.ofSeconds(1));
+    assertThat(client.channel.isOpen()).isTrue();
   }
 
   @Test

@@ -98,8 +98,10 @@ class HttpBesideGrpcTest {
   @Test
   void anUnwantedBodyIsDiscardedUpToALimit() {
     client.http(1, "POST", false).answer(HttpAnswer.empty(405));
-    client.data(1, new byte[2 << 20], false);
-    assertThat(client.read()).noneMatch(frame -> frame.contains("RESET"));
+    for (int mebibytes = 0; mebibytes < 64; mebibytes++) {
+      client.data(1, new byte[1 << 20], false);
+      assertThat(client.read()).noneMatch(frame -> frame.contains("RESET"));
+    }
     client.data(1, new byte[1], false);
     assertThat(client.read()).containsExactly("1 RESET NO_ERROR");
   }
@@ -145,6 +147,25 @@ class HttpBesideGrpcTest {
       client.ping();
     }
     assertThat(client.read()).containsOnly("PING ACK");
+  }
+
+  @Test
+  void aClientOfPlainHttpNeedNotAnswerPings() {
+    client.http(1, "GET", true);
+    client.advance(Duration.ofHours(2));
+    assertThat(client.read()).containsExactly("PING 0");
+    client.advance(Duration.ofHours(1));
+    assertThat(client.channel.isOpen()).isTrue();
+  }
+
+  /// A client of the gateway ends each of its watches with a reset.
+  @Test
+  void resetRequestsOfTheGatewayAreNotCounted() {
+    for (int stream = 1; stream <= 1_001; stream += 2) {
+      readBody(client.http(stream, "POST", true));
+      client.reset(stream);
+    }
+    assertThat(client.read()).isEmpty();
   }
 
   @Test

@@ -7,6 +7,8 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,5 +30,18 @@ class ProtocolSelectorTest {
     channel.writeInbound(Unpooled.copiedBuffer(input.replace("|", "\r\n"), StandardCharsets.US_ASCII));
     assertThat(String.join(" ", events)).isEqualTo(choice);
     channel.finishAndReleaseAll();
+  }
+
+  @Test
+  void theTimeoutBeginsWithTheFirstByte() {
+    EmbeddedChannel channel = new EmbeddedChannel();
+    channel.pipeline().addLast(new ProtocolSelector(channel, line -> {}, line -> {}));
+    channel.advanceTimeBy(1, TimeUnit.DAYS);
+    channel.runPendingTasks();
+    assertThat(channel.isOpen()).isTrue();
+    channel.writeInbound(Unpooled.copiedBuffer("PRI", StandardCharsets.US_ASCII));
+    channel.advanceTimeBy(5, TimeUnit.MINUTES);
+    channel.runPendingTasks();
+    assertThat(channel.isOpen()).isFalse();
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.server.net.Drainable;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -14,6 +15,7 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -152,19 +154,47 @@ class HttpFrontTest {
     assertThat(isOpenAfter(Duration.ofSeconds(1))).isFalse();
   }
 
+  /// As in etcd. A client such as Python's `http.client` does not retry on a connection that the server has closed.
   @Test
-  void whoSaysNothingIsEndedToo() {
+  void theDeadlineOfAClientBeginsWithTheFirstByteOfEachRequest() {
+    for (int i = 0; i < 2; i++) {
+      assertThat(isOpenAfter(Duration.ofDays(1))).isTrue();
+      assertThat(ask("GET /x HTTP/1.1")).startsWith("HTTP/1.1 200 OK\r\n");
+    }
+    send("G");
     assertThat(isOpenAfter(Duration.ofSeconds(299))).isTrue();
     assertThat(isOpenAfter(Duration.ofSeconds(1))).isFalse();
   }
 
   @Test
-  void theDeadlineBeginsAnewWithEachAnswer() {
+  void theDeadlineOfAPeerBeginsAnewWithEachAnswer() {
+    connection.pipeline().toMap().values().forEach(connection.pipeline()::remove);
+    new HttpFront(front.handler(), front.memory(), HttpDeadlines.ofPeers(1, 1)).addTo(connection.pipeline());
     for (int i = 0; i < 5; i++) {
       assertThat(isOpenAfter(Duration.ofSeconds(299))).isTrue();
       assertThat(ask("GET /x HTTP/1.1")).startsWith("HTTP/1.1 200 OK\r\n");
     }
     assertThat(isOpenAfter(Duration.ofSeconds(300))).isFalse();
+  }
+
+  @Test
+  void aDrainClosesAnIdleConnectionAtOnce() {
+    ask("GET /x HTTP/1.1");
+    Drainable.tryDrain(connection);
+    assertThat(connection.isOpen()).isFalse();
+  }
+
+  @Test
+  void aDrainMakesTheRunningRequestTheLast() {
+    List<HttpExchange> exchanges = new ArrayList<>();
+    handler = exchanges::add;
+    send("GET /1 HTTP/1.1\r\nHost: a\r\n\r\nGET /2 HTTP/1.1\r\nHost: a\r\n\r\n");
+    Drainable.tryDrain(connection);
+    assertThat(connection.isOpen()).isTrue();
+    exchanges.getFirst().answer(HttpAnswer.empty(200));
+    assertThat(answer()).startsWith("HTTP/1.1 200 OK\r\n").contains("\r\nConnection: close\r\n");
+    assertThat(connection.isOpen()).isFalse();
+    assertThat(exchanges).hasSize(1);
   }
 
   @Test
@@ -295,12 +325,12 @@ class HttpFrontTest {
   @Test
   void oneWithoutEndIsNot() {
     assertThat(ask("GET /x HTTP/1.1", "Content-Length: 1000000000\r\n")).endsWith("at /x");
-    String some = "a".repeat(100_000);
+    String some = "a".repeat(1 << 16);
     int sent = 0;
-    for (; connection.isOpen() && sent < 1_000; sent++) {
+    for (; connection.isOpen() && sent < 2_000; sent++) {
       send(some);
     }
-    assertThat(sent).isBetween(20, 30);
+    assertThat(sent).as("pieces of 64 KiB").isEqualTo(1_025);
   }
 
   @Test

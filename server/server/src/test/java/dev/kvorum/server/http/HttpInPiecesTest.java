@@ -39,8 +39,8 @@ class HttpInPiecesTest {
   /// The kernel's buffers at both ends, and a little of ours. A body that was gathered would be far above.
   private static final long UNDER_WAY_MAX = 32L << 20;
 
-  private static final HttpDeadlines PATIENT =
-      new HttpDeadlines(TimeUnit.HOURS.toNanos(1), TimeUnit.HOURS.toNanos(1), TimeUnit.HOURS.toNanos(1));
+  private static final long NEVER = TimeUnit.HOURS.toNanos(1);
+  private static final HttpDeadlines PATIENT = new HttpDeadlines(true, NEVER, NEVER, NEVER);
 
   private final EventLoops loops = new EventLoops(1);
   private final List<Listener> listeners = new ArrayList<>();
@@ -225,7 +225,7 @@ class HttpInPiecesTest {
           new Zeros(exchange, LARGE, new AtomicLong(), () -> {}).goOn();
         };
     long stallNanos = TimeUnit.MILLISECONDS.toNanos(100);
-    try (Socket socket = connect(handler, new HttpDeadlines(Long.MAX_VALUE / 4, Long.MAX_VALUE / 4, stallNanos))) {
+    try (Socket socket = connect(handler, new HttpDeadlines(true, NEVER, NEVER, stallNanos))) {
       send(socket, "GET / HTTP/1.1\r\nHost: a\r\n\r\n");
       assertThat(gone.await(20, TimeUnit.SECONDS)).isTrue();
     }
@@ -245,7 +245,7 @@ class HttpInPiecesTest {
     CountDownLatch gone = new CountDownLatch(1);
     HttpHandler handler = counting(counted, gone);
     long silenceNanos = TimeUnit.MILLISECONDS.toNanos(100);
-    try (Socket socket = connect(handler, new HttpDeadlines(Long.MAX_VALUE / 4, silenceNanos, Long.MAX_VALUE / 4))) {
+    try (Socket socket = connect(handler, new HttpDeadlines(true, NEVER, silenceNanos, NEVER))) {
       send(socket, "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 10\r\n\r\nabc");
       assertThat(socket.getInputStream().read()).as("end of the connection").isNegative();
     }
