@@ -7,6 +7,9 @@
 // compared as JSON, because etcd puts blanks into it at random, and does so with
 // its own messages about JSON, too. Not compared are terms, sizes and indexes.
 //
+// Fixed requests compare the size limits and the shape of errors, in each way in
+// which clients send a request.
+//
 //	KVORUM_SEED      reruns one run
 //	KVORUM_REQUESTS  number of requests, default 1,000; in the long tier 10,000
 package gateway

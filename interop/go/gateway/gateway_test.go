@@ -60,11 +60,15 @@ func ask(m *harness.Member, q request) (answer, error) {
 	if err != nil {
 		return answer{}, err
 	}
+	return answer{got.StatusCode, comparedHeaders(got), meaning(string(body))}, nil
+}
+
+func comparedHeaders(got *http.Response) string {
 	var headers strings.Builder
 	for _, name := range compared {
 		fmt.Fprintf(&headers, "%s: %q ", name, got.Header.Values(name))
 	}
-	return answer{got.StatusCode, headers.String(), meaning(string(body))}, nil
+	return headers.String()
 }
 
 // meaning is what a body says, whatever it looks like.

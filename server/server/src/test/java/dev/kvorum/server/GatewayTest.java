@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A member's API in JSON, as scripts and browsers use it.
 class GatewayTest {
@@ -112,6 +114,33 @@ class GatewayTest {
     assertThat(answer.statusCode()).isEqualTo(400);
     assertThat(answer.body())
         .isEqualTo("{\"code\":3,\"message\":\"proto: (line 1:26): invalid value for bytes field key: \\\"*\\\"\"}");
+  }
+
+  /// The client reads only after it has sent everything, as Python's does. The second request follows on the same
+  /// connection, unless the first has asked for the connection to be closed.
+  @ParameterizedTest
+  @ValueSource(strings = {"keep-alive", "close"})
+  void aRefusalReachesAClientThatIsStillSendingAndTheRestIsNotKept(String persistence) throws Exception {
+    String request =
+        post("/v3/kv/put", "{\"key\":\"Zm9v\",\"value\":\"" + "A".repeat(20_000_000) + "\"}")
+            .replace("Host: a", "Host: a\r\nConnection: " + persistence);
+    try (RawConnection connection = new RawConnection(address())) {
+      connection.send(RawConnection.ascii(request.substring(0, request.length() - 1)));
+      assertThat(upTo(connection, "}")).startsWith("HTTP/1.1 429 ").endsWith(" vs. 2097152)\"}");
+      TestServer.await("nothing is held", () -> server.member().memory().usedBytes() == 0);
+      connection.send(RawConnection.ascii("}" + post("/v3/kv/put", FOO_BAR)));
+      assertThat(connection.read(12)).isEqualTo(persistence.equals("close") ? "" : "HTTP/1.1 200");
+    }
+  }
+
+  @Test
+  void theLimitOfAGrpcMessageAppliesAndTheErrorOfAStreamIsALine() throws Exception {
+    String key = "{\"key\":\"" + Base64.getEncoder().encodeToString(new byte[2 << 20]) + "\"}";
+    String error = "{\"code\":8,\"message\":\"grpc: received message larger than max (%d vs. 2097152)\"}";
+    assertThat(client.ask("/v3/kv/range", key).body()).isEqualTo(error.formatted(2_097_157));
+    HttpResponse<String> watch = client.ask("/v3/watch", "{\"create_request\":" + key + "}");
+    assertThat(watch.statusCode()).isEqualTo(429);
+    assertThat(watch.body()).isEqualTo("{\"error\":" + error.formatted(2_097_162) + "}\n");
   }
 
   @Test

@@ -62,7 +62,9 @@ async function failureMessage(response) {
   if (type.startsWith('application/json')) {
     /** @type {unknown} */
     const failure = await response.json();
-    return /** @type {Api.Failure} */ (failure).message ?? status;
+    // The error of a stream is wrapped.
+    const { error, message } = /** @type {Api.Failure & { error?: Api.Failure }} */ (failure);
+    return error?.message ?? message ?? status;
   }
   return type.startsWith('text/plain') ? response.text() : status;
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What a call answers, on its way into an HTTP response.
 ///
-/// A single answer is the body. Of many, each is a line `{"result":…}`, and a failure behind them is one, too.
+/// A single answer is the body. Of many, each is a line `{"result":…}`, and a failure is a line `{"error":…}`.
 ///
 /// On the connection's loop, but for [#isReady].
 final class GatewayAnswers {
@@ -132,19 +132,21 @@ final class GatewayAnswers {
     }
   }
 
+  /// The call has failed. The error of a stream is a line, even if it is the first one.
   void fail(GrpcCode code, String text) {
     HttpStream out = stream;
+    String line = "{\"error\":" + error(code, text) + "}\n";
     if (out == null) {
-      exchange.answer(refusal(code, text));
+      exchange.answer(isStream ? HttpAnswer.of(code.httpStatus(), JSON, line) : refusal(code, text));
     } else if (parts != null) {
       out.cut(); // or half an answer would pass for a whole one
     } else {
-      out.write(Unpooled.copiedBuffer("{\"error\":" + error(code, text) + "}\n", StandardCharsets.UTF_8));
+      out.write(Unpooled.copiedBuffer(line, StandardCharsets.UTF_8));
       out.end();
     }
   }
 
-  /// What is refused before anything was answered.
+  /// The error of a unary call, or of a request that has not become a call.
   static HttpAnswer refusal(GrpcCode code, String text) {
     HttpAnswer refusal = HttpAnswer.of(code.httpStatus(), JSON, error(code, text));
     return code == GrpcCode.UNAUTHENTICATED ? refusal.with("WWW-Authenticate", text) : refusal;

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// A call with a single request starts only when that request has been read, because a malformed request is not counted
 /// as a call.
 final class GatewayCall implements Call, GatewayRequests.Receiver {
+  private static final EtcdException EXPIRED =
+      EtcdException.of(GrpcCode.DEADLINE_EXCEEDED, "context deadline exceeded");
+
   private final HttpExchange exchange;
   private final RpcDispatcher dispatcher;
   private final RpcMethod method;
@@ -50,18 +53,19 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
     this.method = Objects.requireNonNull(dispatcher.method(route.method()), route.method());
     this.loop = new NettyCallLoop((EventExecutor) exchange.query().home());
     this.account = new CallAccount(dispatcher.memory(), 0);
-    int jsonBytesMax = 2 * dispatcher.requestBytesMax(); // base64, field names and white space
-    this.requests = new GatewayRequests(route.request(), method.hasRequestStream(), jsonBytesMax, account, this);
+    this.requests =
+        new GatewayRequests(route.request(), method.hasRequestStream(), dispatcher.requestBytesMax(), account, this);
     this.answers = new GatewayAnswers(exchange, route.answer(), method.hasResponseStream(), this::ready);
   }
 
   void begin() {
+    dispatcher.running().started(method); // a stop also waits for a request that is still arriving
     exchange.whenOver(() -> loop.execute(this::closed));
     String timeout = exchange.query().headers().get("Grpc-Timeout", "");
     if (!timeout.isEmpty()) {
       long nanos = nanos(timeout);
       if (nanos < 0) {
-        reject(EtcdException.invalidGrpcTimeout(timeout));
+        refuseRequest(EtcdException.invalidGrpcTimeout(timeout));
         return;
       }
       deadline = loop.loop().schedule(this::expire, nanos, TimeUnit.NANOSECONDS);
@@ -69,6 +73,8 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
     account.onExhausted(() -> reject(MemoryBudget.refusal()));
     if (!method.hasRequestStream()) {
       requests.request(1);
+    } else if (isExpired()) {
+      refuseRequest(EXPIRED);
     } else if (!ended) {
       listener = dispatcher.start(this);
     }
@@ -98,8 +104,12 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
   /// A single request is read first: if it is malformed, that error takes precedence.
   private void expire() {
     if (hasReceivedRequest || method.hasRequestStream()) {
-      close(GrpcCode.DEADLINE_EXCEEDED, "context deadline exceeded");
+      reject(EXPIRED);
     }
+  }
+
+  private boolean isExpired() {
+    return deadline != null && deadline.getDelay(TimeUnit.NANOSECONDS) <= 0;
   }
 
   @Override
@@ -107,8 +117,8 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
     hasReceivedRequest = true;
     if (method.hasRequestStream()) {
       Objects.requireNonNull(listener).onMessage(request);
-    } else if (deadline != null && deadline.getDelay(TimeUnit.NANOSECONDS) <= 0) {
-      expire();
+    } else if (isExpired()) {
+      refuseRequest(EXPIRED);
     } else {
       CallListener started = dispatcher.start(this);
       listener = started;
@@ -129,12 +139,27 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
     if (method.hasRequestStream() && hasReceivedRequest) {
       requestsEnded();
     } else {
-      reject(why);
+      refuseRequest(why);
     }
   }
 
+  @Override
+  public void tooLarge(EtcdException why) {
+    reject(why);
+  }
+
+  /// Fails the call, as its method would.
   private void reject(EtcdException why) {
     close(why.code(), why.text());
+  }
+
+  /// Refuses a request that would not have reached its method in etcd. Such an error is never a line of a stream.
+  private void refuseRequest(EtcdException why) {
+    if (!ended) {
+      ended = true;
+      requests.stop();
+      exchange.answer(GatewayAnswers.refusal(why.code(), why.text()));
+    }
   }
 
   private void ready() {
@@ -145,8 +170,9 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
 
   /// The response has left, or the client has gone.
   private void closed() {
+    dispatcher.running().closed(method);
     ended = true;
-    requests.release();
+    requests.stop();
     if (deadline != null) {
       deadline.cancel(false);
     }

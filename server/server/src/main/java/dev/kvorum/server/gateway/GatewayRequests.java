@@ -13,9 +13,13 @@ import org.jspecify.annotations.Nullable;
 /// In a request stream, each JSON value is one request. Otherwise the first value is the only request, and an empty
 /// body is a request with default values. Owned by the connection's loop.
 final class GatewayRequests implements HttpExchange.BodyReader {
+  /// Room for base64, field names and white space. etcd reads JSON of any size, and limits only the message.
+  private static final long JSON_BYTES_PER_MESSAGE_BYTE = 2;
+
   private final Descriptor type;
   private final boolean isStream;
-  private final JsonValues values;
+  private final int messageBytesMax;
+  private final JsonValues values = new JsonValues();
   private final CallAccount account;
   private final Receiver receiver;
   private int wanted;
@@ -37,12 +41,15 @@ final class GatewayRequests implements HttpExchange.BodyReader {
 
     /// No further request follows.
     void malformed(EtcdException why);
+
+    /// A request exceeds the limit of a gRPC message. No further request follows.
+    void tooLarge(EtcdException why);
   }
 
-  GatewayRequests(Descriptor type, boolean isStream, int jsonBytesMax, CallAccount account, Receiver receiver) {
+  GatewayRequests(Descriptor type, boolean isStream, int messageBytesMax, CallAccount account, Receiver receiver) {
     this.type = type;
     this.isStream = isStream;
-    this.values = new JsonValues(jsonBytesMax);
+    this.messageBytesMax = messageBytesMax;
     this.account = account;
     this.receiver = receiver;
   }
@@ -52,15 +59,14 @@ final class GatewayRequests implements HttpExchange.BodyReader {
     deliver();
   }
 
-  /// The call has ended.
+  /// The call has ended. The rest of the body may take long to arrive, so an unfinished request is dropped now.
   void stop() {
     done = true;
     readMore = null;
-  }
-
-  void release() {
-    stop();
     values.release();
+    if (pendingBytes > 0) {
+      account.nextRequest();
+    }
   }
 
   @Override
@@ -82,7 +88,7 @@ final class GatewayRequests implements HttpExchange.BodyReader {
     values.add(piece);
     readMore = next;
     if (!account.requestGrewTo(pendingBytes)) {
-      release();
+      stop();
     }
     deliver();
   }
@@ -121,8 +127,11 @@ final class GatewayRequests implements HttpExchange.BodyReader {
   /// @return false if the next request has not arrived, or never will
   private boolean deliverNext() {
     byte[] json = values.next();
-    while (json == null && read()) {
+    while (json == null && !isJsonTooLarge() && read()) {
       json = values.next();
+    }
+    if (json == null && isJsonTooLarge()) {
+      return refuseTooLarge(values.unfinishedBytes());
     }
     if (json == null && bodyEnded) {
       json = values.last();
@@ -134,10 +143,24 @@ final class GatewayRequests implements HttpExchange.BodyReader {
       return false;
     }
     byte[] request = JsonRequest.encoded(json, type);
+    if (request.length > messageBytesMax) {
+      return refuseTooLarge(request.length);
+    }
     pendingBytes = 0;
     done = !isStream;
     receiver.received(request);
     return true;
+  }
+
+  private boolean isJsonTooLarge() {
+    return values.unfinishedBytes() > JSON_BYTES_PER_MESSAGE_BYTE * messageBytesMax;
+  }
+
+  /// @return false
+  private boolean refuseTooLarge(int bytes) {
+    done = true;
+    receiver.tooLarge(EtcdException.receivedTooLarge(bytes, messageBytesMax));
+    return false;
   }
 
   private void endRequests() {

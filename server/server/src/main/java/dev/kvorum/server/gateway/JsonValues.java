@@ -10,16 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Cuts a request's body, however it comes, into the JSON values that follow each other in it.
 final class JsonValues {
-  private final int valueBytesMax;
   private ByteBuf unread = Unpooled.EMPTY_BUFFER;
   /// How much of it [#grammar] has seen.
   private int seenBytes;
   private JsonGrammar grammar = new JsonGrammar();
-
-  /// @param valueBytesMax what is gathered of one at most
-  JsonValues(int valueBytesMax) {
-    this.valueBytesMax = valueBytesMax;
-  }
 
   /// @param piece released by this
   void add(ByteBuf piece) {
@@ -28,7 +22,7 @@ final class JsonValues {
 
   /// The next value; null when more has to come first.
   ///
-  /// @throws EtcdException when what comes is no JSON, or too much
+  /// @throws EtcdException when what comes is no JSON
   byte @Nullable [] next() {
     int from = unread.readerIndex() + seenBytes;
     int last = unread.forEachByte(from, unread.writerIndex() - from, grammar);
@@ -39,10 +33,12 @@ final class JsonValues {
       unread.skipBytes(unread.readableBytes());
     }
     seenBytes = unread.readableBytes();
-    if (seenBytes > valueBytesMax) {
-      throw EtcdException.receivedTooLarge(seenBytes, valueBytesMax);
-    }
     return null;
+  }
+
+  /// The size of the value that [#next] has found incomplete.
+  int unfinishedBytes() {
+    return seenBytes;
   }
 
   /// What is left when nothing more will come; null when that is nothing.
@@ -70,5 +66,6 @@ final class JsonValues {
     unread.release();
     unread = Unpooled.EMPTY_BUFFER;
     seenBytes = 0;
+    grammar = new JsonGrammar();
   }
 }

@@ -8,7 +8,6 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
-import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -29,15 +28,13 @@ import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
 import io.netty.util.ReferenceCountUtil;
 
 /// Makes a WebSocket look like a request that is being posted: what comes in frames is its body, and the lines of the
 /// answer leave as messages. Before an [HttpConnection], which goes on as before.
 final class WebSocketCodec extends ChannelDuplexHandler {
-  /// Requests for watches and leases have far less, and it is held until it is whole.
-  private static final int FRAME_BYTES_MAX = 64 * 1024;
-
   private static final String BEARER = "Bearer";
 
   private static final int FIN = 0x80;
@@ -55,12 +52,18 @@ final class WebSocketCodec extends ChannelDuplexHandler {
   /// @return the request that it is taken for
   static HttpRequest handshake(Channel channel, HttpRequest asked) {
     channel.pipeline().addBefore(channel.pipeline().context(HttpConnection.class).name(), null, new WebSocketCodec());
-    new WebSocketServerHandshaker13(asked.uri(), BEARER, false, FRAME_BYTES_MAX)
-        .handshake(
-            channel,
-            new DefaultFullHttpRequest(
-                HttpVersion.HTTP_1_1, HttpMethod.GET, asked.uri(), Unpooled.EMPTY_BUFFER, asked.headers(),
-                DefaultHttpHeadersFactory.trailersFactory().newHeaders()));
+    WebSocketServerHandshaker13 handshaker =
+        new WebSocketServerHandshaker13(asked.uri(), BEARER, false, Integer.MAX_VALUE) {
+          @Override
+          protected WebSocketFrameDecoder newWebsocketDecoder() {
+            return new WebSocketDecoder();
+          }
+        };
+    handshaker.handshake(
+        channel,
+        new DefaultFullHttpRequest(
+            HttpVersion.HTTP_1_1, HttpMethod.GET, asked.uri(), Unpooled.EMPTY_BUFFER, asked.headers(),
+            DefaultHttpHeadersFactory.trailersFactory().newHeaders()));
     return posted(asked);
   }
 
@@ -88,9 +91,9 @@ final class WebSocketCodec extends ChannelDuplexHandler {
     switch (message) {
       case PingWebSocketFrame ping -> context.writeAndFlush(new PongWebSocketFrame(ping.content()));
       case CloseWebSocketFrame close -> context.writeAndFlush(close).addListener(ChannelFutureListener.CLOSE);
-      case PongWebSocketFrame pong -> pong.release();
-      case WebSocketFrame text -> context.fireChannelRead(new DefaultHttpContent(text.content()));
-      default -> ReferenceCountUtil.release(message); // the end of the request that asked for all this
+      case LastHttpContent end -> end.release(); // the end of the request that asked for all this
+      case HttpContent piece -> context.fireChannelRead(piece);
+      default -> ReferenceCountUtil.release(message);
     }
   }
 

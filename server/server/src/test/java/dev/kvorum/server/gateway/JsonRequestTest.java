@@ -34,7 +34,7 @@ class JsonRequestTest {
 
   /// The first request of a body, read as the gateway does.
   private static byte[] body(String text) {
-    JsonValues values = new JsonValues(1 << 20);
+    JsonValues values = new JsonValues();
     values.add(Unpooled.wrappedBuffer(bytes(text)));
     byte @Nullable [] first = values.next();
     return Objects.requireNonNull(first == null ? values.last() : first);
@@ -141,7 +141,7 @@ class JsonRequestTest {
   void valuesAreFoundWhereverTheyAreCut() {
     String text = " {\"a\":\"}\\\"{\",\"b\":[{},-1.5e+3,true]}{}\n12 [null]";
     for (int cut = 0; cut <= text.length(); cut++) {
-      JsonValues values = new JsonValues(100);
+      JsonValues values = new JsonValues();
       StringBuilder heard = new StringBuilder();
       for (String part : new String[] {text.substring(0, cut), text.substring(cut)}) {
         values.add(Unpooled.wrappedBuffer(bytes(part)));
@@ -158,10 +158,11 @@ class JsonRequestTest {
   }
 
   @Test
-  void aValueWithoutAnEndIsNotGatheredForEver() {
-    JsonValues values = new JsonValues(100);
+  void theSizeOfAnUnfinishedValueIsKnown() {
+    JsonValues values = new JsonValues();
     values.add(Unpooled.wrappedBuffer(bytes("{\"a\":\"" + "b".repeat(100))));
-    assertThatThrownBy(values::next).hasMessage("grpc: received message larger than max (106 vs. 100)");
+    assertThat(values.next()).isNull();
+    assertThat(values.unfinishedBytes()).isEqualTo(106);
   }
 
   @Test
