@@ -105,8 +105,9 @@ public final class Member {
             own.times, memory);
     this.leases =
         new LeaseService(
-            world, own.leaderCalls, state, own.applyLoop, own.raftLoop, own.proposals, own.quota,
-            own.leaseKeeper, headers, memory);
+            world, config, around.links(), own.leaderCalls, state, own.applyLoop, own.raftLoop, own.proposals,
+            own.quota, own.leaseKeeper, headers, memory);
+    leases.serve(own.parts.methods());
     this.maintenance =
         new MaintenanceService(
             world, config, state, own.versions::storage, own.applyLoop, own.raftLoop, own.backendLoop, own.proposals,

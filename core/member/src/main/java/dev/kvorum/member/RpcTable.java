@@ -25,7 +25,6 @@ import dev.kvorum.api.etcdserverpb.DowngradeRequest;
 import dev.kvorum.api.etcdserverpb.HashKVRequest;
 import dev.kvorum.api.etcdserverpb.HashRequest;
 import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
-import dev.kvorum.api.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvorum.api.etcdserverpb.LeaseLeasesRequest;
 import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
 import dev.kvorum.api.etcdserverpb.LeaseTimeToLiveRequest;
@@ -60,6 +59,7 @@ import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.concurrency.ElectionService;
 import dev.kvorum.member.concurrency.LockService;
 import dev.kvorum.member.host.Witness;
+import dev.kvorum.member.lease.RenewalStream;
 import dev.kvorum.member.rpc.DamageGuard;
 import dev.kvorum.member.rpc.Rpc;
 import dev.kvorum.state.RequestCodec;
@@ -118,7 +118,7 @@ public final class RpcTable {
     var leases = member.leases();
     unary("Lease/LeaseGrant", SIGNED_IN, LeaseGrantRequest::parseFrom, leases::grant);
     unary("Lease/LeaseRevoke", SIGNED_IN, LeaseRevokeRequest::parseFrom, leases::revoke);
-    repeated("Lease/LeaseKeepAlive", SIGNED_IN, LeaseKeepAliveRequest::parseFrom, leases::keepAlive);
+    repeated("Lease/LeaseKeepAlive", SIGNED_IN, RenewalStream::parse, leases::keepAlive);
     unary("Lease/LeaseTimeToLive", SIGNED_IN, LeaseTimeToLiveRequest::parseFrom, leases::timeToLive);
     unary("Lease/LeaseLeases", SIGNED_IN, LeaseLeasesRequest::parseFrom, leases::list);
   }

@@ -133,8 +133,8 @@ final class MemberObserver implements Lifecycle, Meters, WatchMetrics {
   }
 
   @Override
-  public void leaseRenewed() {
-    metrics.leasesRenewed.increment();
+  public void leasesRenewed(int count) {
+    metrics.leasesRenewed.add(count);
   }
 
   @Override

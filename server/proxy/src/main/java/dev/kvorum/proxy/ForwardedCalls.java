@@ -1,5 +1,6 @@
 package dev.kvorum.proxy;
 
+import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.node.call.CallListener;
 import dev.kvorum.node.call.RpcMetrics;
@@ -26,14 +27,14 @@ final class ForwardedCalls {
   private final Map<String, ServerCallHandler<byte[], byte[]>> own = new HashMap<>();
 
   /// @param home owns what clients share
-  ForwardedCalls(Members members, ProxyConfig config, EtcdMetrics metrics, EventExecutor home) {
+  ForwardedCalls(Members members, ProxyConfig config, EtcdMetrics metrics, MemoryBudget memory, EventExecutor home) {
     this.members = members;
     this.hasNamespace = !config.namespace().isEmpty();
     this.rewritten = config.namespace().isEmpty() ? Map.of() : new Namespace(config.namespace()).methods();
     this.ordered = config.ordersReads() ? OrderedReads.METHODS : Map.of();
     this.counted = new CountedCalls(new RpcMetrics(metrics, false, System::nanoTime), config.diagnosis().logsCalls());
     own.put(JoinedWatches.METHOD, new JoinedWatches(members, rewriting(JoinedWatches.METHOD), metrics, home));
-    own.put(SharedLeases.METHOD, new SharedLeases(members, home));
+    own.put(SharedLeases.METHOD, new SharedLeases(members, memory, home));
   }
 
   /// Has `proxies` answer who asks for the members.

@@ -59,7 +59,7 @@ public final class GrpcProxy {
     MemoryBudget memory = new MemoryBudget(Runtime.getRuntime().maxMemory() / MEMORY_PARTS);
     EtcdMetrics metrics = new EtcdMetrics();
     ProcessMetrics.addTo(metrics.registry());
-    ForwardedCalls forwarded = new ForwardedCalls(members, proxy, metrics, loops.next());
+    ForwardedCalls forwarded = new ForwardedCalls(members, proxy, metrics, memory, loops.next());
     advertise(proxy, forwarded, loops);
     this.front = new Front(forwarded::start, limits(), memory);
     ProxyPages shown = new ProxyPages(members, metrics.registry(), DebugPages.ofProxy(proxy.diagnosis().pprof()));

@@ -40,6 +40,11 @@ public record Caller(
     return new Caller(token, certificateName, remote, home, account, known, trace);
   }
 
+  /// The same caller, for a request that runs beside others of its call.
+  public Caller with(RequestTrace own) {
+    return new Caller(token, certificateName, remote, home, account, login, own);
+  }
+
   /// Without the token, which must not come into a log.
   @Override
   public String toString() {

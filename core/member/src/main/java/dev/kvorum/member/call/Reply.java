@@ -57,6 +57,9 @@ public interface Reply<T> {
     throw Invariant.unreachable("this caller wants its answer whole");
   }
 
+  /// Precedes an answer that states a duration: the duration counts from this time on the member's clock.
+  default void validFrom(long nanos) {}
+
   /// Runs `then` on the caller's loop if he leaves before he is answered. Whoever only computes need not care.
   default void whenLeft(Runnable then) {}
 

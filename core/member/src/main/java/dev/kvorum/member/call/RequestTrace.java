@@ -36,7 +36,7 @@ public final class RequestTrace {
     }
   }
 
-  /// Begins a request. A stream of requests uses one trace for all.
+  /// Begins a request.
   public void start(Clock source) {
     clock = source;
     phase = Phase.APPLY;

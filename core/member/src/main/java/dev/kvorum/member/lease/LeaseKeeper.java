@@ -19,8 +19,6 @@ import dev.kvorum.state.request.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -39,7 +37,12 @@ import org.slf4j.LoggerFactory;
 /// The same round shows that renewals can be taken. It is therefore asked for at each scan while there are leases, and
 /// [LeaseClock] leaves out the time in which none came back.
 public final class LeaseKeeper {
+  /// In place of a TTL: the lease has run out, but is not revoked yet. The next leader could still give it new time, so
+  /// the renewal must be tried again.
+  static final long EXPIRED = -1;
+
   private static final Logger LOG = LoggerFactory.getLogger(LeaseKeeper.class);
+  private static final int SHORT_TASK_LEASES_MAX = 16;
   private static final long SCAN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final World world;
@@ -51,8 +54,6 @@ public final class LeaseKeeper {
   private final LeaseClock time;
   private final LeaseClients clients = new LeaseClients();
   private LeaseExpiry expiry;
-  /// Renewals of leases that ran out, waiting for their end.
-  private final Map<Long, List<Reply<Long>>> dying = new TreeMap<>();
   /// Who asked before this member could know.
   private final List<Early> early = new ArrayList<>();
   /// The term in which this member led last: the ends and the checkpoints that it decides on count in that alone.
@@ -123,10 +124,6 @@ public final class LeaseKeeper {
         meters.leaseRevoked();
         clients.remove(revoked.id());
         expiry.revoked(revoked.id());
-        List<Reply<Long>> waiting = dying.remove(revoked.id());
-        if (waiting != null) {
-          waiting.forEach(reply -> reply.complete(0L));
-        }
       }
       case Effect.LeaseCheckpointed checkpointed ->
           expiry.checkpointed(checkpointed.id(), checkpointed.remainingTtlSeconds(), now());
@@ -197,8 +194,6 @@ public final class LeaseKeeper {
 
   public void demote() {
     expiry.demote();
-    dying.values().forEach(replies -> replies.forEach(reply -> reply.refuse(EtcdException.of(EtcdError.NO_LEADER))));
-    dying.clear();
     List<Early> asked = List.copyOf(early);
     early.clear();
     asked.forEach(one -> one.refuse().accept(EtcdException.of(EtcdError.NO_LEADER)));
@@ -210,36 +205,56 @@ public final class LeaseKeeper {
     demote();
   }
 
-  /// Renews on the leader. A lease that has expired but is not revoked yet answers as gone once it is.
-  void renew(long id, Reply<Long> ttlSeconds) {
-    whenPrimary(applyLoop.shortTasks(), () -> renewNow(id, ttlSeconds), ttlSeconds::refuse);
+  boolean isRetired() {
+    return retired;
   }
 
-  private void renewNow(long id, Reply<Long> ttlSeconds) {
+  /// The apply loop, which a thread may borrow only for a few renewals. Any thread.
+  Executor homeFor(int renewals) {
+    return renewals <= SHORT_TASK_LEASES_MAX ? applyLoop.shortTasks() : applyLoop.loop();
+  }
+
+  /// Renews leases on the leader, after one confirmation for all.
+  ///
+  /// @param ttlSeconds for each lease its TTL, 0 if it is gone, or [#EXPIRED]
+  void renew(List<Long> ids, Reply<List<Long>> ttlSeconds) {
+    whenPrimary(homeFor(ids.size()), () -> renewNow(ids, ttlSeconds), ttlSeconds::refuse);
+  }
+
+  private void renewNow(List<Long> ids, Reply<List<Long>> reply) {
     world.failpoints().reach(Failpoint.BEFORE_CHECKPOINT_IN_LEASE_RENEW);
-    switch (expiry.renew(id, now())) {
-      case Renewal.Renewed renewed -> {
-        meters.leaseRenewed();
-        ttlSeconds.complete(renewed.ttlSeconds());
-      }
-      case Renewal.Refused refused -> {
-        switch (refused) {
-          case NOT_FOUND -> ttlSeconds.complete(0L);
-          case NOT_PRIMARY -> ttlSeconds.refuse(EtcdException.of(EtcdError.NO_LEADER));
-          case EXPIRED -> dying.computeIfAbsent(id, none -> new ArrayList<>()).add(ttlSeconds);
-          case CLEAR_CHECKPOINT_FIRST -> clearCheckpoint(id, ttlSeconds);
+    long nowNanos = now();
+    List<Long> ttlSeconds = new ArrayList<>(ids.size());
+    List<Request.LeaseCheckpoint.Remaining> cleared = new ArrayList<>();
+    int renewedCount = 0;
+    for (long id : ids) {
+      switch (expiry.renew(id, nowNanos)) {
+        case Renewal.Renewed renewed -> {
+          renewedCount++;
+          ttlSeconds.add(renewed.ttlSeconds());
+        }
+        case Renewal.Refused refused -> {
+          switch (refused) {
+            case NOT_FOUND -> ttlSeconds.add(0L);
+            case EXPIRED -> ttlSeconds.add(EXPIRED);
+            case CLEAR_CHECKPOINT_FIRST -> cleared.add(new Request.LeaseCheckpoint.Remaining(id, 0));
+            case NOT_PRIMARY -> {
+              reply.refuse(EtcdException.of(EtcdError.NO_LEADER));
+              return;
+            }
+          }
         }
       }
     }
-  }
-
-  /// A renewed lease has its full time again; the checkpoint that says otherwise must go first.
-  private void clearCheckpoint(long id, Reply<Long> ttlSeconds) {
-    proposals.propose(
-        Login.MEMBER,
-        new Request.LeaseCheckpoint(List.of(new Request.LeaseCheckpoint.Remaining(id, 0))),
-        outcome -> renew(id, ttlSeconds),
-        ttlSeconds::refuse);
+    if (cleared.isEmpty()) {
+      meters.leasesRenewed(renewedCount);
+      reply.complete(ttlSeconds);
+    } else {
+      // A renewed lease has its full time again, so the checkpoint that says otherwise must go first.
+      int count = Math.min(cleared.size(), LeaseExpiry.CHECKPOINTS_PER_REQUEST_MAX);
+      Request clearing = new Request.LeaseCheckpoint(cleared.subList(0, count));
+      proposals.propose(Login.MEMBER, clearing, outcome -> renew(ids, reply), reply::refuse);
+    }
   }
 
   private void scheduleScan() {

@@ -1,5 +1,6 @@
 package dev.kvorum.member.lease;
 
+import com.google.protobuf.BytesValue;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.kvorum.api.Encoded;
@@ -24,12 +25,14 @@ import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Headers;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.LeaderCalls;
 import dev.kvorum.member.consensus.Proposals;
 import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.kv.QuotaGuard;
 import dev.kvorum.member.peer.PeerApi;
-import dev.kvorum.member.peer.PeerQuestion;
+import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.state.auth.AuthView;
 import dev.kvorum.state.auth.Judgement;
 import dev.kvorum.state.lease.Lease;
@@ -39,7 +42,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -61,9 +63,12 @@ public final class LeaseService {
   private final LeaseKeeper keeper;
   private final Headers headers;
   private final MemoryBudget memory;
+  private final RenewalQueue renewals;
 
   public LeaseService(
       World world,
+      MemberConfig config,
+      PeerLinks links,
       LeaderCalls leader,
       AppliedState state,
       ApplyLoop applyLoop,
@@ -83,6 +88,12 @@ public final class LeaseService {
     this.keeper = keeper;
     this.headers = headers;
     this.memory = memory;
+    this.renewals = new RenewalQueue(world.clock(), config.requestTimeoutNanos(), applyLoop, raftLoop, links, keeper);
+  }
+
+  /// Starts to answer the calls that only Kvorum's members make.
+  public void serve(PeerMethods methods) {
+    methods.answer(RenewalBatch.METHOD, this::renewBatchForPeer);
   }
 
   public void grant(LeaseGrantRequest request, Caller caller, Reply<Encoded> reply) {
@@ -119,6 +130,7 @@ public final class LeaseService {
         reply::refuse);
   }
 
+  /// Renews one lease. A [RenewalStream] orders the renewals of a client.
   public void keepAlive(LeaseKeepAliveRequest request, Caller caller, Reply<Encoded> reply) {
     long id = request.getID();
     // With authentication, a renewal checks the permission for every key of the lease.
@@ -130,9 +142,8 @@ public final class LeaseService {
             return;
           }
           rememberClient(id, caller);
-          askLeader(
-              here -> keeper.renew(id, here),
-              (peer, there) -> peer.renewLease(caller, id, there),
+          renewals.renew(
+              id,
               answering(
                   reply,
                   ttlSeconds ->
@@ -149,9 +160,10 @@ public final class LeaseService {
         .loop()
         .execute(
             () ->
-                askLeader(
+                leader.ask(
                     here -> timeToLiveHere(id, keys, caller.account()::chargeAnswer, here),
                     (peer, there) -> peer.leaseTimeToLive(caller, id, keys, there),
+                    why -> why.error() == EtcdError.LEASE_NOT_FOUND,
                     toReader(id, caller, told)));
   }
 
@@ -219,40 +231,45 @@ public final class LeaseService {
           reply.refuse(why);
         }
       }
+
+      @Override
+      public void validFrom(long nanos) {
+        reply.validFrom(nanos);
+      }
+
+      @Override
+      public boolean isCancelled() {
+        return reply.isCancelled();
+      }
     };
   }
 
   // ---- Only the leader knows ----
 
-  /// On the apply loop.
-  private <A> void askLeader(Consumer<Reply<A>> here, PeerQuestion<A> there, Reply<A> reply) {
-    leader.ask(here, there, why -> why.error() == EtcdError.LEASE_NOT_FOUND, reply);
+  /// Another member forwards one renewal with etcd's call. An expired lease is reported once it is revoked. Any thread.
+  public void renewForPeer(long id, Reply<Long> reply) {
+    renewForPeer(List.of(id), Reply.on(Runnable::run, ttls -> answerPeer(id, ttls.getFirst(), reply), reply::refuse));
   }
 
-  /// Another member passes a renewal on. Any thread.
-  public void renewForPeer(long id, Reply<Long> reply) {
-    world.failpoints().reach(Failpoint.BEFORE_SERVE_HTTP_LEASE_RENEW);
-    onceApplied(
-        applyLoop.shortTasks(),
-        () ->
-            keeper.renew(
-                id,
-                new Reply<>() {
-                  @Override
-                  public void complete(Long ttlSeconds) {
-                    if (ttlSeconds > 0) {
-                      reply.complete(ttlSeconds);
-                    } else {
-                      reply.refuse(EtcdException.of(EtcdError.LEASE_NOT_FOUND));
-                    }
-                  }
+  private void answerPeer(long id, long ttlSeconds, Reply<Long> reply) {
+    if (ttlSeconds == LeaseKeeper.EXPIRED) {
+      applyLoop.loop().schedule(RenewalQueue.RETRY_NANOS, () -> renewForPeer(id, reply));
+    } else if (ttlSeconds == 0) {
+      reply.refuse(EtcdException.of(EtcdError.LEASE_NOT_FOUND));
+    } else {
+      reply.complete(ttlSeconds);
+    }
+  }
 
-                  @Override
-                  public void refuse(EtcdException why) {
-                    reply.refuse(why);
-                  }
-                }),
-        reply);
+  private void renewBatchForPeer(BytesValue ids, Reply<BytesValue> reply) {
+    renewForPeer(
+        RenewalBatch.decode(ids),
+        Reply.on(Runnable::run, ttlSeconds -> reply.complete(RenewalBatch.encode(ttlSeconds)), reply::refuse));
+  }
+
+  private void renewForPeer(List<Long> ids, Reply<List<Long>> ttlSeconds) {
+    world.failpoints().reach(Failpoint.BEFORE_SERVE_HTTP_LEASE_RENEW);
+    onceApplied(keeper.homeFor(ids.size()), () -> keeper.renew(ids, ttlSeconds), ttlSeconds);
   }
 
   /// Another member asks after a lease. Any thread.

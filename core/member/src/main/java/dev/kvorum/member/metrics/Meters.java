@@ -35,7 +35,7 @@ public interface Meters {
   default void leaseRevoked() {}
 
   /// By this leader.
-  default void leaseRenewed() {}
+  default void leasesRenewed(int count) {}
 
   /// Found by this leader.
   default void leaseExpired() {}

@@ -11,6 +11,9 @@ import java.util.function.BiConsumer;
 
 /// The [PeerMethod]s that this member answers. Thread-safe.
 public final class PeerMethods {
+  /// Released versions send and recognize this text.
+  private static final String UNKNOWN_METHOD = "this member does not serve that method now";
+
   private final Map<String, BiConsumer<byte[], Reply<byte[]>>> handlers = new ConcurrentHashMap<>();
 
   /// @param handler called on any thread; must not block
@@ -29,11 +32,16 @@ public final class PeerMethods {
         });
   }
 
+  /// Whether the refusal comes from etcd, or from a Kvorum member without the method.
+  public static boolean isUnknownMethod(EtcdException refusal) {
+    return refusal.code() == GrpcCode.UNIMPLEMENTED || refusal.text().contains(UNKNOWN_METHOD);
+  }
+
   /// See [PeerApi#call].
   public void call(String method, byte[] request, Reply<byte[]> reply) {
     BiConsumer<byte[], Reply<byte[]>> handler = handlers.get(method);
     if (handler == null) {
-      reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "this member does not serve that method now"));
+      reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, UNKNOWN_METHOD));
     } else {
       handler.accept(request, reply);
     }

@@ -94,6 +94,11 @@ public record DamageGuard(Damage damage) {
     }
 
     @Override
+    public void validFrom(long nanos) {
+      reply.validFrom(nanos);
+    }
+
+    @Override
     public void whenLeft(Runnable then) {
       reply.whenLeft(then);
     }

@@ -45,7 +45,7 @@ public sealed interface Rpc<Q> {
 
   /// One request, one answer; or a stream of such pairs.
   ///
-  /// @param repeats whether requests follow each other on one stream, each once the one before is answered
+  /// @param repeats whether requests follow each other on one stream, as lease renewals do
   record Unary<Q>(
       String name,
       boolean repeats,

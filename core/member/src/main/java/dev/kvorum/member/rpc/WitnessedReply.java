@@ -32,6 +32,11 @@ record WitnessedReply(Witness witness, Witness.Asked asked, Reply<Encoded> reply
   }
 
   @Override
+  public void validFrom(long nanos) {
+    reply.validFrom(nanos);
+  }
+
+  @Override
   public void whenLeft(Runnable then) {
     reply.whenLeft(then);
   }

@@ -67,7 +67,7 @@ public final class RpcDispatcher implements CallHandler {
     switch (rpc) {
       case Rpc.Unary<Q> renewal when renewal.repeats() -> {
         Endpoint<Q> endpoint = endpoint(rpc.name(), Type.BIDI_STREAM, rpc.parse());
-        route(endpoint, call -> new KeepAliveCall<>(call, endpoint, renewal::call));
+        route(endpoint, call -> new KeepAliveCall<>(call, endpoint, renewal::call, memory));
       }
       case Rpc.Unary<Q> unary -> addUnary(rpc.name(), rpc.parse(), unary::call);
       case Rpc.Stream<Q> stream -> addServerStream(rpc.name(), rpc.parse(), stream::call);

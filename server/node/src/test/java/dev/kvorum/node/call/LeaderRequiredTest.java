@@ -3,6 +3,7 @@ package dev.kvorum.node.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.Encoded;
+import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.rpc.Rpc;
 import dev.kvorum.node.call.RpcMethod.Type;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,7 +34,8 @@ class LeaderRequiredTest {
 
   private ScriptedCall keepAlive(boolean requiresLeader) {
     ScriptedCall call = call(requiresLeader);
-    new KeepAliveCall<>(call, ScriptedCall.endpoint(Type.BIDI_STREAM, services), (_, _, _) -> {}).start();
+    new KeepAliveCall<>(call, ScriptedCall.endpoint(Type.BIDI_STREAM, services), (_, _, _) -> {}, new MemoryBudget(1))
+        .start();
     return call;
   }
 

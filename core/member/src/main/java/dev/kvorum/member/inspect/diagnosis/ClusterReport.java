@@ -17,6 +17,7 @@ import dev.kvorum.api.inspectpb.ReportResponse;
 import dev.kvorum.member.healing.MemberParts;
 import dev.kvorum.member.inspect.Inspection;
 import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.state.alarm.AlarmMember;
 import dev.kvorum.state.alarm.AlarmType;
 import dev.kvorum.state.membership.ClusterMember;
@@ -93,11 +94,10 @@ record ClusterReport(MemberParts parts, Inspection.Answers<PeerFacts> answers, b
         facts != null || lacksMethod(member.id()), facts);
   }
 
-  /// Released versions of Kvorum refuse an unknown method with this text.
   private boolean lacksMethod(long id) {
     EtcdException why = answers.missing().get(id);
     return why != null
-        && (why.code() == GrpcCode.UNIMPLEMENTED || why.text().contains("does not serve that method"))
+        && PeerMethods.isUnknownMethod(why)
         && parts.links().activeSinceNanos(id) != PeerLinks.INACTIVE;
   }
 
