@@ -4,8 +4,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
 import dev.kvorum.api.etcdserverpb.LeaseGrantResponse;
-import dev.kvorum.api.etcdserverpb.LeaseKeepAliveRequest;
-import dev.kvorum.api.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvorum.api.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvorum.api.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kvorum.env.Bytes;
@@ -16,12 +14,16 @@ import dev.kvorum.sim.model.Operation;
 import dev.kvorum.sim.world.Scheduler;
 import dev.kvorum.sim.world.SimHost;
 import dev.kvorum.state.request.Request;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /// A client that holds a lease with one key on it for a while: what sessions, locks and elections stand on. It notes when
 /// it renewed it last, and when it learned that it is gone.
 public final class LeaseClient {
+  private static final int RENEWALS_PER_STREAM_MAX = 6;
+
   private final Cluster cluster;
   private final Scheduler scheduler;
   private final SplittableRandom random;
@@ -29,6 +31,8 @@ public final class LeaseClient {
   private final Caller caller;
   private final int number;
   private int granted;
+  /// The lease before the present one. It may be alive, expired or revoked.
+  private @Nullable Leasing previous;
 
   public LeaseClient(Cluster cluster, SplittableRandom random, Memory memory, int number) {
     this.cluster = cluster;
@@ -98,6 +102,7 @@ public final class LeaseClient {
       scheduler.sleep(random.nextLong(lease.ttlNanos + 1));
       look(lease);
     }
+    previous = lease;
   }
 
   private long removals() {
@@ -179,26 +184,38 @@ public final class LeaseClient {
     }
   }
 
+  /// Sends several renewals on one stream without waiting for the responses, some of them for the previous lease.
   private void renew(Leasing lease) {
     Node node = node();
-    if (node == null) {
+    if (node == null || node.member() == null || node.host() == null) {
       return;
     }
-    long asked = scheduler.now();
-    Heard heard = caller.ask(node, 5_000_000_000L, (member, from, reply) ->
-        member.leases().keepAlive(LeaseKeepAliveRequest.newBuilder().setID(lease.id).build(), from, reply));
-    if (heard instanceof Heard.Answered answered) {
-      try {
-        long ttl = LeaseKeepAliveResponse.parseFrom(answered.bytes()).getTTL();
-        scheduler.trace().event(scheduler.now(), "lease" + number, "renewed", lease.id, ttl);
-        if (ttl > 0) {
-          lease.renewalsAskedNanos.add(asked);
-        } else {
-          gone(lease, "a renewal by " + node.name() + " is told that it is gone");
-        }
-      } catch (InvalidProtocolBufferException e) {
-        throw new IllegalStateException(e);
-      }
+    Queue<Leasing> unanswered = new ArrayDeque<>();
+    KeepAliveStream stream =
+        new KeepAliveStream(node, "lease" + number, response -> renewed(unanswered.remove(), response, node));
+    for (int left = random.nextInt(RENEWALS_PER_STREAM_MAX); left >= 0; left--) {
+      Leasing next = previous != null && left > 0 && random.nextInt(3) == 0 ? previous : lease;
+      scheduler.sleep(random.nextInt(8) == 0 ? random.nextLong(300_000_000L) : caller.delay());
+      unanswered.add(next);
+      stream.renew(next.id);
+    }
+    if (random.nextInt(8) == 0) {
+      scheduler.sleep(caller.delay());
+      stream.stopReading(random.nextLong(3_000_000_000L));
+    }
+    stream.finish(5_000_000_000L);
+  }
+
+  private void renewed(Leasing lease, KeepAliveStream.Response response, Node node) {
+    scheduler.trace().event(scheduler.now(), "lease" + number, "renewed", lease.id, response.ttlSeconds());
+    cluster.confirmations().answered(lease.id, response.askedNanos());
+    if (response.lease() != lease.id) {
+      cluster.found("renewals are answered in order", "lease " + response.lease() + " in place of " + lease.id);
+    } else if (response.ttlSeconds() > 0) {
+      lease.renewalsAskedNanos.add(response.askedNanos());
+      lease.responses.add(new Leasing.Renewed(scheduler.now(), response.ttlSeconds() * 1_000_000_000L));
+    } else {
+      gone(lease, "a renewal by " + node.name() + " is told that it is gone");
     }
   }
 

@@ -12,9 +12,14 @@ public final class Leasing {
   long ttlNanos;
   /// When the renewals (and the grant) that were acknowledged were asked for, in order.
   final List<Long> renewalsAskedNanos = new ArrayList<>();
+  /// The responses to its renewals, in order.
+  final List<Renewed> responses = new ArrayList<>();
   /// When the owner knew the lease, or its key, to be gone; 0 while it did not.
   long goneNanos;
   String goneBy = "";
+
+  /// A client counts `ttlNanos` from `sentNanos`.
+  public record Renewed(long sentNanos, long ttlNanos) {}
 
   Leasing(long id, Bytes key) {
     this.id = id;
@@ -36,6 +41,10 @@ public final class Leasing {
   /// When the newest renewal that was acknowledged, of those asked for by `nanos`, was asked for.
   public long renewedAskedNanos(long nanos) {
     return renewalsAskedNanos.stream().mapToLong(Long::longValue).filter(asked -> asked <= nanos).max().orElseThrow();
+  }
+
+  public List<Renewed> responses() {
+    return responses;
   }
 
   public long goneNanos() {

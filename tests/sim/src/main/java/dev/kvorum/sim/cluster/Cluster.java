@@ -9,6 +9,7 @@ import dev.kvorum.member.peer.RemoteCluster;
 import dev.kvorum.raft.Message;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.judge.ConfigurationJudge;
+import dev.kvorum.sim.judge.ConfirmationJudge;
 import dev.kvorum.sim.judge.DamageJudge;
 import dev.kvorum.sim.judge.HealingJudge;
 import dev.kvorum.sim.judge.LogJudge;
@@ -48,6 +49,7 @@ public final class Cluster {
   private final LogJudge logs = new LogJudge(this::found);
   private final StateJudge states = new StateJudge(this::found);
   private final ConfigurationJudge configurations;
+  private final ConfirmationJudge confirmations;
   private final Damage damage;
   private final FaultLedger ledger = new FaultLedger();
   private final HealingJudge healingJudge = new HealingJudge(this);
@@ -68,7 +70,13 @@ public final class Cluster {
     this.scenario = scenario;
     this.network = new SimNetwork(scheduler, random.split());
     network.weather(scenario.weather());
-    network.onSend(new VoteJudge(this::found, logs, this::nameOf, this::committedByCandidate)::sent);
+    this.confirmations = new ConfirmationJudge(this::found, scheduler::now, scenario.members());
+    VoteJudge votes = new VoteJudge(this::found, logs, this::nameOf, this::committedByCandidate);
+    network.onSend(
+        message -> {
+          votes.sent(message);
+          confirmations.sent(message);
+        });
     if (scenario.selfHeals()) {
       network.onDatabase(damageJudge::sent);
     }
@@ -197,6 +205,10 @@ public final class Cluster {
   /// Holds the configurations that members go by against those that the log comes to.
   public ConfigurationJudge configurations() {
     return configurations;
+  }
+
+  public ConfirmationJudge confirmations() {
+    return confirmations;
   }
 
   /// Holds against each other what their databases hold.

@@ -368,6 +368,7 @@ public final class Node {
       if (host == process) {
         configuration = now;
         cluster.configurations().goesBy(name, now);
+        cluster.confirmations().configured(now);
       }
     }
 

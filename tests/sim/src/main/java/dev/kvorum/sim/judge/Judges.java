@@ -1,6 +1,7 @@
 package dev.kvorum.sim.judge;
 
 import dev.kvorum.api.EtcdError;
+import dev.kvorum.member.lease.RenewalStream;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.client.Leasing;
 import dev.kvorum.sim.client.Memory;
@@ -128,6 +129,22 @@ public final class Judges {
           "lease %d of %d s, renewed at %.3f, is gone at %.3f: %s"
               .formatted(
                   lease.id(), lease.ttlNanos() / 1_000_000_000, renewedNanos / 1e6, goneNanos / 1e6, goneBy));
+    }
+    lease.responses().stream()
+        .filter(response -> response.sentNanos() <= goneNanos)
+        .forEach(response -> requireReportedLife(lease, response, goneNanos, goneBy));
+  }
+
+  /// One member's clock measures the age of the response, and another's the life of the lease.
+  private void requireReportedLife(Leasing lease, Leasing.Renewed response, long goneNanos, String goneBy) {
+    long livedNanos = goneNanos - response.sentNanos() - stalled.applyAsLong(response.sentNanos(), goneNanos);
+    long driftNanos = (long) (2 * drift / (1 - drift) * lease.ttlNanos());
+    if (livedNanos < response.ttlNanos() - RenewalStream.AGE_NANOS_MAX - driftNanos) {
+      throw new Finding.Found(
+          "leases live as long as responses say",
+          "lease %d, said at %.3f to have %d s, is gone at %.3f: %s"
+              .formatted(
+                  lease.id(), response.sentNanos() / 1e6, response.ttlNanos() / 1_000_000_000, goneNanos / 1e6, goneBy));
     }
   }
 }

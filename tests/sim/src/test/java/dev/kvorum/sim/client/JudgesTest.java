@@ -279,6 +279,20 @@ class JudgesTest {
   }
 
   @Test
+  void aLeaseThatEndsEarlierThanAResponseSaidIsFound() {
+    Memory memory = withOnePut();
+    Leasing lease = new Leasing(7, Bytes.utf8("lease/7"));
+    lease.ttlNanos = 5 * SECOND;
+    lease.renewalsAskedNanos.add(10 * SECOND);
+    lease.responses.add(new Leasing.Renewed(12 * SECOND, 3 * SECOND));
+    lease.goneNanos = 15 * SECOND;
+    memory.leases().add(lease);
+    judges(memory, null);
+    lease.responses.add(new Leasing.Renewed(12 * SECOND, 4 * SECOND));
+    judges(memory, "leases live as long as responses say");
+  }
+
+  @Test
   void aDatabaseThatDiffersFromAnotherOfTheSameEntryIsFound() throws Exception {
     List<String> found = new ArrayList<>();
     StateJudge judge = new StateJudge((name, how) -> found.add(name + ": " + how));

@@ -1,0 +1,122 @@
+package dev.kvorum.sim.cluster;
+
+import static dev.kvorum.sim.cluster.Stage.SECOND;
+import static dev.kvorum.sim.cluster.Stage.leads;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.env.Bytes;
+import dev.kvorum.raft.Message;
+import dev.kvorum.sim.client.KeepAliveStream;
+import dev.kvorum.sim.client.KeepAliveStream.Response;
+import dev.kvorum.sim.net.Weather;
+import dev.kvorum.state.request.Request;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Many renewals on one stream, in a cluster whose members are far apart.
+class PipelinedRenewalsTest {
+  private static final Weather FAR = new Weather(20_000_000, 0, 0, 0, 0);
+  private static final int LEASES = 3;
+
+  private final List<Response> responses = new ArrayList<>();
+  private final Stage stage = new Stage(1, Scenarios.quiet(false));
+  private final Cluster cluster = stage.cluster;
+  private Node leader;
+  private Node follower;
+
+  @BeforeEach
+  void grantLeasesOfAMinute() {
+    cluster.heal(cluster.nodes());
+    for (long id = 1; id <= LEASES; id++) {
+      stage.ask(cluster.nodes().getFirst(), new Request.LeaseGrant(60, id));
+    }
+    leader = Objects.requireNonNull(cluster.leader());
+    follower = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+    cluster.network().weather(FAR);
+  }
+
+  private KeepAliveStream streamTo(Node node) {
+    return new KeepAliveStream(node, "test", responses::add);
+  }
+
+  private void awaitResponses(int count, long nanos) {
+    stage.within(nanos, () -> responses.size() == count);
+    assertThat(responses).hasSize(count);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aThousandRenewalsShareAFewConfirmationsAndAreAnsweredInOrder(boolean atLeader) {
+    Set<Bytes> rounds = new HashSet<>();
+    cluster.network().onSend(message -> {
+      if (message instanceof Message.Heartbeat beat && !beat.context().isEmpty()) {
+        rounds.add(beat.context());
+      }
+    });
+    List<Long> ids = LongStream.range(0, 1_000).map(i -> i % (LEASES + 1)).boxed().toList();
+    ids.forEach(streamTo(atLeader ? leader : follower)::renew);
+
+    awaitResponses(ids.size(), 60 * SECOND);
+    assertThat(rounds).hasSizeBetween(1, 6);
+    assertThat(responses).map(Response::lease).isEqualTo(ids);
+    assertThat(responses).allMatch(response -> response.ttlSeconds() == (response.lease() == 0 ? 0 : 60));
+  }
+
+  /// The request timeout of the forwarded call is 7 s.
+  @Test
+  void aFollowerDoesNotWaitForAPausedLeaderOnceAnotherIsElected() {
+    Objects.requireNonNull(leader.host()).pause(30 * SECOND);
+    KeepAliveStream stream = streamTo(follower);
+    LongStream.rangeClosed(1, LEASES).forEach(stream::renew);
+
+    assertThat(stage.within(5 * SECOND, () -> cluster.nodes().stream().anyMatch(n -> n != leader && leads(n))))
+        .isTrue();
+    awaitResponses(LEASES, SECOND / 2);
+    assertThat(responses).allMatch(response -> response.ttlSeconds() == 60);
+    assertThat(stream.refusal()).isNull();
+  }
+
+  /// The acknowledgements of the first renewal's round wait for the paused leader. They say nothing about the second.
+  @Test
+  void aDeposedLeaderDoesNotAnswerWithAConfirmationThatBeganEarlier() {
+    AtomicBoolean acknowledged = new AtomicBoolean();
+    cluster.network().onSend(message -> {
+      if (message instanceof Message.HeartbeatResponse response && !response.context().isEmpty()) {
+        acknowledged.set(true);
+      }
+    });
+    KeepAliveStream stream = streamTo(leader);
+    stream.renew(1);
+    assertThat(stage.within(SECOND, acknowledged::get)).isTrue();
+    Objects.requireNonNull(leader.host()).pause(6 * SECOND);
+    stage.pass(4 * SECOND);
+    stage.ask(follower, new Request.LeaseGrant(30, 9));
+    stream.renew(9);
+
+    awaitResponses(2, 10 * SECOND);
+    assertThat(responses).map(Response::ttlSeconds).containsExactly(60L, 30L);
+  }
+
+  @Test
+  void aLeaseThatHasExpiredDelaysNoOtherStreamAndIsReportedWhenItIsRevoked() {
+    stage.ask(leader, new Request.LeaseGrant(2, 9));
+    cluster.nodes().stream().filter(node -> node != leader).forEach(node -> node.hangLog(4 * SECOND));
+    stage.pass(2 * SECOND + SECOND / 10);
+    streamTo(follower).renew(9);
+    streamTo(follower).renew(1);
+
+    awaitResponses(1, SECOND / 2);
+    awaitResponses(2, 10 * SECOND);
+    assertThat(responses).map(Response::lease).containsExactly(1L, 9L);
+    assertThat(responses).map(Response::ttlSeconds).containsExactly(60L, 0L);
+  }
+}
