@@ -3,6 +3,7 @@ package dev.kvorum.server.http2;
 import dev.kvorum.server.net.LingeringClose;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +58,11 @@ final class GracefulClose {
     if (state == State.AWAITING_PING && payload == PING_PAYLOAD) {
       finish(written -> LingeringClose.start(channel));
     }
+  }
+
+  boolean hasOnlyOutputLeft() {
+    ChannelOutboundBuffer output = channel.unsafe().outboundBuffer();
+    return streams.isEmpty() && output != null && !output.isEmpty();
   }
 
   private void closeIfStillIdle(int lastId) {

@@ -63,6 +63,11 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
     gracefulClose.start(keepAlive.silentNanos());
   }
 
+  @Override
+  public boolean hasOnlyOutputLeft() {
+    return gracefulClose.hasOnlyOutputLeft();
+  }
+
   /// Sends GOAWAY and closes the connection, without waiting for its streams.
   public void fail(Http2Error error, String reason) {
     if (!failed) {

@@ -7,6 +7,11 @@ public interface Drainable {
   /// Accepts no more requests, and closes the connection when the running ones are complete. On the connection's loop.
   void drain();
 
+  /// Whether all responses are complete, but the socket has not taken all of their bytes.
+  default boolean hasOnlyOutputLeft() {
+    return false;
+  }
+
   /// Drains `connection`. On the connection's loop.
   ///
   /// @return false if the connection has no protocol yet

@@ -4,18 +4,29 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
-/// Closes a connection from which nothing has been read for some time.
+/// Closes a connection from which nothing has been read for some time. A client that is receiving the end of a response
+/// over a slow link has nothing to say, so the timeout waits for [such output][Drainable#hasOnlyOutputLeft].
 final class SilenceTimeout extends ChannelInboundHandlerAdapter {
+  private final Channel connection;
   private final Patience silence;
 
   private SilenceTimeout(Channel connection, long nanos) {
-    this.silence = new Patience(connection.eventLoop(), nanos, () -> Connections.cut(connection));
+    this.connection = connection;
+    this.silence = new Patience(connection.eventLoop(), nanos, this::expire);
   }
 
   /// Starts the timeout. On the connection's loop.
   static void start(Channel connection, long nanos) {
     if (connection.isOpen()) {
       connection.pipeline().addFirst(new SilenceTimeout(connection, nanos));
+    }
+  }
+
+  private void expire() {
+    if (connection.pipeline().last() instanceof Drainable handler && handler.hasOnlyOutputLeft()) {
+      silence.begin();
+    } else {
+      Connections.cut(connection);
     }
   }
 
