@@ -24,8 +24,10 @@ import org.jspecify.annotations.Nullable;
 /// });
 /// ```
 ///
-/// It works together with Go's `concurrency.Election` and `etcdctl elect`. [#close] interrupts the task, waits for its
-/// end for at most the TTL, and resigns.
+/// [#close] makes [HeldLock#isHeld] false, interrupts the task, waits for its end for at most the TTL, and only then
+/// resigns. The guard holds until then. If the task itself calls `close`, the call does not wait.
+///
+/// It works together with Go's `concurrency.Election` and `etcdctl elect`.
 public final class LeaderSelector extends BackgroundRecipe {
   private final Election election;
   private final DistributedLock lock;
@@ -78,7 +80,7 @@ public final class LeaderSelector extends BackgroundRecipe {
     return leadership().isPresent();
   }
 
-  /// Present while this candidate leads. Closing it resigns, and the selector campaigns again.
+  /// Present while this candidate leads. Closing it stops the task and resigns, and the selector campaigns again.
   public Optional<HeldLock> leadership() {
     return Optional.ofNullable(leadership).filter(HeldLock::isHeld);
   }
@@ -145,6 +147,8 @@ public final class LeaderSelector extends BackgroundRecipe {
   }
 
   private boolean lead(HeldLock held) {
+    LeaderTerm term = new LeaderTerm(etcd, ttl);
+    held.bindTo(term);
     try {
       setLeadership(held);
       held.lost().thenRun(() -> interruptTerm(held));
@@ -163,7 +167,8 @@ public final class LeaderSelector extends BackgroundRecipe {
     } finally {
       setLeadership(null);
       failures.clear(held);
-      held.close();
+      term.taskEnded();
+      held.release();
     }
   }
 
@@ -185,31 +190,38 @@ public final class LeaderSelector extends BackgroundRecipe {
     synchronized (interrupts) {
       if (leadership == held && thread != null) {
         thread.interrupt();
-        etcd.scheduler().after(ttl.toNanos(), () -> reportIfRunning(held));
+        etcd.scheduler().after(ttl.toNanos(), () -> releaseIfRunning(held));
       }
     }
   }
 
-  private void reportIfRunning(HeldLock held) {
+  private void releaseIfRunning(HeldLock held) {
     synchronized (interrupts) {
-      if (leadership == held) {
-        failures.report(held, new RecipeException("cannot campaign: the task of a lost leadership still runs"));
+      if (leadership != held) {
+        return;
       }
+      failures.report(held, new RecipeException("cannot campaign: the task of a lost leadership still runs"));
     }
+    held.release();
   }
 
   @Override
   void stop() {
-    boolean isOwnThread;
+    HeldLock held;
     synchronized (interrupts) {
-      isOwnThread = thread == Thread.currentThread();
-      if (thread != null) {
+      held = leadership;
+      if (held != null) {
+        held.requestStop(); // the interrupt follows, as after a loss
+      } else if (thread != null) {
         thread.interrupt();
       }
+      if (thread == Thread.currentThread()) {
+        return;
+      }
     }
-    if (!isOwnThread) {
-      OwnedLease.awaitCleanup(etcd, ttl, stopped);
+    OwnedLease.awaitCleanup(etcd, ttl, stopped);
+    if (held != null && leadership == held) {
+      held.release();
     }
-    leadership().ifPresent(HeldLock::close);
   }
 }

@@ -11,6 +11,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class LeaderSelectorTest extends RecipeFixture {
   private final List<String> events = new CopyOnWriteArrayList<>();
@@ -49,9 +51,79 @@ class LeaderSelectorTest extends RecipeFixture {
     assertThat(next.leader()).contains("a");
     first.close();
     settle();
-    assertThat(events).containsExactly("elected", "interrupted as the leader");
+    assertThat(events).containsExactly("elected", "interrupted after the loss");
     assertThat(next.isLeader()).isTrue();
     assertThat(leases()).hasSize(1);
+  }
+
+  enum Closing {
+    SELECTOR,
+    SELECTOR_FROM_AN_INTERRUPTED_THREAD,
+    SELECTOR_FROM_THE_TASK,
+    LEADERSHIP,
+    LEADERSHIP_FROM_THE_TASK,
+    CLIENT
+  }
+
+  /// Starts a leader whose task runs until `end`, and another candidate. Then closes the leader.
+  ///
+  /// @return the other candidate
+  private LeaderSelector closeBusyLeader(Closing closing, CompletableFuture<Void> end) {
+    CompletableFuture<Runnable> inTask = new CompletableFuture<>();
+    LeaderTask task =
+        leadership -> {
+          blockUntil(inTask);
+          inTask.join().run();
+          blockUntil(leadership.lost());
+          events.add(leadership.isHeld() ? "held" : "told to stop");
+          blockUntil(end);
+        };
+    LeaderSelector leader = LeaderSelector.start(etcd, "election", "a", task);
+    settle();
+    LeaderSelector next = LeaderSelector.start(cluster.client(), "election", "b");
+    settle();
+    HeldLock held = leader.leadership().orElseThrow();
+    Runnable close =
+        switch (closing) {
+          case SELECTOR, SELECTOR_FROM_THE_TASK -> leader::close;
+          case SELECTOR_FROM_AN_INTERRUPTED_THREAD ->
+              () -> {
+                Thread.currentThread().interrupt();
+                leader.close();
+              };
+          case LEADERSHIP, LEADERSHIP_FROM_THE_TASK -> held::close;
+          case CLIENT -> etcd::close;
+        };
+    boolean isFromTask = closing.name().endsWith("FROM_THE_TASK");
+    inTask.complete(isFromTask ? close : () -> {});
+    start(Executors.callable(isFromTask ? () -> {} : close));
+    assertThat(events).containsExactly("told to stop");
+    assertThat(holds(held.guard())).isEqualTo(closing != Closing.CLIENT);
+    return next;
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "CLIENT", mode = EnumSource.Mode.EXCLUDE)
+  void theNextCandidateLeadsWhenTheTaskOfAClosedLeaderHasEnded(Closing closing) {
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    LeaderSelector next = closeBusyLeader(closing, end);
+    advance(9);
+    assertThat(next.isLeader()).isFalse();
+    end.complete(null);
+    settle();
+    assertThat(next.isLeader()).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aTaskThatDoesNotEndLosesItsLeadershipAtTheTtl(Closing closing) {
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    LeaderSelector next = closeBusyLeader(closing, end);
+    advance(9);
+    assertThat(next.isLeader()).isFalse();
+    advance(2);
+    assertThat(next.isLeader()).isTrue();
+    end.complete(null);
   }
 
   @Test

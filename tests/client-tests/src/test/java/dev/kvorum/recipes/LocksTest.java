@@ -77,6 +77,21 @@ class LocksTest extends RecipeFixture {
   }
 
   @Test
+  void aLockThatWasLostInAnOutageIsNotPassedOnBeforeItsHolderClosesIt() throws Exception {
+    HeldLock held = mutex.acquire();
+    member.kill();
+    advance(10);
+    assertThat(held.isHeld()).isFalse();
+    member.restart();
+    Future<HeldLock> waiter = start(mutex::acquire);
+    advance(5);
+    assertThat(waiter).isNotDone();
+    held.close();
+    settle();
+    assertThat(waiter.resultNow().isHeld()).isTrue();
+  }
+
+  @Test
   void aWaiterThatGivesUpLeavesNothing() throws Exception {
     mutex.acquire();
     assertThat(mutex.tryAcquire(Duration.ZERO)).isEmpty();

@@ -78,8 +78,11 @@ record CommandUnderLock(Etcd etcd, Lease lease, Lock lock) {
     };
   }
 
-  private static ToolException end(ProcessTree tree, int status, String why) {
+  private ToolException end(ProcessTree tree, int status, String why) {
     List<Long> left = tree.end();
+    if (!left.isEmpty()) {
+      lease.abandon(); // a revocation would pass the lock on while these processes run
+    }
     return new ToolException(
         status, why + (left.isEmpty() ? "; the command has been ended" : "; cannot end the processes " + left));
   }

@@ -1,14 +1,18 @@
 package dev.kvorum.recipefaults.process;
 
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.ProtoReader;
+import dev.kvorum.api.WireFormatException;
 import dev.kvorum.client.rpc.CallException;
 import dev.kvorum.client.rpc.CallOptions;
 import dev.kvorum.client.rpc.CallStream;
 import dev.kvorum.client.rpc.Calls;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -34,6 +38,8 @@ public final class Link implements Calls {
   private final ProcessScheduler network;
   private final Journal journal;
   private final Queue<LinkStream> streams = new ConcurrentLinkedQueue<>();
+  /// When the process first tried to revoke each lease.
+  private final Map<Long, Long> revocationNanos = new ConcurrentHashMap<>();
   private final CompletableFuture<Boolean> healed = new CompletableFuture<>();
   private volatile CompletableFuture<Boolean> connected = CompletableFuture.completedFuture(true);
   private volatile int faultPercent;
@@ -76,8 +82,27 @@ public final class Link implements Calls {
     healed.complete(true);
   }
 
+  /// Whether the process has tried to revoke `lease` before `nanos` on its clock.
+  public boolean hasRevokedBefore(long lease, long nanos) {
+    Long revokedNanos = revocationNanos.get(lease);
+    return revokedNanos != null && revokedNanos - nanos < 0;
+  }
+
+  private void recordRevocation(byte[] request) {
+    try {
+      ProtoReader in = new ProtoReader(request);
+      in.next();
+      revocationNanos.putIfAbsent(in.number(), process.nanos());
+    } catch (WireFormatException e) {
+      throw new IllegalArgumentException(e);
+    }
+  }
+
   @Override
   public CompletableFuture<byte[]> ask(String method, byte[] request, CallOptions options) {
+    if (method.equals("etcdserverpb.Lease/LeaseRevoke")) {
+      recordRevocation(request);
+    }
     CompletableFuture<byte[]> result = new CompletableFuture<>();
     Duration timeout = options.patience();
     if (timeout != null) {

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// - `exclusion`: no more holds overlap than the recipe allows.
 /// - `fencing`: tokens are unique, and ascend from one hold to the next if the two exclude each other.
 /// - `is-held`: `isHeld` is false before the cluster ends the lease. Only with a manual clock, which cannot stall.
+/// - `handover`: a process does not revoke the lease of a holder that is at work, until a TTL after `isHeld` was true.
 /// - `progress`: a holder learns of its loss, and each worker gets the lock again.
 abstract class HolderWorkload extends Workload {
   /// @param heldRevision the store had this revision while `isHeld` was true
@@ -50,6 +51,24 @@ abstract class HolderWorkload extends Workload {
     holders.add(holder);
     worker.log("holds " + holder.key + " with token " + holder.token);
     Txn write = Txn.when(lock.guard()).then(Put.of(dataKey, holder.id));
+    long heldNanos = worker.process().scheduler().nanos();
+    boolean wasHeld = lock.isHeld();
+    boolean isAccepted = writeRepeatedly(worker, lock, holder, write);
+    if (wasHeld) {
+      checkNotRevoked(worker, lock, heldNanos);
+    }
+    return isAccepted;
+  }
+
+  /// @param heldNanos `isHeld` was true at this time or later
+  void checkNotRevoked(Worker worker, HeldLock lock, long heldNanos) {
+    String key = lock.key().text();
+    long lease = Long.parseLong(key.substring(key.lastIndexOf('/') + 1), 16);
+    boolean isRevoked = worker.process().link().hasRevokedBefore(lease, heldNanos + run.ttl().toNanos());
+    check(!isRevoked, "handover", () -> worker + " has revoked the lease of " + key + " during its work");
+  }
+
+  private boolean writeRepeatedly(Worker worker, HeldLock lock, Holder holder, Txn write) {
     int idleMillisMax = hasFaults() ? (oneIn(15) ? 3_000 : 700) : 50;
     do {
       if (!writeDespiteInterrupt(worker, write)) {

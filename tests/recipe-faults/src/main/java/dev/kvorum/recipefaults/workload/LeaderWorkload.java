@@ -10,9 +10,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// `LeaderSelector`, with the rules of [HolderWorkload]. A task learns of a loss only by its interrupt, and some tasks
-/// throw.
+/// throw. Some leaderships are closed while their task runs, by the task or by another thread.
 ///
 /// - `one-task`: the tasks of one selector do not overlap.
+/// - `told`: `isHeld` is false when the task is interrupted.
 final class LeaderWorkload extends HolderWorkload {
   LeaderWorkload(String name, RunContext run) {
     super(name, run, 1);
@@ -49,12 +50,33 @@ final class LeaderWorkload extends HolderWorkload {
 
   private void lead(Worker worker, HeldLock lock, AtomicBoolean hasRecovered) throws Exception {
     boolean beganAfterFaults = !hasFaults();
+    if (!beganAfterFaults && oneIn(8)) {
+      closeDuringWork(worker, lock);
+      return;
+    }
     if (!write(worker, lock, false)) {
       new CompletableFuture<Void>().get(); // until the interrupt
     }
+    check(!Thread.currentThread().isInterrupted() || !lock.isHeld(), "told", () -> worker + " is only interrupted");
     hasRecovered.set(beganAfterFaults);
     if (oneIn(8)) {
       throw new IOException("a task that throws");
     }
+  }
+
+  private void closeDuringWork(Worker worker, HeldLock lock) {
+    long heldNanos = worker.process().scheduler().nanos();
+    if (!lock.isHeld()) {
+      return;
+    }
+    worker.log("closes its leadership");
+    if (oneIn(2)) {
+      lock.close();
+    } else {
+      worker.process().scheduler().run(lock::close);
+    }
+    worker.idle(1_000);
+    checkNotRevoked(worker, lock, heldNanos);
+    count("closed during work");
   }
 }
