@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /// A client of an etcd cluster, theirs or ours. Make one, share it among all threads, and close it at the end.
+/// Callbacks run with the context class loader of the thread that has created the client.
 ///
 /// ```java
 /// try (Etcd etcd = Etcd.connect("localhost:2379")) {
@@ -40,9 +41,10 @@ public final class Etcd implements AutoCloseable {
 
   /// Like [#connect(Settings)], with a namespace, keep-alive settings or listeners.
   public static Etcd connect(Settings settings, ClientOptions options) {
-    Telemetry telemetry = options.telemetry(Scheduler.REAL);
+    Scheduler scheduler = new ApplicationScheduler(Scheduler.REAL);
+    Telemetry telemetry = options.telemetry(scheduler);
     Cluster cluster = new Cluster(options.applyTo(settings.cluster()), telemetry);
-    Requests requests = new Requests(cluster, Scheduler.REAL, settings.patience(), telemetry).in(options.namespace());
+    Requests requests = new Requests(cluster, scheduler, settings.patience(), telemetry).in(options.namespace());
     if (settings.learnsMembers()) {
       new MemberLearner(requests, cluster, settings.endpoints()).begin();
     }
@@ -58,7 +60,7 @@ public final class Etcd implements AutoCloseable {
 
   /// The same with another clock and other threads.
   public static Etcd over(Calls calls, Scheduler scheduler, Duration patience) {
-    Requests requests = new Requests(calls, scheduler, patience);
+    Requests requests = new Requests(calls, new ApplicationScheduler(scheduler), patience);
     return new Etcd(requests, new Watches(requests), false);
   }
 

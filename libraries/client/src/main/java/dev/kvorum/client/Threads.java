@@ -40,11 +40,12 @@ final class Threads {
     return timer;
   }
 
-  /// A thread that takes neither thread locals nor a priority from the application's thread that creates it.
+  /// A thread that takes no thread locals, priority or class loader from the application's thread that creates it.
   private static Thread daemon(String name, Runnable task) {
     Thread thread = new Thread(null, task, name, 0, false);
     thread.setDaemon(true);
     thread.setPriority(Thread.NORM_PRIORITY);
+    thread.setContextClassLoader(Threads.class.getClassLoader());
     return thread;
   }
 

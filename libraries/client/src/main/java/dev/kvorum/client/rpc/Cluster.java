@@ -43,6 +43,8 @@ public final class Cluster implements Calls {
   /// Null unless the client connects [#onDemand].
   private final @Nullable Duration connectTimeout;
   private final @Nullable ThreadFactory threads;
+  /// For the application's code on the client's threads, such as a trust manager.
+  private final @Nullable ClassLoader loader = ApplicationLoader.current();
   private final @Nullable ConnectionObserver observer;
   private final ScheduledThreadPoolExecutor timer;
   private final CallbackPool callbacks;
@@ -408,6 +410,7 @@ public final class Cluster implements Calls {
     Thread thread = new Thread(null, task, "kvorum " + does, 0, false);
     thread.setDaemon(true);
     thread.setPriority(Thread.NORM_PRIORITY);
+    thread.setContextClassLoader(loader);
     return thread;
   }
 }

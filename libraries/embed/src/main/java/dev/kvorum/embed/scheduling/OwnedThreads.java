@@ -1,5 +1,6 @@
 package dev.kvorum.embed.scheduling;
 
+import dev.kvorum.client.rpc.ApplicationLoader;
 import dev.kvorum.embed.log.CurrentMember;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,6 +25,7 @@ public final class OwnedThreads {
 
   private final String prefix;
   private final @Nullable String member;
+  private final @Nullable ClassLoader loader = ApplicationLoader.current();
   private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
   private final List<ExecutorService> pools = new CopyOnWriteArrayList<>();
 
@@ -38,7 +40,8 @@ public final class OwnedThreads {
     this.member = member;
   }
 
-  /// The threads take neither thread locals nor a priority from the application's thread that creates them.
+  /// The threads take neither thread locals nor a priority from the application's thread that creates them. Their
+  /// context class loader is that of the thread that created this object.
   public ThreadFactory factory(String name) {
     AtomicInteger count = new AtomicInteger();
     return task -> {
@@ -46,6 +49,7 @@ public final class OwnedThreads {
       Thread thread = new Thread(null, () -> run(task), prefix + name + (number == 1 ? "" : "-" + number), 0, false);
       thread.setDaemon(true);
       thread.setPriority(Thread.NORM_PRIORITY);
+      thread.setContextClassLoader(loader);
       threads.removeIf(old -> old.getState() == Thread.State.TERMINATED);
       threads.add(thread);
       return thread;
