@@ -13,6 +13,8 @@ import java.util.Locale;
 
 /// `get`.
 final class GetCommand {
+  private static final int STREAM_ATTEMPTS_MAX = 10;
+
   private GetCommand() {}
 
   static void run(Invocation call) throws ToolException, IOException, InterruptedException {
@@ -110,9 +112,23 @@ final class GetCommand {
     }
   }
 
-  /// The pieces of a `RangeStream` as one `RangeResponse`.
+  /// Starts again if the server refuses the stream because users or roles have changed.
   private static Message streamed(Session session, ProtoWriter request)
       throws ToolException, WireFormatException, InterruptedException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return readStream(session, request);
+      } catch (CallException e) {
+        if (attempt == STREAM_ATTEMPTS_MAX || !session.calls().renewToken(e.text())) {
+          throw Session.refused(e);
+        }
+      }
+    }
+  }
+
+  /// The pieces of a `RangeStream` as one `RangeResponse`.
+  private static Message readStream(Session session, ProtoWriter request)
+      throws CallException, ToolException, WireFormatException, InterruptedException {
     Message header = null;
     boolean more = false;
     long count = 0;
@@ -127,8 +143,6 @@ final class GetCommand {
           pairs.splice(2, pair.content());
         }
       }
-    } catch (CallException e) {
-      throw Session.refused(e);
     }
     ProtoWriter whole = new ProtoWriter(64);
     if (header != null) {

@@ -18,7 +18,7 @@ public interface Calls extends AutoCloseable {
   /// Gets a new token for whatever is asked from now on. A call that is refused for its old one does so by itself; this
   /// is for refusals that come within an answer, as a watch has them, or end a stream.
   ///
-  /// @return false when no token is to blame for `refusal`, or no other is to be had
+  /// @return whether another attempt can succeed: with a new token, or for a certificate's user after a change of roles
   default boolean renewToken(String refusal) {
     return false;
   }

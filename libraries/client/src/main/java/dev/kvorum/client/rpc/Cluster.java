@@ -125,7 +125,7 @@ public final class Cluster implements Calls {
   public boolean renewToken(String refusal) {
     lock.lock();
     try {
-      return RetryRules.blamesToken(refusal) && login.renew(login.token());
+      return RetryRules.blamesToken(refusal) && login.renew(login.token(), refusal);
     } finally {
       lock.unlock();
     }

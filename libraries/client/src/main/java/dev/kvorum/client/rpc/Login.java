@@ -49,12 +49,18 @@ final class Login {
     return "the login has not finished" + (lastFailure.isEmpty() ? "" : ": " + lastFailure);
   }
 
-  /// A server has refused `refused`. @return whether it makes sense to try again
-  boolean renew(String refused) {
-    if (password != null && refused.equals(token)) {
+  /// A server has refused a call that had the token `refused`. @return whether it makes sense to try again
+  ///
+  /// @param refusal a text that [RetryRules#blamesToken]
+  boolean renew(String refused, String refusal) {
+    if (password == null) {
+      // A certificate's user gets the present revision of the auth store with each call. A given token keeps its own.
+      return token == null && refusal.endsWith(EtcdError.AUTH_OLD_REVISION.message());
+    }
+    if (refused.equals(token)) {
       token = null;
     }
-    return password != null;
+    return true;
   }
 
   /// Gets a token, unless that is under way.

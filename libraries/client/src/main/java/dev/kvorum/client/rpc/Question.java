@@ -109,7 +109,7 @@ final class Question {
     int endpoints = cluster.endpoints().size();
     boolean again =
         RetryRules.blamesToken(why.text())
-            ? cluster.login().renew(attempt.token())
+            ? cluster.login().renew(attempt.token(), why.text())
             : !cluster.isOnDemand() && RetryRules.allow(method, options.isOnce(), why, endpoints);
     if (again && ++attempts < RetryRules.ATTEMPTS_MAX) {
       lastFailure = why;
