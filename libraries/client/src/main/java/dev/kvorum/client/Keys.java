@@ -48,6 +48,10 @@ public final class Keys {
     return requests.scheduler();
   }
 
+  TransactionQueues transactions() {
+    return requests.transactions();
+  }
+
   Keys in(Namespace other) {
     return new Keys(requests.in(other));
   }
@@ -116,6 +120,9 @@ public final class Keys {
   /// The writes are committed together, if none of the keys has changed since the first read. After a conflict or a
   /// compaction, the function runs again, so it should have no other effects. If the function throws, nothing is
   /// written and the caller gets the exception. The server's `--max-txn-ops` (128) limits the number of keys.
+  ///
+  /// Transactions of one client that conflict on a key take turns. The wait for a turn does not count towards the
+  /// timeout while the transactions ahead commit.
   ///
   /// @return the result of the attempt that was committed
   /// @throws RequirementFailedException if a condition of [Transaction#require] does not hold

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param telemetry null for a client without a log and listeners
 record Requests(
     Calls calls, Scheduler scheduler, Duration patience, boolean repeatsWrites, AtomicBoolean isClosed,
-    Namespace namespace, @Nullable Telemetry telemetry) {
+    Namespace namespace, @Nullable Telemetry telemetry, TransactionQueues transactions) {
   static final String CLOSED = "the client is closed";
 
   private static final long TRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
@@ -37,23 +37,23 @@ record Requests(
   }
 
   Requests(Calls calls, Scheduler scheduler, Duration patience, @Nullable Telemetry telemetry) {
-    this(calls, scheduler, patience, false, new AtomicBoolean(), Namespace.ROOT, telemetry);
+    this(calls, scheduler, patience, false, new AtomicBoolean(), Namespace.ROOT, telemetry, new TransactionQueues());
   }
 
   Requests in(Namespace other) {
-    return new Requests(calls, scheduler, patience, repeatsWrites, isClosed, other, telemetry);
+    return new Requests(calls, scheduler, patience, repeatsWrites, isClosed, other, telemetry, transactions);
   }
 
   Requests within(Duration limit) {
-    return new Requests(calls, scheduler, limit, repeatsWrites, isClosed, namespace, telemetry);
+    return new Requests(calls, scheduler, limit, repeatsWrites, isClosed, namespace, telemetry, transactions);
   }
 
   Requests repeatingWrites() {
-    return new Requests(calls, scheduler, patience, true, isClosed, namespace, telemetry);
+    return new Requests(calls, scheduler, patience, true, isClosed, namespace, telemetry, transactions);
   }
 
   Requests onlyOnce() {
-    return new Requests(calls, scheduler, patience, false, isClosed, namespace, telemetry);
+    return new Requests(calls, scheduler, patience, false, isClosed, namespace, telemetry, transactions);
   }
 
   /// @return fails with a [RequestException]

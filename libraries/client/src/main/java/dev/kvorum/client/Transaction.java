@@ -149,6 +149,16 @@ public final class Transaction {
     return false;
   }
 
+  /// After a failed [#commit], a key that has changed: the first one that was read, or else the first written one.
+  Bytes conflictingKey(Transaction next) {
+    for (Bytes key : reads.keySet()) {
+      if (!Objects.equals(snapshot.get(key), next.snapshot.get(key))) {
+        return key;
+      }
+    }
+    return (writes.isEmpty() ? reads : writes).keySet().iterator().next();
+  }
+
   private List<Condition> conditions() {
     List<Condition> all = new ArrayList<>(required);
     reads.forEach((key, seen) -> all.add(new Condition(KeyRange.of(key), Subject.MOD_REVISION, Relation.EQUAL, seen)));

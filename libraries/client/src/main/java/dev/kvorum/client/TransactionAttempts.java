@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The attempts of one call of [Keys#transact].
 ///
-/// Attempts come in pairs, with a pause after each pair. The second attempt uses the values that the failed commit has
-/// returned, so it is one round trip ahead of a new transaction. Without that advantage, a thread that commits in a
-/// loop would starve the threads that pause.
+/// After its first conflict, a transaction waits for its turn in the [TransactionQueues]. Other clients can still
+/// conflict with it. So attempts come in pairs, with a pause after each pair. The second attempt uses the values that
+/// the failed commit has returned, so it is one round trip ahead of a new transaction. Without that advantage, a thread
+/// that commits in a loop would starve the threads that pause.
 final class TransactionAttempts {
   /// Limits a pause to 400 ms.
   private static final int BACKOFF_STEPS_MAX = 4;
@@ -20,8 +21,11 @@ final class TransactionAttempts {
   private static final int RESERVE_DIVISOR = 10;
 
   private final Keys keys;
-  private final long startNanos;
   private final long timeoutNanos;
+  /// When the timeout began.
+  private long startNanos;
+  /// From the first conflict on. A transaction stays in that one queue, so two cannot wait for each other.
+  private TransactionQueues.@Nullable Turn turn;
   private int conflicts;
 
   TransactionAttempts(Keys keys) {
@@ -31,7 +35,22 @@ final class TransactionAttempts {
   }
 
   <T extends @Nullable Object> T run(Function<Transaction, T> function) {
+    try {
+      T result = attemptUntilCommitted(function);
+      if (turn != null) {
+        turn.committed(keys.scheduler().nanos());
+      }
+      return result;
+    } finally {
+      if (turn != null) {
+        keys.transactions().leave(turn);
+      }
+    }
+  }
+
+  private <T extends @Nullable Object> T attemptUntilCommitted(Function<Transaction, T> function) {
     Transaction attempt = newAttempt();
+    int failedInTurn = 0;
     while (true) {
       Transaction next = newAttempt();
       try {
@@ -47,17 +66,45 @@ final class TransactionAttempts {
         attempt.end();
       }
       conflicts++;
-      long spareNanos = leftNanos() - timeoutNanos / RESERVE_DIVISOR;
-      if (spareNanos <= 0) {
-        throw timedOut();
-      }
-      if (conflicts % 2 == 0) {
-        int step = Math.min(conflicts / 2, BACKOFF_STEPS_MAX);
-        pause(Math.min(spareNanos, Backoff.nanos(step, keys.scheduler().random())));
+      boolean hasWaited = turn == null && !attempt.isCompacted() && awaitTurn(attempt.conflictingKey(next));
+      long spareNanos = spareNanos();
+      if (hasWaited) {
+        next = newAttempt();
+      } else if (++failedInTurn % 2 == 0) {
+        int step = Math.min(failedInTurn / 2, BACKOFF_STEPS_MAX);
+        pause(Math.min(spareNanos, Backoff.nanos(step, keys.scheduler().random())), new CompletableFuture<>());
         next = newAttempt();
       }
       attempt = next;
     }
+  }
+
+  /// Joins the queue of `key`. The timeout starts again at each commit of a transaction ahead.
+  ///
+  /// @return whether there was a transaction ahead
+  private boolean awaitTurn(Bytes key) {
+    TransactionQueues.Turn own = keys.transactions().join(keys.namespace().qualify(key.text()), startNanos);
+    turn = own;
+    boolean hasWaited = false;
+    while (!own.begun().isDone()) {
+      hasWaited = true;
+      pause(spareNanos(), own.begun());
+      if (own.lastCommitNanos() - startNanos > 0) {
+        startNanos = own.lastCommitNanos();
+      } else if (!own.begun().isDone()) {
+        throw timedOut();
+      }
+    }
+    return hasWaited;
+  }
+
+  /// The time in which another attempt may begin. @throws NotDoneException if there is none
+  private long spareNanos() {
+    long spareNanos = leftNanos() - timeoutNanos / RESERVE_DIVISOR;
+    if (spareNanos <= 0) {
+      throw timedOut();
+    }
+    return spareNanos;
   }
 
   private Transaction newAttempt() {
@@ -76,9 +123,9 @@ final class TransactionAttempts {
     return timeoutNanos - (keys.scheduler().nanos() - startNanos);
   }
 
-  private void pause(long nanos) {
+  private void pause(long nanos, CompletableFuture<?> end) {
     try {
-      keys.scheduler().pause(nanos, new CompletableFuture<>());
+      keys.scheduler().pause(nanos, end);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new NotDoneException(GrpcCode.CANCELED, "interrupted between two attempts of a transaction", e);

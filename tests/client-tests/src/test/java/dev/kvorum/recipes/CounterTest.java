@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.client.KeyValue;
+import dev.kvorum.client.NotDoneException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 class CounterTest extends RecipeFixture {
@@ -26,5 +32,27 @@ class CounterTest extends RecipeFixture {
     keys.put("count", "data");
     assertThatThrownBy(counter::incrementAndGet).isInstanceOf(InvalidValueException.class);
     assertThat(keys.get("count").map(KeyValue::text)).contains("data");
+  }
+
+  @Test
+  void contentionWithOtherClientsOutlastsTheTimeout() {
+    member.slowDisk(Duration.ofMillis(10));
+    List<Future<Long>> numbers = new ArrayList<>();
+    for (int i = 0; i < 60; i++) {
+      Counter own = new Counter(cluster.newClient().withTimeout(Duration.ofMillis(500)), "count");
+      FutureTask<Long> task = new FutureTask<>(own::incrementAndGet);
+      numbers.add(task);
+      etcd.scheduler().run(task);
+    }
+    advance(20);
+    assertThat(numbers).extracting(Future::resultNow).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void anOutageEndsACallAtTheTimeout() {
+    member.kill();
+    Future<Long> number = start(counter::incrementAndGet);
+    advance(15);
+    assertThat(number.exceptionNow()).isInstanceOf(NotDoneException.class);
   }
 }
