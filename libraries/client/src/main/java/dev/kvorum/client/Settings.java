@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Settings.of("https://a:2379", "https://b:2379").user("app", password).timeout(Duration.ofSeconds(5))
 /// ```
 ///
-/// @param endpoints each `host:port` or a URL, or several of these separated by commas. If the first endpoint has the
-///     scheme `https` or `unixs`, all connections use TLS
+/// @param endpoints each `host:port` or a URL, or several of these separated by commas. White space and quotes
+///     around them are ignored. If the first endpoint has the scheme `https` or `unixs`, all connections use TLS
 /// @param tls whom it believes, and what it shows, where endpoints are encrypted; null for what is usual
 /// @param credentials null for none
 /// @param patience for each request with all its repeats

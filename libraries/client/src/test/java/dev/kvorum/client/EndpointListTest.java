@@ -6,12 +6,24 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EndpointListTest {
   @Test
   void endpointsMayBeSeparatedByCommas() {
     assertThat(Settings.of("a:1, https://b:2,", "unix:/run/c,d").endpoints())
         .containsExactly("a:1", "https://b:2", "unix:/run/c,d");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "\"https://a:1,b:2\"", "'https://a:1,b:2'\r\n", "\"https://a:1\", \"b:2\"", "https://a:1\r\nb:2\r\n",
+        "\uFEFF https://a:1 , b:2\n"
+      })
+  void quotesAndLineBreaksOfAnEnvFileAreIgnored(String text) {
+    assertThat(Settings.of(text).endpoints()).containsExactly("https://a:1", "b:2");
+    assertThat(Settings.of(text.split(",")).endpoints()).containsExactly("https://a:1", "b:2");
   }
 
   @ParameterizedTest

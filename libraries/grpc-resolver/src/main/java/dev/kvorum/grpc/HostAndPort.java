@@ -1,5 +1,6 @@
 package dev.kvorum.grpc;
 
+import dev.kvorum.client.rpc.SettingText;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Optional;
@@ -20,7 +21,7 @@ record HostAndPort(String host, @Nullable InetAddress ip, int port) {
 
   /// Returns nothing if the address is invalid. Never asks DNS.
   static Optional<HostAndPort> parse(String address) {
-    Matcher parts = ADDRESS.matcher(address);
+    Matcher parts = ADDRESS.matcher(SettingText.trim(address));
     int port = parts.matches() ? Integer.parseInt(parts.group("port")) : 0;
     if (port < 1 || port > 65_535) {
       return Optional.empty();

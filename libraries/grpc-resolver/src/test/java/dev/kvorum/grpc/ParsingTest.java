@@ -57,4 +57,10 @@ class ParsingTest {
   void anInvalidAddressIsRefused(String text) {
     assertThat(HostAndPort.parse(text)).isEmpty();
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"host:80\r\n", " host:80 ", "\"host:80\""})
+  void anAddressMayComeFromAnEnvFile(String text) {
+    assertThat(HostAndPort.parse(text)).contains(new HostAndPort("host", null, 80));
+  }
 }

@@ -1,6 +1,7 @@
 package dev.kvorum.recipes;
 
 import dev.kvorum.client.Bytes;
+import dev.kvorum.client.rpc.SettingText;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Locale;
@@ -65,8 +66,12 @@ final class ValueSyntax {
   }
 
   static Duration parseDuration(String text) {
-    String stripped = text.strip();
-    if (stripped.startsWith("P")) {
+    String trimmed = SettingText.trim(text);
+    if (trimmed.matches("[\\d.]+ ?M")) {
+      throw new IllegalArgumentException("expected m for minutes; M can also mean months");
+    }
+    String stripped = trimmed.toLowerCase(Locale.ROOT);
+    if (stripped.startsWith("p")) {
       return Duration.parse(stripped);
     }
     Duration sum = Duration.ZERO;

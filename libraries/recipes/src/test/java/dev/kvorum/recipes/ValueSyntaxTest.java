@@ -19,6 +19,12 @@ class ValueSyntaxTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"90S", "1M30S", "\"90s\"", "'1m30s'\r\n", " 90000MS ", "pt90s"})
+  void aDurationMayHaveQuotesAndCapitals(String text) {
+    assertThat(ValueSyntax.parseDuration(text)).hasSeconds(90);
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"", "5", "5sec", "x5s", "-5s", "1,5s", "5M", "99999999999d"})
   void anUnclearDurationIsRefused(String text) {
     assertThatRuntimeException().isThrownBy(() -> ValueSyntax.parseDuration(text));

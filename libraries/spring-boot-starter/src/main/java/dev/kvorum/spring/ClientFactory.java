@@ -1,5 +1,6 @@
 package dev.kvorum.spring;
 
+import static dev.kvorum.spring.EtcdProperties.duration;
 import static dev.kvorum.spring.EtcdProperties.positive;
 import static dev.kvorum.spring.EtcdProperties.require;
 
@@ -7,6 +8,7 @@ import dev.kvorum.client.ClientListener;
 import dev.kvorum.client.ClientOptions;
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.Settings;
+import dev.kvorum.client.rpc.Endpoints;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,15 +28,15 @@ import org.springframework.core.env.Environment;
 record ClientFactory(Settings settings, ClientOptions options) {
   /// @param bundles finds an SSL bundle by its name
   static ClientFactory of(EtcdProperties properties, Function<String, SslBundle> bundles) {
-    List<String> endpoints = properties.endpoints();
+    List<String> endpoints = Endpoints.split(properties.endpoints());
     require(!endpoints.isEmpty(), "etcd.endpoints", "", "At least one endpoint is required.");
-    if (endpoints.stream().anyMatch(endpoint -> !endpoint.startsWith("unix") && endpoint.contains("@"))) {
+    if (endpoints.stream().anyMatch(ClientFactory::mayHavePassword)) {
       // Spring Boot's report of an invalid property would print the password.
       throw new IllegalArgumentException("etcd.endpoints must not contain a login: set etcd.user and etcd.password");
     }
     Settings settings =
         Settings.of(endpoints.toArray(String[]::new)).timeout(positive("etcd.timeout", properties.timeout()));
-    Duration pingTime = properties.keepAlive().time();
+    Duration pingTime = duration("etcd.keep-alive.time", properties.keepAlive().time());
     require(!pingTime.isNegative(), "etcd.keep-alive.time", pingTime, "The duration must not be negative.");
     ClientOptions options =
         ClientOptions.defaults()
@@ -59,6 +61,11 @@ record ClientFactory(Settings settings, ClientOptions options) {
     } catch (IllegalArgumentException e) {
       throw new InvalidConfigurationPropertyValueException("etcd.endpoints", settings.endpoints(), e.getMessage());
     }
+  }
+
+  /// A user name alone in a URL is ignored, as by `etcdctl`.
+  private static boolean mayHavePassword(String endpoint) {
+    return !endpoint.startsWith("unix") && endpoint.contains("@") && !endpoint.matches("https?://[^:@]*@[^@]*");
   }
 
   private static SslBundle bundle(Binder binder, String name) {

@@ -25,7 +25,7 @@ public final class EtcdLockAutoConfiguration {
   @ConditionalOnMissingBean(LockRegistry.class)
   EtcdLockRegistry etcdLockRegistry(Etcd etcd, EtcdProperties properties) {
     EtcdProperties.Locks locks = properties.locks();
-    return new EtcdLockRegistry(etcd, locks.prefix(), locks.ttl());
+    return new EtcdLockRegistry(etcd, locks.prefix(), EtcdProperties.duration("etcd.locks.ttl", locks.ttl()));
   }
 
   /// In Spring Integration 6, [LockRegistry] has no type parameter, so reflection on [EtcdLockRegistry] fails.

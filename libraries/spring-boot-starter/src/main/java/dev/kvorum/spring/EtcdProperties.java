@@ -1,5 +1,6 @@
 package dev.kvorum.spring;
 
+import dev.kvorum.client.rpc.SettingText;
 import java.io.File;
 import java.time.Duration;
 import java.util.List;
@@ -7,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.convert.DurationStyle;
 
 /// The `etcd.*` properties.
 ///
@@ -20,7 +22,7 @@ record EtcdProperties(
     @DefaultValue("localhost:2379") List<String> endpoints,
     @Nullable String user,
     @Nullable String password,
-    @DefaultValue("15s") Duration timeout,
+    @DefaultValue("15s") String timeout,
     @Nullable String namespace,
     @DefaultValue Ssl ssl,
     @DefaultValue KeepAlive keepAlive,
@@ -35,14 +37,14 @@ record EtcdProperties(
 
   /// @param time Idle time after which the client pings a member. At least 10 seconds are used. Zero for no pings.
   /// @param timeout Time without a response to a ping after which the client closes the connection.
-  record KeepAlive(@DefaultValue("10s") Duration time, @DefaultValue("6s") Duration timeout) {}
+  record KeepAlive(@DefaultValue("10s") String time, @DefaultValue("6s") String timeout) {}
 
   /// @param timeout Time limit of the health check.
-  record HealthCheck(@DefaultValue("2s") Duration timeout) {}
+  record HealthCheck(@DefaultValue("2s") String timeout) {}
 
   /// @param prefix Prefix of the keys of the lock registry.
   /// @param ttl Time after which etcd releases the lock of a process that has stopped.
-  record Locks(@DefaultValue("locks/") String prefix, @DefaultValue("10s") Duration ttl) {}
+  record Locks(@DefaultValue("locks/") String prefix, @DefaultValue("10s") String ttl) {}
 
   /// Checks run after the binding, because Spring Boot reports a failed constructor with the value that it bound last.
   /// That value can be the password.
@@ -52,7 +54,18 @@ record EtcdProperties(
     }
   }
 
-  static Duration positive(String property, Duration value) {
+  /// Durations are bound as text, because Spring Boot refuses the quotes and line breaks that an env file leaves.
+  static Duration duration(String property, String text) {
+    try {
+      return DurationStyle.detectAndParse(SettingText.trim(text));
+    } catch (IllegalArgumentException e) {
+      throw new InvalidConfigurationPropertyValueException(
+          property, text, "Expected a duration such as 250ms, 5s or PT1M30S.");
+    }
+  }
+
+  static Duration positive(String property, String text) {
+    Duration value = duration(property, text);
     require(value.compareTo(Duration.ZERO) > 0, property, value, "The duration must be positive.");
     return value;
   }

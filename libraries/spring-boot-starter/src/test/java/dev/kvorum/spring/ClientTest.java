@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.client.ClientListener;
 import dev.kvorum.client.Etcd;
+import dev.kvorum.client.Settings;
 import dev.kvorum.embed.Kvorum;
 import dev.kvorum.junit.EtcdCluster;
 import dev.kvorum.junit.EtcdMember;
@@ -94,6 +95,18 @@ class ClientTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"\"%s\"", "'%s'", "%s\r\n", " %s "})
+  void settingsMayHaveTheQuotesAndLineBreaksOfAnEnvFile(String form) {
+    Map<String, Object> properties =
+        Map.of("etcd.endpoints", form.formatted("http://ann@a:1,b:2"), "etcd.timeout", form.formatted("5S"));
+    ConfigurableEnvironment environment = new AbstractEnvironment() {};
+    environment.getPropertySources().addFirst(new MapPropertySource("test", properties));
+    Settings settings = ClientFactory.of(environment).settings();
+    assertThat(settings.endpoints()).containsExactly("http://ann@a:1", "b:2");
+    assertThat(settings.timeout()).hasSeconds(5);
+  }
+
   @Test
   void aMalformedEndpointStopsTheStart(EtcdCluster cluster) {
     assertThatThrownBy(() -> start(cluster, "etcd.endpoints=127.0.0.1:99999")).hasMessageContaining("etcd.endpoints");
@@ -106,6 +119,7 @@ class ClientTest {
     "user=app:s3cret, must be set together",
     "password=s3cret, must be set together",
     "user=app password=s3cret timeout=0, etcd.timeout",
+    "timeout=soon, Expected a duration",
     "keep-alive.time=-1s, etcd.keep-alive.time",
     "ssl.ca-certificate=missing.pem, etcd.ssl.ca-certificate",
     "ssl.certificate=a.pem, must be set together",

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -53,26 +54,32 @@ public final class FlagValues {
 
   private static Duration read(String text) throws BadValueException {
     try {
-      return Duration.ofNanos(GoDuration.parse(text));
+      return Duration.ofNanos(GoDuration.parse(text.toLowerCase(Locale.ROOT)));
     } catch (ParseException e) {
       throw new BadValueException(String.valueOf(e.getMessage()));
     }
   }
 
-  /// Go reads these as a line of CSV, whose quotes no value of ours needs.
-  private static List<String> list(String text) throws BadValueException {
-    int quote = text.indexOf('"');
-    if (quote >= 0) {
-      throw new BadValueException("parse error on line 1, column " + (quote + 1) + ": bare \" in non-quoted field");
-    }
+  /// Go reads the first line of a list as CSV. This reads all lines, takes quotes at any place, and leaves out blank
+  /// values. It refuses nothing, because the default would replace a refused variable.
+  private static List<String> list(String text) {
     List<String> all = new ArrayList<>();
-    int start = 0;
-    for (int comma = text.indexOf(','); comma >= 0; comma = text.indexOf(',', start)) {
-      all.add(text.substring(start, comma));
-      start = comma + 1;
-    }
-    if (!text.isEmpty()) {
-      all.add(text.substring(start));
+    StringBuilder value = new StringBuilder();
+    boolean isQuoted = false;
+    for (int at = 0; at <= text.length(); at++) {
+      char c = at < text.length() ? text.charAt(at) : 0;
+      if (at == text.length() || !isQuoted && (c == ',' || c == '\n')) {
+        if (!value.toString().isBlank()) {
+          all.add(value.toString().strip());
+        }
+        value.setLength(0);
+      } else if (c != '"') {
+        value.append(c);
+      } else if (isQuoted && text.startsWith("\"", at + 1)) {
+        value.append(text.charAt(++at));
+      } else {
+        isQuoted = !isQuoted;
+      }
     }
     return all;
   }

@@ -21,6 +21,8 @@ class ProgramTest {
         "get -iw json a              | get [a] dash -1;write-out=json",
         "get --write-out=json=x a    | get [a] dash -1;write-out=json=x",
         "--endpoints a,b get --endpoints c k | get [k] dash -1;endpoints=[a, b, c]",
+        "--endpoints \"a,b\",\"c\"\"d\",,e get | get [] dash -1;endpoints=[a,b, c\"d, e]",
+        "--patience 5S get           | get [] dash -1;patience=PT5S",
         "get k --prefix --limit 0x10 | get [k] dash -1;prefix=true;limit=16",
         "get --prefix=f k            | get [k] dash -1;prefix=false",
         "get a -- --prefix -- b      | get [a, --prefix, --, b] dash 1",

@@ -7,12 +7,12 @@ import dev.kvorum.cli.ToolException;
 import dev.kvorum.client.rpc.ClusterSettings;
 import dev.kvorum.client.rpc.Credentials;
 import dev.kvorum.client.rpc.Endpoints;
+import dev.kvorum.client.rpc.SettingText;
 import dev.kvorum.client.rpc.Tls;
 import dev.kvorum.env.NativeText;
 import dev.kvorum.env.SrvRecords;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +41,7 @@ final class ConnectionFlags {
 
   /// Where `make-mirror` copies to: by flags of the same names behind `dest-`, and in all else as `source`.
   static ClusterSettings destination(Invocation call, ClusterSettings source) throws ToolException {
-    List<String> endpoints = List.of(call.words().getFirst());
+    List<String> endpoints = List.of(SettingText.trim(call.words().getFirst()));
     return source
         .withEndpoints(endpoints)
         .withTls(tls(call, "dest-", endpoints, true))
@@ -95,10 +95,7 @@ final class ConnectionFlags {
         return found;
       }
     }
-    List<String> endpoints = new ArrayList<>();
-    for (String endpoint : call.flags().texts("endpoints")) {
-      endpoints.add(endpoint.strip());
-    }
+    List<String> endpoints = Endpoints.split(call.flags().texts("endpoints"));
     if (endpoints.isEmpty()) {
       throw new ToolException(ExitStatus.BAD_CONNECTION, "etcdclient: no available endpoints");
     }

@@ -5,6 +5,7 @@ import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.Flag;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.ToolException;
+import dev.kvorum.client.rpc.SettingText;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -57,7 +58,9 @@ final class GlobalFlags {
       }
       if (value != null && !value.isEmpty()) {
         try {
-          call.flags().set(flag, value);
+          // A text, such as a password, stays as it is. A list has its own rules for quotes.
+          boolean isText = flag.kind() == Flag.Kind.TEXT || flag.kind() == Flag.Kind.TEXTS;
+          call.flags().set(flag, isText ? value : SettingText.trim(value));
         } catch (BadValueException e) {
           log(call, "warn", "ignored environment variable: " + e.getMessage(), variable);
         }

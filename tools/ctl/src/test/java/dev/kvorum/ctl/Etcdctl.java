@@ -63,12 +63,12 @@ final class Etcdctl implements AutoCloseable {
       String... words) {
     Map<String, String> all = new HashMap<>(variables);
     if (!List.of(words).contains("--endpoints")) {
-      all.put("ETCDCTL_ENDPOINTS", endpoint);
+      all.putIfAbsent("ETCDCTL_ENDPOINTS", endpoint);
     }
     // The default timeouts are too short for a busy machine. A snapshot has no timeout by default.
     all.put("ETCDCTL_DIAL_TIMEOUT", "30s");
     if (!List.of(words).contains("--command-timeout") && !List.of(words).contains("snapshot")) {
-      all.put("ETCDCTL_COMMAND_TIMEOUT", "30s");
+      all.putIfAbsent("ETCDCTL_COMMAND_TIMEOUT", "30s");
     }
     Terminal terminal = new Terminal(new Input(in), new Output(out), new Output(err), all);
     return Main.program().run(new ArrayList<>(List.of(words)), terminal);

@@ -8,6 +8,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A few calls of each kind; `interop/go/ctl` compares hundreds with etcd's own tool.
 class KeyCommandsTest {
@@ -29,6 +31,17 @@ class KeyCommandsTest {
 
   private static void assertRefuses(String line, int status, String complaint) {
     assertThat(etcdctl.run(line)).as(line).isEqualTo(new Outcome(status, "", "Error: " + complaint + "\n"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"%s\"", "'%s'", "%s\r\n", " %s ", "\"%s\"\r"})
+  void variablesMayHaveTheQuotesAndLineBreaksOfAnEnvFile(String form) {
+    String endpoints = "http://ann@" + etcdctl.endpoint() + "," + etcdctl.endpoint();
+    Map<String, String> variables =
+        Map.of("ETCDCTL_ENDPOINTS", form.formatted(endpoints), "ETCDCTL_COMMAND_TIMEOUT", form.formatted("31S"));
+    Outcome outcome = etcdctl.run("", variables, "--debug", "get", "missing");
+    assertThat(outcome.err()).contains("ETCDCTL_COMMAND_TIMEOUT=31s").doesNotContain("ignored");
+    assertThat(outcome.status()).isZero();
   }
 
   @Test

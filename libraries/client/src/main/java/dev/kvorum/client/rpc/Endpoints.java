@@ -7,17 +7,20 @@ import java.util.List;
 public final class Endpoints {
   private Endpoints() {}
 
-  /// Splits each `a:1,b:2`, the notation of `--endpoints`. The path of a unix socket may contain commas.
+  /// Splits each `a:1,b:2`, the notation of `--endpoints`, at commas and line breaks, and removes the white space and
+  /// quotes around each endpoint. The path of a unix socket may contain commas.
   public static List<String> split(List<String> endpoints) {
     List<String> all = new ArrayList<>();
-    for (String text : endpoints) {
-      if (text.indexOf(',') < 0 || Endpoint.parse(text).path() != null) {
+    for (String given : endpoints) {
+      String text = SettingText.trim(given);
+      if (text.isEmpty() || Endpoint.parse(text).path() != null) {
         all.add(text);
         continue;
       }
-      for (String part : text.split(",", -1)) {
-        if (!part.isBlank()) {
-          all.add(part.strip());
+      for (String part : text.replace('\n', ',').split(",", -1)) {
+        String endpoint = SettingText.trim(part);
+        if (!endpoint.isEmpty()) {
+          all.add(endpoint);
         }
       }
     }
