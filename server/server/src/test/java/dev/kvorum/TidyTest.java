@@ -303,6 +303,15 @@ class TidyTest {
   }
 
   @Test
+  void eachPageOfTheManualBeginsWithItsTitle() throws IOException {
+    try (Stream<Path> walk = Files.walk(ROOT.resolve("docs"))) {
+      for (Path page : walk.filter(TidyTest::isOurDocument).toList()) {
+        assertThat(Files.readAllLines(page).getFirst()).as(page.toString()).startsWith("# ");
+      }
+    }
+  }
+
+  @Test
   void linksBetweenDocumentsLeadSomewhere() throws IOException {
     Pattern link = Pattern.compile("\\]\\((?!https?:|#|mailto:)([^)#\\s]+)(#[^)]*)?\\)");
     List<String> dead = new ArrayList<>();

@@ -33,6 +33,7 @@ class EndpointListTest {
         "https://a | address a: missing port in address",
         "a:1 b:2 | address a:1 b:2: too many colons in address",
         "a:99999 | address 99999: invalid port",
+        "a:1/ | address a: invalid port",
         "htps://a:1 | address htps://a:1: the scheme is not http, https, unix or unixs"
       })
   void connectingToOnlyMalformedEndpointsFailsAtOnce(String endpoint, String message) {

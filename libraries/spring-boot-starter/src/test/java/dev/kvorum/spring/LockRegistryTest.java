@@ -10,6 +10,7 @@ import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.Watch;
 import dev.kvorum.junit.EtcdCluster;
 import dev.kvorum.junit.EtcdTest;
+import dev.kvorum.recipes.HeldLock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.ConcurrentModificationException;
@@ -66,6 +67,18 @@ class LockRegistryTest {
       assertThat(etcd.leases().renew(lease)).hasSeconds(77);
       lock.unlock();
     }
+  }
+
+  @Test
+  void closingTheContextDoesNotFreeTheLockOfARunningThread(EtcdCluster cluster) {
+    HeldLock held;
+    try (var app = TestApplication.start(cluster, "etcd.locks.ttl=10m")) {
+      EtcdLock lock = app.bean(EtcdLockRegistry.class).obtain("a");
+      lock.lock();
+      held = lock.held();
+    }
+    held.lost().join();
+    assertThat(locks.obtain("a").tryLock()).isFalse();
   }
 
   @Test

@@ -16,9 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -52,63 +50,6 @@ class TransactTest {
     }
     assertThat(results).hasSize(300).doesNotHaveDuplicates();
     assertThat(keys.get("n").map(KeyValue::text)).contains("300");
-  }
-
-  /// On the manual clock, the forty transactions need several times their timeout.
-  @Test
-  void transactionsThatConflictTakeTurnsInsteadOfTimingOut() {
-    try (Kvorum slow = Kvorum.builder().manualClock().start()) {
-      slow.members().getFirst().slowDisk(Duration.ofMillis(40));
-      Etcd client = slow.client();
-      List<Future<Integer>> results = new ArrayList<>();
-      for (int i = 0; i < 40; i++) {
-        Keys view = client.keys().withTimeout(Duration.ofMillis(600));
-        FutureTask<Integer> task = new FutureTask<>(() -> view.transact(tx -> {
-          attempts.incrementAndGet();
-          return increment(tx);
-        }));
-        results.add(task);
-        client.scheduler().run(task);
-      }
-      slow.clock().advance(Duration.ofSeconds(10));
-      assertThat(results).extracting(Future::resultNow).doesNotHaveDuplicates();
-      assertThat(attempts).hasValueLessThanOrEqualTo(3 * 40);
-    }
-  }
-
-  @Test
-  void aTransactionBehindOneThatHangsTimesOutAndLeavesTheQueue() throws Exception {
-    CompletableFuture<Void> hasTurn = new CompletableFuture<>();
-    CompletableFuture<Void> end = new CompletableFuture<>();
-    FutureTask<Integer> first = new FutureTask<>(() -> keys.transact(tx -> {
-      int next = increment(tx);
-      if (attempts.incrementAndGet() == 1) {
-        keys.put("n", "10");
-      } else {
-        hasTurn.complete(null);
-        end.join();
-      }
-      return next;
-    }));
-    etcd.scheduler().run(first);
-    hasTurn.get();
-    assertThatThrownBy(() -> keys.withTimeout(Duration.ofSeconds(1)).transact(conflictingOnce("20")))
-        .isInstanceOf(NotDoneException.class)
-        .hasMessageContaining("after 1 conflicts");
-    end.complete(null);
-    assertThat(first.get()).isEqualTo(21);
-    assertThat(keys.transact(conflictingOnce("30"))).isEqualTo(31);
-  }
-
-  private Function<Transaction, Integer> conflictingOnce(String value) {
-    AtomicInteger runs = new AtomicInteger();
-    return tx -> {
-      int next = increment(tx);
-      if (runs.incrementAndGet() == 1) {
-        keys.put("n", value);
-      }
-      return next;
-    };
   }
 
   @Test

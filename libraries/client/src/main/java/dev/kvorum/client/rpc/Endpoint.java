@@ -80,6 +80,10 @@ record Endpoint(String text, String host, int port, @Nullable String path, Secur
     if (host.contains("://")) {
       return "address " + host + ": the scheme is not http, https, unix or unixs";
     }
+    String address = text.replaceFirst("^\\w+://", "");
+    if (address.contains(host + ":") || address.contains(host + "]:")) {
+      return "address " + host + ": invalid port";
+    }
     boolean tooManyColons = host.indexOf(':') >= 0 && text.indexOf('[') < 0;
     return "address " + host + (tooManyColons ? ": too many colons in address" : ": missing port in address");
   }
