@@ -122,7 +122,7 @@ public final class Keys {
   /// written and the caller gets the exception. The server's `--max-txn-ops` (128) limits the number of keys.
   ///
   /// Transactions of one client that conflict on a key take turns. The wait for a turn does not count towards the
-  /// timeout while the transactions ahead commit.
+  /// timeout as long as the transactions ahead finish.
   ///
   /// @return the result of the attempt that was committed
   /// @throws RequirementFailedException if a condition of [Transaction#require] does not hold

@@ -35,14 +35,17 @@ final class TransactionAttempts {
   }
 
   <T extends @Nullable Object> T run(Function<Transaction, T> function) {
+    boolean isProgress = true;
     try {
-      T result = attemptUntilCommitted(function);
-      if (turn != null) {
-        turn.committed(keys.scheduler().nanos());
-      }
-      return result;
+      return attemptUntilCommitted(function);
+    } catch (RequestException e) {
+      isProgress = e instanceof RequirementFailedException;
+      throw e;
     } finally {
       if (turn != null) {
+        if (isProgress) {
+          turn.recordProgress(keys.scheduler().nanos());
+        }
         keys.transactions().leave(turn);
       }
     }
@@ -79,7 +82,7 @@ final class TransactionAttempts {
     }
   }
 
-  /// Joins the queue of `key`. The timeout starts again at each commit of a transaction ahead.
+  /// Joins the queue of `key`. The timeout starts again whenever a transaction ahead finishes.
   ///
   /// @return whether there was a transaction ahead
   private boolean awaitTurn(Bytes key) {
@@ -89,8 +92,8 @@ final class TransactionAttempts {
     while (!own.begun().isDone()) {
       hasWaited = true;
       pause(spareNanos(), own.begun());
-      if (own.lastCommitNanos() - startNanos > 0) {
-        startNanos = own.lastCommitNanos();
+      if (own.progressNanos() - startNanos > 0) {
+        startNanos = own.progressNanos();
       } else if (!own.begun().isDone()) {
         throw timedOut();
       }

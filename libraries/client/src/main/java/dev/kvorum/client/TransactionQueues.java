@@ -14,10 +14,10 @@ final class TransactionQueues {
 
   private static final class Queue {
     final ArrayDeque<Turn> turns = new ArrayDeque<>();
-    volatile long lastCommitNanos;
+    volatile long progressNanos;
 
     Queue(long startNanos) {
-      this.lastCommitNanos = startNanos;
+      this.progressNanos = startNanos;
     }
   }
 
@@ -37,13 +37,13 @@ final class TransactionQueues {
       return begun;
     }
 
-    /// When a transaction of this queue last committed, or else when the first one began.
-    long lastCommitNanos() {
-      return queue.lastCommitNanos;
+    /// When a transaction of this queue last finished without a failed request, or else when the first one began.
+    long progressNanos() {
+      return queue.progressNanos;
     }
 
-    void committed(long nowNanos) {
-      queue.lastCommitNanos = nowNanos;
+    void recordProgress(long nowNanos) {
+      queue.progressNanos = nowNanos;
     }
   }
 

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import dev.kvorum.embed.Kvorum;
 import java.time.Duration;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -63,6 +65,25 @@ class TransactionQueuesTest {
     server.clock().advance(Duration.ofSeconds(100));
     assertThat(results).extracting(Future::resultNow).doesNotHaveDuplicates();
     assertThat(attempts).hasValueLessThanOrEqualTo(3 * 40);
+  }
+
+  @Test
+  void aFunctionThatThrowsInItsTurnIsProgressForTheOthers() {
+    server.members().getFirst().slowDisk(Duration.ofMillis(400));
+    Function<Transaction, Integer> takeOnlyItem =
+        tx -> {
+          if (increment(tx) > 1) {
+            assertDoesNotThrow(() -> etcd.scheduler().pause(TimeUnit.SECONDS.toNanos(2), new CompletableFuture<>()));
+            throw new NoSuchElementException();
+          }
+          return 1;
+        };
+    List<Future<Integer>> results = Stream.generate(() -> start(10, takeOnlyItem)).limit(10).toList();
+    server.clock().advance(Duration.ofSeconds(30));
+    assertThat(results)
+        .filteredOn(result -> result.state() != Future.State.SUCCESS)
+        .hasSize(9)
+        .allMatch(result -> result.exceptionNow() instanceof NoSuchElementException);
   }
 
   @Test
