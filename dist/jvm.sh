@@ -75,8 +75,10 @@ jvm_options="-Xlog:disable -Xlog:all=off -XX:-PrintWarnings -XX:+DisplayVMOutput
   --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
   -Dfile.encoding=UTF-8 -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8"
 
-# One pool of network buffers, with chunks of 2 MiB. The gRPC client of `etcd grpc-proxy` uses it too.
-buffers="-Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=8 -Dio.grpc.netty.useCustomAllocator=false"
+# One pool of network buffers, with chunks of 1 MiB. The gRPC client of `etcd grpc-proxy` uses it too. A thread keeps few
+# free buffers for itself, and none of the large ones in which the JDK copies from the heap to a file.
+buffers="-Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=7 -Dio.grpc.netty.useCustomAllocator=false
+  -Dio.netty.allocator.smallCacheSize=4 -Dio.netty.allocator.normalCacheSize=2 -Djdk.nio.maxCachedBufferSize=262144"
 
 # With less inlining, the optimizing compiler needs less than half the time after a start. It frees its memory in
 # pieces that the C library keeps unless it is told to trim.

@@ -162,9 +162,11 @@ public final class Member {
     MemoryBudget memory = around.memory();
     memory.join();
     try {
-      // entries that wait for others are held in memory
-      long uncommitted = memory.partBytes();
-      MemberConfig bounded = config.withRaft(raft -> raft.withLimits(raft.limits().withUncommittedBytes(uncommitted)));
+      if (around.backup() != null) {
+        memory.planBackup();
+      }
+      long inflight = Math.min(config.raft().limits().inflightBytesMax(), memory.plan().inflightBytesMax());
+      MemberConfig bounded = config.withRaft(raft -> raft.withLimits(raft.limits().withInflightBytes(inflight)));
       return start.start(bounded, log);
     } catch (IOException | RuntimeException e) {
       memory.leave();

@@ -63,18 +63,11 @@ final class Peers implements PeerService {
     replica.removedByOthers();
   }
 
-  /// Entries for which there is no memory are lost, as on the way here they might have been: raft sends them again.
   @Override
   public void receive(Message message) {
-    boolean hasRoom = !bringsEntries(message) || !replica.upkeep.memory().isFull();
-    if (message.to() == memberId() && !isRemoved(message.from()) && hasRoom) {
+    if (message.to() == memberId() && !isRemoved(message.from())) {
       replica.raftLoop.receive(message);
     }
-  }
-
-  private static boolean bringsEntries(Message message) {
-    return message instanceof Message.Propose
-        || message instanceof Message.Append append && !append.entries().isEmpty();
   }
 
   @Override

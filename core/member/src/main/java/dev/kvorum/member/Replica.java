@@ -142,7 +142,7 @@ final class Replica {
     this.raftLoop =
         new RaftLoop(
             around, config, boot.node(), boot.log(), logLoop, applyLoop, snapshotSending, ids, waiters,
-            this::haltRaft);
+            upkeep.memory(), this::haltRaft);
 
     this.headers = new Headers(boot.clusterId(), memberId, () -> raftLoop.status().term());
     this.proposals = new Proposals(config, ids, waiters, raftLoop, applyLoop, upkeep.memory(), times, state::rights);

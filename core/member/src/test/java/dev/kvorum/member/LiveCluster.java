@@ -24,9 +24,10 @@ final class LiveCluster implements AutoCloseable {
   final List<LiveMember> members = new ArrayList<>();
   private final Path root;
   private final UnaryOperator<MemberConfig> changes;
-  private final MemoryBudget memory = new MemoryBudget(LiveMember.MEMORY_BYTES);
+  private final MemoryBudget memory;
 
-  private LiveCluster(Path root, UnaryOperator<MemberConfig> changes) {
+  private LiveCluster(Path root, UnaryOperator<MemberConfig> changes, MemoryBudget memory) {
+    this.memory = memory;
     this.root = root;
     this.changes = changes;
   }
@@ -35,7 +36,13 @@ final class LiveCluster implements AutoCloseable {
   ///
   /// @param changes to the usual configuration
   static LiveCluster found(Path root, int count, UnaryOperator<MemberConfig> changes) throws Exception {
-    LiveCluster cluster = new LiveCluster(root, changes);
+    return found(root, count, changes, new MemoryBudget(LiveMember.MEMORY_BYTES));
+  }
+
+  /// @param memory shared by all members
+  static LiveCluster found(Path root, int count, UnaryOperator<MemberConfig> changes, MemoryBudget memory)
+      throws Exception {
+    LiveCluster cluster = new LiveCluster(root, changes, memory);
     cluster.startFounders(count);
     return cluster;
   }

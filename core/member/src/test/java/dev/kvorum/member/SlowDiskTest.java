@@ -7,11 +7,13 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.call.MemoryPlan.Part;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.RequestCodec;
 import dev.kvorum.state.RequestHeader;
+import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.state.request.Request;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,6 +31,8 @@ class SlowDiskTest {
   @TempDir Path directory;
 
   private final TestDisk disk = new TestDisk();
+  private final LiveLinks network = new LiveLinks();
+  private final long id = MemberIds.ofBootstrap(List.of("http://localhost:2380"), "etcd-cluster");
   private final CountDownLatch hangs = new CountDownLatch(1);
   private final CountDownLatch goesOn = new CountDownLatch(1);
 
@@ -73,29 +77,95 @@ class SlowDiskTest {
     }
   }
 
-  /// A follower takes in what its leader can write: its own disk may be slower.
   @Test
-  void othersEntriesAreNotTakenInWhileTheDatabaseIsTooFarBehind() throws Exception {
-    LiveLinks network = new LiveLinks();
-    long id = dev.kvorum.state.membership.MemberIds.ofBootstrap(List.of("http://localhost:2380"), "etcd-cluster");
-    MemberConfig config = LiveMember.config(directory);
+  void largeWritesWaitForTheDatabaseAndSmallOnesOvertakeThem() throws Exception {
+    MemberConfig config = LiveMember.config(directory).withRaft(raft -> raft.withElectionTicks(300));
+    MemoryBudget memory = new MemoryBudget(2L << 20);
+    try (LiveMember live = LiveMember.start(config, disk, memory)) {
+      hang("db");
+      List<CompletableFuture<byte[]>> puts = new ArrayList<>();
+      for (int i = 0; i < 20; i++) {
+        puts.add(live.putSoon("k" + i, VALUE));
+      }
+      live.put("small", "v");
+      assertThat(live.all().getCount() * VALUE.length()).isLessThan(memory.share(Part.WRITES));
+      assertThat(memory.usedBytes()).as("the waiting writes are charged").isGreaterThan(10L * VALUE.length());
+      goesOn.countDown();
+      for (CompletableFuture<byte[]> put : puts) {
+        LiveMember.await(put);
+      }
+      assertThat(memory.usedBytes()).isZero();
+    }
+  }
+
+  /// A leader takes in what its followers propose: their disks may be faster.
+  @Test
+  void forwardedValuesWaitWhileTheDatabaseIsTooFarBehindAndSmallOnesDoNot() throws Exception {
     MemoryBudget memory = new MemoryBudget(1L << 20);
-    try (LiveMember live = LiveMember.start(config, disk, memory, network.of(id), FirstStart.founding(config))) {
+    try (LiveMember live = startAmongOthers(memory)) {
       hang("db");
       assertThatThrownBy(() -> {
         for (int i = 0; i < 40; i++) {
           live.put("k" + i, VALUE);
         }
       }).isInstanceOf(EtcdException.class).hasMessageContaining("too many requests");
-      Request foreign = Request.Put.of(Bytes.utf8("foreign"), Bytes.EMPTY);
-      Bytes data = Bytes.wrap(RequestCodec.encode(RequestHeader.of(1), foreign));
-      network.service(id).receive(new Message.Propose(id, 1, List.of(Entry.normal(0, 0, data))));
+      List<Entry> both = List.of(put(0, 0, "large", VALUE + VALUE), put(0, 0, "small", ""));
+      network.service(id).receive(new Message.Propose(id, 1, both));
+      live.put("last", "v");
+      assertThat(live.all().getKvsList()).extracting(kv -> kv.getKey().toStringUtf8()).contains("small")
+          .doesNotContain("large");
       goesOn.countDown();
-      LiveCluster.await("room", () -> {
-        CompletableFuture<byte[]> put = live.putSoon("last", "v");
-        return put.handle((done, refused) -> refused == null).join();
-      });
-      assertThat(live.all().getKvsList()).extracting(kv -> kv.getKey().toStringUtf8()).contains("last").doesNotContain("foreign");
     }
+    assertThat(memory.usedBytes()).isZero();
+  }
+
+  /// etcd's leader sends 512 messages ahead.
+  @Test
+  void aFollowerDropsEntriesWhileItsLogIsTooFarBehind() throws Exception {
+    MemoryBudget memory = new MemoryBudget(1L << 20);
+    try (LiveMember live = startAmongOthers(memory)) {
+      long last = live.member.appliedIndex();
+      long term = live.member.raftTerm();
+      List<Message> appends = new ArrayList<>();
+      for (int i = 1; i <= 40; i++) {
+        List<Entry> one = List.of(put(99, last + i, "k" + i, VALUE));
+        appends.add(new Message.Append(id, 1, 99, i == 1 ? term : 99, last + i - 1, one, last + i));
+      }
+      hang(".wal");
+      appends.forEach(network.service(id)::receive);
+      network.service(id).receive(new Message.Heartbeat(id, 1, 100, 0, Bytes.EMPTY));
+      LiveCluster.await("the last message", () -> live.member.raftTerm() >= 100);
+      assertThat((live.member.committedIndex() - last) * VALUE.length())
+          .isBetween(memory.share(Part.WRITES), memory.share(Part.WRITES) + VALUE.length());
+      goesOn.countDown();
+    }
+  }
+
+  @Test
+  void largeWritesThroughAllMembersSucceedThoughTheyExceedTheMemoryForWrites() throws Exception {
+    MemoryBudget memory = new MemoryBudget(8L << 20);
+    try (LiveCluster cluster = LiveCluster.found(directory, 3, config -> config, memory)) {
+      cluster.leader();
+      List<CompletableFuture<byte[]>> puts = new ArrayList<>();
+      for (int i = 0; i < 60; i++) {
+        puts.add(cluster.members.get(i % 3).putSoon("k" + i, VALUE));
+      }
+      assertThat((long) puts.size() * VALUE.length()).isGreaterThan(3 * memory.share(Part.WRITES));
+      for (CompletableFuture<byte[]> put : puts) {
+        LiveMember.await(put);
+      }
+      cluster.converge();
+    }
+    assertThat(memory.usedBytes()).isZero();
+  }
+
+  private LiveMember startAmongOthers(MemoryBudget memory) throws Exception {
+    MemberConfig config = LiveMember.config(directory);
+    return LiveMember.start(config, disk, memory, network.of(id), FirstStart.founding(config));
+  }
+
+  private static Entry put(long term, long index, String key, String value) {
+    Request request = Request.Put.of(Bytes.utf8(key), Bytes.utf8(value));
+    return Entry.normal(term, index, Bytes.wrap(RequestCodec.encode(RequestHeader.of(1), request)));
   }
 }

@@ -73,13 +73,6 @@ public record RaftConfig(
     /// What etcd's server runs with: messages of 1 MiB, 512 in flight.
     public static final Limits ETCD = new Limits(1 << 20, 1 << 20, UNLIMITED, 512, 0);
 
-    /// The same with at most `max` bytes uncommitted, or fewer.
-    public Limits withUncommittedBytes(long max) {
-      return new Limits(
-          bytesPerMessageMax, committedBytesPerReadyMax, Math.min(max, uncommittedEntriesBytesMax), inflightMessagesMax,
-          inflightBytesMax);
-    }
-
     /// The same with at most `max` bytes on their way to one follower.
     public Limits withInflightBytes(long max) {
       return new Limits(

@@ -17,8 +17,14 @@ final class MemoryMetrics {
         .gauge("kvorum_memory_budget_used_bytes", "Bytes of memory that requests in flight hold.")
         .readFrom(memory::usedBytes);
     registry
+        .gauge("kvorum_memory_budget_connection_bytes", "Bytes of the budget that open client connections take.")
+        .readFrom(memory::connectionBytes);
+    registry
         .counter("kvorum_memory_budget_refusals_total", "Requests refused because memory had no room for them.")
         .readFrom(memory::refusals);
+    registry
+        .counter("kvorum_memory_closed_connections_total", "Client connections closed because memory was short.")
+        .readFrom(memory::closedConnections);
     registry
         .gauge("kvorum_large_reads_running", "Large ranges being answered in pieces.")
         .readFrom(member.kv()::largeReadsRunning);

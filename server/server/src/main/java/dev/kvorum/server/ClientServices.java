@@ -62,7 +62,7 @@ public final class ClientServices {
         };
     Front front = new Front(noCalls, grpcLimits(config.limits(), 0), memory);
     HttpFront http = httpFront(config, memory, pages);
-    return pipeline -> front.serveHttp(pipeline, http);
+    return pipeline -> front.serveMonitoring(pipeline, http);
   }
 
   /// Adds the metrics of the feature gates and of the process to those of `node`. A second call changes nothing.
@@ -105,6 +105,6 @@ public final class ClientServices {
 
   /// Serves the pages without the gateway, as a metrics listener does.
   void servePages(ChannelPipeline pipeline) {
-    front.serveHttp(pipeline, pages);
+    front.serveMonitoring(pipeline, pages);
   }
 }

@@ -92,7 +92,7 @@ public final class EtcdServer {
       throws IOException {
     ProcessSetup setup =
         () -> {
-          shared.memory().log();
+          ProcessMemory.log(shared.budget().plan());
           if (config.backend().lockMemory()) {
             Linux.require().lockMemory();
           }
@@ -194,7 +194,7 @@ public final class EtcdServer {
             PeerHttpApi::new,
             metrics);
     PeerPort port = new PeerPort(links.handler());
-    servePeers(config, listeners, tls, port, environment.budget());
+    servePeers(config, listeners, tls, port, environment.budget().ofPeers());
     CallTracer tracer = config.tracing().enabled() ? Tracing.start(config.tracing()) : CallTracer.NONE;
     NodeEnvironment around =
         new NodeEnvironment(

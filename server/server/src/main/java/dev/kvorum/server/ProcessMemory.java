@@ -1,42 +1,42 @@
 package dev.kvorum.server;
 
 import dev.kvorum.env.ByteSize;
+import dev.kvorum.member.call.MemoryPlan;
+import dev.kvorum.member.call.MemoryPlan.Part;
 import io.netty.util.internal.PlatformDependent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// How the memory of this process is divided, in bytes. `bin/etcd` divides it from what the machine or the cgroup
-/// allows; here is what came of that, and what requests in flight may take of it.
-///
-/// @param limit what the launcher found this process may use; 0 when nobody told
-/// @param heap the most the heap grows to
-/// @param direct the most network buffers take beside it
-/// @param budget what requests in flight may take of the two
-record ProcessMemory(long limit, long heap, long direct, long budget) {
+/// The memory of this process. `bin/etcd` sizes the heap and the direct memory by the memory limit.
+public final class ProcessMemory {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessMemory.class);
+
+  /// What the launcher found that the process may use.
   private static final String LIMIT_PROPERTY = "kvorum.memory.limit";
 
-  /// Half of what is left of the heap beside the young generation's room is for the key index and the values that wait
-  /// for the disk; the budget has the rest.
-  private static final int HEAP_PARTS = 3;
+  private ProcessMemory() {}
 
-  static ProcessMemory ofThisProcess() {
-    long heap = Runtime.getRuntime().maxMemory();
-    return new ProcessMemory(
-        Long.getLong(LIMIT_PROPERTY, 0), heap, PlatformDependent.maxDirectMemory(), heap / HEAP_PARTS);
+  public static MemoryPlan plan() {
+    return MemoryPlan.ofProcess(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory());
   }
 
-  ProcessMemory withBudget(long bytes) {
-    return new ProcessMemory(limit, heap, direct, bytes);
-  }
-
-  void log() {
+  static void log(MemoryPlan plan) {
+    long limit = Long.getLong(LIMIT_PROPERTY, 0);
     LOG.atInfo()
         .addKeyValue("memory-limit-bytes", limit)
-        .addKeyValue("max-heap-bytes", heap)
-        .addKeyValue("max-direct-bytes", direct)
-        .addKeyValue("request-budget-bytes", budget)
-        .addKeyValue("request-budget", ByteSize.text(budget))
+        .addKeyValue("max-heap-bytes", plan.heapBytes())
+        .addKeyValue("max-direct-bytes", plan.directBytes())
+        .addKeyValue("max-key-bytes", plan.keyBytesMax())
+        .addKeyValue("request-budget-bytes", plan.bytes(Part.REQUESTS))
+        .addKeyValue("request-budget", ByteSize.text(plan.bytes(Part.REQUESTS)))
         .log("divided the memory of this process");
+    // Go's limit is soft. As a hard limit, the same number could make a member refuse keys that it takes now.
+    String goLimit = System.getenv().getOrDefault("GOMEMLIMIT", "");
+    if (!goLimit.isEmpty() && !goLimit.equals("off") && System.getenv().getOrDefault("KVORUM_MEMORY", "").isEmpty()) {
+      LOG.atWarn()
+          .addKeyValue("GOMEMLIMIT", goLimit)
+          .addKeyValue("memory-limit-bytes", limit)
+          .log("GOMEMLIMIT has no effect; the memory limit is that of the cgroup or machine, or KVORUM_MEMORY");
+    }
   }
 }

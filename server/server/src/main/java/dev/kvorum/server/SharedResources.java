@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// @param handshakes of TLS, on all connections
 /// @param hashing threads that hash passwords: a flood of log-ins slows log-ins alone
 /// @param failpoints planted through one port
-/// @param memory how it is divided
 /// @param budget what all requests of all members may take of it
 record SharedResources(
     Disk disk,
@@ -40,10 +39,7 @@ record SharedResources(
     Handshakes handshakes,
     Executor hashing,
     Failpoints failpoints,
-    ProcessMemory memory,
     MemoryBudget budget) {
-  private static final int HANDSHAKES_MAX = 1_000;
-
   /// What members say is a fraction of what clients do.
   private static final int PROCESSORS_PER_PEER_THREAD = 4;
 
@@ -58,35 +54,33 @@ record SharedResources(
   static synchronized SharedResources ofThisProcess() throws IOException {
     SharedResources known = ofThisProcess;
     if (known == null) {
-      known = create(ProcessMemory.ofThisProcess(), FailpointServer.ofEnvironment());
+      known = create(new MemoryBudget(ProcessMemory.plan()), FailpointServer.ofEnvironment());
       ofThisProcess = known;
     }
     return known;
   }
 
-  static SharedResources create(ProcessMemory memory, Failpoints failpoints) {
+  static SharedResources create(MemoryBudget budget, Failpoints failpoints) {
     // Also without enabled native access: a server prefers the JVM's warning to weaker locks.
     Disk disk = Linux.find().map(Linux::disk).orElseGet(Disks::portable);
-    return create(disk, Processors.usable(), memory, failpoints);
+    return create(disk, Processors.usable(), budget, failpoints);
   }
 
   /// The resources of a [ThrowAwayCluster], which ends them with [#endEventLoops]. Its other threads end when idle.
   static SharedResources throwAway() {
-    ProcessMemory memory = ProcessMemory.ofThisProcess().withBudget(InMemoryNode.BUDGET_BYTES);
-    return create(InMemoryNode.newDisk(), 1, memory, Failpoints.NONE);
+    return create(InMemoryNode.newDisk(), 1, new MemoryBudget(InMemoryNode.BUDGET_BYTES), Failpoints.NONE);
   }
 
-  private static SharedResources create(Disk disk, int processors, ProcessMemory memory, Failpoints failpoints) {
+  private static SharedResources create(Disk disk, int processors, MemoryBudget budget, Failpoints failpoints) {
     return new SharedResources(
         disk,
         new ThreadLoops(processors),
         new EventLoops(processors),
         new EventLoops("peers", Math.ceilDiv(processors, PROCESSORS_PER_PEER_THREAD)),
-        new Handshakes(processors, HANDSHAKES_MAX),
+        new Handshakes(processors, budget.plan().handshakesMax()),
         hashing(Math.max(1, processors / 2)),
         failpoints,
-        memory,
-        new MemoryBudget(memory.budget()));
+        budget);
   }
 
   private static Executor hashing(int threads) {

@@ -64,8 +64,7 @@ class MemoryCeilingTest {
   }
 
   private void start(String name, long stallNanos) throws Exception {
-    ProcessMemory memory = ProcessMemory.ofThisProcess().withBudget(BUDGET_BYTES);
-    SharedResources shared = SharedResources.create(memory, Failpoints.NONE);
+    SharedResources shared = SharedResources.create(new MemoryBudget(BUDGET_BYTES), Failpoints.NONE);
     server = TestServer.start(TestServer.config(directory.resolve(name)), shared, stallNanos);
     KVGrpc.KVBlockingStub kv = kv();
     for (int i = 0; i < KEYS; i++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.call.MemoryPlan.Part;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,9 +48,9 @@ class SeveralServersTest {
   void allShareOneCeilingOfMemoryAndWhoStopsLeavesTheOthersHisPart() {
     MemoryBudget memory = servers.getFirst().member().memory();
     assertThat(servers).allSatisfy(server -> assertThat(server.member().memory()).isSameAs(memory));
-    assertThat(memory.partBytes()).isEqualTo(memory.limitBytes() / COUNT);
+    assertThat(memory.share(Part.REQUESTS)).isEqualTo(memory.limitBytes() / COUNT);
     servers.removeLast().stop();
-    assertThat(memory.partBytes()).isEqualTo(memory.limitBytes() / (COUNT - 1));
+    assertThat(memory.share(Part.REQUESTS)).isEqualTo(memory.limitBytes() / (COUNT - 1));
   }
 
   /// Else the second server would find the port of the failpoints taken by the first.

@@ -14,6 +14,7 @@ import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.env.Failpoints;
+import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.testing.Ports;
 import dev.kvorum.testing.Tier;
@@ -78,7 +79,7 @@ class StopUnderLoadTest {
     ServerConfig config = TestServer.config(directory, "--listen-client-urls=http://127.0.0.1:" + Ports.reserve());
     // The budget has room for all calls that can be open at once, however late the stop begins.
     SharedResources shared =
-        SharedResources.create(ProcessMemory.ofThisProcess().withBudget(BUDGET_BYTES), Failpoints.NONE);
+        SharedResources.create(new MemoryBudget(BUDGET_BYTES), Failpoints.NONE);
     for (int round = 0; round < ROUNDS; round++) {
       stopping = false;
       EtcdServer server = TestServer.start(config, shared, PATIENCE.toNanos());

@@ -51,21 +51,22 @@ public final class Waiters {
       java.util.Map.Entry<Long, Parked> one = all.next();
       long deadline = one.getValue().deadlineNanos();
       if (now - deadline >= 0) {
-        refuse(one.getKey(), blame.since(deadline - timeoutNanos));
+        refuse(one.getKey(), EtcdException.of(blame.since(deadline - timeoutNanos)));
       }
     }
   }
 
   public void refuseAll(EtcdError why) {
     for (Long id : parked.keySet()) {
-      refuse(id, why);
+      refuse(id, EtcdException.of(why));
     }
   }
 
-  private void refuse(long id, EtcdError why) {
+  /// Does nothing if no waiter is parked under `id`.
+  public void refuse(long id, EtcdException why) {
     Waiter waiter = take(id);
     if (waiter != null) {
-      waiter.refused(EtcdException.of(why));
+      waiter.refused(why);
     }
   }
 }

@@ -4,31 +4,41 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.env.Invariant;
+import dev.kvorum.member.call.MemoryPlan.Part;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
-/// The memory that requests in flight may take together, in bytes: whoever is about to hold some takes it here first,
-/// and gives it back when it is done. Over the limit a request is refused, so that load ends in `too many requests` and
-/// never in an out-of-memory error.
+/// The memory that clients' connections, requests and responses may take together, in bytes. Code that is about to hold
+/// some takes it here first, and gives it back afterwards. Over the limit a request is refused, so that load ends in
+/// `too many requests` and never in an out-of-memory error.
 ///
-/// Requests may fill all of it; answers only [#ANSWER_SHARE] of it, so that reads of any number and size leave room for
-/// writes. What must not be refused once it is under way takes by [#force], from shares that are bounded elsewhere. Any
-/// thread, by atomic addition: no lock.
+/// Small requests may fill the whole budget, large requests fifteen sixteenths, and responses three quarters. So reads
+/// leave room for writes, and large writes leave room for small ones. [#force] is for what must not be refused and has
+/// its own bound. Any thread.
 ///
-/// All members of a process share one. What a member bounds by itself, such as its keys or the outboxes of its watchers,
-/// it holds to an equal part of it ([#partBytes]).
+/// The budget also publishes the current [MemoryPlan]. All members of a process share one budget, and each has an equal
+/// share of the plan's other parts.
 public final class MemoryBudget {
   private static final int ANSWER_SHARE_QUARTERS = 3;
+  private static final int SMALL_REQUESTS_PARTS = 16;
 
   /// etcd's text, under the code its own constant declares. (etcd sends that constant as `UNKNOWN`, by a slip in a table
   /// of its; a client library knows it by the text, and others may rely on the code.)
   private static final EtcdException REFUSAL =
       EtcdException.of(GrpcCode.RESOURCE_EXHAUSTED, EtcdError.TOO_MANY_REQUESTS.message());
 
-  private final long limitBytes;
   private final AtomicLong used = new AtomicLong();
+  private final AtomicLong connectionBytes = new AtomicLong();
   private final AtomicLong refusals = new AtomicLong();
+  private final AtomicLong shortages = new AtomicLong();
+  private final AtomicLong closedConnections = new AtomicLong();
+  private final AtomicInteger waiters = new AtomicInteger();
   private final AtomicInteger members = new AtomicInteger();
+  private volatile MemoryPlan plan;
+  private volatile long limitBytes;
+  private @Nullable MemoryBudget ofPeers;
 
   /// Where a request's bytes are booked, until it has ended. Kept by the front: only it knows when an answer has left.
   ///
@@ -55,9 +65,15 @@ public final class MemoryBudget {
     boolean chargeAnswer(long bytes);
   }
 
-  public MemoryBudget(long limitBytes) {
+  public MemoryBudget(MemoryPlan plan) {
+    this.plan = plan;
+    this.limitBytes = plan.bytes(Part.REQUESTS);
     Invariant.check(limitBytes > 0, "a memory budget is positive");
-    this.limitBytes = limitBytes;
+  }
+
+  /// A budget whose limit never changes.
+  public MemoryBudget(long limitBytes) {
+    this(MemoryPlan.ofRequests(limitBytes));
   }
 
   /// What a request is refused with when memory has no room for it.
@@ -70,17 +86,25 @@ public final class MemoryBudget {
     return tryTake(bytes, limitBytes);
   }
 
+  public boolean tryTakeForLargeRequest(long bytes) {
+    long limit = limitBytes;
+    return tryTake(bytes, limit - limit / SMALL_REQUESTS_PARTS);
+  }
+
   /// For answers.
   public boolean tryTakeForAnswer(long bytes) {
     return tryTake(bytes, limitBytes / 4 * ANSWER_SHARE_QUARTERS);
   }
 
   private boolean tryTake(long bytes, long ceiling) {
-    if (used.addAndGet(bytes) <= ceiling) {
+    if (used.addAndGet(bytes) + connectionBytes.get() <= ceiling) {
       return true;
     }
     used.addAndGet(-bytes);
     refusals.incrementAndGet();
+    if (bytes <= ceiling) {
+      shortages.incrementAndGet();
+    }
     return false;
   }
 
@@ -105,27 +129,111 @@ public final class MemoryBudget {
 
   /// Whether answers find room at all.
   public boolean hasRoomForAnswers() {
-    return used.get() < limitBytes / 4 * ANSWER_SHARE_QUARTERS;
+    return used.get() + connectionBytes.get() < limitBytes / 4 * ANSWER_SHARE_QUARTERS;
   }
 
-  /// A member begins to live on this budget, until it calls [#leave].
+  /// Counts work that waits for memory which clients hold.
+  ///
+  /// @param change 1 when the wait begins, -1 when it ends
+  public void countWaiter(int change) {
+    waiters.addAndGet(change);
+  }
+
+  public boolean hasWaiters() {
+    return waiters.get() > 0;
+  }
+
+  /// How often something was refused that an empty budget has room for.
+  public long shortages() {
+    return shortages.get();
+  }
+
+  /// Whether another connection of a client may be opened.
+  public boolean hasRoomForConnection() {
+    long connections = connectionBytes.get();
+    return connections < plan.connectionBytesMax() && connections + used.get() < plan.acceptBytesMax();
+  }
+
+  /// @param bytes what a connection takes while it is open; negative when it is closed
+  public void countConnection(long bytes) {
+    connectionBytes.addAndGet(bytes);
+  }
+
+  public long connectionBytes() {
+    return connectionBytes.get();
+  }
+
+  public void countClosedConnections(int count) {
+    closedConnections.addAndGet(count);
+  }
+
+  /// How many connections of clients were closed because memory was short.
+  public long closedConnections() {
+    return closedConnections.get();
+  }
+
+  // ---- The plan ----
+
+  public MemoryPlan plan() {
+    return plan;
+  }
+
+  /// The budget for requests that arrive at the peer port. No client can use it.
+  public synchronized MemoryBudget ofPeers() {
+    if (ofPeers == null) {
+      ofPeers = new MemoryBudget(plan.peerRequestBytesMax());
+    }
+    return ofPeers;
+  }
+
+  /// A member begins to use this budget, until it calls [#leave].
   public void join() {
     members.incrementAndGet();
+    keysTake(0);
   }
 
   public void leave() {
     members.decrementAndGet();
   }
 
-  /// What each member may keep for itself.
-  public long partBytes() {
-    return limitBytes / Math.max(1, members.get());
+  /// Reports what a member's keys and leases take. With several members, the plan reserves the maximum for keys.
+  public void keysTake(long bytes) {
+    replan(current -> current.withKeys(members.get() > 1 ? current.keyBytesMax() : bytes));
+  }
+
+  /// A member has a continuous backup.
+  public void planBackup() {
+    replan(MemoryPlan::withBackup);
+  }
+
+  private void replan(UnaryOperator<MemoryPlan> change) {
+    if (change.apply(plan) != plan) {
+      synchronized (this) {
+        plan = change.apply(plan);
+        limitBytes = plan.bytes(Part.REQUESTS);
+      }
+    }
+  }
+
+  /// One member's share of a part.
+  public long share(Part part) {
+    return perMember(plan.bytes(part));
+  }
+
+  /// The most that one member's keys and leases may take.
+  public long keyBytesMax() {
+    return perMember(plan.keyBytesMax());
+  }
+
+  private long perMember(long bytes) {
+    return bytes / Math.max(1, members.get());
   }
 
   public long limitBytes() {
     return limitBytes;
   }
 
+  /// Without the [#connectionBytes].
   public long usedBytes() {
     return used.get();
   }

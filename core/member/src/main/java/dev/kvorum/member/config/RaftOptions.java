@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 /// @param limits etcd's, but for the bytes on their way
 public record RaftOptions(
     long tickNanos, int electionTicks, boolean preVote, boolean fastFirstElection, RaftConfig.Limits limits) {
-  /// Half of what a link holds for a member that is slow to take it: what is beyond that is dropped, and sent again.
+  /// The plan of memory may allow less.
   private static final long INFLIGHT_BYTES_MAX = 16 << 20;
 
   public static final RaftOptions DEFAULT =

@@ -1,54 +1,63 @@
 package dev.kvorum.member.consensus;
 
+import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.raft.Entry;
+import dev.kvorum.raft.EntrySize;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.RawNode;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 
-/// Steps the proposals that other members forward, and holds them while the leadership changes hands.
+/// Steps the proposals that other members forward, and holds them while the leadership changes hands or the
+/// [WriteBacklog] is full.
 ///
 /// Raft drops a proposal during a leadership transfer, and when it knows no leader. The sender is not told, so its
 /// client would wait for the request timeout. To Raft, a held proposal is a delayed message. Owned by the raft loop.
 final class ForwardedProposals {
-  private static final long HELD_BYTES_MAX = 4 << 20;
+  /// What is held beyond this is charged to the memory budget.
+  private static final long FREE_BYTES = 1 << 20;
 
   /// What a held message takes besides the data of its entries.
   private static final int MESSAGE_BYTES = 256;
 
   private final RawNode node;
+  private final WriteBacklog backlog;
+  private final MemoryBudget memory;
   private final int ticksMax;
   private final Queue<Message.Propose> held = new ArrayDeque<>();
   private long heldBytes;
   private int heldTicks;
 
-  /// @param ticksMax proposals that are held for this many ticks are dropped
-  ForwardedProposals(RawNode node, int ticksMax) {
+  /// @param ticksMax the held proposals are dropped if none of them could be stepped for this many ticks
+  ForwardedProposals(RawNode node, WriteBacklog backlog, MemoryBudget memory, int ticksMax) {
     this.node = node;
+    this.backlog = backlog;
+    this.memory = memory;
     this.ticksMax = ticksMax;
   }
 
   void receive(Message.Propose proposal) {
     release();
-    if (canStep()) {
-      node.step(proposal);
+    if (held.isEmpty() && tryStep(proposal)) {
       return;
     }
-    long bytes = MESSAGE_BYTES;
-    for (Entry entry : proposal.entries()) {
-      bytes += entry.data().size();
+    if (!canStep()) {
+      hold(proposal);
+      return;
     }
-    if (heldBytes + bytes <= HELD_BYTES_MAX) {
-      heldBytes += bytes;
-      held.add(proposal);
+    for (Entry entry : proposal.entries()) { // small entries overtake the large ones that wait for memory
+      Message.Propose single = new Message.Propose(proposal.to(), proposal.from(), List.of(entry));
+      if (!WriteBacklog.isSmall(entry.data().size()) || !tryStep(single)) {
+        hold(single);
+      }
     }
   }
 
   /// Steps the held proposals if there is a leader that takes them. A follower forwards them once more.
   void release() {
-    if (!held.isEmpty() && canStep()) {
-      held.forEach(node::step);
-      clear();
+    while (!held.isEmpty() && tryStep(held.element())) {
+      removeOldest();
     }
   }
 
@@ -58,13 +67,46 @@ final class ForwardedProposals {
     }
   }
 
+  /// Drops the held proposals.
+  void clear() {
+    while (!held.isEmpty()) {
+      removeOldest();
+    }
+  }
+
   private boolean canStep() {
     return node.lead() != 0 && !node.isTransferringLeadership();
   }
 
-  private void clear() {
-    held.clear();
-    heldBytes = 0;
+  private boolean tryStep(Message.Propose proposal) {
+    if (!canStep() || !backlog.admitsForwarded(EntrySize.payload(proposal.entries()))) {
+      return false;
+    }
+    backlog.step(proposal, proposal.entries());
+    return true;
+  }
+
+  private void hold(Message.Propose proposal) {
+    long after = heldBytes + sizeOf(proposal);
+    long due = charge(after) - charge(heldBytes);
+    if (due == 0 || memory.tryTakeForLargeRequest(due)) {
+      heldBytes = after;
+      held.add(proposal);
+    }
+  }
+
+  private void removeOldest() {
+    long after = heldBytes - sizeOf(held.remove());
+    memory.give(charge(heldBytes) - charge(after));
+    heldBytes = after;
     heldTicks = 0;
+  }
+
+  private static long sizeOf(Message.Propose proposal) {
+    return MESSAGE_BYTES + EntrySize.payload(proposal.entries());
+  }
+
+  private static long charge(long bytes) {
+    return Math.max(0, bytes - FREE_BYTES);
   }
 }

@@ -10,7 +10,7 @@ import dev.kvorum.env.Loop;
 import dev.kvorum.env.World;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.Halt;
-import dev.kvorum.member.apply.Waiter;
+import dev.kvorum.member.apply.StateMemory;
 import dev.kvorum.member.apply.Waiters;
 import dev.kvorum.member.call.RequestTrace;
 import dev.kvorum.member.config.MemberConfig;
@@ -55,12 +55,6 @@ public final class RaftLoop implements ApplyLoop.Source {
 
   private static final long ADVANCE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /// Proposals that may wait for a turn; more get `too many requests`.
-  private static final int INBOX_MAX = 16_384;
-
-  /// Payload proposed at once: a follower hands it on in one message, and links drop those that are too long for them.
-  private static final long PROPOSED_BYTES_MAX = 1_000_000;
-
   /// For proposals that mean the same whoever leads.
   static final long ANY_TERM = -1;
 
@@ -79,6 +73,8 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final TimeoutCause timeoutCause;
   private final Heartbeats heartbeats;
   private final ConfChangeFence fence;
+  private final WriteBacklog backlog;
+  private final ProposalQueue proposals;
   private final ForwardedProposals forwarded;
   private final Standby standby;
   private final Vacancy vacancy;
@@ -88,7 +84,6 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final Loop loop;
   private final Consumer<List<Message.StorageAppend>> whenDurable;
   private final AppendTimes appends;
-  private List<ProposedEntry> proposed = new ArrayList<>();
   private final Queue<ProposedChange> proposedChanges = new ArrayDeque<>();
   private boolean unflushed;
   private boolean resigning;
@@ -107,11 +102,6 @@ public final class RaftLoop implements ApplyLoop.Source {
     void send(Message.InstallSnapshot message, Runnable failed);
   }
 
-  /// An entry on its way into the log.
-  ///
-  /// @param leadership the only term in which it may get there, with this member leading; [#ANY_TERM] for all
-  private record ProposedEntry(Bytes data, long id, long leadership, RequestTrace trace) {}
-
   private record ProposedChange(ConfChange change, long id) {}
 
   public RaftLoop(
@@ -124,6 +114,7 @@ public final class RaftLoop implements ApplyLoop.Source {
       SnapshotSender snapshots,
       RequestIds ids,
       Waiters waiters,
+      StateMemory stateMemory,
       Halt halt) {
     this.world = around.world();
     this.config = config;
@@ -150,8 +141,13 @@ public final class RaftLoop implements ApplyLoop.Source {
     configured(node.confState());
     this.status = RaftStatus.of(node, soleVoter);
     this.loop =
-        world.loops().loop("raft", INBOX_MAX, this::afterBatch, failure -> halt.because("raft loop", failure));
-    this.forwarded = new ForwardedProposals(node, config.raft().electionTicks());
+        world
+            .loops()
+            .loop("raft", ProposalQueue.PROPOSALS_MAX, this::afterBatch, failure -> halt.because("raft loop", failure));
+    int electionTicks = config.raft().electionTicks();
+    this.backlog = new WriteBacklog(node, around.memory(), stateMemory);
+    this.proposals = new ProposalQueue(node, backlog, around.memory(), waiters, world.clock(), electionTicks);
+    this.forwarded = new ForwardedProposals(node, backlog, around.memory(), electionTicks);
     this.standby = new Standby(node, links, world.clock());
     this.vacancy = new Vacancy(node, config.raft(), loop, standby);
     this.readIndex = new ReadIndex(world.clock(), config, this, applyLoop, ids, around.meters());
@@ -257,30 +253,15 @@ public final class RaftLoop implements ApplyLoop.Source {
   /// @param id what its waiter is parked under; refused from here if the entry is not taken
   /// @param leadership [#ANY_TERM], or the term in which this member leads and decided on it: no later leader is told
   void propose(Bytes data, long id, long leadership, RequestTrace trace) {
-    boolean taken = loop.offerShort(() -> gather(new ProposedEntry(data, id, leadership, trace)));
+    boolean taken = loop.offerShort(() -> proposals.add(new ProposalQueue.Proposal(data, id, leadership, trace)));
     if (!taken) {
-      refuse(id, refusal());
-    }
-  }
-
-  private void gather(ProposedEntry entry) {
-    if (proposed.size() < INBOX_MAX) {
-      proposed.add(entry);
-    } else {
-      refuse(entry.id(), EtcdException.of(EtcdError.TOO_MANY_REQUESTS));
+      waiters.refuse(id, refusal());
     }
   }
 
   /// Why this loop takes nothing in. Any thread.
   EtcdException refusal() {
     return EtcdException.of(stopping ? EtcdError.STOPPED : EtcdError.TOO_MANY_REQUESTS);
-  }
-
-  private void refuse(long id, EtcdException why) {
-    Waiter waiter = waiters.take(id);
-    if (waiter != null) {
-      waiter.refused(why);
-    }
   }
 
   /// Raft passes over what a snapshot has overtaken.
@@ -327,13 +308,21 @@ public final class RaftLoop implements ApplyLoop.Source {
       loop.executeShort(
           () -> {
             received.decrementAndGet();
-            if (message instanceof Message.VoteRequest request) {
-              vacancy.asked(request);
-            }
-            node.step(message);
+            step(message);
           });
     } else {
       received.decrementAndGet();
+    }
+  }
+
+  private void step(Message message) {
+    if (message instanceof Message.VoteRequest request) {
+      vacancy.asked(request);
+    }
+    if (!(message instanceof Message.Append append)) {
+      node.step(message);
+    } else if (backlog.admits(append, isAppending())) {
+      backlog.step(append, append.entries());
     }
   }
 
@@ -357,7 +346,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   /// @param id what its waiter is parked under; refused from here if the change is not taken
   void proposeConfChange(ConfChange change, long id) {
     if (!loop.offer(() -> proposedChanges.add(new ProposedChange(change, id)))) {
-      refuse(id, refusal());
+      waiters.refuse(id, refusal());
     }
   }
 
@@ -487,8 +476,7 @@ public final class RaftLoop implements ApplyLoop.Source {
           leaderAbsence.tick(node.lead());
           readIndex.tick(isLogStalled());
           waiters.refuseLate(timeoutCause);
-          // nobody waits for these, and no leader took them
-          proposed.removeIf(entry -> !waiters.isParked(entry.id()));
+          proposals.tick();
           proposedChanges.removeIf(change -> !waiters.isParked(change.id()));
           scheduleTick();
         });
@@ -559,60 +547,16 @@ public final class RaftLoop implements ApplyLoop.Source {
   private void proposeAll() {
     if (node.lead() != 0) {
       proposeChanges();
-      proposeEntries();
     }
+    proposals.propose();
   }
 
   private void proposeChanges() {
     for (ProposedChange next = proposedChanges.poll(); next != null; next = proposedChanges.poll()) {
       StepResult result = node.proposeConfChange(next.change());
       if (!result.isOk()) {
-        refuse(next.id(), EtcdException.of(GrpcCode.UNKNOWN, result.text()));
+        waiters.refuse(next.id(), EtcdException.of(GrpcCode.UNKNOWN, result.text()));
       }
-    }
-  }
-
-  private void proposeEntries() {
-    if (proposed.isEmpty()) {
-      return;
-    }
-    List<ProposedEntry> batch = new ArrayList<>(proposed.size());
-    long bytes = 0;
-    for (ProposedEntry entry : proposed) {
-      if (entry.leadership() != ANY_TERM && !(node.isLeader() && node.term() == entry.leadership())) {
-        refuse(entry.id(), EtcdException.of(EtcdError.LEADER_CHANGED));
-        continue;
-      }
-      bytes += entry.data().size();
-      if (bytes > PROPOSED_BYTES_MAX && !batch.isEmpty()) {
-        proposeTogether(batch);
-        batch.clear();
-        bytes = entry.data().size();
-      }
-      batch.add(entry);
-    }
-    proposed = new ArrayList<>();
-    if (!batch.isEmpty()) {
-      proposeTogether(batch);
-    }
-  }
-
-  private void proposeTogether(List<ProposedEntry> batch) {
-    List<Bytes> data = new ArrayList<>(batch.size());
-    long now = world.clock().nanos();
-    for (ProposedEntry entry : batch) {
-      entry.trace().enter(RequestTrace.Phase.COMMIT, now);
-      data.add(entry.data());
-    }
-    if (!node.propose(data).isOk()) {
-      batch.forEach(this::proposeAlone); // together they may be too many
-    }
-  }
-
-  private void proposeAlone(ProposedEntry entry) {
-    StepResult result = node.propose(List.of(entry.data()));
-    if (!result.isOk()) {
-      refuse(entry.id(), EtcdException.of(GrpcCode.UNKNOWN, result.text()));
     }
   }
 
@@ -712,6 +656,11 @@ public final class RaftLoop implements ApplyLoop.Source {
   }
 
   public boolean awaitStopped(long timeoutNanos) throws InterruptedException {
-    return loop.awaitStopped(timeoutNanos);
+    if (!loop.awaitStopped(timeoutNanos)) {
+      return false;
+    }
+    proposals.clear(); // the memory budget outlives a member
+    forwarded.clear();
+    return true;
   }
 }

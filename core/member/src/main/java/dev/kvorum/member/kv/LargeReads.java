@@ -2,6 +2,7 @@ package dev.kvorum.member.kv;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.call.MemoryPlan.Part;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -43,6 +44,7 @@ final class LargeReads {
       read.refuse(MemoryBudget.refusal());
       return;
     }
+    memory.countWaiter(1);
     queue.add(read);
     beginNext();
   }
@@ -55,22 +57,24 @@ final class LargeReads {
   }
 
   private long slots() {
-    return Math.clamp(memory.partBytes() / 4 / SLOT_BYTES, 1, SLOTS_MAX);
+    return Math.clamp(memory.share(Part.REQUESTS) / 4 / SLOT_BYTES, 1, SLOTS_MAX);
   }
 
   private void beginNext() {
     while (!queue.isEmpty()) {
       int now = running.get();
-      if (now >= slots()) {
+      if (now >= slots() || now > 0 && !memory.hasRoomForAnswers()) {
         return; // whoever ends comes here again
       }
       if (running.compareAndSet(now, now + 1)) {
         Read next = queue.poll();
+        if (next != null) {
+          waiting.decrementAndGet();
+          memory.countWaiter(-1);
+        }
         if (next == null || next.isCancelled()) {
-          waiting.addAndGet(next == null ? 0 : -1);
           running.decrementAndGet();
         } else {
-          waiting.decrementAndGet();
           memory.force(SLOT_BYTES); // a quarter of the member's part at most
           next.begin();
         }

@@ -51,6 +51,13 @@ public final class BackendCommits {
     }
   }
 
+  /// Commits now, unless a commit is under way.
+  void commitEarly() {
+    if (machine.backend().underwayCount() == 0) {
+      commit();
+    }
+  }
+
   /// Hands the batch to the backend now.
   void commit() {
     Backend backend = machine.backend();

@@ -5,6 +5,7 @@ import dev.kvorum.env.Clock;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.Memberships;
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.call.MemoryPlan.Part;
 import dev.kvorum.member.config.LogOptions;
 import dev.kvorum.member.consensus.LogLoop;
 import dev.kvorum.member.consensus.SnapshotWriting;
@@ -95,7 +96,7 @@ public final class SnapshotJob {
     replayedBytes += bytes;
     boolean isDue =
         index - lastIndex > options.snapshotEntries()
-            || replayedBytes > Math.min(REPLAYED_BYTES_MAX, memory.partBytes() / 4);
+            || replayedBytes > Math.min(REPLAYED_BYTES_MAX, memory.share(Part.WRITES) / 2);
     boolean begins = (forced || isDue) && phase == Phase.IDLE;
     if (begins) {
       take(index);

@@ -9,6 +9,7 @@ import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.Memberships;
 import dev.kvorum.member.apply.StateMemory;
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.call.MemoryPlan.Part;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.LogLoop;
 import dev.kvorum.member.metrics.Meters;
@@ -97,8 +98,8 @@ public final class Upkeep {
             config.log().catchupEntries(),
             // etcd prunes with each snapshot, and does not skip one because the one before is still being saved
             Math.min(config.batches().prunedEntries() - 1, config.log().snapshotEntries()) + 1,
-            () -> Math.min(LOG_BYTES_MAX, budget.partBytes() / 4),
-            budget::partBytes, // a db of many gigabytes takes minutes to send
+            () -> Math.min(LOG_BYTES_MAX, budget.share(Part.APPLIED_LOG)),
+            () -> budget.share(Part.APPLIED_LOG), // a db of many gigabytes takes minutes to send
             snapshotIndex);
   }
 
@@ -133,7 +134,7 @@ public final class Upkeep {
   /// @param bytes of the entries that it applied
   public void turnEnded(long index, long bytes) {
     commits.turnEnded();
-    memory.look();
+    measureMemory();
     boolean snapshotBegun = snapshots.turnEnded(index, bytes);
     logRoom.applied(index, bytes);
     if (snapshotBegun || logRoom.isDue(index)) {
@@ -141,11 +142,18 @@ public final class Upkeep {
     }
   }
 
-  /// Runs `then` on the apply loop, once the values applied so far no longer cause writes to be refused. After a crash,
+  private void measureMemory() {
+    memory.look();
+    if (memory.isCommitDue()) {
+      commits.commitEarly();
+    }
+  }
+
+  /// Runs `then` on the apply loop, once the values applied so far no longer cause new writes to wait. After a crash,
   /// the replayed log can fill the memory for values that wait for bolt.
   public void afterBacklog(Runnable then) {
     memory.look();
-    if (memory.isFull()) {
+    if (memory.isCommitDue()) {
       commits.flush(() -> applyLoop.loop().execute(then));
     } else {
       then.run();
@@ -166,7 +174,7 @@ public final class Upkeep {
   }
 
   private void committed() {
-    memory.look();
+    measureMemory();
     indexFile.proceed();
     compaction.proceed();
   }

@@ -74,6 +74,7 @@ final class CatchUp {
   void remove(Watcher watcher) {
     if (behind.remove(watcher)) {
       neededBytes = WINDOW_BYTES_MIN; // it may have been the one that waits for more
+      room.stopWaiting();
     }
   }
 

@@ -299,7 +299,7 @@ public final class WatchHub {
       return; // touched twice, or filtered out
     }
     if (sizeOf(watcher.matched, watcher.prevKv) <= watcher.session.fitting()) {
-      deliver(watcher, watcher.matched, watcher.matched.getLast().revision());
+      deliver(watcher, watcher.matched, 0);
     } else {
       failpoints.reach(Failpoint.BEFORE_MOVE_VICTIMS);
       watcher.cursor = watcher.matched.getFirst().revision();
@@ -318,10 +318,17 @@ public final class WatchHub {
   }
 
   /// Puts `events` out and moves the cursor behind the last of them.
+  ///
+  /// @param headerRevision of each response; 0 for the revision of the response's last event
   void deliver(Watcher watcher, List<WatchEvent> events, long headerRevision) {
     failpoints.reach(Failpoint.BEFORE_SEND_WATCH_RESPONSE);
-    long firstRevision = events.getFirst().revision();
-    responses.events(watcher, headerRevision, events, each -> watcher.session.send(each, watcher.id, firstRevision));
+    for (int from = 0, to; from < events.size(); from = to) {
+      to = WatchResponses.endOfResponse(events, from, watcher.prevKv);
+      List<WatchEvent> part = events.subList(from, to);
+      long first = part.getFirst().revision();
+      long header = Math.max(headerRevision, part.getLast().revision());
+      responses.events(watcher, header, part, each -> watcher.session.send(each, watcher.id, first));
+    }
     watcher.cursor = events.getLast().revision() + 1;
     delivered(watcher, events.size());
   }

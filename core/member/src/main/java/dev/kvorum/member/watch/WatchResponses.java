@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// kept and spliced into the next watcher's response as it is. Owned by the watch loop.
 final class WatchResponses {
   private static final int FRAGMENT_FLAG_BYTES = 2;
+
+  /// The gRPC clients of Java, Python and Rust refuse a message above 4 MiB by default.
+  private static final int MERGED_BYTES_MAX = 1 << 20;
   /// More than that is probably referred to, not copied.
   private static final int FIRST_BUFFER_BYTES_MAX = 1 << 20;
   private static final Encoded NOTHING = Encoded.wrap(new byte[0]);
@@ -78,6 +81,23 @@ final class WatchResponses {
   /// All events up to `revision` have been sent to watcher `id` (-1: to all of the stream).
   Encoded progress(long id, long revision) {
     return begin(revision, id).finish();
+  }
+
+  /// The end of the response that starts with `events[from]`: as many whole revisions as fit into
+  /// [#MERGED_BYTES_MAX], and at least one.
+  static int endOfResponse(List<WatchEvent> events, int from, boolean prevKv) {
+    long bytes = 0;
+    int whole = from;
+    for (int i = from; i < events.size(); i++) {
+      if (i > from && events.get(i).revision() != events.get(i - 1).revision()) {
+        whole = i;
+      }
+      bytes += events.get(i).size(prevKv);
+      if (bytes > MERGED_BYTES_MAX && whole > from) {
+        return whole;
+      }
+    }
+    return events.size();
   }
 
   /// One response, or several parts of one when the watcher asked for fragments and they are large.

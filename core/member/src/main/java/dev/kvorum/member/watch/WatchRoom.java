@@ -1,6 +1,8 @@
 package dev.kvorum.member.watch;
 
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.call.MemoryPlan.Part;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// What all watch streams together may hold of memory: the window of history being read, responses in outboxes, and
@@ -20,7 +22,7 @@ final class WatchRoom {
   private final AtomicLong held = new AtomicLong();
   /// What the first who waits for room needs; to be read after `wanted`.
   private long wantedBytes;
-  private volatile boolean wanted;
+  private final AtomicBoolean wanted = new AtomicBoolean();
 
   /// @param whenRoom called by whoever gives back what somebody waits for; must not block
   WatchRoom(MemoryBudget memory, Runnable whenRoom) {
@@ -29,7 +31,7 @@ final class WatchRoom {
   }
 
   long shareBytes() {
-    long share = memory.partBytes() / SHARE_PARTS;
+    long share = memory.share(Part.REQUESTS) / SHARE_PARTS;
     return memory.hasRoomForAnswers() ? share : share / 2;
   }
 
@@ -61,8 +63,8 @@ final class WatchRoom {
       return;
     }
     memory.give(bytes);
-    if (wanted && has(wantedBytes)) {
-      wanted = false;
+    if (wanted.get() && has(wantedBytes)) {
+      setWanted(false);
       whenRoom.run();
     }
   }
@@ -71,22 +73,34 @@ final class WatchRoom {
   boolean hasOrAwaits(long bytes) {
     if (!has(bytes)) {
       wantedBytes = bytes;
-      wanted = true;
+      setWanted(true);
       if (!has(bytes)) { // else given back between the test and the flag
         return false;
       }
     }
-    wanted = false;
+    setWanted(false);
     return true;
+  }
+
+  /// The watchers that have waited for room are gone.
+  void stopWaiting() {
+    setWanted(false);
+  }
+
+  private void setWanted(boolean isWanted) {
+    if (wanted.compareAndSet(!isWanted, isWanted)) {
+      memory.countWaiter(isWanted ? 1 : -1);
+    }
   }
 
   /// Whether somebody waits for what others hold. Any thread.
   boolean isShort() {
-    return wanted;
+    return wanted.get();
   }
 
   /// Gives back all that is held, once nothing is taken any more; what its holders give later has been counted.
   void close() {
+    setWanted(false);
     memory.give(Math.max(0, held.getAndSet(CLOSED)));
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.env.InvariantViolation;
+import dev.kvorum.member.call.MemoryPlan.Part;
 import org.junit.jupiter.api.Test;
 
 class MemoryBudgetTest {
@@ -30,15 +31,33 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void largeRequestsLeaveRoomForSmallOnes() {
+    MemoryBudget memory = new MemoryBudget(160);
+    assertThat(memory.tryTakeForLargeRequest(150)).isTrue();
+    assertThat(memory.tryTakeForLargeRequest(1)).isFalse();
+    assertThat(memory.tryTake(10)).isTrue();
+  }
+
+  @Test
+  void aRequestThatCanNeverFitIsNoShortage() {
+    MemoryBudget memory = new MemoryBudget(100);
+    assertThat(memory.tryTake(101)).isFalse();
+    assertThat(memory.shortages()).isZero();
+    memory.force(50);
+    assertThat(memory.tryTake(51)).isFalse();
+    assertThat(memory.shortages()).isEqualTo(1);
+  }
+
+  @Test
   void whatAMemberKeepsForItselfIsAnEqualPart() {
     MemoryBudget memory = new MemoryBudget(300);
     memory.join();
-    assertThat(memory.partBytes()).isEqualTo(300);
+    assertThat(memory.share(Part.REQUESTS)).isEqualTo(300);
     memory.join();
     memory.join();
-    assertThat(memory.partBytes()).isEqualTo(100);
+    assertThat(memory.share(Part.REQUESTS)).isEqualTo(100);
     memory.leave();
-    assertThat(memory.partBytes()).isEqualTo(150);
+    assertThat(memory.share(Part.REQUESTS)).isEqualTo(150);
   }
 
   @Test

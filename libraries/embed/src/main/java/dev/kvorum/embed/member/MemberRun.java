@@ -10,6 +10,7 @@ import dev.kvorum.env.Loop;
 import dev.kvorum.env.World;
 import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.call.MemoryPlan;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.node.DataDirectory;
 import dev.kvorum.node.Node;
@@ -64,7 +65,7 @@ final class MemberRun {
   ///
   /// @param others the links of the other members in this process
   void start(NodeSettings settings, Map<Long, LocalLinks> others, boolean isCutOff) throws IOException {
-    MemoryBudget memory = new MemoryBudget(plan.budgetBytes());
+    MemoryBudget memory = new MemoryBudget(MemoryPlan.ofEmbedded(plan.heapBytes()));
     Node started;
     if (plan.hasListeners()) {
       network = NetworkMember.start(plan.config(), settings, world, memory, hashing, threads::factory, this::halted);

@@ -21,10 +21,6 @@ public record ClusterSettings(
     int members, @Nullable Path dataDir, long memoryBytes, boolean manualClock, Map<String, String> flags) {
   static final String MEMBER_PREFIX = "member-";
 
-  /// Requests in flight, the key index, and Raft's log with the values that wait for the disk each take up to one
-  /// budget.
-  private static final int BUDGETS = 3;
-
   /// In memory, the files take half: the database, and its copy during a defragmentation.
   private static final int QUOTAS_IN_MEMORY = 4;
 
@@ -40,11 +36,11 @@ public record ClusterSettings(
     checkCombination();
     List<MemberPlan> plans = new ArrayList<>();
     boolean hasRemotePeers = firstFlag(FlagRules::meansRemotePeers) != null;
-    long budgetBytes = memoryBytes / BUDGETS / (dataDir == null ? 2 : 1);
+    long heapBytes = memoryBytes / (dataDir == null ? 2 : 1);
     for (int number = 1; number <= members; number++) {
       ServerConfig config = FlagReader.read(flagsOf(number), hasRemotePeers);
       checkQuota(config.backend().quotaBytes());
-      plans.add(new MemberPlan(config, budgetBytes, dataDir == null, hasRemotePeers, manualClock));
+      plans.add(new MemberPlan(config, heapBytes, dataDir == null, hasRemotePeers, manualClock));
     }
     return plans;
   }

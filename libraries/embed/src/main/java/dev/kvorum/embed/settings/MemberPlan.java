@@ -10,10 +10,10 @@ import java.io.IOException;
 /// How one embedded member is started.
 ///
 /// @param config has only the listeners that the application has asked for
-/// @param budgetBytes see [dev.kvorum.member.call.MemoryBudget]
+/// @param heapBytes for the member's [dev.kvorum.member.call.MemoryPlan]
 /// @param hasRemotePeers whether the other members are reached through sockets
 public record MemberPlan(
-    ServerConfig config, long budgetBytes, boolean inMemory, boolean hasRemotePeers, boolean manualClock) {
+    ServerConfig config, long heapBytes, boolean inMemory, boolean hasRemotePeers, boolean manualClock) {
   /// Old segments leave the heap in small steps.
   private static final WalOptions WAL_IN_MEMORY = new WalOptions(1 << 20, 64 << 10, false);
 

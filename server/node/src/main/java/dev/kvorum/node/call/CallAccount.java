@@ -15,6 +15,7 @@ public final class CallAccount implements MemoryBudget.Account {
   public static final long CALL_BYTES = 4 * 1024;
 
   private static final long SMALL_MESSAGE_BYTES = 1024;
+  private static final long LARGE_MESSAGE_BYTES = 16 * 1024;
   private static final int REQUEST_COPIES = 3;
   private static final long CLOSED = -1;
 
@@ -51,6 +52,11 @@ public final class CallAccount implements MemoryBudget.Account {
     }
   }
 
+  /// The size of the current request, or 0 if the fixed charge covers it.
+  public long requestBytes() {
+    return chargedForRequest / REQUEST_COPIES;
+  }
+
   /// The current request has grown to `bytes`, on the wire or decompressed.
   ///
   /// @return false if the budget is exhausted; the transport then discards the request
@@ -59,7 +65,7 @@ public final class CallAccount implements MemoryBudget.Account {
     if (exhausted || bytes <= SMALL_MESSAGE_BYTES || due <= 0) {
       return !exhausted;
     }
-    if (charge(due)) {
+    if (bytes > LARGE_MESSAGE_BYTES ? budget.tryTakeForLargeRequest(due) && keep(due) : charge(due)) {
       chargedForRequest += due;
       return true;
     }

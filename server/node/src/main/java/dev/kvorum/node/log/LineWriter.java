@@ -1,5 +1,6 @@
 package dev.kvorum.node.log;
 
+import dev.kvorum.member.call.MemoryPlan;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Meanwhile some megabytes of lines are kept, the oldest, since they tell how it began; how many came after them is
 /// said once there is a way again.
 public final class LineWriter {
-  private static final long PENDING_BYTES_MAX = 4 << 20;
+  private static final long PENDING_BYTES_MAX = MemoryPlan.logLineBytesMax(Runtime.getRuntime().maxMemory());
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final WritableByteChannel output;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /// What a call takes from the memory budget.
 class CallAccountTest {
-  private static final long LIMIT_BYTES = 100_000;
+  private static final long LIMIT_BYTES = 110_000;
 
   private final MemoryBudget memory = new MemoryBudget(LIMIT_BYTES);
 

@@ -6,6 +6,7 @@ import dev.kvorum.server.http.HttpFront;
 import dev.kvorum.server.http2.Http2Connection;
 import dev.kvorum.server.http2.Http2Options;
 import dev.kvorum.server.http2.StreamHandler;
+import dev.kvorum.server.net.ClientMemory;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
 import java.util.function.Function;
@@ -15,13 +16,15 @@ public final class Front {
   private final Function<GrpcCall, CallListener> calls;
   private final int messageBytesMax;
   private final Http2Options options;
+  private final ClientMemory connections;
 
   /// @param calls starts each gRPC call, as [dev.kvorum.node.call.CallHandler#start] does
-  /// @param memory the budget to which calls are charged
+  /// @param memory the budget to which connections and calls are charged
   public Front(Function<GrpcCall, CallListener> calls, GrpcLimits limits, MemoryBudget memory) {
     this.calls = calls;
     this.messageBytesMax = limits.messageBytesMax();
     this.options = limits.toHttp2Options(memory);
+    this.connections = new ClientMemory(memory);
   }
 
   /// Serves gRPC and plain HTTP. On HTTP/2, one connection may carry both.
@@ -37,17 +40,33 @@ public final class Front {
           StreamHandler plain = http.http2Requests(connection);
           return (stream, headers) -> (GrpcRequests.isGrpc(headers) ? grpc : plain).open(stream, headers);
         };
-    pipeline.addLast(new ProtocolSelector(pipeline.channel(), http::addTo, line -> addHttp2(line, byContentType)));
+    if (connections.tryAdd(pipeline.channel())) {
+      pipeline.addLast(new ProtocolSelector(pipeline.channel(), http::addTo, line -> addHttp2(line, byContentType)));
+    }
   }
 
   /// Serves only gRPC, because plain HTTP has a port of its own.
   public void serveGrpc(ChannelPipeline pipeline) {
-    pipeline.addLast(
-        new ProtocolSelector(pipeline.channel(), ChannelPipeline::close, line -> addHttp2(line, this::grpcRequests)));
+    if (connections.tryAdd(pipeline.channel())) {
+      pipeline.addLast(
+          new ProtocolSelector(pipeline.channel(), ChannelPipeline::close, line -> addHttp2(line, this::grpcRequests)));
+    }
   }
 
   /// Serves only plain HTTP. As in etcd, HTTP/2 is available only over TLS.
   public void serveHttp(ChannelPipeline pipeline, HttpFront http) {
+    if (connections.tryAdd(pipeline.channel())) {
+      addHttp(pipeline, http);
+    }
+  }
+
+  /// Like [#serveHttp], but also when there is no memory for more clients: for probes and metrics.
+  public void serveMonitoring(ChannelPipeline pipeline, HttpFront http) {
+    connections.add(pipeline.channel());
+    addHttp(pipeline, http);
+  }
+
+  private void addHttp(ChannelPipeline pipeline, HttpFront http) {
     if (pipeline.get(SslHandler.class) == null) {
       http.addTo(pipeline);
     } else {

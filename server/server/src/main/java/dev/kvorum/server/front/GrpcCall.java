@@ -156,6 +156,10 @@ public final class GrpcCall implements Call {
     return demand > 0 && !hasEnded();
   }
 
+  void expect(long requestBytes) {
+    stream.expect(requestBytes);
+  }
+
   void countMessage() {
     demand--;
   }

@@ -3,6 +3,7 @@ package dev.kvorum.server.front;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.node.call.CallAccount;
 import dev.kvorum.node.call.CallListener;
 import dev.kvorum.server.http2.StreamListener;
 import io.netty.buffer.ByteBuf;
@@ -19,6 +20,8 @@ final class GrpcReceiver implements StreamListener {
   private final MessageReader messages;
   /// Null if the handler failed to start the call.
   private @Nullable CallListener listener;
+
+  private boolean hasReceivedMessage;
 
   GrpcReceiver(GrpcCall call, MessageReader messages) {
     this.call = call;
@@ -42,6 +45,7 @@ final class GrpcReceiver implements StreamListener {
       while (listener != null && call.wantsMessage() && data.isReadable()) {
         byte[] message = messages.read(data);
         if (message != null) {
+          hasReceivedMessage = true;
           call.countMessage();
           listener.onMessage(message);
         }
@@ -51,7 +55,16 @@ final class GrpcReceiver implements StreamListener {
     }
     if (call.hasEnded()) {
       data.skipBytes(data.readableBytes());
+    } else {
+      call.expect(messages.announcedBytes());
     }
+  }
+
+  /// A call holds its only request until the client has ended the stream.
+  @Override
+  public long unfinishedBytes() {
+    long forCall = hasReceivedMessage ? 0 : CallAccount.CALL_BYTES + call.headers().sizeBytes();
+    return call.wantsMessage() ? forCall + call.account().requestBytes() : 0;
   }
 
   @Override

@@ -41,6 +41,11 @@ final class MessageReader {
     return prefixLength == 0;
   }
 
+  /// The size of the message that is arriving, with its prefix; 0 between messages.
+  long announcedBytes() {
+    return prefixLength < PREFIX_BYTES ? 0 : (long) PREFIX_BYTES + messageSize;
+  }
+
   /// Reads up to the end of the next message.
   ///
   /// @return null if `data` ends before the message does

@@ -75,6 +75,11 @@ final class GatewayRequests implements HttpExchange.BodyReader {
   }
 
   @Override
+  public long unfinishedBytes() {
+    return done || wanted == 0 ? 0 : values.unfinishedBytes();
+  }
+
+  @Override
   public void piece(ByteBuf piece, Runnable next) {
     if (done) {
       piece.release();

@@ -4,8 +4,6 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.buffer.UnpooledByteBufAllocator;
-import io.netty.handler.codec.ByteToMessageDecoder;
 import org.jspecify.annotations.Nullable;
 
 /// Cuts a request's body, however it comes, into the JSON values that follow each other in it.
@@ -15,9 +13,14 @@ final class JsonValues {
   private int seenBytes;
   private JsonGrammar grammar = new JsonGrammar();
 
-  /// @param piece released by this
+  /// Copies `piece` to the heap, where the memory budget expects it, and releases it.
   void add(ByteBuf piece) {
-    unread = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(UnpooledByteBufAllocator.DEFAULT, unread, piece);
+    int bytes = piece.readableBytes();
+    if (unread.writableBytes() < bytes) {
+      unread = Unpooled.wrappedBuffer(new byte[unread.readableBytes() / 2 * 3 + bytes + 1]).clear().writeBytes(unread);
+    }
+    unread.writeBytes(piece);
+    piece.release();
   }
 
   /// The next value; null when more has to come first.
@@ -57,13 +60,13 @@ final class JsonValues {
   private byte[] take(int length) {
     byte[] value = new byte[length];
     unread.readBytes(value);
+    unread = unread.isReadable() ? unread : Unpooled.EMPTY_BUFFER;
     seenBytes = 0;
     grammar = new JsonGrammar();
     return value;
   }
 
   void release() {
-    unread.release();
     unread = Unpooled.EMPTY_BUFFER;
     seenBytes = 0;
     grammar = new JsonGrammar();

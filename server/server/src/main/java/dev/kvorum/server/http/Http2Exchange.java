@@ -191,6 +191,11 @@ final class Http2Exchange implements HttpExchange, StreamListener {
   }
 
   @Override
+  public long unfinishedBytes() {
+    return body.unfinishedBytes();
+  }
+
+  @Override
   public void onEndOfData() {
     endPending = true;
     if (pieceWanted) {

@@ -5,6 +5,7 @@ import dev.kvorum.server.http2.Http2Connection;
 import dev.kvorum.server.http2.Http2Stream;
 import dev.kvorum.server.http2.StreamHandler;
 import dev.kvorum.server.http2.StreamListener;
+import dev.kvorum.server.net.MemoryHolder;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
@@ -12,9 +13,10 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http2.Http2Error;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Passes the plain HTTP requests of one HTTP/2 connection to an [HttpHandler].
-final class Http2Requests implements StreamHandler {
+final class Http2Requests implements StreamHandler, MemoryHolder {
   /// A handler may go on working after its request was reset, so the rate of resets is limited (CVE-2023-44487).
   /// The gateway is exempt, as gRPC is: a client ends every watch with a reset, and the memory budget limits the calls.
   private static final int RESETS_PER_PERIOD_MAX = 200;
@@ -23,6 +25,7 @@ final class Http2Requests implements StreamHandler {
 
   private final HttpFront front;
   private final Http2Connection connection;
+  private @Nullable RequestCharge exempt;
   private int openRequests;
   private int resets;
   private long periodStartNanos;
@@ -47,11 +50,23 @@ final class Http2Requests implements StreamHandler {
       stream.reset(Http2Error.REFUSED_STREAM);
       return StreamListener.NONE;
     }
+    exempt = openRequests == 0 ? charge : exempt;
     openRequests++;
     Http2Exchange exchange = new Http2Exchange(connection.channel(), stream, request, charge, front.deadlines());
     exchange.whenOver(() -> closed(stream, exchange, charge));
     exchange.start(front.handler());
     return exchange;
+  }
+
+  @Override
+  public long bufferedBytes() {
+    return exempt == null ? 0 : Math.min(exempt.responseBytes(), RESPONSE_BYTES_MAX);
+  }
+
+  /// The connection counts the data that waits in its streams.
+  @Override
+  public long waitingBytes() {
+    return 0;
   }
 
   private static HttpRequest toRequest(HeaderFields headers) {

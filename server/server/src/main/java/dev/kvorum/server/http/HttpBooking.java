@@ -2,6 +2,7 @@ package dev.kvorum.server.http;
 
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.server.http.HttpConnection.Reading;
+import dev.kvorum.server.net.MemoryHolder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
@@ -17,7 +18,7 @@ import java.nio.charset.StandardCharsets;
 ///
 /// An ordinary request is covered by what a connection takes anyway: however full the budget is, health checks are
 /// answered. The same goes for what one read brings of the next request while one is being answered; more is not read.
-final class HttpBooking extends ChannelDuplexHandler {
+final class HttpBooking extends ChannelDuplexHandler implements MemoryHolder {
   private static final int COVERED_BYTES = 16 * 1024;
 
   /// Between two pieces of a body stand their sizes, behind the last its trailers: the codec keeps them until they are
@@ -83,6 +84,17 @@ final class HttpBooking extends ChannelDuplexHandler {
           .writeAndFlush(Unpooled.copiedBuffer(REFUSAL, StandardCharsets.US_ASCII))
           .addListener(ChannelFutureListener.CLOSE);
     }
+  }
+
+  /// The codec keeps an unfinished line in direct memory.
+  @Override
+  public long bufferedBytes() {
+    return reading == Reading.HEAD ? receivedBytes : aheadBytes + sincePieceBytes;
+  }
+
+  @Override
+  public long waitingBytes() {
+    return Math.max(bufferedBytes(), heldBytes);
   }
 
   private boolean book(int bytes) {

@@ -3,6 +3,7 @@ package dev.kvorum.server.http;
 import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.Drainable;
 import dev.kvorum.server.net.LingeringClose;
+import dev.kvorum.server.net.MemoryHolder;
 import dev.kvorum.server.net.Patience;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Nothing is read before there is use for it. While a request is being answered the next may come, and no more: else
 /// nobody would notice that the client goes.
-final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadAhead.Taker, Drainable {
+final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadAhead.Taker, Drainable, MemoryHolder {
   private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
   private final Channel channel;
@@ -67,6 +68,16 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
     channel.config().setAutoRead(false);
     channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true); // `nc -N` waits for its answer
     awaitRequest();
+  }
+
+  @Override
+  public long bufferedBytes() {
+    return input.heldBytes();
+  }
+
+  @Override
+  public long waitingBytes() {
+    return current == null ? 0 : current.body().unfinishedBytes();
   }
 
   // ---- One request after the other ----

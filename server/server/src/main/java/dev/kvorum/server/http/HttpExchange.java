@@ -38,6 +38,11 @@ public interface HttpExchange {
     default boolean isPatient() {
       return false;
     }
+
+    /// What it holds of a request whose rest the client has not sent yet.
+    default long unfinishedBytes() {
+      return 0;
+    }
   }
 
   /// Adds a header to the answer, whatever that will be.

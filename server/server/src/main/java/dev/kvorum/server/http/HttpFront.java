@@ -3,9 +3,11 @@ package dev.kvorum.server.http;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.server.http2.Http2Connection;
 import dev.kvorum.server.http2.StreamHandler;
+import dev.kvorum.server.net.ConnectionMemory;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
+import java.util.List;
 
 /// What speaks HTTP on a connection, to the same handler in each version.
 ///
@@ -30,13 +32,16 @@ public record HttpFront(HttpHandler handler, MemoryBudget memory, HttpDeadlines 
   /// Makes `pipeline` serve HTTP/1.1.
   public void addTo(ChannelPipeline pipeline) {
     HttpBooking booking = new HttpBooking(memory, 2 * HEAD_BYTES_MAX);
-    pipeline.addLast(booking);
-    pipeline.addLast(new HttpServerCodec(DECODING));
-    pipeline.addLast(new HttpConnection(pipeline.channel(), handler, deadlines, booking::reads));
+    PacedWrites output = new PacedWrites();
+    HttpConnection connection = new HttpConnection(pipeline.channel(), handler, deadlines, booking::reads);
+    List.of(booking, output, connection).forEach(holder -> ConnectionMemory.add(pipeline.channel(), holder));
+    pipeline.addLast(booking, output, new HttpServerCodec(DECODING), connection);
   }
 
   /// Returns the handler of the plain HTTP requests of an HTTP/2 connection.
   public StreamHandler http2Requests(Http2Connection connection) {
-    return new Http2Requests(this, connection);
+    Http2Requests requests = new Http2Requests(this, connection);
+    ConnectionMemory.add(connection.channel(), requests);
+    return requests;
   }
 }

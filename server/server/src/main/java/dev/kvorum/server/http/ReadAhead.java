@@ -1,6 +1,7 @@
 package dev.kvorum.server.http;
 
 import io.netty.channel.Channel;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
@@ -11,9 +12,13 @@ import java.util.Deque;
 ///
 /// (Netty's `FlowControlHandler` does the same by calling itself for each: as deep as there are messages.)
 final class ReadAhead {
+  /// What a parsed request or a piece takes besides its content.
+  private static final long MESSAGE_BYTES = 256;
+
   private final Channel channel;
   private final Taker taker;
   private final Deque<HttpObject> messages = new ArrayDeque<>(2);
+  private long heldBytes;
   private boolean asked;
   private boolean handingOn;
   private boolean ended;
@@ -40,6 +45,7 @@ final class ReadAhead {
 
   void came(HttpObject message) {
     messages.add(message);
+    heldBytes += sizeOf(message);
     handOn();
   }
 
@@ -51,7 +57,9 @@ final class ReadAhead {
     try {
       while (asked && !messages.isEmpty()) {
         asked = false;
-        taker.take(messages.remove());
+        HttpObject next = messages.remove();
+        heldBytes -= sizeOf(next);
+        taker.take(next);
       }
     } finally {
       handingOn = false;
@@ -79,5 +87,14 @@ final class ReadAhead {
     asked = false;
     messages.forEach(ReferenceCountUtil::release);
     messages.clear();
+    heldBytes = 0;
+  }
+
+  long heldBytes() {
+    return heldBytes;
+  }
+
+  private static long sizeOf(HttpObject message) {
+    return MESSAGE_BYTES + (message instanceof HttpContent piece ? piece.content().readableBytes() : 0);
   }
 }

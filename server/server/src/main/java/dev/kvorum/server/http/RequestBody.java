@@ -29,6 +29,11 @@ final class RequestBody {
     return whole;
   }
 
+  /// See [BodyReader#unfinishedBytes].
+  long unfinishedBytes() {
+    return reader == null || whole || over ? 0 : reader.unfinishedBytes();
+  }
+
   boolean hasReader() {
     return reader != null;
   }

@@ -13,6 +13,7 @@ final class RequestCharge {
   private final MemoryBudget memory;
   private final boolean exempt;
   private long heldBytes;
+  private long responseBytes;
 
   RequestCharge(MemoryBudget memory, boolean exempt) {
     this.memory = memory;
@@ -26,12 +27,18 @@ final class RequestCharge {
 
   /// @return false if the budget has no room
   boolean addResponse(int bodyBytes) {
+    responseBytes = bodyBytes;
     return exempt || take(bodyBytes - REQUEST_BYTES);
+  }
+
+  long responseBytes() {
+    return responseBytes;
   }
 
   void release() {
     memory.give(heldBytes);
     heldBytes = 0;
+    responseBytes = 0;
   }
 
   private boolean take(int bytes) {

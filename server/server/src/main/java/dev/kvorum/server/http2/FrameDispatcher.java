@@ -14,8 +14,10 @@ import io.netty.handler.codec.http2.Http2Settings;
 /// thrown. Priorities, unknown frames and the client's GOAWAY are ignored.
 final class FrameDispatcher extends Http2FrameAdapter {
   /// The connection's receive window. It is refilled as data arrives, whether or not the streams read the data, so a
-  /// stream that does not read cannot block the others.
-  static final int WINDOW_BYTES = 4 << 20;
+  /// stream that does not read cannot block the others. So its size costs no memory.
+  static final int WINDOW_BYTES = 32 << 20;
+
+  private static final int WINDOW_UPDATE_BYTES = 1 << 20;
 
   private static final int EMPTY_FRAMES_MAX = 100;
 
@@ -83,7 +85,7 @@ final class FrameDispatcher extends Http2FrameAdapter {
       throw new Http2Exception(Http2Error.ENHANCE_YOUR_CALM, "too many empty DATA frames");
     }
     bytesSinceWindowUpdate += data.readableBytes() + padding;
-    if (bytesSinceWindowUpdate >= WINDOW_BYTES / 4) {
+    if (bytesSinceWindowUpdate >= WINDOW_UPDATE_BYTES) {
       frames.windowUpdate(0, bytesSinceWindowUpdate);
       bytesSinceWindowUpdate = 0;
     }

@@ -1,6 +1,7 @@
 package dev.kvorum.server.http2;
 
 import dev.kvorum.api.Encoded;
+import dev.kvorum.server.net.ConnectionMemory;
 import dev.kvorum.server.net.Connections;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -10,6 +11,7 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 
 /// Encodes the outgoing frames of a connection into one array, the *batch*, which reaches the channel in one write.
 ///
@@ -22,8 +24,11 @@ final class FrameWriter {
   static final int BATCH_BYTES = 64 * 1024;
   static final int BACKLOG_BYTES_MAX = 512 * 1024;
 
+  /// The size of a batch while memory is short. A client that stops reading holds its last batch.
+  private static final int SMALL_BATCH_BYTES = 4 * 1024;
+
   /// A larger array is not kept between batches.
-  private static final int IDLE_CAPACITY_MAX = 4 * 1024;
+  private static final int IDLE_CAPACITY_MAX = 1024;
 
   private static final int END_STREAM = 0x1;
   private static final int ACK = 0x1;
@@ -33,6 +38,7 @@ final class FrameWriter {
 
   private final Channel channel;
   private final Runnable onBatchStarted;
+  private final BooleanSupplier isMemoryShort;
   private byte[] batch = EMPTY;
   private int length;
   private boolean tableSizeUpdateDue;
@@ -41,6 +47,7 @@ final class FrameWriter {
   FrameWriter(Channel channel, Runnable onBatchStarted) {
     this.channel = channel;
     this.onBatchStarted = onBatchStarted;
+    this.isMemoryShort = ConnectionMemory.shortage(channel);
   }
 
   // ---- Frames ----
@@ -100,11 +107,16 @@ final class FrameWriter {
     putInt(increment);
   }
 
-  void settings(Http2Options options) {
+  void settings(int streamsMax, int streamWindowBytes) {
     startFrame(Http2FrameTypes.SETTINGS, 0, 0, 3 * Http2CodecUtil.SETTING_ENTRY_LENGTH);
-    putSetting(Http2CodecUtil.SETTINGS_MAX_CONCURRENT_STREAMS, options.streamsMax());
-    putSetting(Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE, options.streamWindowBytes());
+    putSetting(Http2CodecUtil.SETTINGS_MAX_CONCURRENT_STREAMS, streamsMax);
+    putSetting(Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE, streamWindowBytes);
     putSetting(Http2CodecUtil.SETTINGS_MAX_HEADER_LIST_SIZE, Http2Options.HEADER_BYTES_MAX);
+  }
+
+  void streamWindow(int bytes) {
+    startFrame(Http2FrameTypes.SETTINGS, 0, 0, Http2CodecUtil.SETTING_ENTRY_LENGTH);
+    putSetting(Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE, bytes);
   }
 
   void settingsAck() {
@@ -134,7 +146,17 @@ final class FrameWriter {
   // ---- The batch ----
 
   boolean hasRoom() {
-    return length < BATCH_BYTES && channel.isWritable();
+    return length < (isMemoryShort.getAsBoolean() ? SMALL_BATCH_BYTES : BATCH_BYTES) && channel.isWritable();
+  }
+
+  /// The most data that the next frame should have.
+  int dataBytesMax() {
+    return isMemoryShort.getAsBoolean() ? SMALL_BATCH_BYTES : PAYLOAD_BYTES_MAX;
+  }
+
+  /// The array of a batch that has not been written.
+  long bufferedBytes() {
+    return length == 0 ? 0 : batch.length;
   }
 
   boolean canFlush() {

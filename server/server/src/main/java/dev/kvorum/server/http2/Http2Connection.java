@@ -1,15 +1,19 @@
 package dev.kvorum.server.http2;
 
+import dev.kvorum.server.net.ConnectionMemory;
 import dev.kvorum.server.net.Drainable;
+import dev.kvorum.server.net.MemoryHolder;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameReader;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.io.IOException;
@@ -19,9 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One HTTP/2 connection: the last handler of its pipeline. Its input starts after the client's 24-byte preface.
-public final class Http2Connection extends ByteToMessageDecoder implements Drainable {
+public final class Http2Connection extends ByteToMessageDecoder implements Drainable, MemoryHolder {
   private static final Logger LOG = LoggerFactory.getLogger(Http2Connection.class);
   private static final int FRAME_TYPE_OFFSET = 3;
+  private static final int FRAME_FLAGS_OFFSET = 4;
+
+  /// The next batch is encoded only when the socket has taken nearly all of the previous one. Until then, the data
+  /// waits in its streams, without a copy.
+  private static final WriteBufferWaterMark UNSENT_BYTES = new WriteBufferWaterMark(2 * 1024, 4 * 1024);
 
   private final Channel channel;
   private final Http2Options options;
@@ -32,6 +41,10 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
   private final GracefulClose gracefulClose;
   private final FrameDispatcher dispatcher;
   private final Http2FrameReader reader;
+
+  /// Of the header block that Netty's reader collects until its last frame.
+  private long unfinishedHeaderBytes;
+
   private boolean sawFirstFrame;
   private boolean failed;
 
@@ -83,7 +96,9 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
 
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
-    flusher.frames.settings(options);
+    channel.config().setWriteBufferWaterMark(UNSENT_BYTES);
+    ConnectionMemory.add(channel, this);
+    flusher.frames.settings(options.streamsMax(), streams.receiveWindowBytes());
     flusher.frames.windowUpdate(0, FrameDispatcher.WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     keepAlive.onInput();
   }
@@ -101,24 +116,59 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
       return;
     }
     try {
-      readFrames(context, in);
+      readFrame(context, in);
     } catch (Http2Exception e) {
       fail(e.error(), String.valueOf(e.getMessage()));
     }
   }
 
-  private void readFrames(ChannelHandlerContext context, ByteBuf in) throws Http2Exception {
-    if (!sawFirstFrame && in.readableBytes() > FRAME_TYPE_OFFSET) {
-      sawFirstFrame = true;
-      if (in.getByte(in.readerIndex() + FRAME_TYPE_OFFSET) != Http2FrameTypes.SETTINGS) {
-        throw new Http2Exception(Http2Error.PROTOCOL_ERROR, "the first frame must be SETTINGS");
-      }
+  /// Gives Netty's reader one frame, once it is complete. The reader refuses a frame that is too long by its header.
+  private void readFrame(ChannelHandlerContext context, ByteBuf in) throws Http2Exception {
+    if (in.readableBytes() <= FRAME_FLAGS_OFFSET) {
+      return;
+    }
+    byte type = in.getByte(in.readerIndex() + FRAME_TYPE_OFFSET);
+    if (!sawFirstFrame && type != Http2FrameTypes.SETTINGS) {
+      throw new Http2Exception(Http2Error.PROTOCOL_ERROR, "the first frame must be SETTINGS");
+    }
+    sawFirstFrame = true;
+    int payloadBytes = in.getUnsignedMedium(in.readerIndex());
+    int bytes = Http2CodecUtil.FRAME_HEADER_LENGTH + (payloadBytes > FrameWriter.PAYLOAD_BYTES_MAX ? 0 : payloadBytes);
+    if (in.readableBytes() < bytes) {
+      return;
+    }
+    if (type == Http2FrameTypes.HEADERS || type == Http2FrameTypes.CONTINUATION
+        || type == Http2FrameTypes.PUSH_PROMISE) {
+      boolean isLast = (in.getByte(in.readerIndex() + FRAME_FLAGS_OFFSET) & Http2Flags.END_HEADERS) != 0;
+      unfinishedHeaderBytes = isLast ? 0 : unfinishedHeaderBytes + payloadBytes;
     }
     try {
-      reader.readFrame(context, in, dispatcher);
+      reader.readFrame(context, in.readSlice(bytes), dispatcher);
     } catch (Http2Exception.StreamException e) {
       dispatcher.onStreamError(e.streamId(), e.error());
     }
+  }
+
+  @Override
+  public long bufferedBytes() {
+    return internalBuffer().capacity() + unfinishedHeaderBytes + flusher.frames.bufferedBytes()
+        + streams.receiveBudget.unchargedBytes();
+  }
+
+  @Override
+  public long waitingBytes() {
+    return actualReadableBytes() + unfinishedHeaderBytes + flusher.frames.bufferedBytes() + streams.waitingBytes();
+  }
+
+  @Override
+  public void compact() {
+    MemoryHolder.compact(internalBuffer());
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) throws Exception {
+    reader.close();
+    super.channelInactive(context);
   }
 
   @Override

@@ -13,13 +13,4 @@ public record Http2Options(
     int streamsMax, long clientPingNanosMin, long pingAfterNanos, long pingTimeoutNanos, MemoryBudget memory) {
   /// The largest header list, measured as `SETTINGS_MAX_HEADER_LIST_SIZE` defines it.
   static final int HEADER_BYTES_MAX = 1 << 20;
-
-  private static final int WINDOWS_PER_BUDGET = 256;
-  private static final int WINDOW_BYTES_MIN = 64 * 1024;
-  private static final int WINDOW_BYTES_MAX = 1 << 20;
-
-  /// How much a client may send on a stream beyond what the stream has read.
-  int streamWindowBytes() {
-    return Math.clamp(memory.limitBytes() / WINDOWS_PER_BUDGET, WINDOW_BYTES_MIN, WINDOW_BYTES_MAX);
-  }
 }

@@ -81,6 +81,11 @@ public final class Http2Stream {
     return resetByClient;
   }
 
+  /// The client has announced a request of this size, which the listener is reading.
+  public void expect(long requestBytes) {
+    table.fitReceiveWindow(requestBytes);
+  }
+
   /// Has the data that the listener left unread offered again, soon.
   public void resumeReading() {
     if (input.hasUnreadData()) {

@@ -4,15 +4,15 @@ import dev.kvorum.member.call.MemoryBudget;
 
 /// Accounts for the buffers in which the streams of one connection keep data that they have not read yet.
 ///
-/// One stream window is free of charge, so that watch and keep-alive streams survive a full budget.
+/// The first window of a stream is free of charge, so that watch and keep-alive streams survive a full budget.
 final class ReceiveBudget {
   private final MemoryBudget memory;
   private final long freeBytes;
   private long heldBytes;
 
-  ReceiveBudget(Http2Options options) {
-    this.memory = options.memory();
-    this.freeBytes = options.streamWindowBytes();
+  ReceiveBudget(MemoryBudget memory, long freeBytes) {
+    this.memory = memory;
+    this.freeBytes = freeBytes;
   }
 
   /// @return false if the memory budget has no room
@@ -28,6 +28,10 @@ final class ReceiveBudget {
   void give(long bytes) {
     memory.give(charge(heldBytes) - charge(heldBytes - bytes));
     heldBytes -= bytes;
+  }
+
+  long unchargedBytes() {
+    return Math.min(heldBytes, freeBytes);
   }
 
   private long charge(long bytes) {

@@ -8,12 +8,15 @@ import io.netty.handler.codec.http2.Http2Error;
 /// client's window grows only by what the listener has read.
 final class StreamInput {
   private final Http2Stream stream;
+  private final StreamTable table;
   private final FrameWriter frames;
   private final ReceiveBudget budget;
-  private final int windowBytesMax;
   /// -1 if the request does not state its length.
   private final long contentLength;
-  private int windowBytes;
+
+  /// What the client has sent, and has not been given back by a window update.
+  private int usedWindowBytes;
+
   private long receivedBytes;
   /// An unpooled heap buffer. Its capacity is charged to [#budget].
   private ByteBuf unread = Unpooled.EMPTY_BUFFER;
@@ -22,10 +25,9 @@ final class StreamInput {
 
   StreamInput(Http2Stream stream, StreamTable table, FrameWriter frames, long contentLength, boolean ended) {
     this.stream = stream;
+    this.table = table;
     this.frames = frames;
     this.budget = table.receiveBudget;
-    this.windowBytesMax = table.receiveWindowBytes;
-    this.windowBytes = windowBytesMax;
     this.contentLength = contentLength;
     this.ended = ended;
   }
@@ -41,11 +43,11 @@ final class StreamInput {
 
   void receive(ByteBuf data, int padding, boolean endOfStream) {
     int count = data.readableBytes();
-    windowBytes -= count + padding;
+    usedWindowBytes += count + padding;
     receivedBytes += count;
     if (ended) {
       stream.reset(Http2Error.STREAM_CLOSED);
-    } else if (windowBytes < 0) {
+    } else if (usedWindowBytes > table.receiveWindowBytes()) {
       stream.reset(Http2Error.FLOW_CONTROL_ERROR);
     } else if (contentLength >= 0 && (endOfStream ? receivedBytes != contentLength : receivedBytes > contentLength)) {
       stream.reset(Http2Error.PROTOCOL_ERROR);
@@ -78,7 +80,7 @@ final class StreamInput {
 
   private void keep(ByteBuf data) {
     if (unread.writableBytes() < data.readableBytes()) {
-      int capacity = Math.min(windowBytesMax, 2 * unread.readableBytes() + data.readableBytes());
+      int capacity = Math.min(table.receiveWindowBytes(), 2 * unread.readableBytes() + data.readableBytes());
       ByteBuf kept = unread;
       releaseUnread(); // first, or both buffers together could exceed the free window
       if (!budget.tryTake(capacity)) {
@@ -109,9 +111,9 @@ final class StreamInput {
   }
 
   private void updateWindow() {
-    int readBytes = windowBytesMax - windowBytes - unread.readableBytes();
-    if (readBytes >= windowBytesMax / 4) {
-      windowBytes += readBytes;
+    int readBytes = usedWindowBytes - unread.readableBytes();
+    if (readBytes >= table.receiveWindowBytes() / 4) {
+      usedWindowBytes -= readBytes;
       frames.windowUpdate(stream.id, readBytes);
     }
   }

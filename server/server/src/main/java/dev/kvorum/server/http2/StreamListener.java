@@ -29,6 +29,11 @@ public interface StreamListener {
   /// The request is complete, and the listener has read all of it.
   void onEndOfData();
 
+  /// What the listener holds for a request that the client has not sent completely.
+  default long unfinishedBytes() {
+    return 0;
+  }
+
   /// [Http2Stream#isWritable] has become true again.
   void onWritable();
 

@@ -46,6 +46,10 @@ final class StreamOutput {
     return sentBytes;
   }
 
+  long waitingBytes() {
+    return queue == null ? 0 : queue.sizeBytes();
+  }
+
   boolean hasWaitingData() {
     return queue != null;
   }
@@ -139,7 +143,7 @@ final class StreamOutput {
   }
 
   private long nextFrameBytesMax() {
-    return Math.min(FrameWriter.PAYLOAD_BYTES_MAX, Math.min(windowBytes, scheduler.windowBytes()));
+    return Math.min(frames.dataBytesMax(), Math.min(windowBytes, scheduler.windowBytes()));
   }
 
   private void consumeWindows(int bytes) {

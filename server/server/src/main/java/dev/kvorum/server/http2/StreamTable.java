@@ -13,11 +13,12 @@ import org.jspecify.annotations.Nullable;
 final class StreamTable {
   final StreamDeadlines deadlines;
   final ReceiveBudget receiveBudget;
-  final int receiveWindowBytes;
 
   private final IntObjectMap<Http2Stream> open = new IntObjectHashMap<>();
   private final Flusher flusher;
   private final int openMax;
+  private final int receiveWindowBytesMax;
+  private int receiveWindowBytes;
   private int sendWindowBytes = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
   private int lastId;
   private int highestResetId;
@@ -27,8 +28,9 @@ final class StreamTable {
   StreamTable(EventExecutor loop, Flusher flusher, Http2Options options) {
     this.flusher = flusher;
     this.deadlines = new StreamDeadlines(loop, this::all);
-    this.receiveBudget = new ReceiveBudget(options);
-    this.receiveWindowBytes = options.streamWindowBytes();
+    this.receiveWindowBytes = options.memory().plan().streamWindowBytes();
+    this.receiveWindowBytesMax = options.memory().plan().streamWindowBytesMax();
+    this.receiveBudget = new ReceiveBudget(options.memory(), receiveWindowBytes);
     this.openMax = options.streamsMax();
   }
 
@@ -39,6 +41,28 @@ final class StreamTable {
 
   boolean isEmpty() {
     return open.isEmpty();
+  }
+
+  /// How much a client may send on a stream beyond what the stream has read.
+  int receiveWindowBytes() {
+    return receiveWindowBytes;
+  }
+
+  /// Enlarges the receive window of all streams, so that a request of this size takes one round trip.
+  void fitReceiveWindow(long requestBytes) {
+    if (requestBytes > receiveWindowBytes && receiveWindowBytes < receiveWindowBytesMax) {
+      receiveWindowBytes = (int) Math.min(receiveWindowBytesMax, 2 * Math.min(requestBytes, receiveWindowBytesMax));
+      flusher.frames.streamWindow(receiveWindowBytes);
+    }
+  }
+
+  /// The responses that the client has not read, and the requests that it has not sent completely.
+  long waitingBytes() {
+    long bytes = 0;
+    for (Http2Stream stream : open.values()) {
+      bytes += stream.output.waitingBytes() + (stream.input.hasEnded() ? 0 : stream.listener().unfinishedBytes());
+    }
+    return bytes;
   }
 
   int sendWindowBytes() {
@@ -76,6 +100,7 @@ final class StreamTable {
     }
     Http2Stream stream = new Http2Stream(id, this, flusher, headers.contentLength(), endOfStream);
     open.put(id, stream);
+    fitReceiveWindow(headers.contentLength());
     return stream;
   }
 

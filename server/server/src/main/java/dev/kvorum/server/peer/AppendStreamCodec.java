@@ -2,7 +2,6 @@ package dev.kvorum.server.peer;
 
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.raft.Entry;
-import dev.kvorum.raft.EntrySize;
 import dev.kvorum.raft.Message;
 import dev.kvorum.wal.MessageCodec;
 import dev.kvorum.wal.RaftCodec;
@@ -30,20 +29,6 @@ final class AppendStreamCodec {
 
   private AppendStreamCodec() {}
 
-  static int sizeOf(List<Entry> entries) {
-    return Math.toIntExact(EntrySize.encoded(entries) + (long) Long.BYTES * entries.size());
-  }
-
-  /// The entries of an append as this stream has them.
-  static void encode(List<Entry> entries, ByteBuf out) {
-    byte[] head = new byte[32];
-    for (Entry entry : entries) {
-      out.writeLong(RaftCodec.sizeOf(entry));
-      out.writeBytes(head, 0, RaftCodec.putHead(entry, head, 0));
-      out.writeBytes(entry.data().array());
-    }
-  }
-
   /// Where the last append ended: (`index`, `term`), at first nowhere.
   private static final class Place {
     private long index;
@@ -61,16 +46,21 @@ final class AppendStreamCodec {
   }
 
   static final class Encoder implements StreamEncoder {
+    /// The most that an entry takes before its data.
+    private static final int HEAD_BYTES_MAX = 32;
+
     private final Place place = new Place();
+    private final byte[] head = new byte[HEAD_BYTES_MAX];
 
     @Override
     public void encode(Outgoing outgoing, Pieces out) {
       Message.Append append = (Message.Append) outgoing.message();
-      ByteBuf entries = outgoing.entries();
-      if (place.isBefore(append) && (entries != null || append.entries().isEmpty())) {
+      if (place.isBefore(append)) {
+        out.expect(outgoing.sizeBytes() + (long) Long.BYTES * append.entries().size());
         out.room().writeByte(ENTRIES).writeLong(append.entries().size());
-        if (entries != null) {
-          out.add(entries.retainedDuplicate());
+        for (Entry entry : append.entries()) {
+          out.room().writeLong(RaftCodec.sizeOf(entry)).writeBytes(head, 0, RaftCodec.putHead(entry, head, 0));
+          out.add(entry.data().array());
         }
         out.room().writeLong(append.commit());
       } else {

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// [DirectOutput]. The connection's loop writes all others, and sends together what gathers during one of its turns.
 final class AttachedStream {
   private static final int MESSAGES_MAX = 4096;
-  private static final long BYTES_MAX = 32 << 20;
 
   /// How much is encoded before it is looked whether the connection takes more.
   private static final int BATCH_BYTES = 64 << 10;
@@ -33,16 +32,20 @@ final class AttachedStream {
   private final Pieces pieces;
   private final Counter sentBytes;
   private final Runnable onLoss;
-  private final Backlog waiting = new Backlog(MESSAGES_MAX, BYTES_MAX);
+  private final Backlog waiting;
   private final AtomicBoolean woken = new AtomicBoolean();
   private volatile boolean closed;
 
   /// Made on the connection's loop.
   ///
   /// @param home the connection's loop
+  /// @param waitingBytesMax of the messages that the connection has not taken yet
   /// @param sentBytes to count in
   /// @param onLoss hears on that loop that messages may have been lost with the stream
-  AttachedStream(StreamEncoder encoder, HttpStream stream, Executor home, Counter sentBytes, Runnable onLoss) {
+  AttachedStream(
+      StreamEncoder encoder, HttpStream stream, Executor home, long waitingBytesMax, Counter sentBytes,
+      Runnable onLoss) {
+    this.waiting = new Backlog(MESSAGES_MAX, waitingBytesMax);
     this.encoder = encoder;
     this.stream = stream;
     this.direct = stream.direct();
@@ -56,7 +59,7 @@ final class AttachedStream {
   boolean offer(Outgoing message) {
     boolean taken = waiting.add(message);
     if (closed) {
-      flush(); // the link flushes only its present streams, and the message must be released
+      flush(); // the link flushes only its present streams, and the message must not stay in memory
     }
     return taken;
   }
@@ -133,7 +136,6 @@ final class AttachedStream {
       }
       encoder.encode(next, pieces);
       bytes += next.sizeBytes();
-      next.release();
     }
   }
 

@@ -21,7 +21,7 @@ final class Backlog {
     this.bytesMax = bytesMax;
   }
 
-  /// @return false when there is no room; then it is released
+  /// @return false when there is no room
   boolean add(Outgoing message) {
     long before = bytes.getAndAdd(message.sizeBytes());
     if (count.getAndIncrement() >= messagesMax || before > 0 && before + message.sizeBytes() > bytesMax) {
@@ -32,12 +32,10 @@ final class Backlog {
     return true;
   }
 
-  /// @return the caller's to release
   @Nullable Outgoing poll() {
     Outgoing next = messages.poll();
     if (next != null) {
-      count.decrementAndGet();
-      bytes.addAndGet(-next.sizeBytes());
+      forget(next);
     }
     return next;
   }
@@ -45,7 +43,6 @@ final class Backlog {
   private void forget(Outgoing message) {
     count.decrementAndGet();
     bytes.addAndGet(-message.sizeBytes());
-    message.release();
   }
 
   long bytes() {
@@ -57,8 +54,8 @@ final class Backlog {
   }
 
   void clear() {
-    for (Outgoing next = poll(); next != null; next = poll()) {
-      next.release();
+    while (!isEmpty()) {
+      poll();
     }
   }
 }

@@ -2,10 +2,10 @@ package dev.kvorum.server.peer;
 
 import dev.kvorum.member.call.MemoryBudget;
 
-/// What one posted message holds of the memory for requests. Anybody may post, and as often as he likes: so it is the
-/// sum that must be bounded. Not thread-safe.
+/// What one posted message holds of the peer port's budget. Any number of messages may be posted at once, so
+/// their sum must be bounded. Not thread-safe.
 final class Booking {
-  /// What needs no room: votes and heartbeats must get in however many clients there are.
+  /// What needs no room: votes and heartbeats must get in however many other messages there are.
   private static final int COVERED_BYTES = 64 << 10;
 
   private final MemoryBudget memory;

@@ -48,10 +48,9 @@ public final class HttpLinks implements PeerLinks {
   private final EtcdMetrics metrics;
   private final Map<Long, PeerLink> links = new ConcurrentHashMap<>();
   private final Map<Long, Stranger> strangers = new ConcurrentHashMap<>();
-  private final EncodedEntries entries;
   private volatile @Nullable LocalEnd local;
 
-  /// @param memory where messages that are posted are booked while they come
+  /// @param memory its plan limits the messages
   /// @param loops on which members are asked
   /// @param apis how they are asked other things than raft's
   public HttpLinks(
@@ -64,7 +63,6 @@ public final class HttpLinks implements PeerLinks {
     this.world = world;
     this.memory = memory;
     this.loops = loops;
-    this.entries = new EncodedEntries(loops.allocator());
     this.settings = settings;
     this.apis = apis;
     this.metrics = metrics;
@@ -212,13 +210,10 @@ public final class HttpLinks implements PeerLinks {
 
   @Override
   public void enqueue(Message message) {
-    if (!(message instanceof Message.Append)) {
-      entries.forget();
-    }
     PeerLink link = links.get(message.to());
     Stranger stranger = link == null ? strangers.get(message.to()) : null;
     if (link != null) {
-      link.enqueue(message, entries);
+      link.enqueue(message);
     } else if (stranger == null || !stranger.pipeline().offer(message)) {
       local().unreachable(message.to());
     }
@@ -266,6 +261,5 @@ public final class HttpLinks implements PeerLinks {
     links.clear();
     strangers.values().forEach(stranger -> stranger.client().close());
     strangers.clear();
-    entries.forget();
   }
 }

@@ -2,6 +2,7 @@ package dev.kvorum.server.peer;
 
 import dev.kvorum.env.Clock;
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.call.MemoryPlan.Part;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.raft.Entry;
@@ -78,14 +79,20 @@ final class LocalEnd {
     return workers;
   }
 
+  /// Where posted messages are booked while they arrive.
   MemoryBudget memory() {
-    return memory;
+    return memory.ofPeers();
   }
 
   /// The longest message that is read from a stream. Streams are few, and are not booked: requests that fill the memory
   /// wait for what comes this way. It is more than this member would take from a client.
   int streamedBytesMax() {
-    return (int) Math.min(StreamDecoder.MESSAGE_BYTES_MAX, memory.limitBytes() / 2);
+    return (int) Math.min(StreamDecoder.MESSAGE_BYTES_MAX, memory.plan().peerMessageBytesMax());
+  }
+
+  /// The messages that may wait for one connection to a peer.
+  long waitingBytesMax() {
+    return memory.share(Part.PEERS);
   }
 
   EtcdMetrics metrics() {

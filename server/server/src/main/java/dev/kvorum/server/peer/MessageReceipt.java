@@ -43,7 +43,7 @@ final class MessageReceipt implements HttpExchange.BodyReader {
       refuse(413, "raft message too large", "longer than " + BODY_BYTES_MAX + " bytes");
     } else if (!booking.growTo(body.readableBytes() + length)) {
       piece.release();
-      refuse(503, NO_MEMORY, "the memory for requests is full");
+      refuse(503, NO_MEMORY, "the memory for peers' requests is full");
     } else {
       body.writeBytes(piece);
       piece.release();

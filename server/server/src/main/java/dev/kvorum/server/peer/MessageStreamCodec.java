@@ -4,7 +4,6 @@ import dev.kvorum.api.WireFormatException;
 import dev.kvorum.raft.Message;
 import dev.kvorum.wal.MessageCodec;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +14,7 @@ final class MessageStreamCodec {
   static void encode(Message message, Pieces out) {
     byte[] bytes = MessageCodec.encode(message);
     out.room().writeLong(bytes.length);
-    out.add(Unpooled.wrappedBuffer(bytes));
+    out.add(bytes);
   }
 
   /// @param lengthBytes what the other side announced

@@ -104,8 +104,8 @@ final class PeerLink {
   // ---- Messages out
 
   /// Queues a message until [#flush]. On the raft loop.
-  void enqueue(Message message, EncodedEntries entries) {
-    if (!offer(message, entries)) {
+  void enqueue(Message message) {
+    if (!offer(message)) {
       local.metrics().peerSentFailures.labels(hexId()).increment();
       LOG.atWarn()
           .addKeyValue("message-type", message.type())
@@ -130,18 +130,10 @@ final class PeerLink {
     }
   }
 
-  private boolean offer(Message message, EncodedEntries entries) {
-    if (message instanceof Message.Append append) {
-      AttachedStream appends = appendsOut.get();
-      if (appends != null) {
-        return appends.offer(
-            append.entries().isEmpty()
-                ? Outgoing.of(append)
-                : Outgoing.of(append, entries.of(append.entries())));
-      }
-    }
-    AttachedStream messages = messagesOut.get();
-    return messages != null ? messages.offer(Outgoing.of(message)) : pipeline.offer(message);
+  private boolean offer(Message message) {
+    AttachedStream appends = message instanceof Message.Append ? appendsOut.get() : null;
+    AttachedStream stream = appends != null ? appends : messagesOut.get();
+    return stream != null ? stream.offer(Outgoing.of(message)) : pipeline.offer(message);
   }
 
   private AtomicReference<@Nullable AttachedStream> attached(StreamKind kind) {
@@ -157,7 +149,8 @@ final class PeerLink {
   /// @return hears on that loop when the connection is gone
   Runnable attach(StreamKind kind, HttpStream stream, Executor home) {
     AttachedStream latest =
-        new AttachedStream(kind.encoder(), stream, home, sentBytes, () -> local.unreachable(remote));
+        new AttachedStream(
+            kind.encoder(), stream, home, local.waitingBytesMax(), sentBytes, () -> local.unreachable(remote));
     AttachedStream before = attached(kind).getAndSet(latest);
     status.reached();
     if (before != null) {

@@ -3,43 +3,60 @@ package dev.kvorum.server.peer;
 import dev.kvorum.server.http.HttpStream;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Bytes in the order in which they are to be sent: short parts gathered in one buffer, long ones as they are.
+/// Bytes in the order in which they are to be sent: short parts gathered in buffers, long ones as they are.
 ///
 /// What is sent in few pieces costs few calls; what is long enough is not worth copying for that.
 final class Pieces {
-  private static final int GATHERED_BYTES = 8 << 10;
+  private static final int BUFFER_BYTES_MIN = 8 << 10;
+  private static final int BUFFER_BYTES_MAX = 64 << 10;
+
+  /// What [#room] always has.
+  private static final int ROOM_BYTES = 64;
 
   /// Longer parts are not copied.
-  private static final int COPIED_BYTES_MAX = 4 << 10;
+  private static final int COPIED_BYTES_MAX = 32 << 10;
 
   private final ByteBufAllocator allocator;
   private final List<ByteBuf> pieces = new ArrayList<>();
   private @Nullable ByteBuf gathering;
+  private long expectedBytes;
 
   Pieces(ByteBufAllocator allocator) {
     this.allocator = allocator;
   }
 
-  /// Where the next short part is to be written.
+  /// Announces about how many bytes follow, so that the buffers get a fitting size.
+  void expect(long bytes) {
+    expectedBytes = bytes;
+  }
+
+  /// Where the next few bytes are to be written.
   ByteBuf room() {
-    if (gathering == null) {
-      gathering = allocator.directBuffer(GATHERED_BYTES);
+    return room(ROOM_BYTES);
+  }
+
+  private ByteBuf room(int bytes) {
+    if (gathering == null || gathering.writableBytes() < bytes) {
+      int capacity = Math.clamp(Math.max(expectedBytes, bytes + ROOM_BYTES), BUFFER_BYTES_MIN, BUFFER_BYTES_MAX);
+      expectedBytes -= capacity;
+      gathering = allocator.directBuffer(capacity);
       pieces.add(gathering);
     }
     return gathering;
   }
 
-  /// @param part released by this
-  void add(ByteBuf part) {
-    if (part.readableBytes() <= COPIED_BYTES_MAX) {
-      room().writeBytes(part);
-      part.release();
+  /// @param part must not change afterwards
+  void add(byte[] part) {
+    if (part.length <= COPIED_BYTES_MAX) {
+      room(part.length).writeBytes(part);
     } else {
-      pieces.add(part);
+      pieces.add(Unpooled.wrappedBuffer(part));
+      expectedBytes -= part.length;
       gathering = null;
     }
   }

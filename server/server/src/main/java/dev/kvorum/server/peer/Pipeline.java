@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 final class Pipeline {
   private static final int REQUESTS_MAX = 4;
   private static final int MESSAGES_MAX = 64;
-  private static final long BYTES_MAX = 16 << 20;
   private static final int ANSWER_BYTES_MAX = 64 << 10;
 
   private final LocalEnd local;
@@ -22,7 +21,7 @@ final class Pipeline {
   private final PeerClient client;
   private final UrlPicker urls;
   private final PeerStatus status;
-  private final Backlog waiting = new Backlog(MESSAGES_MAX, BYTES_MAX);
+  private final Backlog waiting;
   private int underway;
 
   Pipeline(LocalEnd local, long remote, PeerClient client, UrlPicker urls, PeerStatus status) {
@@ -31,6 +30,7 @@ final class Pipeline {
     this.client = client;
     this.urls = urls;
     this.status = status;
+    this.waiting = new Backlog(MESSAGES_MAX, local.waitingBytesMax());
   }
 
   /// Any thread. @return false when there is no room

@@ -49,7 +49,7 @@ final class TlsEntrance implements Entrance {
 
   /// For the next handshake, whose steps `thread` runs; may read files.
   SslHandler handler(Channel connection, Executor thread) throws IOException {
-    return tls.current().newHandler(connection.alloc(), thread);
+    return new MeasuredSslHandler(tls.current().newEngine(connection.alloc()), thread);
   }
 
   /// Says who was not let in, and why.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.GrpcCode;
 import io.netty.handler.codec.http2.Http2CodecUtil;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
@@ -109,6 +110,26 @@ class FlowControlTest {
     served.request(1);
     assertThat(client.read()).containsExactly("1 WINDOW " + WINDOW_BYTES);
     assertThat(served.lastMessage).isEqualTo(bytes(WINDOW_BYTES - 5));
+  }
+
+  @Test
+  void aLargeRequestEnlargesTheWindowSoThatTheNextOneNeedsNoUpdate() {
+    byte[] large = message(0, bytes(100_000));
+    client.call(1).request(1);
+    client.data(1, Arrays.copyOf(large, 100), false);
+    assertThat(client.read()).containsExactly("SETTINGS window=" + 2 * large.length);
+    RecordedCall next = client.call(3);
+    client.data(3, large, true);
+    next.request(1);
+    assertThat(client.read()).isEmpty();
+    assertThat(next.events).containsExactly("100000 bytes", "half-close");
+  }
+
+  @Test
+  void theWindowGrowsOnlyWithinThePlan() {
+    client.call(1).request(1);
+    client.data(1, Arrays.copyOf(message(0, bytes(TestConnection.MESSAGE_BYTES_MAX)), 100), false);
+    assertThat(client.read()).containsExactly("SETTINGS window=" + TestConnection.BUDGET_BYTES / 4);
   }
 
   @Test

@@ -137,16 +137,16 @@ class GrpcCallTest {
   void aRefusedMessageMakesRoomForTheOthersOfTheSameRead() {
     RecordedCall refused = client.call(1).request(1);
     RecordedCall served = client.call(3).request(1);
-    byte[] whole = message("a".repeat(20_000));
+    byte[] whole = message("a".repeat(16_000));
     byte[] rest = Arrays.copyOfRange(whole, 10_000, whole.length);
     client.data(1, Arrays.copyOf(whole, 10_000), false);
     client.data(3, Arrays.copyOf(whole, 10_000), false);
-    long others = TestConnection.BUDGET_BYTES - client.memory.usedBytes() - 1_000;
+    long others = TestConnection.BUDGET_BYTES - client.memory.usedBytes() - client.memory.connectionBytes() - 1_000;
     client.memory.force(others);
     client.dataInOneRead(rest, 1, 3);
     client.memory.give(others);
     assertThat(refused.events).containsExactly("closed");
-    assertThat(served.events).containsExactly("20000 bytes");
+    assertThat(served.events).containsExactly("16000 bytes");
   }
 
   @Test

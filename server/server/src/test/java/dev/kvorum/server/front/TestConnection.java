@@ -22,6 +22,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -207,6 +208,7 @@ final class TestConnection implements AutoCloseable {
       assertThat(call.events).endsWith("closed").containsOnlyOnce("closed");
     }
     assertThat(memory.usedBytes()).as("bytes still held").isZero();
+    assertThat(memory.connectionBytes()).isZero();
   }
 
   private final class Describer extends Http2FrameAdapter {
@@ -233,6 +235,11 @@ final class TestConnection implements AutoCloseable {
     @Override
     public void onWindowUpdateRead(ChannelHandlerContext context, int id, int increment) {
       frames.add(id + " WINDOW " + increment);
+    }
+
+    @Override
+    public void onSettingsRead(ChannelHandlerContext context, Http2Settings settings) {
+      frames.add("SETTINGS window=" + settings.initialWindowSize());
     }
 
     @Override

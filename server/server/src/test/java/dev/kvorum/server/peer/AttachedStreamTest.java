@@ -49,6 +49,7 @@ class AttachedStreamTest {
                     StreamKind.MESSAGES.encoder(),
                     exchange.begin(HttpAnswer.empty(200)),
                     exchange.query().home(),
+                    32 << 20,
                     new EtcdMetrics().peerSentBytes.labels("2"),
                     () -> {})));
     socket.setReceiveBufferSize(64 << 10);

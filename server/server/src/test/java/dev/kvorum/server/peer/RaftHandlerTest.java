@@ -64,7 +64,8 @@ class RaftHandlerTest {
 
   private final World world = RealWorld.create(1);
   private final EventLoops loops = new EventLoops(2);
-  private final MemoryBudget memory = new MemoryBudget(100 << 20);
+  private final MemoryBudget memory = new MemoryBudget(1 << 30);
+  private final MemoryBudget ofPeers = memory.ofPeers();
   private final EtcdMetrics metrics = new EtcdMetrics();
   private final PeerClient client = new PeerClient(loops.next());
   private StubMember member;
@@ -95,7 +96,7 @@ class RaftHandlerTest {
     links.stop();
     client.close();
     port.close();
-    TestServer.await("all memory is given back", () -> memory.usedBytes() == 0);
+    TestServer.await("all memory is given back", () -> ofPeers.usedBytes() == 0);
     loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 
@@ -237,13 +238,21 @@ class RaftHandlerTest {
   }
 
   @Test
-  void votesAndHeartbeatsGetInThoughTheMemoryIsFullOfRequests() throws Exception {
+  void entriesGetInThoughClientsHaveFilledTheirBudget() throws Exception {
     memory.force(memory.limitBytes());
+    Entry large = Entry.normal(2, 1, Bytes.wrap(new byte[1 << 20]));
+    Message append = new Message.Append(SELF, PEER, 2, 0, 0, List.of(large), 0);
+    assertThat(ask(post("/raft", MessageCodec.encode(append))).status()).isEqualTo(204);
+  }
+
+  @Test
+  void votesAndHeartbeatsGetInThoughTheMemoryIsFullOfRequests() throws Exception {
+    ofPeers.force(ofPeers.limitBytes());
     assertThat(ask(post("/raft", MessageCodec.encode(heartbeat(SELF, PEER)))).status()).isEqualTo(204);
     Entry large = Entry.normal(2, 1, Bytes.wrap(new byte[1 << 20]));
     Message append = new Message.Append(SELF, PEER, 2, 0, 0, List.of(large), 0);
     expect(ask(post("/raft", MessageCodec.encode(append))), 503, "no memory for this raft message");
-    memory.give(memory.limitBytes());
+    ofPeers.give(ofPeers.limitBytes());
     assertThat(ask(post("/raft", MessageCodec.encode(append))).status()).isEqualTo(204);
   }
 
@@ -415,14 +424,14 @@ class RaftHandlerTest {
     try (Socket socket = new Socket(port.address().getAddress(), port.address().getPort())) {
       say(socket, "POST /raft/snapshot HTTP/1.1", "Content-Length: 100000000");
       socket.getOutputStream().write(begun);
-      TestServer.await("what has come is booked", () -> memory.usedBytes() > 900_000);
+      TestServer.await("what has come is booked", () -> ofPeers.usedBytes() > 900_000);
     }
-    TestServer.await("and given back", () -> memory.usedBytes() == 0);
+    TestServer.await("and given back", () -> ofPeers.usedBytes() == 0);
 
-    memory.force(memory.limitBytes());
+    ofPeers.force(ofPeers.limitBytes());
     expect(ask(post("/raft/snapshot", begun)), 503, "no memory for this raft message");
     expect(ask(post("/raft/snapshot", snapshot(PEER, new byte[1 << 20]))), 204, "");
-    memory.give(memory.limitBytes());
+    ofPeers.give(ofPeers.limitBytes());
   }
 
   @Test

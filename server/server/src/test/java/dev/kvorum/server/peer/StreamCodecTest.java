@@ -26,24 +26,14 @@ class StreamCodecTest {
   private static final String TO_FOLLOWER = "1094c79ef5e0d4fff21f";
   private static final String FROM_LEADER = "18c5eb9e85e89ef4d82b";
 
-  private final EncodedEntries encodings = new EncodedEntries(ByteBufAllocator.DEFAULT);
-
   private static byte[] hex(String text) {
     return HexFormat.of().parseHex(text.replace(" ", ""));
-  }
-
-  private Outgoing outgoing(Message message) {
-    return message instanceof Message.Append append && !append.entries().isEmpty()
-        ? Outgoing.of(append, encodings.of(append.entries()))
-        : Outgoing.of(message);
   }
 
   private byte[] encode(StreamEncoder encoder, Message... messages) {
     Pieces pieces = new Pieces(ByteBufAllocator.DEFAULT);
     for (Message message : messages) {
-      Outgoing outgoing = outgoing(message);
-      encoder.encode(outgoing, pieces);
-      outgoing.release();
+      encoder.encode(Outgoing.of(message), pieces);
     }
     GatheredStream stream = new GatheredStream();
     pieces.writeTo(stream);
@@ -152,7 +142,6 @@ class StreamCodecTest {
           .as("seed %d", seed + round)
           .isEqualTo(sent);
     }
-    encodings.forget();
   }
 
   private static List<Message> decodeInPieces(StreamDecoder decoder, byte[] bytes, SplittableRandom random)
@@ -164,22 +153,6 @@ class StreamCodecTest {
       decoder.decode(left.readSlice(length), messages::add);
     }
     return messages;
-  }
-
-  @Test
-  void followersWhoAreSentTheSameEntriesShareTheirBytes() {
-    List<Entry> entries = List.of(entry(1, "a"), entry(2, "b"));
-    ByteBuf first = encodings.of(entries);
-    ByteBuf second = encodings.of(new ArrayList<>(entries));
-    ByteBuf other = encodings.of(List.of(entry(1, "a"), entry(2, "b"))); // equal, but nobody compares data
-    assertThat(first.refCnt()).isEqualTo(3);
-    assertThat(other.refCnt()).isEqualTo(2);
-    encodings.forget();
-    first.release();
-    second.release();
-    other.release();
-    assertThat(first.refCnt()).isZero();
-    assertThat(other.refCnt()).isZero();
   }
 
   // ---- Any message

@@ -6,6 +6,7 @@ import dev.kvorum.api.backuppb.ProgressQuery;
 import dev.kvorum.env.Clock;
 import dev.kvorum.member.backup.format.Position;
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.call.MemoryPlan.Part;
 import dev.kvorum.member.healing.MemberParts;
 import dev.kvorum.member.host.BackupTarget;
 import dev.kvorum.member.peer.PeerMethod;
@@ -14,6 +15,7 @@ import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.keys.Changes;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A member's part in the backup. Every member buffers the entries that it applies. In each *round*, the leader ships
@@ -31,7 +33,7 @@ public final class ContinuousBackup {
   private final MemberParts parts;
   private final BackupTarget target;
   private final Clock clock;
-  private final long bufferBytesMax;
+  private final MemoryBudget memory;
   private final BackupStatus status;
   private final StoreLoop storeLoop;
   private final HistoryMarker marker;
@@ -58,7 +60,7 @@ public final class ContinuousBackup {
     this.parts = parts;
     this.target = target;
     this.clock = parts.world().clock();
-    this.bufferBytesMax = Math.min(target.options().bufferBytesMax(), memory.partBytes() / 2);
+    this.memory = memory;
     this.status = new BackupStatus(clock);
     this.storeLoop = new StoreLoop("backup-log", parts, status);
     this.marker = new HistoryMarker(parts.world().disk(), parts.config());
@@ -71,7 +73,8 @@ public final class ContinuousBackup {
   private LogBuffer emptyBuffer() {
     StateMachine machine = parts.machine();
     Position start = new Position(machine.applier().appliedIndex(), 0, machine.keys().currentRevision(), 0);
-    return new LogBuffer(bufferBytesMax, parts.applyLoop().appliedIndex(), start);
+    LongSupplier memoryBytes = () -> memory.share(Part.BACKUP_BUFFER);
+    return new LogBuffer(target.options().bufferBytesMax(), memoryBytes, parts.applyLoop().appliedIndex(), start);
   }
 
   /// Any thread.
@@ -182,6 +185,7 @@ public final class ContinuousBackup {
 
   private void endRound(Shipment shipment, boolean hasListed, long viewedAtNanos) {
     isShipping = false;
+    endViews();
     buffer.release(shipment.tail().index());
     status.update(
         BackupProgress.newBuilder()
@@ -197,8 +201,20 @@ public final class ContinuousBackup {
 
   private void abortRound() {
     isShipping = false;
+    endViews();
     hasFailed = true;
     mustList = true;
+  }
+
+  private void endFlush() {
+    isFlushing = false;
+    endViews();
+  }
+
+  private void endViews() {
+    if (!isShipping && !isFlushing) {
+      buffer.viewsEnded();
+    }
   }
 
   private void askLeader() {
@@ -235,7 +251,7 @@ public final class ContinuousBackup {
     if (isLeader && !isFlushing && !parts.damage().isFound()) {
       isFlushing = true;
       BufferedLog log = buffer.view(clock.wallMillis());
-      storeLoop.attempt(FLUSH, () -> shipper.flush(log), () -> isFlushing = false);
+      storeLoop.attempt(FLUSH, () -> shipper.flush(log), this::endFlush);
     }
   }
 

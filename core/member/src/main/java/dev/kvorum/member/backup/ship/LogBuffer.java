@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The applied entries that may not be in the store yet, encoded as in a segment. When it is full, it drops the
@@ -23,8 +24,16 @@ final class LogBuffer {
   private static final long FILLING_BYTES_MAX = 2 << 20;
 
   private final long bytesMax;
+  private final LongSupplier memoryBytes;
   private final ArrayDeque<Chunk> chunks = new ArrayDeque<>();
   private long heldBytes;
+
+  /// Views that are in use refer to the entries up to this one.
+  private long viewedIndex;
+
+  /// The chunks that were dropped, but are still in memory because of such a view.
+  private long droppedViewedBytes;
+
   private long afterIndex;
   private long lastIndex;
 
@@ -43,9 +52,11 @@ final class LogBuffer {
     }
   }
 
+  /// @param memoryBytes the limit for the buffer and its views together; it may change
   /// @param index the entry before the first one that will be added
   /// @param start may be later, because a member applies the entries in its database again
-  LogBuffer(long bytesMax, long index, Position start) {
+  LogBuffer(long bytesMax, LongSupplier memoryBytes, long index, Position start) {
+    this.memoryBytes = memoryBytes;
     this.bytesMax = bytesMax;
     this.afterIndex = index;
     this.lastIndex = index;
@@ -70,13 +81,17 @@ final class LogBuffer {
     if (chunks.isEmpty() || chunks.getLast().records.remaining() < bytes) {
       int usual = (int) Math.min(CHUNK_BYTES_MAX, bytesMax / CHUNKS_MIN);
       int capacity = bytes > usual / 4 ? bytes : usual;
-      while (!chunks.isEmpty() && heldBytes + capacity > bytesMax) {
+      while (!chunks.isEmpty() && !hasRoomFor(capacity)) {
         dropOldest();
       }
       chunks.add(new Chunk(capacity));
       heldBytes += capacity;
     }
     return chunks.getLast();
+  }
+
+  private boolean hasRoomFor(int bytes) {
+    return heldBytes + bytes <= Math.min(bytesMax, memoryBytes.getAsLong() - droppedViewedBytes);
   }
 
   /// The store has the log up to `index`. That entry stays, so that a takeover can recognize it.
@@ -89,6 +104,9 @@ final class LogBuffer {
   private void dropOldest() {
     Chunk oldest = chunks.remove();
     heldBytes -= oldest.records.capacity();
+    if (afterIndex < viewedIndex) {
+      droppedViewedBytes += oldest.records.capacity();
+    }
     afterIndex = oldest.lastIndex;
   }
 
@@ -98,7 +116,8 @@ final class LogBuffer {
 
   /// Whether the entries should not wait for the end of the interval.
   boolean isFilling() {
-    return heldBytes > Math.min(bytesMax / 4, FILLING_BYTES_MAX) && chunks.size() > 1;
+    long limit = Math.min(bytesMax, memoryBytes.getAsLong());
+    return heldBytes > Math.min(limit / 4, FILLING_BYTES_MAX) && chunks.size() > 1;
   }
 
   /// The last request that was applied. The entries after it change nothing that a restore keeps.
@@ -114,7 +133,15 @@ final class LogBuffer {
     }
   }
 
+  /// No view is in use any more.
+  void viewsEnded() {
+    viewedIndex = 0;
+    droppedViewedBytes = 0;
+  }
+
+  /// The view keeps its entries in memory until [#viewsEnded].
   BufferedLog view(long nowMillis) {
+    viewedIndex = lastIndex;
     List<ByteBuffer> records = chunks.stream().map(chunk -> chunk.records.duplicate().flip()).toList();
     return new BufferedLog(records, afterIndex, lastIndex, end(nowMillis));
   }

@@ -1,0 +1,107 @@
+package dev.kvorum.member.consensus;
+
+import dev.kvorum.member.apply.StateMemory;
+import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.call.MemoryPlan.Part;
+import dev.kvorum.raft.Entry;
+import dev.kvorum.raft.EntrySize;
+import dev.kvorum.raft.Message;
+import dev.kvorum.raft.RawNode;
+import java.util.ArrayDeque;
+import java.util.List;
+
+/// Decides whether there is memory for more entries in the log. The backlog consists of the entries that are not
+/// applied yet and the values that bolt has not committed yet. Its limit is [Part#WRITES]. Owned by the raft loop.
+///
+/// Large proposals leave room for small ones. The leader's own large proposals also leave room for those of followers,
+/// which cannot be refused, only dropped.
+final class WriteBacklog {
+  private static final int SMALL_BYTES_MAX = 4 * 1024;
+
+  /// What an entry takes besides its data.
+  private static final int ENTRY_BYTES = 64;
+
+  private static final int OWN_EIGHTHS = 6;
+  private static final int FORWARDED_EIGHTHS = 7;
+
+  /// A backlog below this takes a proposal of any size. It is reached without any new entry, because
+  /// [StateMemory#isCommitDue] has the same threshold.
+  private static final int IDLE_EIGHTHS = 2;
+
+  private final RawNode node;
+  private final MemoryBudget memory;
+  private final StateMemory state;
+  private final ArrayDeque<Run> unapplied = new ArrayDeque<>();
+  private long unappliedBytes;
+
+  /// Entries that were appended together.
+  private record Run(long lastIndex, long bytes) {}
+
+  WriteBacklog(RawNode node, MemoryBudget memory, StateMemory state) {
+    this.node = node;
+    this.memory = memory;
+    this.state = state;
+  }
+
+  static boolean isSmall(long bytes) {
+    return bytes <= SMALL_BYTES_MAX;
+  }
+
+  /// @param batchBytes of the proposals that were admitted and are not appended yet
+  boolean admitsOwn(long bytes, long batchBytes) {
+    return admits(bytes, batchBytes, OWN_EIGHTHS);
+  }
+
+  boolean admitsForwarded(long bytes) {
+    return admits(bytes, 0, FORWARDED_EIGHTHS);
+  }
+
+  private boolean admits(long bytes, long batchBytes, int eighths) {
+    long limit = memory.share(Part.WRITES);
+    long held = heldBytes() + batchBytes;
+    return isSmall(bytes) ? held <= limit : held + bytes <= limit / 8 * eighths || isIdle(held);
+  }
+
+  /// Whether a follower takes the leader's entries. If not, they are lost as on the network, and Raft sends them again.
+  ///
+  /// A backlog of uncommitted entries may need more entries before it can shrink (Raft paper §5.4.2). So entries are
+  /// only dropped while this member has work that it can finish by itself.
+  ///
+  /// @param isAppending whether entries are on their way to the WAL
+  boolean admits(Message.Append append, boolean isAppending) {
+    return append.entries().isEmpty()
+        || heldBytes() <= memory.share(Part.WRITES)
+        || !isAppending && node.applied() == node.committed() && isIdle(state.pendingBytes());
+  }
+
+  private boolean isIdle(long heldBytes) {
+    return heldBytes <= memory.share(Part.WRITES) * IDLE_EIGHTHS / 8;
+  }
+
+  /// Steps an append or a proposal, and counts its entries if they have entered the log.
+  void step(Message message, List<Entry> entries) {
+    long before = node.lastIndex();
+    node.step(message);
+    count(before, entries.size(), EntrySize.payload(entries));
+  }
+
+  /// @param before the last index before Raft was given the entries
+  void count(long before, int entries, long payloadBytes) {
+    long last = node.lastIndex();
+    while (!unapplied.isEmpty() && unapplied.getLast().lastIndex() > last) {
+      unappliedBytes -= unapplied.removeLast().bytes(); // overwritten by a new leader
+    }
+    if (last != before) {
+      Run run = new Run(last, payloadBytes + (long) entries * ENTRY_BYTES);
+      unapplied.add(run);
+      unappliedBytes += run.bytes();
+    }
+  }
+
+  private long heldBytes() {
+    while (!unapplied.isEmpty() && unapplied.getFirst().lastIndex() <= node.applied()) {
+      unappliedBytes -= unapplied.removeFirst().bytes();
+    }
+    return unappliedBytes + state.pendingBytes();
+  }
+}

@@ -1,0 +1,150 @@
+package dev.kvorum.server.net;
+
+import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.call.MemoryPlan.Part;
+import dev.kvorum.server.net.ConnectionMemory.Holding;
+import io.netty.util.concurrent.EventExecutor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The client connections of one event loop. When memory is short, it closes those that hold most and move least.
+/// Clients treat that as "unavailable": they reconnect, and resume their watches. Owned by the loop.
+///
+/// There are two kinds of shortage:
+///
+/// - The buffers of the connections exceed the loop's share of [Part#CONNECTION_BUFFERS]. Connections are closed at
+///   once. Each loop has its own share, because it can free only its own connections without delay.
+/// - The memory budget refuses requests, or watchers and large ranges wait for it. Then only connections are closed
+///   that have made no progress for [#STALL_NANOS].
+final class LoopConnections {
+  private static final Logger LOG = LoggerFactory.getLogger(LoopConnections.class);
+
+  /// Longer than a retransmission by TCP or a usual pause of a client's garbage collector.
+  static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /// How long a refusal counts as a shortage, so that the refused client finds room when it tries again.
+  private static final long REFUSAL_NANOS = 2 * STALL_NANOS;
+
+  /// Closing a connection that holds less is not worth it.
+  private static final long STALLED_BYTES_MIN = 8 * 1024;
+
+  private final EventExecutor loop;
+  private final MemoryBudget memory;
+  private final int loops;
+  private final Set<ConnectionMemory> open = new LinkedHashSet<>();
+  private long bufferedBytes;
+  private long bufferedBytesMax;
+  private long shortages;
+  private long shortUntilNanos;
+  private boolean isCheckDue;
+  private boolean isClosing;
+
+  /// @param loops the number of event loops that share the memory
+  LoopConnections(EventExecutor loop, MemoryBudget memory, int loops) {
+    this.loop = loop;
+    this.memory = memory;
+    this.loops = loops;
+    this.shortages = memory.shortages();
+    this.shortUntilNanos = now();
+  }
+
+  void add(ConnectionMemory connection) {
+    open.add(connection);
+    scheduleCheck();
+  }
+
+  void remove(ConnectionMemory connection) {
+    open.remove(connection);
+    connection.measure();
+  }
+
+  void addBuffered(long bytes) {
+    bufferedBytes += bytes;
+  }
+
+  boolean isShortOfBuffers() {
+    return bufferedBytes > bufferedBytesMax / 2;
+  }
+
+  /// @param freesInput see [ConnectionMemory#cut]
+  void enforceLimit(boolean freesInput) {
+    if (bufferedBytes > bufferedBytesMax && !isClosing) {
+      List<Holding> all = observe();
+      all.removeIf(holding -> holding.bufferedBytes() == 0);
+      // An eighth more than necessary, so that the next read need not look at all connections again.
+      close(all, Holding::bufferedBytes, bufferedBytes - bufferedBytesMax / 8 * 7, freesInput);
+    }
+  }
+
+  private void scheduleCheck() {
+    if (!isCheckDue && !open.isEmpty()) {
+      isCheckDue = true;
+      bufferedBytesMax = memory.share(Part.CONNECTION_BUFFERS) / loops;
+      loop.schedule(this::check, CHECK_NANOS, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void check() {
+    isCheckDue = false;
+    if (shortages != memory.shortages()) {
+      shortages = memory.shortages();
+      shortUntilNanos = now() + REFUSAL_NANOS;
+    }
+    if (memory.hasWaiters() || now() - shortUntilNanos < 0) {
+      List<Holding> stalled = observe();
+      stalled.removeIf(holding -> holding.stalledNanos() < STALL_NANOS || holding.waitingBytes() < STALLED_BYTES_MIN);
+      close(stalled, Holding::waitingBytes, memory.limitBytes() / 4 / loops, false);
+    } else if (isShortOfBuffers()) {
+      observe();
+    }
+    scheduleCheck();
+  }
+
+  private List<Holding> observe() {
+    long now = now();
+    List<Holding> all = new ArrayList<>(open.size());
+    open.forEach(connection -> all.add(connection.observe(now)));
+    return all;
+  }
+
+  /// Closes connections until they have held `wantedBytes`, in the order of their bytes times their stall.
+  private void close(List<Holding> candidates, ToLongFunction<Holding> bytes, long wantedBytes, boolean freesInput) {
+    candidates.sort(
+        Comparator.comparingDouble(each -> -(double) bytes.applyAsLong(each) * (each.stalledNanos() + CHECK_NANOS)));
+    int closed = 0;
+    long freedBytes = 0;
+    isClosing = true;
+    try {
+      for (; closed < candidates.size() && freedBytes < wantedBytes; closed++) {
+        freedBytes += bytes.applyAsLong(candidates.get(closed));
+        candidates.get(closed).connection().cut(freesInput);
+      }
+    } finally {
+      isClosing = false;
+    }
+    if (closed > 0) {
+      memory.countClosedConnections(closed);
+      Holding first = candidates.getFirst();
+      LOG.atWarn()
+          .addKeyValue("connections", closed)
+          .addKeyValue("bytes", freedBytes)
+          .addKeyValue("first-remote-addr", first.connection().address())
+          .addKeyValue("first-stalled", Duration.ofNanos(first.stalledNanos()))
+          .log("memory is short; closed the client connections that hold most and move least");
+    }
+  }
+
+  private long now() {
+    return loop.ticker().nanoTime();
+  }
+}
