@@ -154,6 +154,15 @@ final class LiveMember implements AutoCloseable {
     LiveCluster.await("idle workers", () -> workers.getActiveCount() == 0);
   }
 
+  /// Keeps all workers busy until the result is run.
+  Runnable occupyWorkers() {
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    for (int i = 0; i < workers.getMaximumPoolSize(); i++) {
+      workers.execute(released::join);
+    }
+    return () -> released.complete(true);
+  }
+
   // ---- Calls ----
 
   /// Makes a call, and hands out its answer to come.

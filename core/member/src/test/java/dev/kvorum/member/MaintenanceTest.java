@@ -12,6 +12,7 @@ import dev.kvorum.api.etcdserverpb.DefragmentRequest;
 import dev.kvorum.api.etcdserverpb.HashKVRequest;
 import dev.kvorum.api.etcdserverpb.HashKVResponse;
 import dev.kvorum.api.etcdserverpb.HashRequest;
+import dev.kvorum.api.etcdserverpb.HashResponse;
 import dev.kvorum.api.etcdserverpb.SnapshotRequest;
 import dev.kvorum.api.etcdserverpb.SnapshotResponse;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
@@ -282,6 +283,29 @@ class MaintenanceTest {
     }
   }
 
+  @Test
+  void commitsGoOnDuringAHashAndDoNotChangeItsResult() throws Exception {
+    try (LiveMember live = LiveMember.start(directory)) {
+      long revision = live.put("a", "1");
+      int before = HashResponse.parseFrom(LiveMember.await(hash(live))).getHash();
+
+      Runnable release = live.occupyWorkers();
+      CompletableFuture<byte[]> slow = hash(live);
+      try {
+        live.put("b", "2");
+        LiveMember.await(defragment(live)); // commits the put, and replaces the file
+        assertThat(slow).isNotDone();
+      } finally {
+        release.run();
+      }
+
+      HashResponse response = HashResponse.parseFrom(LiveMember.await(slow));
+      assertThat(response.getHash()).isEqualTo(before);
+      assertThat(response.getHeader().getRevision()).isEqualTo(revision);
+      assertThat(HashResponse.parseFrom(LiveMember.await(hash(live))).getHash()).isNotEqualTo(before);
+    }
+  }
+
   // ---- Calls ----
 
   private static CompletableFuture<byte[]> defragment(LiveMember live) {
@@ -291,9 +315,12 @@ class MaintenanceTest {
 
   /// The hash of the whole db, which has everything in it by then.
   private static void flush(LiveMember live) throws Exception {
-    LiveMember.await(
-        LiveMember.call(
-            reply -> live.member.maintenance().hash(HashRequest.getDefaultInstance(), Caller.LOCAL, reply)));
+    LiveMember.await(hash(live));
+  }
+
+  private static CompletableFuture<byte[]> hash(LiveMember live) {
+    return LiveMember.call(
+        reply -> live.member.maintenance().hash(HashRequest.getDefaultInstance(), Caller.LOCAL, reply));
   }
 
   private static StatusResponse status(LiveMember live) throws Exception {

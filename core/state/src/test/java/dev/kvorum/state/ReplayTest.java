@@ -45,7 +45,7 @@ class ReplayTest {
         List<String> outcomes = replayer.run(log);
         replayer.settle();
         int hashKv = replayer.hashKv();
-        int hash = replayer.state.backend().hash();
+        int hash = StateRig.hashOf(replayer.state.backend());
         if (expected == null) {
           expected = outcomes;
           kv = hashKv;

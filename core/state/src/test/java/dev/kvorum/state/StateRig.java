@@ -4,7 +4,9 @@ import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disks;
 import dev.kvorum.state.auth.Identity;
+import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BackendCommit;
+import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.state.backend.BucketName;
 import dev.kvorum.state.backend.WriteBatch;
 import dev.kvorum.state.keys.Compaction;
@@ -109,7 +111,13 @@ final class StateRig implements AutoCloseable {
   /// Commits, and hashes the whole file.
   int hash() throws IOException {
     commit();
-    return state.backend().hash();
+    return hashOf(state.backend());
+  }
+
+  static int hashOf(Backend backend) throws IOException {
+    try (BackendSnapshot snapshot = backend.openSnapshot()) {
+      return snapshot.hash();
+    }
   }
 
   /// What a bucket holds after a commit, as hexadecimal.

@@ -9,6 +9,7 @@ import dev.kvorum.state.Proposal;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.StateOptions;
 import dev.kvorum.state.backend.BackendCommit;
+import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.state.backend.UnappliableException;
 import dev.kvorum.state.keys.Compaction;
 import dev.kvorum.state.keys.KeyRange;
@@ -125,7 +126,9 @@ final class StateExercise {
     state.confState();
     state.membership();
     state.leaseExpiry(1, 1, 0);
-    state.backend().hash();
+    try (BackendSnapshot snapshot = state.backend().openSnapshot()) {
+      snapshot.hash();
+    }
     RangeResult all = view.range(KeyRange.all(), RangeOptions.LATEST);
     if (all.kvs().length != all.count()) {
       throw new AssertionError(all.count() + " keys counted, " + all.kvs().length + " read");

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Owns bolt's write transaction: writes batches behind the log, deletes what compaction forgot, copies the file to
-/// defragment it, and does whatever reads the file as a whole. Long work goes in bounded steps, each a task of its own,
+/// defragment it, and opens snapshots of it for other threads. Long work goes in bounded steps, each a task of its own,
 /// so that batches get in between.
 public final class BackendLoop {
   private static final long DEFRAGMENT_BYTES_PER_STEP = 1L << 20;
@@ -241,18 +241,6 @@ public final class BackendLoop {
   /// See [PageScrub#step]. On this loop.
   public long scrub(PageScrub pass, int bytesMax) throws IOException {
     return backend.scrub(pass, bytesMax);
-  }
-
-  /// The file's hash, on this loop.
-  void hash(Consumer<@Nullable Integer> done, Consumer<IOException> failed) {
-    loop.execute(
-        () -> {
-          try {
-            done.accept(backend.hash());
-          } catch (IOException e) {
-            failed.accept(e);
-          }
-        });
   }
 
   /// Hands out the file as it is once everything given to [#write] before is in it.

@@ -23,7 +23,6 @@ import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.World;
 import dev.kvorum.member.apply.AppliedState;
 import dev.kvorum.member.apply.ApplyLoop;
-import dev.kvorum.member.apply.DiskFailure;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Headers;
 import dev.kvorum.member.call.MemoryBudget;
@@ -183,20 +182,19 @@ public final class MaintenanceService {
 
   public void hash(HashRequest request, Caller caller, Reply<Encoded> reply) {
     long begun = clock.nanos();
-    commits.flush(
-        () ->
-            backendLoop.hash(
-                hash -> {
-                  meters.backendHashed(clock.nanos() - begun);
-                  reply.complete(
-                      Encoded.wrap(
-                          HashResponse.newBuilder()
-                              .setHeader(headers.at(state.currentRevision()))
-                              .setHash(hash)
-                              .build()
-                              .toByteArray()));
-                },
-                failure -> reply.refuse(DiskFailure.refusal(failure))));
+    applyLoop
+        .loop()
+        .execute(
+            () -> {
+              long revision = state.currentRevision();
+              Reply<Integer> hashed = Reply.asMessage(reply, hash -> hashResponse(hash, revision, begun));
+              commits.openSnapshot(snapshot -> BackendHasher.start(snapshot, workers, hashed));
+            });
+  }
+
+  private HashResponse hashResponse(int hash, long revision, long begunNanos) {
+    meters.backendHashed(clock.nanos() - begunNanos);
+    return HashResponse.newBuilder().setHeader(headers.at(revision)).setHash(hash).build();
   }
 
   public void hashKv(HashKVRequest request, Caller caller, Reply<Encoded> reply) {

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// Whoever drives both (member) decides when: etcd commits every 100 ms or 10,000 operations. Several batches may be
 /// under way; they are written and committed in the order taken.
 ///
-/// Everything that reads the file as a whole ([#hash], [#openSnapshot], [#beginDefragmentation]) is for the backend
+/// Everything that reads the file as a whole ([#openSnapshot], [#beginDefragmentation]) is for the backend
 /// loop, after the batches it must see were written.
 ///
 /// A failed commit is final: the member stops, and replays its log from the consistent index of the commit before.
@@ -372,13 +372,6 @@ public final class Backend implements AutoCloseable {
   /// The file's bytes as they are now, for a stream. Keep one open no longer than needed: the file grows meanwhile.
   public BackendSnapshot openSnapshot() {
     return new BackendSnapshot(bolt);
-  }
-
-  /// CRC-32C over everything but the entries that differ between members by right (Maintenance.Hash).
-  public int hash() throws IOException {
-    try (ReadTx tx = bolt.bolt().beginRead()) {
-      return WholeHash.shared(tx);
-    }
   }
 
   /// Begins to copy the file into a fresh one without free pages. One at a time.

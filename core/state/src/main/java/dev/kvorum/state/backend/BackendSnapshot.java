@@ -52,6 +52,11 @@ public final class BackendSnapshot implements AutoCloseable {
     return length;
   }
 
+  /// CRC-32C over everything but the entries that members need not share (Maintenance.Hash).
+  public int hash() throws CorruptionException {
+    return WholeHash.shared(tx);
+  }
+
   /// The `storageVersion` the file records, such as `3.7.0`; empty when it records none.
   public String storageVersion() throws CorruptionException {
     byte[] value = meta(MetaKey.STORAGE_VERSION);

@@ -200,7 +200,9 @@ class BackendTest {
         crc.update("other1".getBytes());
       }
     }
-    assertThat(backend.hash()).isEqualTo((int) crc.getValue());
+    try (BackendSnapshot snapshot = backend.openSnapshot()) {
+      assertThat(snapshot.hash()).isEqualTo((int) crc.getValue());
+    }
   }
 
   @Test
