@@ -64,3 +64,21 @@ func mustFare(t *testing.T, what, tool string, m *harness.Member, refusal *regex
 		}
 	}
 }
+
+// With TLS 1.3, OpenSSL does not encrypt the alert by which it refuses a server's certificate.
+func TestTheLogSaysWhyAnOpenSSLClientRefusedTheHandshake(t *testing.T) {
+	harness.Needs(t, "openssl")
+	if harness.SubjectIsReal() {
+		t.Skip("etcd logs a bad record MAC")
+	}
+	server := newAuthority(t, "ca").issue(t, "server", loopback, nil)
+	m := overTLS(t, "ours", harness.Subject(), "--cert-file="+server.Cert, "--key-file="+server.Key)
+	m.Start(t)
+	for suite, reason := range map[string]string{
+		"TLS_AES_128_GCM_SHA256": "unknown certificate authority", "TLS_CHACHA20_POLY1305_SHA256": "refused the certificate",
+	} {
+		from := len(m.Process().Output())
+		harness.Run(patience, "", nil, "openssl", "s_client", "-verify_return_error", "-ciphersuites", suite, m.Endpoint())
+		harness.Await(t, suite, func() error { return rejection(m, from, regexp.MustCompile("^remote error: tls: .*"+reason)) })
+	}
+}

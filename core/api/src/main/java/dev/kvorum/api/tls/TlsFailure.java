@@ -14,9 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Why a handshake failed, in the words of Go, which operators of etcd search for.
 public final class TlsFailure {
-  /// An alert from the other side, as the JDK or BoringSSL reports it.
+  /// An alert from the other side, as the JDK or BoringSSL reports it. With TLS 1.3, OpenSSL refuses a server's
+  /// certificate in an alert that is not encrypted.
   private static final Pattern ALERT =
-      Pattern.compile("(?:Received fatal alert: |OPENSSL_internal:(?:SSLV3|TLSV1)_ALERT_)(\\w+)");
+      Pattern.compile(
+          "(?:Received fatal alert: |plaintext alert received: Level: \\w+; Alert: "
+              + "|OPENSSL_internal:(?:SSLV3|TLSV1)_ALERT_)(\\w+)");
 
   /// What the JDK calls alerts, where more than the underscores differ.
   private static final Map<String, String> ALERTS =
@@ -39,6 +42,8 @@ public final class TlsFailure {
           "No available authentication scheme",
           "tls: peer doesn't support any of the certificate's signature algorithms",
           "is not enabled or supported in server context", "tls: client offered only unsupported versions",
+          "AEAD cipher fragment (2)", // with ChaCha20, the JDK does not read an alert that is not encrypted
+          "remote error: tls: unencrypted alert; the other side has probably refused the certificate",
           "Unsupported or unrecognized SSL message", "tls: first record does not look like a TLS handshake",
           "not an SSL/TLS record", "tls: first record does not look like a TLS handshake"); // Netty's words
 
@@ -87,8 +92,14 @@ public final class TlsFailure {
     return WORDS.entrySet().stream().filter(known -> text.contains(known.getKey())).map(Map.Entry::getValue);
   }
 
+  /// The messages of `why` and of its causes, without repetitions.
   private static String unknown(Throwable why) {
-    String text = String.valueOf(why.getMessage());
+    String text =
+        causes(why)
+            .map(Throwable::getMessage)
+            .filter(Objects::nonNull)
+            .reduce((outer, inner) -> outer.contains(inner) ? outer : outer + ": " + inner)
+            .orElseGet(why::toString);
     return why instanceof SSLException ? "tls: " + text : text;
   }
 }
