@@ -107,6 +107,7 @@ podLabels: {}
 podAnnotations: {}
 
 # Where the platform assigns the IDs, set runAsUser, runAsGroup and fsGroup to null.
+# If the user ID can change, set fsGroupChangePolicy to Always.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 65534

@@ -69,6 +69,10 @@ public interface Disk {
   /// Lets those use `to` who may use `from`, where a disk knows of rights.
   default void copyMode(Path from, Path to) throws IOException {}
 
+  /// If the directory that holds `path` is a shared directory of a group, lets that group read and change `path`,
+  /// whatever the umask. Other users get no access. Does nothing where the file system refuses it.
+  default void shareWithGroup(Path path) {}
+
   /// Atomically gives `from` the name `to`, replacing a file there; also renames directories.
   void rename(Path from, Path to) throws IOException;
 
@@ -81,15 +85,34 @@ public interface Disk {
   /// Makes names in `directory` durable.
   void syncDirectory(Path directory) throws IOException;
 
-  /// Makes the name of `path` durable, and those of all directories it lies in: what was created a moment ago, or by a
-  /// process that was killed before it came to this, is gone with any of them after a power failure.
+  /// Whether `path` is a directory on another file system than its parent.
+  default boolean isMountPoint(Path path) {
+    return false;
+  }
+
+  /// Makes the name of `path` durable, unless this process cannot have created it. That is so for a mount point, whose
+  /// parent may be on a read-only image that refuses every sync, and in a directory that the process may not open.
+  ///
+  /// @return false if nothing was synced
+  default boolean syncName(Path path) throws IOException {
+    Path parent = path.toAbsolutePath().getParent();
+    if (parent == null || isMountPoint(path)) {
+      return false;
+    }
+    try {
+      syncDirectory(parent);
+      return true;
+    } catch (AccessDeniedException notOurs) {
+      return false;
+    }
+  }
+
+  /// [#syncName] for `path` and the directories it lies in: what was created a moment ago, or by a process that was
+  /// killed before it came to this, is gone with any of them after a power failure.
   default void syncNames(Path path) throws IOException {
-    for (Path above = path.toAbsolutePath().getParent(); above != null; above = above.getParent()) {
-      try {
-        syncDirectory(above);
-      } catch (AccessDeniedException notOurs) {
-        return; // whoever made it so keeps us from creating in it, too: what is there was made for us
-      }
+    Path named = path.toAbsolutePath();
+    while (named != null && syncName(named)) {
+      named = named.getParent();
     }
   }
 }

@@ -6,6 +6,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +33,9 @@ public abstract class LocalDisk implements Disk {
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
   private static final FileAttribute<Set<PosixFilePermission>> DIRECTORY_MODE =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+  private static final int SET_GROUP_ID = 02000;
+  private static final int GROUP_WRITE = 020;
+  private static final int OTHERS_WRITE = 02;
 
   protected static Set<StandardOpenOption> options(OpenMode mode) {
     EnumSet<StandardOpenOption> options = EnumSet.of(StandardOpenOption.READ);
@@ -131,6 +136,40 @@ public abstract class LocalDisk implements Disk {
   @Override
   public void copyMode(Path from, Path to) throws IOException {
     Files.setPosixFilePermissions(to, Files.getPosixFilePermissions(from));
+  }
+
+  /// A directory is shared if its group may write to it. One that every user may write to, such as `/tmp`, also needs
+  /// the set-group-ID bit, which Kubernetes sets for an `fsGroup`.
+  @Override
+  public void shareWithGroup(Path path) {
+    try {
+      Path directory = Objects.requireNonNull(path.toAbsolutePath().getParent());
+      int mode = (Integer) Files.getAttribute(directory, "unix:mode");
+      if ((mode & GROUP_WRITE) == 0 || (mode & (OTHERS_WRITE | SET_GROUP_ID)) == OTHERS_WRITE) {
+        return;
+      }
+      Object group = Files.getAttribute(directory, "unix:gid");
+      if (!group.equals(Files.getAttribute(path, "unix:gid"))) {
+        Files.setAttribute(path, "unix:gid", group, LinkOption.NOFOLLOW_LINKS);
+      }
+      int shared = isDirectory(path) ? SET_GROUP_ID | 0770 : 0660;
+      Files.setAttribute(path, "unix:mode", shared, LinkOption.NOFOLLOW_LINKS);
+    } catch (IOException refused) {
+      // This user is not in the group, or the options of the mount decide all rights.
+    }
+  }
+
+  @Override
+  public boolean isMountPoint(Path path) {
+    Path parent = path.toAbsolutePath().getParent();
+    try {
+      // On overlayfs, a file may report another device than its directory.
+      return parent != null
+          && isDirectory(path)
+          && !Files.getAttribute(path, "unix:dev").equals(Files.getAttribute(parent, "unix:dev"));
+    } catch (IOException unknown) {
+      return false;
+    }
   }
 
   @Override

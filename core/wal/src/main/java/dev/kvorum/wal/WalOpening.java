@@ -75,11 +75,6 @@ public final class WalOpening implements AutoCloseable {
     return new Wal(disk, directory, options, tail);
   }
 
-  private static Path parentOf(Path directory) {
-    Path parent = directory.getParent();
-    return parent == null ? Path.of(".") : parent;
-  }
-
   /// Reads the log from `start` (of [WalReading#validSnapshots], or [WalSnapshot#EMPTY]) to its end.
   ///
   /// @throws dev.kvorum.env.CorruptionException when anything but the tail of the last segment is damaged
@@ -186,7 +181,7 @@ public final class WalOpening implements AutoCloseable {
     rewriteTail(last(), endOffset(), replay.reader().longestFrame());
     last().sync();
     disk.syncDirectory(directory);
-    disk.syncDirectory(parentOf(directory));
+    disk.syncName(directory);
   }
 
   /// Lets go of the log, unless it was taken over.

@@ -38,6 +38,11 @@ public final class PortableOnSimDisk extends PortableDisk {
   }
 
   @Override
+  public boolean isMountPoint(Path path) {
+    return disk.isMountPoint(path);
+  }
+
+  @Override
   public List<String> list(Path directory) throws IOException {
     return disk.list(directory);
   }

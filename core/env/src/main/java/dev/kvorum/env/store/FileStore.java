@@ -10,6 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// An [ObjectStore] in a directory. An object gets its name by a rename, after it is synced.
+///
+/// Each leader continues the work of the one before, which may have had another user ID. So the store keeps a directory
+/// [shared with its group][Disk#shareWithGroup].
 public record FileStore(Disk disk, Path root) implements ObjectStore {
   private static final String UPLOAD_SUFFIX = ".upload";
 
@@ -48,12 +51,13 @@ public record FileStore(Disk disk, Path root) implements ObjectStore {
   public void put(String name, long sizeHintBytes, Content content) throws IOException {
     Path directory = directoryOf(name);
     if (!disk.isDirectory(directory)) {
-      disk.createDirectories(directory);
+      createShared(directory);
       disk.syncNames(directory);
     }
     Path upload = root.resolve(name + UPLOAD_SUFFIX);
     try {
       try (DiskFile file = disk.open(upload, Disk.OpenMode.CREATE_NEW)) {
+        disk.shareWithGroup(upload);
         content.writeTo(FileStreams.writing(file));
         file.sync();
       }
@@ -63,6 +67,15 @@ public record FileStore(Disk disk, Path root) implements ObjectStore {
       throw e;
     }
     disk.syncDirectory(directory);
+  }
+
+  private void createShared(Path directory) throws IOException {
+    Path parent = directory.getParent();
+    if (parent != null && !disk.isDirectory(parent)) {
+      createShared(parent);
+    }
+    disk.createDirectories(directory);
+    disk.shareWithGroup(directory);
   }
 
   /// Also removes the directories that it has emptied.

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.kvorum.env.Disks;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FileStoreTest {
   private final Path root;
@@ -36,6 +39,23 @@ class FileStoreTest {
     try (InputStream in = store.open("a/b")) {
       assertThat(List.of(in.read(), in.read())).containsExactly(200, -1);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2770, 2770, 660", "775, 2770, 660", "2777, 2770, 660", "755, 700, 600", "1777, 700, 600"
+  })
+  void theGroupKeepsItsAccessOnlyInASharedDirectory(String volume, String directories, String files)
+      throws IOException {
+    Files.setAttribute(root, "unix:mode", Integer.parseInt(volume, 8));
+    new FileStore(Disks.ofThisMachine(), root.resolve("store")).put("a/b", 1, out -> out.write(1));
+
+    assertThat(List.of(mode("store"), mode("store/a"), mode("store/a/b")))
+        .containsExactly(directories, directories, files);
+  }
+
+  private String mode(String name) throws IOException {
+    return Integer.toOctalString((Integer) Files.getAttribute(root.resolve(name), "unix:mode") & 07777);
   }
 
   @Test

@@ -115,6 +115,11 @@ final class MemberDisk implements Disk {
   }
 
   @Override
+  public boolean isMountPoint(Path path) {
+    return disk.isMountPoint(path);
+  }
+
+  @Override
   public long changeStamp(Path file) throws IOException {
     return disk.changeStamp(file);
   }
