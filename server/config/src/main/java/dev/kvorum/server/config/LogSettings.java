@@ -116,9 +116,8 @@ final class LogSettings {
   }
 
   private static void checkRotation(List<String> outputs) throws ValueException {
-    boolean onePath =
-        outputs.size() == 1 && !STREAMS.contains(outputs.getFirst());
-    if (!onePath) {
+    long files = outputs.stream().filter(output -> !STREAMS.contains(output)).count();
+    if (files > 1 || (files == 0 && outputs.size() == 1)) {
       throw new ValueException(
           "--log-outputs requires a single file path when --log-rotate-config-json is defined");
     }

@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -156,13 +157,20 @@ public final class Logs {
     return outputs.isEmpty() ? List.of(openFile("", logging)) : outputs;
   }
 
+  /// As in etcd, only a log with rotation gets its missing directories.
+  private static RotatingFile openRotating(Path file, Logging logging) throws IOException, ValueException {
+    Path directory = file.getParent();
+    if (directory != null && !Files.isDirectory(directory)) {
+      Files.createDirectories(directory);
+    }
+    return new RotatingFile(file, MemberSettings.rotation(logging.rotation()), Clock.systemUTC());
+  }
+
   private static WritableByteChannel openFile(String path, Logging logging) throws ValueException {
     String why;
     try {
       if (!path.isEmpty()) {
-        return logging.rotate()
-            ? new RotatingFile(GoPath.ofLog(path), MemberSettings.rotation(logging.rotation()), Clock.systemUTC())
-            : new LogFile(GoPath.ofLog(path));
+        return logging.rotate() ? openRotating(GoPath.ofLog(path), logging) : new LogFile(GoPath.ofLog(path));
       }
       why = "no such file or directory";
     } catch (NoSuchFileException e) {

@@ -1,11 +1,13 @@
 package dev.kvorum.node.log;
 
+import dev.kvorum.env.DescriptorPaths;
 import dev.kvorum.env.NativeText;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -41,7 +43,8 @@ public final class RotatingFile implements WritableByteChannel {
   private static final String GZIP = ".gz";
   private static final FileAttribute<?> PRIVATE =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-  private static final List<String> RIGHTS = List.of("unix:mode", "unix:uid", "unix:gid");
+  /// The mode follows the group, so that another group does not get the rights of this one.
+  private static final List<String> RIGHTS = List.of("unix:gid", "unix:mode", "unix:uid");
 
   private final Path path;
   private final String stem;
@@ -59,7 +62,9 @@ public final class RotatingFile implements WritableByteChannel {
     this.rotation = rotation;
     this.clock = clock;
     this.zone = rotation.localTime() ? ZoneId.systemDefault() : ZoneOffset.UTC;
-    this.maxBytes = (rotation.maxMegabytes() == 0 ? MEGABYTES_DEFAULT : rotation.maxMegabytes()) * MEGABYTE;
+    long megabytes = rotation.maxMegabytes() == 0 ? MEGABYTES_DEFAULT : rotation.maxMegabytes();
+    // To put `/dev/stdout` aside would rename that link, for all processes.
+    this.maxBytes = DescriptorPaths.matches(this.path) ? Long.MAX_VALUE : megabytes * MEGABYTE;
     String name = nameOf(this.path);
     int dot = name.lastIndexOf('.');
     this.stem = (dot < 0 ? name : name.substring(0, dot)) + "-";
@@ -105,12 +110,16 @@ public final class RotatingFile implements WritableByteChannel {
     }
   }
 
-  /// Whoever could read or remove the last file can do so with the next.
+  /// Gives the next file the rights of the last, as far as this user may: the last can be another user's.
   private static void copyRights(Path from, Path to) throws IOException {
     for (String right : RIGHTS) {
       Object wanted = Files.getAttribute(from, right);
       if (!wanted.equals(Files.getAttribute(to, right))) {
-        Files.setAttribute(to, right, wanted, LinkOption.NOFOLLOW_LINKS);
+        try {
+          Files.setAttribute(to, right, wanted, LinkOption.NOFOLLOW_LINKS);
+        } catch (FileSystemException notPermitted) {
+          return;
+        }
       }
     }
   }
