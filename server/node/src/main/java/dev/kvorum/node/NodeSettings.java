@@ -1,6 +1,6 @@
 package dev.kvorum.node;
 
-import dev.kvorum.env.Disk;
+import dev.kvorum.api.tls.SecretFiles;
 import dev.kvorum.env.Disks;
 import dev.kvorum.env.store.StoreUrl;
 import dev.kvorum.member.backup.format.BackupKeys;
@@ -48,9 +48,8 @@ public record NodeSettings(
   /// @param keyFile null for no encryption
   public record Backup(StoreUrl url, @Nullable Path keyFile, BackupOptions options) {
     BackupTarget open() throws IOException {
-      Disk disk = Disks.ofThisMachine();
-      BackupKeys keys = keyFile == null ? BackupKeys.NONE : BackupKeys.read(disk, keyFile);
-      return new BackupTarget(url.toString(), url.open(disk), keys, options, new SecureRandom());
+      BackupKeys keys = keyFile == null ? BackupKeys.NONE : BackupKeys.read(keyFile, SecretFiles::open);
+      return new BackupTarget(url.toString(), url.open(Disks.ofThisMachine()), keys, options, new SecureRandom());
     }
   }
 

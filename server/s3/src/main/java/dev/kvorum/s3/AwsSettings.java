@@ -1,5 +1,6 @@
 package dev.kvorum.s3;
 
+import dev.kvorum.api.tls.SecretFiles;
 import dev.kvorum.env.FailureReason;
 import dev.kvorum.env.store.StoreUrl;
 import java.io.IOException;
@@ -37,7 +38,7 @@ record AwsSettings(Map<String, String> variables, ProfileFile profiles) {
   }
 
   private static ProfileFile parse(Path path, ProfileFile.Type type) {
-    try (InputStream in = Files.newInputStream(path)) {
+    try (InputStream in = SecretFiles.open(path)) {
       return ProfileFile.builder().content(in).type(type).build();
     } catch (IOException e) {
       throw new SettingsException(path + ": " + FailureReason.of(e));

@@ -1,5 +1,10 @@
 package dev.kvorum.s3;
 
+import dev.kvorum.api.tls.SecretFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -19,7 +24,8 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.auth.StsAssumeRoleCredentialsProvider;
-import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentialsProvider;
+import software.amazon.awssdk.services.sts.auth.StsAssumeRoleWithWebIdentityCredentialsProvider;
+import software.amazon.awssdk.services.sts.model.AssumeRoleWithWebIdentityRequest;
 
 /// Chooses the first source of credentials that is configured. Unlike the SDK's chain, it does not try the next source
 /// after a failure: that would hide the error, and could write the backup under another identity.
@@ -60,12 +66,23 @@ record CredentialSources(AwsSettings settings, Function<AwsCredentialsProvider, 
   private AwsCredentialsProvider webIdentity(String tokenFile, String role, String session) {
     return explained(
         "cannot assume the role " + role + " with the web identity token",
-        StsWebIdentityTokenFileCredentialsProvider.builder()
+        StsAssumeRoleWithWebIdentityCredentialsProvider.builder()
             .stsClient(sts.apply(AnonymousCredentialsProvider.create()))
-            .webIdentityTokenFile(Path.of(tokenFile))
-            .roleArn(role)
-            .roleSessionName(session)
+            .refreshRequest(() -> webIdentityRequest(Path.of(tokenFile), role, session))
             .build());
+  }
+
+  /// The SDK's own reader would find a pipe empty at the first renewal.
+  private static AssumeRoleWithWebIdentityRequest webIdentityRequest(Path tokenFile, String role, String session) {
+    try (InputStream in = SecretFiles.open(tokenFile)) {
+      return AssumeRoleWithWebIdentityRequest.builder()
+          .webIdentityToken(new String(in.readAllBytes(), StandardCharsets.UTF_8).strip())
+          .roleArn(role)
+          .roleSessionName(session)
+          .build();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /// The SDK would assume a profile's role with a default client, without our region, CA bundle and timeouts.

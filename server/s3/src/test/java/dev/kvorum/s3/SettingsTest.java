@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,6 +41,14 @@ class SettingsTest {
 
   private void file(String variable, String content) throws IOException {
     mock.variables.put(variable, Files.writeString(directory.resolve(variable), content).toString());
+  }
+
+  /// A second opening of this pipe would wait for ever.
+  private void pipe(String variable, String content) throws IOException, InterruptedException {
+    Path pipe = directory.resolve(variable);
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    Thread.ofPlatform().daemon().start(new FutureTask<>(() -> Files.writeString(pipe, content)));
+    mock.variables.put(variable, pipe.toString());
   }
 
   private static String profile(String header, String key) {
@@ -133,6 +142,29 @@ class SettingsTest {
     assertThat(signature(store)).contains("=second/");
     assertThat(mock.requests).hasSize(5);
     assertThat(mock.requests.get(2).body()).contains("RoleArn=backup", "WebIdentityToken=new");
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void filesMayBePipes() throws Exception {
+    pipe("AWS_CONFIG_FILE", "[default]\nregion = west");
+    pipe("AWS_SHARED_CREDENTIALS_FILE", profile("default", "piped"));
+    S3Store keys = mock.store(EMPTY_LISTING);
+    assertThat(List.of(signature(keys), signature(keys))).allMatch(each -> each.matches(".*=piped/.*/west/s3/.*"));
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aWebIdentityFromAPipeIsRenewed() throws Exception {
+    mock.variables.put("AWS_ROLE_ARN", "backup");
+    pipe("AWS_WEB_IDENTITY_TOKEN_FILE", "piped\n");
+    S3Store store =
+        mock.store(
+            session("AssumeRoleWithWebIdentity", "first", Duration.ofSeconds(59)), EMPTY_LISTING,
+            session("AssumeRoleWithWebIdentity", "second", Duration.ofHours(1)), EMPTY_LISTING);
+    assertThat(signature(store)).contains("=first/");
+    assertThat(signature(store)).contains("=second/");
+    assertThat(mock.requests.get(2).body()).contains("WebIdentityToken=piped");
   }
 
   @Test

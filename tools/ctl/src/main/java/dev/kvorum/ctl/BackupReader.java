@@ -27,9 +27,13 @@ import org.jspecify.annotations.Nullable;
 /// The children unpack databases, which may hold secrets. This class owns their temporary directory, so that the
 /// directory is deleted also when a child is killed.
 final class BackupReader implements AutoCloseable {
+  private static final List<String> SECRET_FILE_VARIABLES =
+      List.of("AWS_SHARED_CREDENTIALS_FILE", "AWS_CONFIG_FILE", "AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_CA_BUNDLE");
+
   private final Invocation call;
   private final KeyRange range;
   private final Path directory;
+  private final ChildSecrets secrets;
   private final List<Process> children = new ArrayList<>();
   private final Semaphore closing = new Semaphore(1);
   private final Interruption interruption;
@@ -42,6 +46,7 @@ final class BackupReader implements AutoCloseable {
     } catch (IOException e) {
       throw UndoCommands.temporaryFileFailure(e);
     }
+    this.secrets = new ChildSecrets(directory);
     this.interruption = Interruption.delayedBy(this::cleanUpAfterSignal);
   }
 
@@ -96,12 +101,18 @@ final class BackupReader implements AutoCloseable {
             BackupRecord.COMMAND,
             subject,
             "--url=" + call.text("backup-url"),
-            "--key-file=" + call.text("backup-key-file"),
+            "--key-file=" + secrets.nameForChildren(call.text("backup-key-file")),
             "--history=" + history,
             "--key=" + HexFormat.of().formatHex(range.key().toByteArray()),
             "--range-end=" + HexFormat.of().formatHex(range.end().toByteArray()),
             "--from=" + from,
             "--to=" + to);
+    for (String variable : SECRET_FILE_VARIABLES) {
+      String file = builder.environment().get(variable);
+      if (file != null && call.text("backup-url").regionMatches(true, 0, "s3:", 0, "s3:".length())) {
+        builder.environment().put(variable, secrets.nameForChildren(file));
+      }
+    }
     Path own = Files.createTempDirectory(directory, subject);
     builder.environment().put("TMPDIR", own.toString());
     Process process = builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
@@ -152,10 +163,11 @@ final class BackupReader implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public void close() throws IOException {
     closing.acquireUninterruptibly();
     cleanUp();
     interruption.close();
     closing.release();
+    secrets.close();
   }
 }

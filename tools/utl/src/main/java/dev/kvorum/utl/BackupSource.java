@@ -1,5 +1,6 @@
 package dev.kvorum.utl;
 
+import dev.kvorum.api.tls.SecretFiles;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.GoText;
 import dev.kvorum.cli.ToolException;
@@ -20,7 +21,8 @@ record BackupSource(StoreUrl url, ObjectStore store, BackupKeys keys) implements
   static BackupSource open(Disk disk, String url, String keyFile) throws IOException, ToolException {
     try {
       StoreUrl parsed = StoreUrl.parse(url);
-      BackupKeys keys = keyFile.isEmpty() ? BackupKeys.NONE : BackupKeys.read(disk, Database.path(keyFile));
+      BackupKeys keys =
+          keyFile.isEmpty() ? BackupKeys.NONE : BackupKeys.read(Database.path(keyFile), SecretFiles::open);
       return new BackupSource(parsed, parsed.open(disk), keys);
     } catch (ParseException e) {
       throw new ToolException(ExitStatus.BAD_ARGUMENTS, String.valueOf(e.getMessage()));

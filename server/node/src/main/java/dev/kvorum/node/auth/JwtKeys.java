@@ -1,8 +1,8 @@
 package dev.kvorum.node.auth;
 
+import dev.kvorum.api.tls.PemFiles;
+import dev.kvorum.env.NativeText;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.interfaces.ECKey;
@@ -43,7 +43,7 @@ record JwtKeys(@Nullable Key signing, Key verifying) {
   }
 
   private static byte[] bytes(String file) throws IOException {
-    return file.isEmpty() ? new byte[0] : Files.readAllBytes(Path.of(file));
+    return file.isEmpty() ? new byte[0] : PemFiles.read(NativeText.path(file));
   }
 
   private static @Nullable KeyFile read(SignMethod method, String file) throws IOException {

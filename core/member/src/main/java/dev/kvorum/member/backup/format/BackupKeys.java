@@ -1,8 +1,6 @@
 package dev.kvorum.member.backup.format;
 
-import dev.kvorum.env.Disk;
 import dev.kvorum.env.FailureReason;
-import dev.kvorum.env.store.FileStreams;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -27,9 +25,15 @@ public final class BackupKeys {
     this.keys = keys;
   }
 
+  /// Opens a key file, which may be a pipe and so cannot be read at positions.
+  @FunctionalInterface
+  public interface Opener {
+    InputStream open(Path file) throws IOException;
+  }
+
   /// Each line is a key in base64 or hexadecimal, a comment after `#`, or empty. No message shows a line.
-  public static BackupKeys read(Disk disk, Path file) throws IOException {
-    try (InputStream in = FileStreams.reading(disk.open(file, Disk.OpenMode.READ))) {
+  public static BackupKeys read(Path file, Opener opener) throws IOException {
+    try (InputStream in = opener.open(file)) {
       byte[] text = in.readNBytes(FILE_BYTES_MAX);
       if (in.read() >= 0) {
         throw new IOException("it is larger than 64 KiB");
