@@ -185,6 +185,8 @@ set_heap() {
   [ "$code_kib" -le 98304 ] || code_kib=98304
   heap_options="-Xmx${heap_kib}k -XX:MaxDirectMemorySize=${direct_kib}k -XX:ReservedCodeCacheSize=${code_kib}k
     -Dkvorum.memory.limit=$((memory_kib * 1024))"
+  # At its own address, 20 MB of the start-up cache need no change, so the kernel can drop their pages.
+  [ "$memory_kib" -ge 196608 ] || heap_options="$heap_options -XX:ArchiveRelocationMode=0"
   case ${KVORUM_JAVA_OPTS:-} in
     *-XX:+Use*GC*) collector= ;; # the user's own, without our options for it
     *) set_collector ;;
