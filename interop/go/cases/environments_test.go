@@ -39,6 +39,34 @@ func TestEveryScriptOfNetworksPasses(t *testing.T) {
 	}
 }
 
+// conditions are the cases of distance, stalled clients, memory limits and
+// containers. The others in their folders need features that are not built.
+var conditions = []string{
+	"conditions/backup-directory-shared-by-two-user-ids",
+	"conditions/certificate-user-while-roles-change",
+	"conditions/etcdctl-endpoints-in-quotes",
+	"conditions/heap-while-a-follower-gets-a-snapshot",
+	"conditions/large-put-takes-few-round-trips",
+	"conditions/many-leases-on-one-stream-across-sites",
+	"conditions/stop-lets-a-running-put-finish",
+	"conditions/unfinished-headers-leave-room",
+	"conditions/volume-below-a-read-only-image",
+	"conditions/watchers-that-stop-reading",
+	"reports/paused-watcher-with-the-default-message-limit",
+}
+
+func TestTheScriptsOfHardConditionsPass(t *testing.T) {
+	harness.LongTier(t)
+	harness.Needs(t, "curl", "mksquashfs", "openssl", "python3")
+	bin := harness.ReleaseBin()
+	for _, name := range conditions {
+		t.Run(filepath.Base(name), func(t *testing.T) {
+			script := shared(t, "cases", name+".sh")[0]
+			runIsolated(t, []string{"ETCDCTL=" + filepath.Join(bin, "etcdctl")}, script, filepath.Join(bin, "etcd"))
+		})
+	}
+}
+
 func nameOf(script string) string { return strings.TrimSuffix(filepath.Base(script), ".sh") }
 
 // runIsolated gives a script its own network, with only loopback in it, because
