@@ -142,7 +142,7 @@ final class ServerProcess implements Server {
 
   @Override
   public int port() {
-    return node.clientPort();
+    return node.clientPort().port();
   }
 
   @Override

@@ -22,11 +22,13 @@ public record SelfSigned(Path certificate, Path privateKey) {
     Process keytool =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair", "-alias", "own",
-                "-keyalg", "EC", "-dname", "CN=own", "-ext", "san=ip:127.0.0.1", "-storetype", "PKCS12",
-                "-storepass", PASSWORD, "-keystore", store.toString(), "-startdate", "-" + ageDays + "d")
-            .inheritIO()
+                "-keyalg", "EC", "-groupname", "secp256r1", "-dname", "CN=own", "-ext", "san=ip:127.0.0.1",
+                "-storetype", "PKCS12", "-storepass", PASSWORD, "-keystore", store.toString(),
+                "-startdate", "-" + ageDays + "d")
+            .redirectErrorStream(true)
             .start();
-    assertThat(keytool.waitFor()).isZero();
+    String output = keytool.inputReader().readAllAsString();
+    assertThat(keytool.waitFor()).as(output).isZero();
     KeyStore own = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
     SelfSigned files = new SelfSigned(directory.resolve("cert.pem"), directory.resolve("key.pem"));
     write(files.certificate(), "CERTIFICATE", own.getCertificate("own").getEncoded());

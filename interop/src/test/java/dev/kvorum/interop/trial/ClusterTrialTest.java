@@ -37,7 +37,8 @@ class ClusterTrialTest {
   private void passes(Kind kind, int members, int times, String etcd) {
     Program other = new Program(etcd, TOOLS.resolve(etcd));
     Trial.Stage stage =
-        new Trial.Stage(directory, new SplittableRandom(seed), members, times, Conditions.NONE, SERVER, other, TOOLS);
+        new Trial.Stage(
+            directory, seed, new SplittableRandom(seed), members, times, Conditions.NONE, SERVER, other, TOOLS);
     System.out.println(kind.word() + ": logs and data in " + directory + ", kept if the trial fails");
     System.out.println(kind.word() + ": " + kind.trial.run(stage));
   }
@@ -82,6 +83,12 @@ class ClusterTrialTest {
   @SeededTest
   void anEncryptedBackupInFilesRestoresWhatTheClusterHad() {
     passes(Kind.BACKUP);
+  }
+
+  @LongTier
+  @SeededTest
+  void smallMembersServeBesideStalledClientsAndSlowPeers() {
+    passes(Kind.PRESSURE);
   }
 
   /// Its leases of 4 s expire on a machine that is too slow to renew them.

@@ -64,6 +64,12 @@ record FaultyFileStore(Path link, Path root, Path keyFile) implements FaultyStor
   }
 
   @Override
+  public Runnable stall() {
+    setAvailable(false);
+    return () -> setAvailable(true);
+  }
+
+  @Override
   public Node killDuringUpload(Cluster cluster) {
     File snapshots = new File(root.toFile().listFiles()[0], "v1/snapshots");
     List<File> old = List.of(snapshots.listFiles());

@@ -112,6 +112,12 @@ final class FaultyS3Store implements FaultyStore {
   }
 
   @Override
+  public Runnable stall() {
+    relay.cut();
+    return relay::reconnect;
+  }
+
+  @Override
   public Node killDuringUpload(Cluster cluster) {
     hasCutUpload = false;
     cutsUploads = true;

@@ -25,6 +25,11 @@ interface FaultyStore extends AutoCloseable {
 
   void setAvailable(boolean isAvailable);
 
+  /// Stops the progress of uploads: S3 no longer answers, and a directory fails.
+  ///
+  /// @return what ends the fault
+  Runnable stall();
+
   /// Kills the leader when the store has a part of a snapshot from it.
   ///
   /// @return the killed member

@@ -15,9 +15,12 @@ import dev.kvorum.sim.model.Answer;
 import dev.kvorum.sim.model.Operation;
 import dev.kvorum.state.RequestCodec;
 import dev.kvorum.state.request.Request;
+import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,6 +34,8 @@ final class History {
   private final long begunNanos = System.nanoTime();
   private final Queue<Operation> operations = new ConcurrentLinkedQueue<>();
   private final AtomicLong values = new AtomicLong();
+  private final Map<Integer, String> errors = new ConcurrentHashMap<>();
+  private volatile boolean isAbbreviated;
 
   /// Since the history began.
   long nowNanos() {
@@ -46,25 +51,49 @@ final class History {
     return List.copyOf(operations);
   }
 
-  private static KVGrpc.KVBlockingStub keys(Node node, long timeoutMillis) {
-    return KVGrpc.newBlockingStub(node.channel()).withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
+  /// Whether a value is recorded without its [Padding].
+  boolean isAbbreviated() {
+    return isAbbreviated;
+  }
+
+  /// The last error that the client got.
+  String error(int client) {
+    return errors.getOrDefault(client, "none");
+  }
+
+  private static KVGrpc.KVBlockingStub keys(Channel channel, long timeoutMillis) {
+    return KVGrpc.newBlockingStub(channel).withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
   }
 
   /// @return null when nothing came that says whether it was done; so with all that follow
   @Nullable Answer put(int client, Node node, PutRequest put, long timeoutMillis) {
-    return ask(client, RequestCodec::decodePut, put, () -> keys(node, timeoutMillis).put(put));
+    return put(client, node.channel(), put, timeoutMillis);
+  }
+
+  @Nullable Answer put(int client, Channel channel, PutRequest put, long timeoutMillis) {
+    PutRequest recorded = put.toBuilder().setValue(Padding.abbreviate(put.getValue())).build();
+    if (!recorded.equals(put)) {
+      isAbbreviated = true;
+    }
+    return ask(client, RequestCodec::decodePut, recorded, () -> keys(channel, timeoutMillis).put(put));
   }
 
   @Nullable Answer range(int client, Node node, RangeRequest range, long timeoutMillis) {
-    return ask(client, RequestCodec::decodeRange, range, () -> keys(node, timeoutMillis).range(range));
+    return range(client, node.channel(), range, timeoutMillis);
+  }
+
+  @Nullable Answer range(int client, Channel channel, RangeRequest range, long timeoutMillis) {
+    return ask(
+        client, RequestCodec::decodeRange, range, () -> Padding.abbreviate(keys(channel, timeoutMillis).range(range)));
   }
 
   @Nullable Answer delete(int client, Node node, DeleteRangeRequest delete, long timeoutMillis) {
-    return ask(client, RequestCodec::decodeDeleteRange, delete, () -> keys(node, timeoutMillis).deleteRange(delete));
+    return ask(
+        client, RequestCodec::decodeDeleteRange, delete, () -> keys(node.channel(), timeoutMillis).deleteRange(delete));
   }
 
   @Nullable Answer txn(int client, Node node, TxnRequest txn, long timeoutMillis) {
-    return ask(client, RequestCodec::decodeTxn, txn, () -> keys(node, timeoutMillis).txn(txn));
+    return ask(client, RequestCodec::decodeTxn, txn, () -> keys(node.channel(), timeoutMillis).txn(txn));
   }
 
   @Nullable Answer grant(int client, Node node, LeaseGrantRequest grant, long timeoutMillis) {
@@ -96,6 +125,7 @@ final class History {
       operations.add(new Operation(client, request, asked, nowNanos(), answer));
       return answer;
     } catch (StatusRuntimeException e) {
+      errors.put(client, String.valueOf(e.getMessage()));
       if (!(request instanceof Request.Range)) {
         operations.add(Operation.unknown(client, request, asked));
       }

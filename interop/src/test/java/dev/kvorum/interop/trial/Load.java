@@ -7,6 +7,7 @@ import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Node;
 import dev.kvorum.sim.Finding;
+import dev.kvorum.sim.client.Memory.KeyHash;
 import dev.kvorum.sim.model.Answer;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +69,11 @@ final class Load implements AutoCloseable {
     Await.until(
         "each lease holds its key", Await.LONG, () -> load.leases.stream().allMatch(LeaseHolder::isHolding));
     return load;
+  }
+
+  /// Other clients must record their writes here.
+  History history() {
+    return history;
   }
 
   private void begin(KeyClient client, SplittableRandom pauses) {
@@ -229,10 +235,11 @@ final class Load implements AutoCloseable {
     }
     staying = false;
     stayers.forEach(Load::rethrow);
+    List<KeyHash> hashes = Verdict.equalHashes(cluster, end.revision());
     return Verdict.of(
         history.operations(),
         watchers.stream().map(Watcher::watching).toList(),
-        Verdict.equalHashes(cluster, end.revision()),
+        history.isAbbreviated() ? List.of() : hashes, // the model cannot hash values that it does not have
         end.revision());
   }
 

@@ -38,6 +38,7 @@ final class Main {
     Trial.Stage stage =
         new Trial.Stage(
             directory,
+            options.seed(),
             new SplittableRandom(options.seed()),
             options.members(),
             options.times(),

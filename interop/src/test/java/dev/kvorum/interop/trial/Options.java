@@ -42,6 +42,7 @@ record Options(
     BACKUP(new Backups(FaultyFileStore::create), 3, 100, "random revisions are restored from an encrypted directory"),
     BACKUP_S3(new Backups(FaultyS3Store::new), 3, 100, "the same from an S3 server, without encryption"),
     HEALING(new Healing(), 3, 30, "with --self-heal, data is deleted, damaged or replaced by an old backup"),
+    PRESSURE(new Pressure(), 3, 20, "small members meet stalled clients, large values, a slow follower, a slow store"),
     PARTITIONS(new Partitions(), 3, 21, "the leader's network fails, both ways, one way, or again and again"),
     CLIENTS(new Clients(false), 3, 20, "members are killed and stand still while our Java client is in use"),
     CUTS(new Clients(true), 3, 30, "the same, and they are cut off from each other, too");
@@ -77,7 +78,7 @@ record Options(
         + """
 
           --members N         members of the cluster, where that is free
-          --times N           how often the harm is done, or how many revisions are restored
+          --times N           how often the harm is done, or the number of restored revisions or of seeds
           --seed N            draws what the clients ask and when harm is done
           --rtt N             milliseconds of a round trip between members (not for partitions and cuts)
           --client-rtt N      the same between clients and members
@@ -165,7 +166,8 @@ record Options(
   /// Who is to be tried, one after the other.
   List<Program> sides() {
     List<Program> sides = new ArrayList<>(List.of(server));
-    if (etcd != null && !kind.isMixed() && kind != Kind.HEALING && !(kind.trial instanceof Backups)) {
+    boolean needsKvorum = kind == Kind.HEALING || kind == Kind.PRESSURE || kind.trial instanceof Backups;
+    if (etcd != null && !kind.isMixed() && !needsKvorum) {
       sides.add(etcd);
     }
     return sides;

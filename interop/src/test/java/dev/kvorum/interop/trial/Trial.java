@@ -16,6 +16,7 @@ interface Trial {
   /// What a trial is given.
   ///
   /// @param directory empty, for whatever it keeps
+  /// @param random drawn from `seed`
   /// @param members how many the cluster has to begin with, where that is free
   /// @param times how often the harm is done
   /// @param program the server on trial
@@ -23,6 +24,7 @@ interface Trial {
   /// @param tools a directory with etcdctl and etcdutl; null when there is none
   record Stage(
       Path directory,
+      long seed,
       SplittableRandom random,
       int members,
       int times,

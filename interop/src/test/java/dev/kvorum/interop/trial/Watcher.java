@@ -98,7 +98,7 @@ final class Watcher {
     if (response == null) {
       return false;
     }
-    stream.responses().add(response);
+    stream.responses().add(Padding.abbreviate(response));
     if (response.getEventsCount() > 0) {
       seen = response.getEvents(response.getEventsCount() - 1).getKv().getModRevision();
     }

@@ -17,7 +17,6 @@ import dev.kvorum.api.etcdserverpb.StatusResponse;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,10 +92,8 @@ public final class Cluster implements AutoCloseable {
   }
 
   private void configure(Node node, String state) {
-    List<String> all = new ArrayList<>(flags);
-    all.add("--initial-cluster=" + initialCluster());
-    all.add("--initial-cluster-state=" + state);
-    node.configure(all);
+    node.addFlags(flags);
+    node.addFlags(List.of("--initial-cluster=" + initialCluster(), "--initial-cluster-state=" + state));
   }
 
   /// The value of `--initial-cluster`.

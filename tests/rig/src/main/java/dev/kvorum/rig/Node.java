@@ -8,17 +8,13 @@ import dev.kvorum.api.etcdserverpb.StatusResponse;
 import dev.kvorum.testing.Ports;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ChannelCredentials;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
-import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
-import io.grpc.TlsChannelCredentials;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,30 +98,26 @@ public final class Node extends ChildProcess {
     hasPeerTls = true;
   }
 
-  public boolean hasClientTls() {
-    return hasClientTls;
+  /// Where clients reach the member, at their distance.
+  public ClientPort clientPort() {
+    return clientRelay == null ? listenPort() : new ClientPort(host.address(), clientRelay.port(), hasClientTls);
   }
 
-  /// The port of [#clientUrl].
-  public int clientPort() {
-    return clientRelay == null ? listenClientPort : clientRelay.port();
-  }
-
-  /// The member's own client port, without the distance.
-  public int listenClientPort() {
-    return listenClientPort;
+  /// Where the member listens for clients.
+  public ClientPort listenPort() {
+    return new ClientPort(host.address(), listenClientPort, hasClientTls);
   }
 
   public String clientUrl() {
-    return url(hasClientTls, clientPort());
+    return clientPort().url();
   }
 
   public String peerUrl() {
-    return url(hasPeerTls, peerRelay == null ? listenPeerPort : peerRelay.port());
+    return peerUrl(peerRelay == null ? listenPeerPort : peerRelay.port());
   }
 
-  private String url(boolean hasTls, int port) {
-    return (hasTls ? "https://" : "http://") + host.address() + ":" + port;
+  private String peerUrl(int port) {
+    return (hasPeerTls ? "https://" : "http://") + host.address() + ":" + port;
   }
 
   public Program program() {
@@ -170,9 +162,9 @@ public final class Node extends ChildProcess {
     List<String> commandLine = new ArrayList<>(host.entry());
     commandLine.addAll(program.command());
     commandLine.addAll(identityFlags());
-    commandLine.add("--listen-client-urls=" + url(hasClientTls, listenClientPort));
+    commandLine.add("--listen-client-urls=" + listenPort().url());
     commandLine.add("--advertise-client-urls=" + clientUrl());
-    commandLine.add("--listen-peer-urls=" + url(hasPeerTls, listenPeerPort));
+    commandLine.add("--listen-peer-urls=" + peerUrl(listenPeerPort));
     commandLine.addAll(flags);
     launch(commandLine, variables);
   }
@@ -189,17 +181,6 @@ public final class Node extends ChildProcess {
     return this;
   }
 
-  /// A new connection, which the caller shuts down.
-  public ManagedChannel connect() {
-    ChannelCredentials security =
-        hasClientTls
-            ? TlsChannelCredentials.newBuilder().trustManager(new TrustAll()).build()
-            : InsecureChannelCredentials.create();
-    return NettyChannelBuilder.forAddress(host.address(), clientPort(), security)
-        .maxInboundMessageSize(1 << 30)
-        .build();
-  }
-
   /// The shared connection. After a failure it reconnects at once, because the member may be back.
   public Channel channel() {
     return ClientInterceptors.intercept(anonymousChannel(), new CredentialsInterceptor());
@@ -208,7 +189,7 @@ public final class Node extends ChildProcess {
   /// The same without the token of [#logIn].
   public synchronized Channel anonymousChannel() {
     if (channel == null) {
-      channel = connect();
+      channel = clientPort().connect();
     }
     channel.resetConnectBackoff();
     return channel;

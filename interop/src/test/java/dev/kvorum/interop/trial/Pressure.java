@@ -1,0 +1,69 @@
+package dev.kvorum.interop.trial;
+
+import dev.kvorum.interop.SelfSigned;
+import dev.kvorum.rig.Commands;
+import dev.kvorum.rig.RigException;
+import dev.kvorum.sim.Finding;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/// Three members with little memory meet stalled clients, large values, a slow follower and a hanging backup store.
+/// Each of the consecutive seeds draws a [PressureMix] for one [PressureRun], and prints one line.
+final class Pressure implements Trial {
+  @Override
+  public String run(Stage stage) {
+    if (stage.members() != 3) {
+      throw new IllegalArgumentException("this trial takes three members");
+    }
+    SelfSigned certificate;
+    try {
+      certificate = SelfSigned.create(stage.directory());
+    } catch (Exception e) {
+      throw new IllegalStateException("no certificate could be created", e);
+    }
+    List<Long> failed = new ArrayList<>();
+    for (int i = 0; i < stage.times(); i++) {
+      if (!passes(stage, stage.seed() + i, certificate)) {
+        failed.add(stage.seed() + i);
+      }
+    }
+    if (!failed.isEmpty()) {
+      throw new Finding.Found("pressure", failed.size() + " of " + stage.times() + " seeds have failed: " + failed);
+    }
+    return "%d seeds: no member ended or ran out of memory, nothing was lost, no step of a client took more than %d s"
+        .formatted(stage.times(), WellBehavedClient.STEP_LIMIT.toSeconds());
+  }
+
+  private static boolean passes(Stage stage, long seed, SelfSigned certificate) {
+    SplittableRandom random = new SplittableRandom(seed);
+    PressureMix mix = PressureMix.draw(random, stage.conditions());
+    Path directory = stage.directory().resolve("seed-" + seed);
+    long begun = System.nanoTime();
+    String result;
+    boolean isWell = false;
+    try (PressureRun run = new PressureRun(mix, directory, certificate)) {
+      try {
+        result = run.run(stage.programs(), random);
+        isWell = true;
+      } catch (Finding.Found | RigException e) {
+        result = e.getMessage();
+      }
+      System.out.printf(
+          "seed %d %s in %.0f s, peak %d MiB of %s; %s%n",
+          seed, isWell ? "ok" : "FAILED", (System.nanoTime() - begun) / 1e9, run.peakBytes() >> 20, mix, result);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(e);
+    }
+    if (isWell) {
+      Commands.run("rm", "-r", directory.toString());
+    }
+    return isWell;
+  }
+}
