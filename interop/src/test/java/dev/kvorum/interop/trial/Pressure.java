@@ -39,15 +39,14 @@ final class Pressure implements Trial {
   }
 
   private static boolean passes(Stage stage, long seed, SelfSigned certificate) {
-    SplittableRandom random = new SplittableRandom(seed);
-    PressureMix mix = PressureMix.draw(random, stage.conditions());
+    PressureMix mix = PressureMix.draw(seed, stage.conditions());
     Path directory = stage.directory().resolve("seed-" + seed);
     long begun = System.nanoTime();
     String result;
     boolean isWell = false;
     try (PressureRun run = new PressureRun(mix, directory, certificate)) {
       try {
-        result = run.run(stage.programs(), random);
+        result = run.run(stage.programs(), new SplittableRandom(seed));
         isWell = true;
       } catch (Finding.Found | RigException e) {
         result = e.getMessage();

@@ -70,9 +70,10 @@ record PressureMix(Conditions conditions, boolean hasTls, List<Phase> phases) {
   }
 
   /// @param given each of its values other than 0 replaces the drawn value
-  static PressureMix draw(SplittableRandom random, Conditions given) {
+  static PressureMix draw(long seed, Conditions given) {
+    SplittableRandom random = new SplittableRandom(seed);
     int rttMillis = oneOf(random, 0, 2, 40);
-    int mebibytes = oneOf(random, 256, 512);
+    int mebibytes = seed % 2 == 0 ? 512 : 256; // any range of seeds has both sizes equally often
     Conditions conditions =
         given
             .withRtt(given.rttMillis() == 0 ? rttMillis : given.rttMillis())
