@@ -148,6 +148,10 @@ func (s server) sendBlocking(sent *http.Request, secure bool) (answer, error) {
 func readAnswer(got *http.Response) (answer, error) {
 	defer got.Body.Close()
 	body, err := io.ReadAll(got.Body)
+	if got.StatusCode != http.StatusOK {
+		// An error has this header only if etcd's gateway has chosen the TLS port for its own calls, at random.
+		got.Header.Del("Grpc-Metadata-Content-Type")
+	}
 	var all []any
 	for line := range strings.SplitSeq(string(body), "\n") {
 		all = append(all, meaning(line))
