@@ -42,7 +42,7 @@ final class GatewayRequests implements HttpExchange.BodyReader {
     /// No further request follows.
     void malformed(EtcdException why);
 
-    /// A request exceeds the limit of a gRPC message. No further request follows.
+    /// The JSON of a request is too large to be kept. No further request follows.
     void tooLarge(EtcdException why);
   }
 
@@ -136,7 +136,9 @@ final class GatewayRequests implements HttpExchange.BodyReader {
       json = values.next();
     }
     if (json == null && isJsonTooLarge()) {
-      return refuseTooLarge(values.unfinishedBytes());
+      done = true;
+      receiver.tooLarge(EtcdException.receivedTooLarge(values.unfinishedBytes(), messageBytesMax));
+      return false;
     }
     if (json == null && bodyEnded) {
       json = values.last();
@@ -148,9 +150,6 @@ final class GatewayRequests implements HttpExchange.BodyReader {
       return false;
     }
     byte[] request = JsonRequest.encoded(json, type);
-    if (request.length > messageBytesMax) {
-      return refuseTooLarge(request.length);
-    }
     pendingBytes = 0;
     done = !isStream;
     receiver.received(request);
@@ -159,13 +158,6 @@ final class GatewayRequests implements HttpExchange.BodyReader {
 
   private boolean isJsonTooLarge() {
     return values.unfinishedBytes() > JSON_BYTES_PER_MESSAGE_BYTE * messageBytesMax;
-  }
-
-  /// @return false
-  private boolean refuseTooLarge(int bytes) {
-    done = true;
-    receiver.tooLarge(EtcdException.receivedTooLarge(bytes, messageBytesMax));
-    return false;
   }
 
   private void endRequests() {
