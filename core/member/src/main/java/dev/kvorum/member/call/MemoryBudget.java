@@ -5,9 +5,10 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.env.Invariant;
 import dev.kvorum.member.call.MemoryPlan.Part;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.UnaryOperator;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// The memory that clients' connections, requests and responses may take together, in bytes. Code that is about to hold
@@ -36,9 +37,8 @@ public final class MemoryBudget {
   private final AtomicLong closedConnections = new AtomicLong();
   private final AtomicInteger waiters = new AtomicInteger();
   private final AtomicInteger members = new AtomicInteger();
-  private volatile MemoryPlan plan;
-  private volatile long limitBytes;
-  private @Nullable MemoryBudget ofPeers;
+  private final AtomicReference<MemoryPlan> plan;
+  private final AtomicReference<@Nullable MemoryBudget> ofPeers = new AtomicReference<>();
 
   /// Where a request's bytes are booked, until it has ended. Kept by the front: only it knows when an answer has left.
   ///
@@ -66,9 +66,8 @@ public final class MemoryBudget {
   }
 
   public MemoryBudget(MemoryPlan plan) {
-    this.plan = plan;
-    this.limitBytes = plan.bytes(Part.REQUESTS);
-    Invariant.check(limitBytes > 0, "a memory budget is positive");
+    this.plan = new AtomicReference<>(plan);
+    Invariant.check(limitBytes() > 0, "a memory budget is positive");
   }
 
   /// A budget whose limit never changes.
@@ -83,17 +82,17 @@ public final class MemoryBudget {
 
   /// @return false, having taken nothing, when it does not fit
   public boolean tryTake(long bytes) {
-    return tryTake(bytes, limitBytes);
+    return tryTake(bytes, limitBytes());
   }
 
   public boolean tryTakeForLargeRequest(long bytes) {
-    long limit = limitBytes;
+    long limit = limitBytes();
     return tryTake(bytes, limit - limit / SMALL_REQUESTS_PARTS);
   }
 
   /// For answers.
   public boolean tryTakeForAnswer(long bytes) {
-    return tryTake(bytes, limitBytes / 4 * ANSWER_SHARE_QUARTERS);
+    return tryTake(bytes, limitBytes() / 4 * ANSWER_SHARE_QUARTERS);
   }
 
   private boolean tryTake(long bytes, long ceiling) {
@@ -129,7 +128,7 @@ public final class MemoryBudget {
 
   /// Whether answers find room at all.
   public boolean hasRoomForAnswers() {
-    return used.get() + connectionBytes.get() < limitBytes / 4 * ANSWER_SHARE_QUARTERS;
+    return used.get() + connectionBytes.get() < limitBytes() / 4 * ANSWER_SHARE_QUARTERS;
   }
 
   /// Counts work that waits for memory which clients hold.
@@ -151,7 +150,7 @@ public final class MemoryBudget {
   /// Whether another connection of a client may be opened.
   public boolean hasRoomForConnection() {
     long connections = connectionBytes.get();
-    return connections < plan.connectionBytesMax() && connections + used.get() < plan.acceptBytesMax();
+    return connections < plan().connectionBytesMax() && connections + used.get() < plan().acceptBytesMax();
   }
 
   /// @param bytes what a connection takes while it is open; negative when it is closed
@@ -175,15 +174,13 @@ public final class MemoryBudget {
   // ---- The plan ----
 
   public MemoryPlan plan() {
-    return plan;
+    return plan.get();
   }
 
   /// The budget for requests that arrive at the peer port. No client can use it.
-  public synchronized MemoryBudget ofPeers() {
-    if (ofPeers == null) {
-      ofPeers = new MemoryBudget(plan.peerRequestBytesMax());
-    }
-    return ofPeers;
+  public MemoryBudget ofPeers() {
+    ofPeers.compareAndSet(null, new MemoryBudget(plan().peerRequestBytesMax()));
+    return Objects.requireNonNull(ofPeers.get());
   }
 
   /// A member begins to use this budget, until it calls [#leave].
@@ -198,31 +195,22 @@ public final class MemoryBudget {
 
   /// Reports what a member's keys and leases take. With several members, the plan reserves the maximum for keys.
   public void keysTake(long bytes) {
-    replan(current -> current.withKeys(members.get() > 1 ? current.keyBytesMax() : bytes));
+    plan.updateAndGet(current -> current.withKeys(members.get() > 1 ? current.keyBytesMax() : bytes));
   }
 
   /// A member has a continuous backup.
   public void planBackup() {
-    replan(MemoryPlan::withBackup);
-  }
-
-  private void replan(UnaryOperator<MemoryPlan> change) {
-    if (change.apply(plan) != plan) {
-      synchronized (this) {
-        plan = change.apply(plan);
-        limitBytes = plan.bytes(Part.REQUESTS);
-      }
-    }
+    plan.updateAndGet(MemoryPlan::withBackup);
   }
 
   /// One member's share of a part.
   public long share(Part part) {
-    return perMember(plan.bytes(part));
+    return perMember(plan().bytes(part));
   }
 
   /// The most that one member's keys and leases may take.
   public long keyBytesMax() {
-    return perMember(plan.keyBytesMax());
+    return perMember(plan().keyBytesMax());
   }
 
   private long perMember(long bytes) {
@@ -230,7 +218,7 @@ public final class MemoryBudget {
   }
 
   public long limitBytes() {
-    return limitBytes;
+    return plan().bytes(Part.REQUESTS);
   }
 
   /// Without the [#connectionBytes].
