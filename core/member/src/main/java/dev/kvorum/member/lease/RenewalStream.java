@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 /// requests. A refusal ends the stream, after the responses before it.
 ///
 /// **Late responses.** A client counts the TTL from the arrival of the response. A response can be late because the
-/// leader was slow, an earlier response was late, or the client did not read. If it is more than [#AGE_NANOS_MAX] old
-/// when it can leave, the lease is renewed once more. If the second response is late too, it reports the TTL that
-/// remains, to the nearest second. If none remains, the stream ends with a timeout, because 0 means that the lease is
-/// gone.
+/// leader was slow, an earlier response was late, or the client did not read. If it is [#AGE_NANOS_MAX] old when it can
+/// leave, the lease is renewed once more, so that an ordinary client sees the whole TTL. If the second response is late
+/// too, it gives the TTL that remains, to the nearest second. A busy stream does so at once, if more than half remains.
+/// If nothing remains, the stream ends with a timeout, because 0 would mean that the lease is gone.
 ///
 /// **Memory.** The charge of the call covers one renewal, and each further one takes [#RENEWAL_BYTES] from the budget.
 /// Without room, the stream reads no further request until a response has left.
@@ -41,6 +41,9 @@ public final class RenewalStream<R> {
 
   /// A request with its caller, its callbacks and its response.
   static final long RENEWAL_BYTES = 512;
+
+  /// With more renewals in flight, the load itself may be why a response is late.
+  static final int BUSY_RENEWALS = 64;
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -167,10 +170,13 @@ public final class RenewalStream<R> {
     long ageSeconds = Math.max(0, clockNanos.getAsLong() - first.validFromNanos + AGE_NANOS_MAX) / SECOND_NANOS;
     if (ageSeconds == 0 || ttlSeconds(response) <= 0) {
       transport.send(inFlight.remove().request, response);
-    } else if (!first.repeated) {
+      return;
+    }
+    long leftSeconds = ttlSeconds(response) - ageSeconds;
+    if (!first.repeated && (inFlight.size() <= BUSY_RENEWALS || leftSeconds <= ageSeconds)) {
       repeatAnswered();
-    } else if (ttlSeconds(response) > ageSeconds) {
-      transport.send(inFlight.remove().request, withTtl(response, ttlSeconds(response) - ageSeconds));
+    } else if (leftSeconds > 0) {
+      transport.send(inFlight.remove().request, withTtl(response, leftSeconds));
     } else {
       end(EtcdException.of(EtcdError.TIMEOUT));
     }

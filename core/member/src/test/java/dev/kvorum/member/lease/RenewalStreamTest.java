@@ -151,6 +151,17 @@ class RenewalStreamTest {
   }
 
   @Test
+  void aBusyStreamRenewsAgainOnlyWhenHalfOfTheTimeHasPassed() {
+    offer(2 * RenewalStream.BUSY_RENEWALS);
+    nowNanos += 2_000 * MILLISECOND;
+    answer(1, 10);
+    answer(2, 4);
+    assertThat(seen).containsExactly("1: 8");
+    answer(2, 4);
+    assertThat(seen).containsExactly("1: 8", "2: 4");
+  }
+
+  @Test
   void theWaitForALeaderDoesNotMakeAResponseLate() {
     offer(1);
     nowNanos += 2_000 * MILLISECOND;
