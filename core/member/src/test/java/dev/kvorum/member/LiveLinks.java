@@ -4,6 +4,7 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.peer.PeerService;
@@ -22,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /// Members of one process that reach each other by calling: a network that loses nothing, unless somebody is cut off.
 final class LiveLinks {
@@ -29,6 +31,8 @@ final class LiveLinks {
   final AtomicLong longestProposal = new AtomicLong();
   /// Gets the answer to each call between members.
   volatile Consumer<Object> answerListener = answer -> {};
+  /// Stands between each caller and the member that it asks.
+  volatile UnaryOperator<PeerApi> interceptor = UnaryOperator.identity();
   /// The unanswered calls, each with the member that was asked.
   private final Map<Reply<?>, Long> openCalls = new ConcurrentHashMap<>();
   private final Map<Long, PeerService> members = new ConcurrentHashMap<>();
@@ -147,7 +151,9 @@ final class LiveLinks {
       if (refusal != null) {
         refuse(reply, EtcdException.of(refusal));
       } else if (other != null && connects(self, member)) {
-        question.ask(other, Reply.on(Runnable::run, answer -> complete(reply, answer), why -> refuse(reply, why)));
+        question.ask(
+            interceptor.apply(other),
+            Reply.on(Runnable::run, answer -> complete(reply, answer), why -> refuse(reply, why)));
       } else {
         refuse(reply, EtcdException.of(GrpcCode.UNAVAILABLE, "out of reach"));
       }
