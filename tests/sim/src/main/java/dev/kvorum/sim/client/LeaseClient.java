@@ -195,15 +195,20 @@ public final class LeaseClient {
         new KeepAliveStream(node, "lease" + number, response -> renewed(unanswered.remove(), response, node));
     for (int left = random.nextInt(RENEWALS_PER_STREAM_MAX); left >= 0; left--) {
       Leasing next = previous != null && left > 0 && random.nextInt(3) == 0 ? previous : lease;
-      scheduler.sleep(random.nextInt(8) == 0 ? random.nextLong(300_000_000L) : caller.delay());
+      scheduler.sleep(random.nextInt(8) == 0 ? random.nextLong(300_000_000L) : gapNanos());
       unanswered.add(next);
       stream.renew(next.id);
     }
     if (random.nextInt(8) == 0) {
-      scheduler.sleep(caller.delay());
+      scheduler.sleep(gapNanos());
       stream.stopReading(random.nextLong(3_000_000_000L));
     }
     stream.finish(5_000_000_000L);
+  }
+
+  /// So long that the last renewal's confirmation is often under way.
+  private long gapNanos() {
+    return random.nextLong(2 * cluster.scenario().weather().delayNanos());
   }
 
   private void renewed(Leasing lease, KeepAliveStream.Response response, Node node) {

@@ -1,19 +1,27 @@
 package dev.kvorum.sim.judge;
 
+import dev.kvorum.env.Bytes;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Message;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
-/// Checks that a renewal is answered only after a follower has acknowledged its leader since the renewal arrived.
+/// Checks that a renewal is answered only after a follower has acknowledged a round of heartbeats that began after the
+/// renewal arrived.
 ///
-/// An older acknowledgement harms a lease only if the leader is deposed in the same millisecond, which few runs show.
+/// An earlier round harms a lease only if the leader is deposed during that round, which few runs show.
 /// A sole voter needs no acknowledgement, so the check ends when any member has had such a configuration.
 public final class ConfirmationJudge {
   private final BiConsumer<String, String> found;
   private final LongSupplier nowNanos;
-  private long acknowledgedNanos = -1;
+  private final Map<Round, Long> beganNanos = new HashMap<>();
+  /// When the newest round with an acknowledgement began.
+  private long acknowledgedRoundNanos = -1;
   private boolean hadSoleVoter;
+
+  private record Round(long term, Bytes context) {}
 
   /// @param found hears the promise that was broken, and how
   public ConfirmationJudge(BiConsumer<String, String> found, LongSupplier nowNanos, int founders) {
@@ -23,8 +31,11 @@ public final class ConfirmationJudge {
   }
 
   public void sent(Message message) {
-    if (message instanceof Message.HeartbeatResponse response && !response.context().isEmpty()) {
-      acknowledgedNanos = nowNanos.getAsLong();
+    if (message instanceof Message.Heartbeat beat && !beat.context().isEmpty()) {
+      beganNanos.putIfAbsent(new Round(beat.term(), beat.context()), nowNanos.getAsLong());
+    } else if (message instanceof Message.HeartbeatResponse response) {
+      long roundNanos = beganNanos.getOrDefault(new Round(response.term(), response.context()), -1L);
+      acknowledgedRoundNanos = Math.max(acknowledgedRoundNanos, roundNanos);
     }
   }
 
@@ -34,11 +45,11 @@ public final class ConfirmationJudge {
 
   /// A member sends the response to a renewal now.
   public void answered(long lease, long arrivedNanos) {
-    if (!hadSoleVoter && acknowledgedNanos < arrivedNanos) {
+    if (!hadSoleVoter && acknowledgedRoundNanos < arrivedNanos) {
       found.accept(
           "renewals are confirmed",
-          "the renewal of lease %d arrived at %.3f, and the last acknowledgement of a leader was sent at %.3f"
-              .formatted(lease, arrivedNanos / 1e6, acknowledgedNanos / 1e6));
+          "the renewal of lease %d arrived at %.3f, and the newest acknowledged round began at %.3f"
+              .formatted(lease, arrivedNanos / 1e6, acknowledgedRoundNanos / 1e6));
     }
   }
 }

@@ -85,7 +85,7 @@ class PipelinedRenewalsTest {
     assertThat(stream.refusal()).isNull();
   }
 
-  /// The acknowledgements of the first renewal's round wait for the paused leader. They say nothing about the second.
+  /// The acknowledgements of the first renewal's round wait for the leader's Raft loop.
   @Test
   void aDeposedLeaderDoesNotAnswerWithAConfirmationThatBeganEarlier() {
     AtomicBoolean acknowledged = new AtomicBoolean();
@@ -94,13 +94,21 @@ class PipelinedRenewalsTest {
         acknowledged.set(true);
       }
     });
+    assertThat(stage.within(SECOND, acknowledged::get)).as("the round of a scan for expired leases").isTrue();
+    stage.pass(SECOND / 5);
+    acknowledged.set(false);
     KeepAliveStream stream = streamTo(leader);
     stream.renew(1);
     assertThat(stage.within(SECOND, acknowledged::get)).isTrue();
-    Objects.requireNonNull(leader.host()).pause(6 * SECOND);
-    stage.pass(4 * SECOND);
+    Objects.requireNonNull(leader.host()).starve("raft", 5 * SECOND);
+    stage.pass(SECOND / 10);
+    List<Long> others = cluster.nodes().stream().filter(node -> node != leader).map(Node::id).toList();
+    cluster.network().partition(List.of(leader.id()), others);
+    stage.pass(3 * SECOND);
     stage.ask(follower, new Request.LeaseGrant(30, 9));
     stream.renew(9);
+    stage.pass(2 * SECOND);
+    cluster.network().heal();
 
     awaitResponses(2, 10 * SECOND);
     assertThat(responses).map(Response::ttlSeconds).containsExactly(60L, 30L);
