@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One attempt at a call, from the moment it waits for a server to its end. Guarded by the cluster's lock.
 abstract class Exchange implements Comparable<Exchange> {
-  /// What a server may send on a stream before we have read it.
+  /// What a server may send on a stream before we have read it, unless one message is larger.
   static final int WINDOW_BYTES = 4 << 20;
 
   static final String RENEWAL = "etcdserverpb.Lease/LeaseKeepAlive";
@@ -27,9 +27,8 @@ abstract class Exchange implements Comparable<Exchange> {
   private @Nullable Connection connection;
   private int stream;
   private String token = "";
-  /// What the server may still send, and what we have read since we last told it.
+  /// What the server may still send.
   private int window = WINDOW_BYTES;
-  private int read;
   private boolean answering;
   private String httpStatus = "200";
   private boolean restarted;
@@ -177,7 +176,6 @@ abstract class Exchange implements Comparable<Exchange> {
       throw new CallException(GrpcCode.INTERNAL, "the server sent data before its headers", true);
     }
     window -= length;
-    read += length;
     if (window < 0) {
       throw new CallException(GrpcCode.RESOURCE_EXHAUSTED, "the server sent more than it was allowed", true);
     }
@@ -190,12 +188,13 @@ abstract class Exchange implements Comparable<Exchange> {
     widen();
   }
 
-  /// Lets the server go on, unless what it sent is still to be read.
+  /// Lets the server go on, unless what it sent is still to be read. A message is held whole anyway, so the window
+  /// covers all of its rest, and a large message takes no further round trips.
   final void widen() {
-    if (read >= WINDOW_BYTES / 4 && connection != null && !over && !isFull()) {
-      connection.grant(stream, read);
-      window += read;
-      read = 0;
+    int more = Math.max(WINDOW_BYTES, incoming.missingBytes()) - window;
+    if (more >= WINDOW_BYTES / 4 && connection != null && !over && !isFull()) {
+      connection.grant(stream, more);
+      window += more;
     }
   }
 

@@ -50,6 +50,11 @@ final class Incoming {
     return whole;
   }
 
+  /// What the message that has begun still lacks; 0 between messages.
+  int missingBytes() {
+    return length - filled;
+  }
+
   /// Whether a message has begun and not ended.
   boolean isCutShort() {
     return prefix.position() > 0;

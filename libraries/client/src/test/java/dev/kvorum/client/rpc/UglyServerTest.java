@@ -182,6 +182,18 @@ class UglyServerTest {
     }
   }
 
+  @Test
+  void theWindowCoversALargeMessageAfterItsFirstBytes() throws Exception {
+    int messageBytes = 10 * Exchange.WINDOW_BYTES;
+    ask(READ);
+    try (Talk talk = server.greet()) {
+      int stream = talk.awaitCall();
+      talk.headers(stream);
+      talk.send(Frame.DATA, 0, stream, ByteBuffer.allocate(Outgoing.PREFIX_BYTES).putInt(1, messageBytes).array());
+      assertThat(Exchange.WINDOW_BYTES + grantsFor(stream, talk)).isEqualTo(Outgoing.PREFIX_BYTES + messageBytes);
+    }
+  }
+
   /// What the client has allowed to be sent on a stream by the time it has read all that was sent.
   private static int grantsFor(int stream, Talk talk) throws IOException {
     talk.send(Frame.PING, 0, 0, new byte[8]);
