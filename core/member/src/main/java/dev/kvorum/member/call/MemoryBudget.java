@@ -174,7 +174,7 @@ public final class MemoryBudget {
   // ---- The plan ----
 
   public MemoryPlan plan() {
-    return plan.get();
+    return Objects.requireNonNull(plan.get());
   }
 
   /// The budget for requests that arrive at the peer port. No client can use it.

@@ -32,6 +32,7 @@ final class HttpBooking extends ChannelDuplexHandler implements MemoryHolder {
   private final long requestBytesMax;
   private long receivedBytes;
   private long heldBytes;
+  private long largestBookedBytes;
   private Reading reading = Reading.HEAD;
   private long aheadBytes;
   private long sincePieceBytes;
@@ -86,15 +87,11 @@ final class HttpBooking extends ChannelDuplexHandler implements MemoryHolder {
     }
   }
 
-  /// The codec keeps an unfinished line in direct memory.
+  /// The codec keeps an unfinished line in direct memory, and never shrinks the array in which it parses lines.
   @Override
   public long bufferedBytes() {
-    return reading == Reading.HEAD ? receivedBytes : aheadBytes + sincePieceBytes;
-  }
-
-  @Override
-  public long waitingBytes() {
-    return Math.max(bufferedBytes(), heldBytes);
+    long unparsedBytes = reading == Reading.HEAD ? receivedBytes : aheadBytes + sincePieceBytes;
+    return Math.max(unparsedBytes, largestBookedBytes);
   }
 
   private boolean book(int bytes) {
@@ -105,6 +102,7 @@ final class HttpBooking extends ChannelDuplexHandler implements MemoryHolder {
         return false;
       }
       heldBytes += due;
+      largestBookedBytes = Math.max(largestBookedBytes, heldBytes);
     }
     return true;
   }
