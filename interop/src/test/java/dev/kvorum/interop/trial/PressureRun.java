@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One [PressureMix] against a new cluster, and the verdict.
 final class PressureRun implements AutoCloseable {
-  private static final Pattern OUT_OF_MEMORY = Pattern.compile("OutOf\\w*MemoryError.{0,100}");
+  private static final Pattern OUT_OF_MEMORY = Pattern.compile("OutOf\\w*MemoryError[\\w :(),]*");
   private static final int FILL_VALUE_BYTES = 1_000_000;
   /// Gives the stalled watchers events in every mix.
   private static final int STEADY_VALUE_BYTES = 100_000;

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -105,11 +104,17 @@ public class ChildProcess implements AutoCloseable {
     process = null;
   }
 
+  /// Does not use `Process.onExit`, which needs the common pool. Some tests block that pool.
   private void awaitEnd(Process ending, Duration limit) {
-    if (ending.onExit().completeOnTimeout(ending, limit.toNanos(), TimeUnit.NANOSECONDS).join().isAlive()) {
-      throw new RigException(this + " has not ended within " + limit.toSeconds() + " s");
+    try {
+      if (!ending.waitFor(limit)) {
+        throw new RigException(this + " has not ended within " + limit.toSeconds() + " s");
+      }
+      STARTED.remove(ending);
+    } catch (InterruptedException e) {
+      ending.destroyForcibly();
+      Thread.currentThread().interrupt();
     }
-    STARTED.remove(ending);
   }
 
   /// Sends SIGSTOP. The sockets of the process stay open.
