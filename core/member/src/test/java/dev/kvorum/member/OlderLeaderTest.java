@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// A follower whose leader takes renewals only one at a time: etcd, or a Kvorum member without batches.
 @Timeout(60)
 class OlderLeaderTest {
-  private static final int PARALLEL = 256;
+  private static final int PARALLEL = 512;
 
   private final List<Callable<?>> heldRenewals = new CopyOnWriteArrayList<>();
   private final CountDownLatch allParallel = new CountDownLatch(PARALLEL);

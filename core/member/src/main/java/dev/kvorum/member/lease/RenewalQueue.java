@@ -37,7 +37,7 @@ final class RenewalQueue {
     /// Each batch in flight needs a connection.
     BATCHES(RenewalBatch.LEASES_MAX, 8),
     /// etcd's call, for a leader that does not know [RenewalBatch].
-    SINGLY(1, 256);
+    SINGLY(1, 512);
 
     final int leasesMax;
     final int batchesMax;

@@ -59,7 +59,7 @@ public final class PeerClient implements AutoCloseable {
   private static final long HANDSHAKE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
   /// As many as the lease renewals that a follower has in flight to an etcd leader.
-  private static final int IDLE_MAX = 256;
+  private static final int IDLE_MAX = 512;
 
   private static final int HEAD_BYTES_MAX = 64 << 10;
 
