@@ -3,6 +3,7 @@ package dev.kvorum.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kvorum.rig.Conditions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +45,16 @@ class LargeTest {
   @Test
   void aRowRefusesTheOptionsOfAnother() {
     assertThat(Large.Options.parse(directory, new String[] {"pauses"}).leases()).isEqualTo(100_000);
-    assertThatThrownBy(() -> Large.Options.parse(directory, new String[] {"restart", "--memory", "512"}))
-        .hasMessage("not understood: --memory 512");
+    assertThatThrownBy(() -> Large.Options.parse(directory, new String[] {"restart", "--load-rate", "5"}))
+        .hasMessage("not understood: --load-rate 5");
+  }
+
+  @Test
+  void memoryIsAConditionOfTheRigUnlessTheRowHasItsOwnCeiling() {
+    Large.Options restart = Large.Options.parse(directory, new String[] {"restart", "--memory", "512", "--rtt", "40"});
+    assertThat(restart.sides().site().conditions()).isEqualTo(Conditions.NONE.withMemory(512).withRtt(40));
+    Large.Options values = Large.Options.parse(directory, new String[] {"large-values", "--memory", "512"});
+    assertThat(values.memoryMegabytes()).isEqualTo(512);
+    assertThat(values.sides().site().conditions()).isEqualTo(Conditions.NONE);
   }
 }
