@@ -42,6 +42,9 @@ public final class RenewalStream<R> {
   /// A request with its caller, its callbacks and its response.
   static final long RENEWAL_BYTES = 512;
 
+  /// So many renewals may use the room that large requests leave, so that a flood of those costs no leases.
+  static final int PREFERRED_RENEWALS = 512;
+
   /// With more renewals in flight, the load itself may be why a response is late.
   static final int BUSY_RENEWALS = 64;
 
@@ -222,7 +225,8 @@ public final class RenewalStream<R> {
   }
 
   private boolean takeMemoryForNext() {
-    if (charged < inFlight.size() && memory.tryTakeForAnswer(RENEWAL_BYTES)) {
+    if (charged < inFlight.size()
+        && (charged < PREFERRED_RENEWALS ? memory.tryTake(RENEWAL_BYTES) : memory.tryTakeForAnswer(RENEWAL_BYTES))) {
       charged++;
     }
     return charged >= inFlight.size();

@@ -183,6 +183,13 @@ class RenewalStreamTest {
   }
 
   @Test
+  void largeRequestsLeaveRoomForManyRenewals() {
+    assertThat(memory.tryTakeForLargeRequest(memory.limitBytes() / 16 * 15)).isTrue();
+    offer(RenewalStream.IN_FLIGHT_MAX);
+    assertThat(atLeader).hasSize(1 + RenewalStream.PREFERRED_RENEWALS);
+  }
+
+  @Test
   void withoutMemoryAStreamTakesOneRenewalAtATime() {
     memory.force(memory.limitBytes());
     offer(3);
