@@ -7,6 +7,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,7 +20,8 @@ public final class SecretFiles {
   /// A device may never end.
   private static final int PIPE_BYTES_MAX = 16 << 20;
 
-  /// By device and inode: a name such as `/dev/fd/63` may later mean another pipe.
+  /// By name and inode. A name such as `/dev/fd/63` may later mean another pipe, and a new pipe may get the inode of a
+  /// deleted one.
   private static final Map<Object, byte[]> PIPES = new ConcurrentHashMap<>();
 
   private SecretFiles() {}
@@ -29,7 +31,7 @@ public final class SecretFiles {
     if (!attributes.isOther()) {
       return Files.newInputStream(file);
     }
-    Object key = Objects.requireNonNullElse(attributes.fileKey(), file);
+    Object key = List.of(file.toAbsolutePath().normalize(), Objects.requireNonNullElse(attributes.fileKey(), ""));
     byte[] known = PIPES.get(key); // without waiting for the writer of another pipe
     return new ByteArrayInputStream(known == null ? readOnce(file, key) : known);
   }
