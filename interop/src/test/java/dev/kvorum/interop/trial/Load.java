@@ -40,7 +40,8 @@ final class Load implements AutoCloseable {
   private final History history = new History();
   private final List<Watcher> watchers = new ArrayList<>();
   private final List<LeaseHolder> leases = new ArrayList<>();
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  /// Platform threads, because busy virtual threads of stalled clients would delay the renewals.
+  private final ExecutorService threads = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
   private final List<Future<?>> askers = new ArrayList<>();
   private final List<Future<?>> probes = new ArrayList<>();
   /// Watchers and holders of leases, who go on until the last keys have been read, however long that takes.

@@ -86,7 +86,8 @@ record PressureMix(Conditions conditions, boolean hasTls, List<Phase> phases) {
     }
     for (int i = random.nextInt(1, 3); i > 0; i--) {
       Stall stall = oneOf(random, Stall.HEADERS, Stall.MESSAGE, Stall.GATEWAY_HEADERS, Stall.GATEWAY_BODY);
-      phases.add(phase(random, new Stalled(stall, random.nextInt(100, 401) / divisor, false, isAtLeader(random))));
+      int count = random.nextInt(100, 401) / (hasTls ? 2 * divisor : 1); // and so does the encryption of their data
+      phases.add(phase(random, new Stalled(stall, count, false, isAtLeader(random))));
     }
     if (random.nextInt(4) > 0) {
       int valueBytes = oneOf(random, 300_000, 1_000_000, 1_400_000);

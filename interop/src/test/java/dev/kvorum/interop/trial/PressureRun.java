@@ -55,8 +55,9 @@ final class PressureRun implements AutoCloseable {
   private final List<AnonymousPeak> peaks = new ArrayList<>();
   /// What ends each phase in progress.
   private final Map<Phase, Runnable> active = new IdentityHashMap<>();
-  /// Failures that do not end the run.
+  /// Of the well-behaved clients. They do not end the run.
   private final List<String> complaints = new ArrayList<>();
+  private boolean isClosing;
   private int stalledClients;
   private long largeBytes;
   private long longestStepNanos;
@@ -159,7 +160,6 @@ final class PressureRun implements AutoCloseable {
     try (WellBehavedClient atLeader = new WellBehavedClient(301, "the leader", port(roles.leader()), history);
         WellBehavedClient atFollower = new WellBehavedClient(302, "the follower", port(roles.follower()), history);
         LargeWriters steady = new LargeWriters(roles.leader(), history, 1, STEADY_VALUE_BYTES, STEADY_PAUSE_NANOS)) {
-      long begun = System.nanoTime();
       for (int second = 0; second <= PressureMix.SECONDS; second++) {
         for (Phase phase : mix.phases()) {
           if (phase.from() == second) {
@@ -168,7 +168,7 @@ final class PressureRun implements AutoCloseable {
             Objects.requireNonNull(active.remove(phase)).run();
           }
         }
-        load.goOn(begun + (second + 1) * 1_000_000_000L - System.nanoTime());
+        load.goOn(1_000_000_000L);
         requireMembersWell();
       }
       largeBytes += steady.writtenBytes();
@@ -191,11 +191,10 @@ final class PressureRun implements AutoCloseable {
       case Stalled(Stall stall, int count, boolean hasWideWindows, boolean isAtLeader) -> {
         StalledClients clients = new StalledClients(port(roles.target(isAtLeader)), stall, count, hasWideWindows);
         yield () -> {
-          int arrived = clients.arrived();
-          clients.close();
-          stalledClients += arrived;
-          if (arrived < count / 2) {
-            complaints.add("only " + arrived + " of " + fault + " were accepted or refused in time");
+          try (clients) {
+            // a slow machine makes the phase longer, and not weaker
+            Await.until(fault + " are accepted or refused", Await.LONG, () -> isClosing || clients.arrived() == count);
+            stalledClients += count;
           }
         };
       }
@@ -243,6 +242,7 @@ final class PressureRun implements AutoCloseable {
 
   @Override
   public void close() {
+    isClosing = true;
     try (cluster;
         FaultyStore _ = store) {
       active.values().forEach(Runnable::run);

@@ -170,6 +170,6 @@ final class RawHttp2 {
     int length = payload.remaining();
     ByteBuffer frame = ByteBuffer.allocate(9 + length);
     out.write(frame.putInt(length << 8 | type).put((byte) flags).putInt(stream).put(payload).array());
-    Thread.yield(); // virtual threads are not preempted, and encrypting a large message takes long
+    StalledClients.letOthersRun();
   }
 }

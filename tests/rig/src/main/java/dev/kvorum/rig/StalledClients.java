@@ -38,6 +38,7 @@ public final class StalledClients implements AutoCloseable {
   private static final int VALUE_BYTES = 1_400_000;
   private static final int WITHHELD_BYTES = 100_000;
   private static final int CHUNK_BYTES = 16 << 10;
+  private static final long SEND_PAUSE_NANOS = 5_000_000;
   private static final long CONNECT_PAUSE_NANOS = 3_000_000;
   private static final SSLSocketFactory TLS = TrustAll.context().getSocketFactory();
   private static final byte[] PUT =
@@ -149,8 +150,14 @@ public final class StalledClients implements AutoCloseable {
     int end = request.length - withheldBytes;
     for (int at = 0; at < end; at += CHUNK_BYTES) {
       socket.getOutputStream().write(request, at, Math.min(CHUNK_BYTES, end - at));
-      Thread.yield(); // virtual threads are not preempted
+      letOthersRun();
     }
+  }
+
+  /// Virtual threads are not preempted, and encryption takes long. A thread that only yields is still preferred to
+  /// the threads that have been woken by their sockets.
+  static void letOthersRun() {
+    Await.pause(SEND_PAUSE_NANOS);
   }
 
   private void call(Socket socket, String method, byte[] request, int calls, boolean isUnary) throws IOException {
