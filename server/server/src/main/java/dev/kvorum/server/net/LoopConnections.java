@@ -10,8 +10,10 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +48,7 @@ final class LoopConnections {
   private long bufferedBytesMax;
   private long shortages;
   private long shortUntilNanos;
-  private boolean isCheckDue;
+  private @Nullable Future<?> nextCheck;
   private boolean isClosing;
 
   /// @param loops the number of event loops that share the memory
@@ -66,6 +68,10 @@ final class LoopConnections {
   void remove(ConnectionMemory connection) {
     open.remove(connection);
     connection.measure();
+    if (open.isEmpty() && nextCheck != null) {
+      nextCheck.cancel(false);
+      nextCheck = null;
+    }
   }
 
   void addBuffered(long bytes) {
@@ -87,15 +93,14 @@ final class LoopConnections {
   }
 
   private void scheduleCheck() {
-    if (!isCheckDue && !open.isEmpty()) {
-      isCheckDue = true;
+    if (nextCheck == null && !open.isEmpty()) {
       bufferedBytesMax = memory.share(Part.CONNECTION_BUFFERS) / loops;
-      loop.schedule(this::check, CHECK_NANOS, TimeUnit.NANOSECONDS);
+      nextCheck = loop.schedule(this::check, CHECK_NANOS, TimeUnit.NANOSECONDS);
     }
   }
 
   private void check() {
-    isCheckDue = false;
+    nextCheck = null;
     if (shortages != memory.shortages()) {
       shortages = memory.shortages();
       shortUntilNanos = now() + REFUSAL_NANOS;
