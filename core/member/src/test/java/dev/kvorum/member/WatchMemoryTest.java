@@ -104,6 +104,27 @@ class WatchMemoryTest {
     return last;
   }
 
+  @Test
+  void aWatcherOfSmallValuesCatchesUpWhileOthersHoldAllTheRoomAndDoNotRead() throws Exception {
+    for (int i = 0; i < PUTS; i++) {
+      put("a");
+      live.put("small", "v");
+    }
+    for (int i = 0; i < 100; i++) {
+      new Stream(from(2));
+    }
+    LiveMember.awaitThat("the room is full", memory::hasWaiters);
+    WatchSession small = live.member.watches().open(() -> {});
+    small.create(from(2).setKey(bytes("small")).build());
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LiveMember.DEADLINE_SECONDS);
+    for (int events = 0; events < PUTS; ) {
+      assertThat(System.nanoTime()).as("time").isLessThan(deadline);
+      Encoded response = small.poll();
+      events += response == null ? 0 : WatchResponse.parseFrom(response.toByteArray()).getEventsCount();
+    }
+    assertThat(memory.usedBytes()).isLessThan(SHARE_BYTES + SHARE_BYTES / 8);
+  }
+
   /// Other members of the process live on the same budget, and a busy connection may end its streams late.
   @Test
   void aMemberThatStopsGivesBackWhatItsOpenStreamsHold() throws Exception {

@@ -20,15 +20,19 @@ import java.util.function.Supplier;
 /// A pass takes the lowest cursor among those whose stream has room, has a [HistoryWindow] read from there on a worker,
 /// and gives the events to all whose cursor lies in the window, each as much as [WatchRoom] has room for. Who was served
 /// goes to the back. Who could not be, since not even its next revision finds room, ends the pass, and the next one
-/// waits for that room: so large responses have their turn as well as small ones. A revision that no window holds is read
-/// as a [LargeRevision] for those who have come to it. Owned by the watch loop; the worker sees only an immutable view and
-/// what to read.
+/// waits for that room: so large responses have their turn as well as small ones. Meanwhile, *small passes* serve the
+/// watchers whose next response is small, so that stalled clients do not delay them. A revision that no window holds is
+/// read as a [LargeRevision] for those who have come to it. Owned by the watch loop; the worker sees only an immutable
+/// view and what to read.
 final class CatchUp {
   private static final long WINDOW_BYTES_MAX = 4L << 20;
   private static final long WINDOW_BYTES_MIN = 16 * 1024;
 
   /// Of the room that is free a window takes such a part: what it is read for needs the rest.
   private static final int WINDOW_PARTS = 4;
+
+  /// The window of a small pass takes such a part of all the room.
+  private static final int SMALL_WINDOW_PARTS = 16;
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final int WATCHERS_PER_PASS_MAX = 512;
@@ -43,6 +47,7 @@ final class CatchUp {
   private final RevisionLimit eachMax;
   private final Set<Watcher> behind = new LinkedHashSet<>();
   private boolean reading;
+  private boolean isSmallPass;
   /// What the next pass must find room for.
   private long neededBytes = WINDOW_BYTES_MIN;
 
@@ -93,7 +98,11 @@ final class CatchUp {
     try {
       cancelForgotten(view);
       List<Watcher> ready = ready();
-      if (ready.isEmpty() || !room.hasOrAwaits(neededBytes)) {
+      isSmallPass = !ready.isEmpty() && !room.hasOrAwaits(neededBytes);
+      if (isSmallPass) {
+        ready = behind.stream().filter(CatchUp::mayHaveSmallResponse).limit(WATCHERS_PER_PASS_MAX).toList();
+      }
+      if (ready.isEmpty()) {
         return;
       }
       reading = true;
@@ -109,7 +118,37 @@ final class CatchUp {
   }
 
   private long windowBytes() {
-    return Math.clamp(room.freeBytes() / WINDOW_PARTS, WINDOW_BYTES_MIN, WINDOW_BYTES_MAX);
+    long bytes = isSmallPass ? room.shareBytes() / SMALL_WINDOW_PARTS : room.freeBytes() / WINDOW_PARTS;
+    return Math.clamp(bytes, WINDOW_BYTES_MIN, WINDOW_BYTES_MAX);
+  }
+
+  private static boolean mayHaveSmallResponse(Watcher watcher) {
+    return watcher.largeAtCursor != watcher.cursor && watcher.session.isEmptyOrAwaits();
+  }
+
+  /// The most bytes that a response of this pass may have.
+  private long fitting(long roomBytes) {
+    return isSmallPass ? Math.min(roomBytes, WatchSession.SMALL_BYTES) : roomBytes;
+  }
+
+  /// Notes that the next revision of `watcher` needs more room than there is.
+  ///
+  /// @return whether that ends the pass
+  private boolean lacksRoom(Watcher watcher, long bytes) {
+    if (!isSmallPass) {
+      neededBytes = bytes;
+    } else if (bytes > WatchSession.SMALL_BYTES) { // else another watcher of its stream has had the small response
+      watcher.largeAtCursor = watcher.cursor;
+    }
+    return !isSmallPass;
+  }
+
+  private void endRead(HistoryWindow window) {
+    room.give(window.bytesMax()); // responses refer to what was read, and are booked each by itself
+    reading = false;
+    if (!isSmallPass) {
+      neededBytes = WINDOW_BYTES_MIN;
+    }
   }
 
   /// What one revision may take, for one watcher, if all others wait.
@@ -140,8 +179,8 @@ final class CatchUp {
 
   private void read(KvView view, HistoryWindow window, List<Watcher> ready) {
     List<Watcher> first = ready.stream().filter(watcher -> watcher.cursor == window.from()).toList();
-    LargeRevision large =
-        new LargeRevision(window.from(), first, Math.min(largestBytes(), room.fitting()));
+    long largeBytesMax = isSmallPass ? WatchSession.SMALL_BYTES : Math.min(largestBytes(), room.fitting());
+    LargeRevision large = new LargeRevision(window.from(), first, largeBytesMax);
     room.take(window.bytesMax());
     try {
       workers.execute(() -> readNow(view, window, large, ready));
@@ -177,16 +216,13 @@ final class CatchUp {
   }
 
   private void give(HistoryWindow window, List<Watcher> ready) {
-    room.give(window.bytesMax()); // responses refer to what was read, and are booked each by itself
-    reading = false;
-    neededBytes = WINDOW_BYTES_MIN;
+    endRead(window);
     for (Watcher watcher : ready) {
       if (watcher.cancelled || watcher.cursor > window.readTo() || !watcher.session.hasRoom()) {
         continue; // others of its stream may have taken the room meanwhile
       }
       long needed = serve(watcher, window);
-      if (needed > 0) {
-        neededBytes = needed;
+      if (needed > 0 && lacksRoom(watcher, needed)) {
         break;
       }
     }
@@ -196,9 +232,7 @@ final class CatchUp {
 
   /// The same where the window holds nothing, since its first revision is too large.
   private void give(HistoryWindow window, LargeRevision large, List<Watcher> ready) {
-    room.give(window.bytesMax());
-    reading = false;
-    neededBytes = WINDOW_BYTES_MIN;
+    endRead(window);
     for (Watcher watcher : ready) {
       if (watcher.cancelled || watcher.cursor != large.revision() || !watcher.session.hasRoom()) {
         continue;
@@ -208,8 +242,7 @@ final class CatchUp {
         continue;
       }
       long needed = serve(watcher, large, part);
-      if (needed > 0) {
-        neededBytes = needed;
+      if (needed > 0 && lacksRoom(watcher, needed)) {
         break;
       }
     }
@@ -226,7 +259,7 @@ final class CatchUp {
       }
       return part.bytes();
     }
-    if (part.bytes() > watcher.session.fitting()) {
+    if (part.bytes() > fitting(watcher.session.fitting())) {
       return part.bytes();
     }
     if (part.events() > 0) {
@@ -275,7 +308,7 @@ final class CatchUp {
 
   /// Collects in [Watcher#matched] what the watcher wants, in whole revisions.
   private Cut match(Watcher watcher, HistoryWindow window) {
-    long fitting = watcher.session.fitting();
+    long fitting = fitting(watcher.session.fitting());
     long bytes = 0;
     int whole = 0;
     List<WatchEvent> matched = watcher.matched;

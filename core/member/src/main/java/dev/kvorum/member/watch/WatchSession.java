@@ -27,7 +27,7 @@ public final class WatchSession {
   private static final int OUTBOX_PARTS = 8;
 
   /// A response of that size finds room in an empty outbox always, so that others' large ones do not hold it up.
-  private static final long SMALL_BYTES = 4 * 1024;
+  static final long SMALL_BYTES = 4 * 1024;
 
   /// What has been taken by the network is given back in lumps: the count is shared by all streams.
   private static final long LUMP_BYTES = 16 * 1024;
@@ -177,6 +177,14 @@ public final class WatchSession {
       }
     }
     return oldest;
+  }
+
+  /// Whether the outbox is empty. If not, the hub hears when a response has been taken.
+  boolean isEmptyOrAwaits() {
+    if (queued.get() > 0) {
+      starved = true;
+    }
+    return queued.get() == 0;
   }
 
   int queuedResponses() {

@@ -28,6 +28,9 @@ final class Watcher {
   final long startRevision;
   /// The lowest revision not yet delivered.
   long cursor;
+  /// The cursor at which the next response was found too large for a small pass of [CatchUp].
+  long largeAtCursor = -1;
+
   boolean current;
   boolean cancelled;
   /// Whether a response went out since the last progress tick.
