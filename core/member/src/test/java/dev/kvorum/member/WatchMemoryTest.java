@@ -122,7 +122,7 @@ class WatchMemoryTest {
       Encoded response = small.poll();
       events += response == null ? 0 : WatchResponse.parseFrom(response.toByteArray()).getEventsCount();
     }
-    assertThat(memory.usedBytes()).isLessThan(SHARE_BYTES + SHARE_BYTES / 8);
+    assertThat(memory.usedBytes()).isLessThan(SHARE_BYTES + 2 * SLACK_BYTES);
   }
 
   /// Other members of the process live on the same budget, and a busy connection may end its streams late.

@@ -31,9 +31,6 @@ final class CatchUp {
   /// Of the room that is free a window takes such a part: what it is read for needs the rest.
   private static final int WINDOW_PARTS = 4;
 
-  /// The window of a small pass takes such a part of all the room.
-  private static final int SMALL_WINDOW_PARTS = 16;
-
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final int WATCHERS_PER_PASS_MAX = 512;
 
@@ -118,8 +115,7 @@ final class CatchUp {
   }
 
   private long windowBytes() {
-    long bytes = isSmallPass ? room.shareBytes() / SMALL_WINDOW_PARTS : room.freeBytes() / WINDOW_PARTS;
-    return Math.clamp(bytes, WINDOW_BYTES_MIN, WINDOW_BYTES_MAX);
+    return Math.clamp(room.freeBytes() / WINDOW_PARTS, WINDOW_BYTES_MIN, WINDOW_BYTES_MAX);
   }
 
   private static boolean mayHaveSmallResponse(Watcher watcher) {
