@@ -9,10 +9,8 @@ import java.nio.ByteOrder;
 /// It writes whenever the buffer is full, long before the commit is complete. That is safe: these pages are free, and
 /// only the meta page makes them part of anything.
 final class PageWriter {
+  /// Direct memory is scarce. Only a page that is not a leaf can need a longer buffer, which is not kept.
   private static final int BUFFER_BYTES = 1 << 20;
-
-  /// Longer ones, made for a page that needs one, are not kept.
-  private static final int KEPT_BUFFER_BYTES = 4 << 20;
 
   /// A write goes on to at most about so many. Linux caches what one call writes in blocks as large as it can, and
   /// then walks all of a block for each page of it written later: after writes of 1 MiB, commits of scattered pages
@@ -51,7 +49,7 @@ final class PageWriter {
   /// Makes the elements of `node` from `from` to `to`, which may have values in `pages`, the page `id`, of `span`
   /// physical pages.
   void writeNode(Node node, Pages pages, int from, int to, long id, int span) throws IOException {
-    if (node instanceof LeafNode && (long) span * pageSize > KEPT_BUFFER_BYTES) {
+    if (node instanceof LeafNode && (long) span * pageSize > BUFFER_BYTES) {
       writeLongLeaf(node, pages, from, to, id, span);
       return;
     }
@@ -157,7 +155,7 @@ final class PageWriter {
     if (wanted > Integer.MAX_VALUE) {
       throw new IOException("a page of " + bytes + " bytes: elements above 2 GiB cannot be written");
     }
-    if (buffer.capacity() < bytes || (buffer.capacity() > KEPT_BUFFER_BYTES && buffer.capacity() > wanted)) {
+    if (buffer.capacity() < bytes || buffer.capacity() > wanted) {
       buffer = ByteBuffer.allocateDirect((int) wanted).order(ByteOrder.LITTLE_ENDIAN);
     }
     int most = Math.max(1, BUFFER_BYTES / pageSize);

@@ -454,4 +454,19 @@ class BoltTest {
       assertSound(bolt);
     }
   }
+
+  @Test
+  void aLeafOfSeveralLargeValuesTakesNoMoreDirectMemory() throws Exception {
+    try (Bolt bolt = open(FAST)) {
+      try (WriteTx tx = bolt.beginWrite()) {
+        tx.createBucket(bytes("b"));
+        for (int i = 0; i < 4; i++) {
+          tx.bucket(bytes("b")).put(number(i), new byte[1_000_000]);
+        }
+        tx.commit();
+      }
+      assertThat(bolt.pageWriter().buffer().capacity()).isEqualTo(1 << 20);
+      assertSound(bolt);
+    }
+  }
 }
