@@ -17,7 +17,7 @@ final class MemoryMetrics {
         .gauge("kvorum_memory_budget_used_bytes", "Bytes of memory that requests in flight hold.")
         .readFrom(memory::usedBytes);
     registry
-        .gauge("kvorum_memory_budget_connection_bytes", "Bytes of the budget that open client connections take.")
+        .gauge("kvorum_memory_connection_bytes", "Bytes of memory that client connections and TLS handshakes take.")
         .readFrom(memory::connectionBytes);
     registry
         .counter("kvorum_memory_budget_refusals_total", "Requests refused because memory had no room for them.")

@@ -77,7 +77,7 @@ record SharedResources(
         new ThreadLoops(processors),
         new EventLoops(processors),
         new EventLoops("peers", Math.ceilDiv(processors, PROCESSORS_PER_PEER_THREAD)),
-        new Handshakes(processors, budget.plan().handshakesMax()),
+        new Handshakes(processors, budget),
         hashing(Math.max(1, processors / 2)),
         failpoints,
         budget);

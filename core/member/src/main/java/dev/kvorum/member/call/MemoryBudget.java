@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// The memory that clients' connections, requests and responses may take together, in bytes. Code that is about to hold
+/// The memory that clients' requests and responses may take together, in bytes. Code that is about to hold
 /// some takes it here first, and gives it back afterwards. Over the limit a request is refused, so that load ends in
 /// `too many requests` and never in an out-of-memory error.
 ///
@@ -96,7 +96,7 @@ public final class MemoryBudget {
   }
 
   private boolean tryTake(long bytes, long ceiling) {
-    if (used.addAndGet(bytes) + connectionBytes.get() <= ceiling) {
+    if (used.addAndGet(bytes) <= ceiling) {
       return true;
     }
     used.addAndGet(-bytes);
@@ -128,7 +128,7 @@ public final class MemoryBudget {
 
   /// Whether answers find room at all.
   public boolean hasRoomForAnswers() {
-    return used.get() + connectionBytes.get() < limitBytes() / 4 * ANSWER_SHARE_QUARTERS;
+    return used.get() < limitBytes() / 4 * ANSWER_SHARE_QUARTERS;
   }
 
   /// Counts work that waits for memory which clients hold.
@@ -149,13 +149,13 @@ public final class MemoryBudget {
 
   /// Whether another connection of a client may be opened.
   public boolean hasRoomForConnection() {
-    long connections = connectionBytes.get();
-    return connections < plan().connectionBytesMax() && connections + used.get() < plan().acceptBytesMax();
+    return connectionBytes.get() < plan().connectionBytesMax() && used.get() < plan().acceptBytesMax();
   }
 
   /// @param bytes what a connection takes while it is open; negative when it is closed
   public void countConnection(long bytes) {
     connectionBytes.addAndGet(bytes);
+    plan.updateAndGet(current -> current.withConnections(connectionBytes.get()));
   }
 
   public long connectionBytes() {
@@ -221,7 +221,6 @@ public final class MemoryBudget {
     return plan().bytes(Part.REQUESTS);
   }
 
-  /// Without the [#connectionBytes].
   public long usedBytes() {
     return used.get();
   }

@@ -3,16 +3,17 @@ package dev.kvorum.member.call;
 /// The division of a process's memory. Every limit that depends on the memory comes from here (ADR 8). All sizes are in
 /// bytes.
 ///
-/// The heap first holds the parts of a fixed size, and the keys. The rest is the *working memory*, which the other
-/// parts divide by percentages. Keys may take a third of the heap. What they do not need yet belongs to the working
-/// memory, so [MemoryBudget] makes a new plan as their number changes.
+/// The heap first holds the parts of a fixed size, the keys and the open connections. The rest is the *working memory*,
+/// which the other parts divide by percentages. Keys may take a third of the heap, and connections half of what the
+/// keys leave. What they do not need yet belongs to the working memory, so [MemoryBudget] makes a new plan as their
+/// number changes.
 ///
 /// Example, in MiB, for a heap of 256 with a backup:
 ///
 /// ```text
 ///              fixed parts   keys   working memory   of that for requests
-/// few keys          63          5        188                 60
-/// most keys         63         85        108                 34
+/// few keys          59          5        192                 61
+/// most keys         59         85        112                 35
 /// ```
 public final class MemoryPlan {
   private static final long KIB = 1 << 10;
@@ -24,7 +25,12 @@ public final class MemoryPlan {
   /// However little memory there is, one busy connection on each of two event loops must fit.
   private static final long CONNECTION_BUFFER_BYTES_MIN = 512 * KIB;
 
-  private static final long HANDSHAKE_BYTES = 20 * KIB;
+  /// The part for connections changes in steps of this size.
+  private static final long CONNECTION_STEP_BYTES = 128 * KIB;
+
+  /// What a TLS handshake takes while it is in progress.
+  public static final long HANDSHAKE_BYTES = 20 * KIB;
+
   private static final int HANDSHAKES_MAX = 1_000;
 
   /// Direct memory for the buffers of the WAL and of bolt, and for blocks of zeros.
@@ -39,7 +45,7 @@ public final class MemoryPlan {
     RUNTIME,
     /// Free space, without which the garbage collector cannot work.
     COLLECTOR,
-    /// TLS handshakes in progress, and the pool of buffers for TLS records.
+    /// The pool of buffers for TLS records.
     TLS,
     /// Lines of the log and of the audit log that wait for their output.
     LOG_LINES,
@@ -49,7 +55,9 @@ public final class MemoryPlan {
     BACKUP_UPLOAD,
     /// The key index and the leases.
     KEYS,
-    /// The limit of the [MemoryBudget]: connections, calls, requests and responses of clients.
+    /// Open connections of clients, and TLS handshakes.
+    CONNECTIONS,
+    /// The limit of the [MemoryBudget]: calls, requests and responses of clients.
     REQUESTS,
     /// What watch events and new connections may take beyond a full budget.
     OVERDRAFT,
@@ -74,42 +82,49 @@ public final class MemoryPlan {
   private final long keyBytesMin;
   private final long keyBytesMax;
   private final long keyBytes;
+  private final long connectionBytes;
   private final boolean hasBackup;
+
+  /// What the fixed parts and the keys leave.
+  private final long freeBytes;
+
   private final long workingBytes;
 
   private MemoryPlan(
       long heapBytes, long directBytes, boolean ownsJvm, long keyBytesMin, long keyBytesMax, long keyBytes,
-      boolean hasBackup) {
+      long connectionBytes, boolean hasBackup) {
     this.heapBytes = heapBytes;
     this.directBytes = directBytes;
     this.ownsJvm = ownsJvm;
     this.keyBytesMin = keyBytesMin;
     this.keyBytesMax = keyBytesMax;
     this.keyBytes = keyBytes;
+    this.connectionBytes = connectionBytes;
     this.hasBackup = hasBackup;
     long fixed = 0;
     for (Part part : Part.values()) {
       fixed += fixedBytes(part);
     }
     // A heap below the supported minimum, or more keys than it should hold, must not stop the member.
-    this.workingBytes = Math.max(heapBytes - fixed - keyBytes, keyBytesMax / 4);
+    this.freeBytes = Math.max(heapBytes - fixed - keyBytes, keyBytesMax / 4);
+    this.workingBytes = Math.max(freeBytes - connectionBytes, freeBytes / 4);
   }
 
   /// The plan of a JVM that runs nothing but Kvorum.
   public static MemoryPlan ofProcess(long heapBytes, long directBytes) {
-    return new MemoryPlan(heapBytes, directBytes, true, 0, heapBytes / 3, 0, false).withKeys(0);
+    return new MemoryPlan(heapBytes, directBytes, true, 0, heapBytes / 3, 0, 0, false).withKeys(0);
   }
 
   /// The plan of a member that may take `heapBytes` of an application's heap, and uses no pool of direct memory.
   public static MemoryPlan ofEmbedded(long heapBytes) {
-    return new MemoryPlan(heapBytes, Long.MAX_VALUE, false, 0, heapBytes / 3, 0, false).withKeys(0);
+    return new MemoryPlan(heapBytes, Long.MAX_VALUE, false, 0, heapBytes / 3, 0, 0, false).withKeys(0);
   }
 
   /// A plan that always has `bytes` for requests, as much for keys, and the other parts in proportion.
   static MemoryPlan ofRequests(long bytes) {
     long working = Math.ceilDiv(bytes * 100, percent(Part.REQUESTS, false));
     return new MemoryPlan(
-        working + bytes + CONNECTION_BUFFER_BYTES_MIN, Long.MAX_VALUE, false, bytes, bytes, bytes, false);
+        working + bytes + CONNECTION_BUFFER_BYTES_MIN, Long.MAX_VALUE, false, bytes, bytes, bytes, 0, false);
   }
 
   /// The plan for keys and leases that take `usedBytes`, with room for some more. It is this plan if nothing changes.
@@ -119,16 +134,25 @@ public final class MemoryPlan {
     long bytes = usedBytes > keyBytesMax ? wanted : Math.clamp(wanted, keyBytesMin, keyBytesMax);
     return bytes == keyBytes || keyBytesMin == keyBytesMax
         ? this
-        : new MemoryPlan(heapBytes, directBytes, ownsJvm, keyBytesMin, keyBytesMax, bytes, hasBackup);
+        : new MemoryPlan(heapBytes, directBytes, ownsJvm, keyBytesMin, keyBytesMax, bytes, connectionBytes, hasBackup);
+  }
+
+  /// The plan for connections that take `usedBytes`. It is this plan if nothing changes.
+  public MemoryPlan withConnections(long usedBytes) {
+    long bytes = usedBytes / CONNECTION_STEP_BYTES * CONNECTION_STEP_BYTES;
+    return bytes == connectionBytes
+        ? this
+        : new MemoryPlan(heapBytes, directBytes, ownsJvm, keyBytesMin, keyBytesMax, keyBytes, bytes, hasBackup);
   }
 
   public MemoryPlan withBackup() {
-    return new MemoryPlan(heapBytes, directBytes, ownsJvm, keyBytesMin, keyBytesMax, keyBytes, true);
+    return new MemoryPlan(heapBytes, directBytes, ownsJvm, keyBytesMin, keyBytesMax, keyBytes, connectionBytes, true);
   }
 
   public long bytes(Part part) {
     return switch (part) {
       case KEYS -> keyBytes;
+      case CONNECTIONS -> connectionBytes;
       case CONNECTION_BUFFERS -> Math.min(share(part) + fixedBytes(part), clientDirectBytes() / 2);
       case WRITES, PEERS -> Math.min(share(part), 256 * MIB);
       default -> share(part) + fixedBytes(part);
@@ -148,7 +172,7 @@ public final class MemoryPlan {
       case APPLIED_LOG -> hasBackup ? 10 : 20;
       case PEERS -> 10;
       case BACKUP_BUFFER -> hasBackup ? 10 : 0;
-      case RUNTIME, COLLECTOR, TLS, LOG_LINES, INSPECTION, BACKUP_UPLOAD, KEYS -> 0;
+      case RUNTIME, COLLECTOR, TLS, LOG_LINES, INSPECTION, BACKUP_UPLOAD, KEYS, CONNECTIONS -> 0;
     };
   }
 
@@ -159,12 +183,12 @@ public final class MemoryPlan {
     return switch (part) {
       case RUNTIME -> 7 * MIB;
       case COLLECTOR -> heapBytes / 8;
-      case TLS -> 2 * MIB + handshakesMax() * HANDSHAKE_BYTES;
+      case TLS -> 2 * MIB + heapBytes / 64;
       case LOG_LINES -> 2 * logLineBytesMax(heapBytes);
       case INSPECTION -> 2 * MIB;
       case BACKUP_UPLOAD -> hasBackup ? 7 * MIB : 0;
       case CONNECTION_BUFFERS -> CONNECTION_BUFFER_BYTES_MIN;
-      case KEYS, REQUESTS, OVERDRAFT, WRITES, APPLIED_LOG, PEERS, BACKUP_BUFFER -> 0;
+      case KEYS, CONNECTIONS, REQUESTS, OVERDRAFT, WRITES, APPLIED_LOG, PEERS, BACKUP_BUFFER -> 0;
     };
   }
 
@@ -191,18 +215,18 @@ public final class MemoryPlan {
     return keyBytesMax;
   }
 
-  /// The most that open connections take of [Part#REQUESTS].
+  /// Above this, new connections are closed.
   public long connectionBytesMax() {
-    return bytes(Part.REQUESTS) / 2;
+    return freeBytes / 2;
   }
 
   /// The use of the budget above which no connection is accepted. Watch events may need the rest of the overdraft.
   public long acceptBytesMax() {
-    return bytes(Part.REQUESTS) + bytes(Part.OVERDRAFT) / 6;
+    return bytes(Part.REQUESTS) + bytes(Part.OVERDRAFT) / 2;
   }
 
   public int handshakesMax() {
-    return Math.clamp(heapBytes / 32 / HANDSHAKE_BYTES, 1, HANDSHAKES_MAX);
+    return Math.clamp(connectionBytesMax() / 2 / HANDSHAKE_BYTES, 1, HANDSHAKES_MAX);
   }
 
   /// The receive window with which an HTTP/2 stream starts.

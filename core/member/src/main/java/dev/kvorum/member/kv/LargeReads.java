@@ -15,6 +15,9 @@ final class LargeReads {
   /// A piece as records, the same encoded, and up to two in the network's buffers.
   static final long SLOT_BYTES = 4L << 20;
 
+  /// One slow client must not hold up all others.
+  private static final int SLOTS_MIN = 2;
+
   private static final int SLOTS_MAX = 16;
   private static final int WAITING_MAX = 4_096;
 
@@ -57,7 +60,7 @@ final class LargeReads {
   }
 
   private long slots() {
-    return Math.clamp(memory.share(Part.REQUESTS) / 4 / SLOT_BYTES, 1, SLOTS_MAX);
+    return Math.clamp(memory.share(Part.REQUESTS) / 2 / SLOT_BYTES, SLOTS_MIN, SLOTS_MAX);
   }
 
   private void beginNext() {
@@ -75,7 +78,7 @@ final class LargeReads {
         if (next == null || next.isCancelled()) {
           running.decrementAndGet();
         } else {
-          memory.force(SLOT_BYTES); // a quarter of the member's part at most
+          memory.force(SLOT_BYTES); // the check above limits the overdraft to one slot
           next.begin();
         }
       }

@@ -87,13 +87,15 @@ class MemoryPlanTest {
   }
 
   @Test
-  void thePartsFitIntoTheHeapWithAllFeaturesAndAnyNumberOfKeys() {
+  void thePartsFitIntoTheHeapWithAllFeaturesAndAnyNumberOfKeysAndConnections() {
     for (Jvm jvm : jvms) {
       for (MemoryPlan empty : List.of(jvm.plan(), jvm.plan().withBackup())) {
         for (int twentieths = 0; twentieths <= 20; twentieths++) {
           long keyBytes = empty.keyBytesMax() * twentieths / 20;
           MemoryPlan plan = empty.withKeys(keyBytes);
           assertThat(sum(plan)).as("%s", jvm).isLessThanOrEqualTo(jvm.usableHeapBytes());
+          long connectionBytes = plan.connectionBytesMax() + plan.handshakesMax() * MemoryPlan.HANDSHAKE_BYTES;
+          assertThat(sum(plan.withConnections(connectionBytes))).isLessThanOrEqualTo(jvm.usableHeapBytes());
           assertThat(plan.bytes(Part.KEYS)).isGreaterThanOrEqualTo(keyBytes);
         }
       }
@@ -144,12 +146,12 @@ class MemoryPlanTest {
   void requestsHaveTheMemoryThatKeysDoNotNeedYet() {
     MemoryBudget memory = new MemoryBudget(MemoryPlan.ofProcess(256 * MIB, 64 * MIB).withBackup());
     memory.join();
-    assertThat(memory.limitBytes() / MIB).isEqualTo(60);
+    assertThat(memory.limitBytes() / MIB).isEqualTo(61);
     memory.keysTake(85 * MIB);
-    assertThat(memory.limitBytes() / MIB).isEqualTo(34);
+    assertThat(memory.limitBytes() / MIB).isEqualTo(35);
     memory.keysTake(0);
-    assertThat(memory.limitBytes() / MIB).isEqualTo(60);
+    assertThat(memory.limitBytes() / MIB).isEqualTo(61);
     memory.join();
-    assertThat(memory.limitBytes() / MIB).as("the keys of several members are not measured").isEqualTo(34);
+    assertThat(memory.limitBytes() / MIB).as("the keys of several members are not measured").isEqualTo(35);
   }
 }

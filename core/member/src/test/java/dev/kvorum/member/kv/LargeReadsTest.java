@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.call.MemoryPlan;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class LargeReadsTest {
   @Test
   void aFewLargeReadsHaveTheirTurnAndTheOthersWaitInOrder() {
-    MemoryBudget memory = new MemoryBudget(8 * LargeReads.SLOT_BYTES);
+    MemoryBudget memory = new MemoryBudget(4 * LargeReads.SLOT_BYTES);
     LargeReads reads = new LargeReads(memory);
     List<Integer> begun = new ArrayList<>();
     List<FakeRead> all = new ArrayList<>();
@@ -33,6 +34,15 @@ class LargeReadsTest {
     assertThat(begun).containsExactly(0, 1, 3, 4);
     assertThat(reads.running() + reads.waiting()).isZero();
     assertThat(memory.usedBytes()).isZero();
+  }
+
+  @Test
+  void oneSlowReadHoldsUpNoOtherInTheSmallestMember() {
+    LargeReads reads = new LargeReads(new MemoryBudget(MemoryPlan.ofProcess(49 << 20, 12 << 20)));
+    List<Integer> begun = new ArrayList<>();
+    reads.submit(new FakeRead(0, begun));
+    reads.submit(new FakeRead(1, begun));
+    assertThat(begun).containsExactly(0, 1);
   }
 
   @Test

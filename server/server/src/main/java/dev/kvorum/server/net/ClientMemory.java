@@ -10,15 +10,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the connections of a server's clients within the plan of memory. Each is charged to the memory budget while it
-/// is open, and is measured by a [ConnectionMemory]. The methods are called on the event loop of a new connection.
+/// Keeps the connections of a server's clients within the plan of memory. Each is counted in the plan while it is open,
+/// and is measured by a [ConnectionMemory]. The methods are called on the event loop of a new connection.
 public final class ClientMemory {
   private static final Logger LOG = LoggerFactory.getLogger(ClientMemory.class);
 
   /// What an idle connection takes, without and with TLS.
   private static final long PLAIN_BYTES = 4 * 1024;
 
-  private static final long TLS_BYTES = 10 * 1024;
+  private static final long TLS_BYTES = 8 * 1024;
 
   private final MemoryBudget memory;
   private final Map<EventLoop, LoopConnections> byLoop = new ConcurrentHashMap<>();

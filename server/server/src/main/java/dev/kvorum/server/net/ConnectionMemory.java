@@ -6,6 +6,7 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.nio.AbstractNioChannel;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,8 +15,10 @@ import java.util.function.BooleanSupplier;
 /// Measures what one client's connection holds, and how many bytes it moves. It is the first handler of the pipeline,
 /// and reports to the [LoopConnections] of its event loop. Owned by that loop.
 public final class ConnectionMemory extends ChannelDuplexHandler {
-  /// A connection makes progress when it has moved this part of what waits.
+  /// A connection makes progress when it has moved this part of what waits, or [#PROGRESS_BYTES].
   private static final int PROGRESS_PARTS = 16;
+
+  private static final long PROGRESS_BYTES = 8 * 1024;
 
   private final Channel channel;
   private final SocketAddress remote;
@@ -115,14 +118,23 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
     return output == null ? 0 : output.totalPendingWriteBytes();
   }
 
+  /// The kernel reports a socket as writable only when a third of its buffer is free. A slow reader shows earlier in
+  /// a write that is tried anyway.
+  void tryWrite() {
+    if (unsentBytes() > 0 && channel.unsafe() instanceof AbstractNioChannel.NioUnsafe socket) {
+      socket.forceFlush();
+    }
+  }
+
   Holding observe(long nowNanos) {
     measure();
     long waitingBytes = unsentBytes();
-    long movedBytes = passedBytes - waitingBytes;
+    ChannelOutboundBuffer output = channel.unsafe().outboundBuffer();
+    long movedBytes = passedBytes - waitingBytes + (output == null ? 0 : output.currentProgress());
     for (MemoryHolder holder : holders) {
       waitingBytes += holder.waitingBytes();
     }
-    if (!isWaiting || movedBytes - progressBytes >= waitingBytes / PROGRESS_PARTS) {
+    if (!isWaiting || movedBytes - progressBytes >= Math.min(PROGRESS_BYTES, waitingBytes / PROGRESS_PARTS)) {
       progressNanos = nowNanos;
       progressBytes = movedBytes;
     }

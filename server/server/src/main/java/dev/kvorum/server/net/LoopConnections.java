@@ -106,6 +106,7 @@ final class LoopConnections {
       shortUntilNanos = now() + REFUSAL_NANOS;
     }
     if (memory.hasWaiters() || now() - shortUntilNanos < 0) {
+      List.copyOf(open).forEach(ConnectionMemory::tryWrite);
       List<Holding> stalled = observe();
       stalled.removeIf(holding -> holding.stalledNanos() < STALL_NANOS || holding.waitingBytes() < STALLED_BYTES_MIN);
       close(stalled, Holding::waitingBytes, memory.limitBytes() / 4 / loops, false);

@@ -1,5 +1,7 @@
 package dev.kvorum.server.tls;
 
+import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.call.MemoryPlan;
 import dev.kvorum.server.net.Connections;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -14,6 +16,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +33,7 @@ public final class Handshakes {
       Comparator.comparingLong((Runnable step) -> ((Step) step).handshake).reversed();
 
   private final int openMax;
+  private final LongConsumer countBytes;
   private final ThreadPoolExecutor threads;
   private final ConcurrentNavigableMap<Long, Channel> open = new ConcurrentSkipListMap<>();
   private final AtomicLong numbers = new AtomicLong();
@@ -48,7 +52,17 @@ public final class Handshakes {
     this(threads, openMax, new DefaultThreadFactory("handshakes", true));
   }
 
+  /// Handshakes that count in the plan of `memory`.
+  public Handshakes(int threads, MemoryBudget memory) {
+    this(threads, memory.plan().handshakesMax(), new DefaultThreadFactory("handshakes", true), memory::countConnection);
+  }
+
   public Handshakes(int threads, int openMax, ThreadFactory factory) {
+    this(threads, openMax, factory, bytes -> {});
+  }
+
+  private Handshakes(int threads, int openMax, ThreadFactory factory, LongConsumer countBytes) {
+    this.countBytes = countBytes;
     this.openMax = openMax;
     this.threads =
         new ThreadPoolExecutor(
@@ -74,6 +88,7 @@ public final class Handshakes {
   Runnable opened(Channel connection) {
     long number = numbers.incrementAndGet();
     open.put(number, connection);
+    countBytes.accept(MemoryPlan.HANDSHAKE_BYTES);
     if (openCount.incrementAndGet() > openMax) {
       Map.Entry<Long, Channel> oldest = open.firstEntry();
       if (oldest != null) {
@@ -86,6 +101,7 @@ public final class Handshakes {
     return () -> {
       if (open.remove(number) != null) {
         openCount.decrementAndGet();
+        countBytes.accept(-MemoryPlan.HANDSHAKE_BYTES);
       }
     };
   }

@@ -141,7 +141,7 @@ class GrpcCallTest {
     byte[] rest = Arrays.copyOfRange(whole, 10_000, whole.length);
     client.data(1, Arrays.copyOf(whole, 10_000), false);
     client.data(3, Arrays.copyOf(whole, 10_000), false);
-    long others = TestConnection.BUDGET_BYTES - client.memory.usedBytes() - client.memory.connectionBytes() - 1_000;
+    long others = TestConnection.BUDGET_BYTES - client.memory.usedBytes() - 1_000;
     client.memory.force(others);
     client.dataInOneRead(rest, 1, 3);
     client.memory.give(others);

@@ -88,6 +88,14 @@ class StalledClientTest {
   }
 
   @Test
+  void soDoesASlowReaderOfAVeryLargeResponse() {
+    sendUnreadResponse();
+    client.calls.getFirst().call.send(Encoded.wrap(new byte[5_000_000]));
+    refuseOthers(() -> client.windowUpdate(1, 2_000));
+    assertThat(client.channel.isOpen()).isTrue();
+  }
+
+  @Test
   void aClientThatStopsInARequestLosesItsConnection() {
     client.call(1).request(1);
     client.data(1, HALF_A_MESSAGE, false);

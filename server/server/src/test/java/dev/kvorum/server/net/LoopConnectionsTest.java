@@ -109,14 +109,14 @@ class LoopConnectionsTest {
   }
 
   @Test
-  void connectionsTakeAtMostHalfOfTheBudgetAndMonitoringGetsInAnyway() {
+  void connectionsAreLimitedByThePlanAndMonitoringGetsInAnyway() {
     MemoryBudget small = new MemoryBudget(80 * 1024);
     ClientMemory connections = new ClientMemory(small);
     List<EmbeddedChannel> channels = new ArrayList<>();
     do {
       channels.add(new EmbeddedChannel());
     } while (connections.tryAdd(channels.getLast()));
-    assertThat(channels).hasSize(11);
+    assertThat(channels).hasSize(1 + (int) Math.ceilDiv(small.plan().connectionBytesMax(), 4096));
     assertThat(channels.getLast().isOpen()).isFalse();
     EmbeddedChannel probe = new EmbeddedChannel();
     connections.add(probe);
