@@ -49,6 +49,10 @@ public final class GrpcProxy {
 
   /// @throws IOException when an address cannot be had, a file cannot be used, or nobody is there to ask
   public GrpcProxy(ProxyConfig proxy, EventLoops loops, Connections connections) throws IOException {
+    this(proxy, loops, connections, new MemoryBudget(Runtime.getRuntime().maxMemory() / MEMORY_PARTS));
+  }
+
+  GrpcProxy(ProxyConfig proxy, EventLoops loops, Connections connections, MemoryBudget memory) throws IOException {
     this.config = proxy.port();
     this.connections = connections;
     this.tls = new MemberTls(config, new Handshakes(Processors.usable(), HANDSHAKES_MAX));
@@ -56,7 +60,6 @@ public final class GrpcProxy {
     for (String flag : proxy.inertFlags()) {
       LOG.atWarn().addKeyValue("flag", flag).log("flag accepted; it has no effect here");
     }
-    MemoryBudget memory = new MemoryBudget(Runtime.getRuntime().maxMemory() / MEMORY_PARTS);
     EtcdMetrics metrics = new EtcdMetrics();
     ProcessMetrics.addTo(metrics.registry());
     ForwardedCalls forwarded = new ForwardedCalls(members, proxy, metrics, memory, loops.next());
@@ -125,7 +128,7 @@ public final class GrpcProxy {
     List<GoUrl> clients = config.listeners().client();
     listeners.getFirst().serve(tls.clients(clients, true), line -> front.serveGrpcAndHttp(line, pages));
     for (int i = clients.size(); i < listeners.size(); i++) {
-      listeners.get(i).serve(tls.http(config.listeners().metrics()), line -> front.serveHttp(line, pages));
+      listeners.get(i).serve(tls.http(config.listeners().metrics()), line -> front.serveMonitoring(line, pages));
     }
     String address = clients.getFirst().address();
     LOG.atInfo().addKeyValue("address", address).log("listening for gRPC proxy client requests");

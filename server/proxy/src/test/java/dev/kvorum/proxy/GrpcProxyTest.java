@@ -19,9 +19,12 @@ import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.embed.Kvorum;
+import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.server.EtcdServer;
 import dev.kvorum.server.TestServer;
+import dev.kvorum.server.config.ProxyConfig;
 import dev.kvorum.server.gateway.JsonClient;
+import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.testing.Ports;
 import io.grpc.CallOptions;
@@ -33,9 +36,12 @@ import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,6 +91,23 @@ class GrpcProxyTest {
     RangeRequest all = RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).build();
     RangeResponse answer = KVGrpc.newBlockingStub(channel).withWaitForReady().range(all);
     return answer.getKvsList().stream().map(kv -> kv.getKey().toStringUtf8()).toList();
+  }
+
+  @Test
+  void theMetricsPortServesWhenThereIsNoMemoryForMoreClients() throws Exception {
+    MemoryBudget memory = new MemoryBudget(1 << 20);
+    memory.countConnection(memory.plan().connectionBytesMax());
+    String metrics = "http://127.0.0.1:" + Ports.reserve();
+    ProxyConfig config = TestProxy.config(member.getPort(), "--metrics-addr=" + metrics);
+    GrpcProxy proxy = new GrpcProxy(config, loops, Connections.unlimited(), memory);
+    proxies.add(proxy);
+    proxy.start();
+
+    assertThatThrownBy(() -> KVGrpc.newBlockingStub(to(proxy.address())).put(put("a")))
+        .hasMessageContaining("UNAVAILABLE");
+    try (InputStream page = URI.create(metrics + "/metrics").toURL().openStream()) {
+      assertThat(page).asString(StandardCharsets.UTF_8).contains("process_open_fds");
+    }
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.kvorum.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.server.config.Arguments;
+import dev.kvorum.server.config.ProxyConfig;
 import dev.kvorum.server.config.StartRequest;
 import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.EventLoops;
@@ -19,6 +20,12 @@ public final class TestProxy {
   ///
   /// @param flags more of them
   public static GrpcProxy start(int port, EventLoops loops, String... flags) throws Exception {
+    GrpcProxy proxy = new GrpcProxy(config(port, flags), loops, Connections.unlimited());
+    proxy.start();
+    return proxy;
+  }
+
+  static ProxyConfig config(int port, String... flags) {
     String endpoint = "127.0.0.1:" + port;
     String absent = "127.0.0.1:" + Ports.reserve();
     List<String> words =
@@ -27,8 +34,6 @@ public final class TestProxy {
     words.addAll(List.of(flags));
     StartRequest request = Arguments.read("etcd", words, Map.of(), () -> "");
     assertThat(request).isInstanceOf(StartRequest.Mediate.class);
-    GrpcProxy proxy = new GrpcProxy(((StartRequest.Mediate) request).config(), loops, Connections.unlimited());
-    proxy.start();
-    return proxy;
+    return ((StartRequest.Mediate) request).config();
   }
 }
