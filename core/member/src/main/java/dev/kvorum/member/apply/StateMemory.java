@@ -38,7 +38,12 @@ public final class StateMemory {
 
   /// Whether these values take enough of the memory for writes to be committed before their time.
   public boolean isCommitDue() {
-    return pendingBytes > memory.share(Part.WRITES) / EARLY_COMMIT_PARTS;
+    return pendingBytes > restingBytesMax();
+  }
+
+  /// The pending values that may wait for the next regular commit.
+  public long restingBytesMax() {
+    return memory.share(Part.WRITES) / EARLY_COMMIT_PARTS;
   }
 
   public boolean hasRoomFor(Request request) {

@@ -1,36 +1,38 @@
-package dev.kvorum.server.http2;
+package dev.kvorum.member.call;
 
-import dev.kvorum.member.call.MemoryBudget;
+import java.util.function.LongPredicate;
 
-/// Accounts for the buffers in which the streams of one connection keep data that they have not read yet.
-///
-/// The first window of a stream is free of charge, so that watch and keep-alive streams survive a full budget.
-final class ReceiveBudget {
+/// Counts the bytes that one owner holds. The first of them are free, so that the owner can work with a full
+/// [MemoryBudget]. The rest is charged to the budget. Not thread-safe.
+public final class Allowance {
   private final MemoryBudget memory;
+  private final LongPredicate tryCharge;
   private final long freeBytes;
   private long heldBytes;
 
-  ReceiveBudget(MemoryBudget memory, long freeBytes) {
+  /// @param tryCharge one of the `tryTake` methods of `memory`
+  public Allowance(MemoryBudget memory, LongPredicate tryCharge, long freeBytes) {
     this.memory = memory;
+    this.tryCharge = tryCharge;
     this.freeBytes = freeBytes;
   }
 
   /// @return false if the memory budget has no room
-  boolean tryTake(long bytes) {
+  public boolean tryTake(long bytes) {
     long due = charge(heldBytes + bytes) - charge(heldBytes);
-    if (due > 0 && !memory.tryTake(due)) {
+    if (due > 0 && !tryCharge.test(due)) {
       return false;
     }
     heldBytes += bytes;
     return true;
   }
 
-  void give(long bytes) {
+  public void give(long bytes) {
     memory.give(charge(heldBytes) - charge(heldBytes - bytes));
     heldBytes -= bytes;
   }
 
-  long unchargedBytes() {
+  public long unchargedBytes() {
     return Math.min(heldBytes, freeBytes);
   }
 

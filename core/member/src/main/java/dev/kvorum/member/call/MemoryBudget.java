@@ -179,7 +179,9 @@ public final class MemoryBudget {
 
   /// The budget for requests that arrive at the peer port. No client can use it.
   public MemoryBudget ofPeers() {
-    ofPeers.compareAndSet(null, new MemoryBudget(plan().peerRequestBytesMax()));
+    if (ofPeers.get() == null) {
+      ofPeers.compareAndSet(null, new MemoryBudget(plan().peerRequestBytesMax()));
+    }
     return Objects.requireNonNull(ofPeers.get());
   }
 

@@ -73,31 +73,21 @@ public final class MemoryPlan {
     BACKUP_BUFFER
   }
 
-  private final long heapBytes;
-  private final long directBytes;
+  /// What stays the same in all plans of a process.
+  ///
+  /// @param ownsJvm whether the fixed parts belong to the plan. In a library, they are the application's
+  private record Bounds(long heapBytes, long directBytes, boolean ownsJvm, long keyBytesMin, long keyBytesMax) {}
 
-  /// Whether the fixed parts belong to this plan. In a library, they are the application's.
-  private final boolean ownsJvm;
-
-  private final long keyBytesMin;
-  private final long keyBytesMax;
+  private final Bounds bounds;
   private final long keyBytes;
   private final long connectionBytes;
   private final boolean hasBackup;
-
   /// What the fixed parts and the keys leave.
   private final long freeBytes;
-
   private final long workingBytes;
 
-  private MemoryPlan(
-      long heapBytes, long directBytes, boolean ownsJvm, long keyBytesMin, long keyBytesMax, long keyBytes,
-      long connectionBytes, boolean hasBackup) {
-    this.heapBytes = heapBytes;
-    this.directBytes = directBytes;
-    this.ownsJvm = ownsJvm;
-    this.keyBytesMin = keyBytesMin;
-    this.keyBytesMax = keyBytesMax;
+  private MemoryPlan(Bounds bounds, long keyBytes, long connectionBytes, boolean hasBackup) {
+    this.bounds = bounds;
     this.keyBytes = keyBytes;
     this.connectionBytes = connectionBytes;
     this.hasBackup = hasBackup;
@@ -106,47 +96,45 @@ public final class MemoryPlan {
       fixed += fixedBytes(part);
     }
     // A heap below the supported minimum, or more keys than it should hold, must not stop the member.
-    this.freeBytes = Math.max(heapBytes - fixed - keyBytes, keyBytesMax / 4);
+    this.freeBytes = Math.max(heapBytes() - fixed - keyBytes, keyBytesMax() / 4);
     this.workingBytes = Math.max(freeBytes - connectionBytes, freeBytes / 4);
   }
 
   /// The plan of a JVM that runs nothing but Kvorum.
   public static MemoryPlan ofProcess(long heapBytes, long directBytes) {
-    return new MemoryPlan(heapBytes, directBytes, true, 0, heapBytes / 3, 0, 0, false).withKeys(0);
+    return new MemoryPlan(new Bounds(heapBytes, directBytes, true, 0, heapBytes / 3), 0, 0, false).withKeys(0);
   }
 
   /// The plan of a member that may take `heapBytes` of an application's heap, and uses no pool of direct memory.
   public static MemoryPlan ofEmbedded(long heapBytes) {
-    return new MemoryPlan(heapBytes, Long.MAX_VALUE, false, 0, heapBytes / 3, 0, 0, false).withKeys(0);
+    return new MemoryPlan(new Bounds(heapBytes, Long.MAX_VALUE, false, 0, heapBytes / 3), 0, 0, false).withKeys(0);
   }
 
   /// A plan that always has `bytes` for requests, as much for keys, and the other parts in proportion.
   static MemoryPlan ofRequests(long bytes) {
     long working = Math.ceilDiv(bytes * 100, percent(Part.REQUESTS, false));
-    return new MemoryPlan(
-        working + bytes + CONNECTION_BUFFER_BYTES_MIN, Long.MAX_VALUE, false, bytes, bytes, bytes, 0, false);
+    long heapBytes = working + bytes + CONNECTION_BUFFER_BYTES_MIN;
+    return new MemoryPlan(new Bounds(heapBytes, Long.MAX_VALUE, false, bytes, bytes), bytes, 0, false);
   }
 
   /// The plan for keys and leases that take `usedBytes`, with room for some more. It is this plan if nothing changes.
   public MemoryPlan withKeys(long usedBytes) {
-    long step = Math.max(1, keyBytesMax / KEY_STEPS);
+    long step = Math.max(1, keyBytesMax() / KEY_STEPS);
     long wanted = (usedBytes / step + 1) * step;
-    long bytes = usedBytes > keyBytesMax ? wanted : Math.clamp(wanted, keyBytesMin, keyBytesMax);
-    return bytes == keyBytes || keyBytesMin == keyBytesMax
+    long bytes = usedBytes > keyBytesMax() ? wanted : Math.clamp(wanted, bounds.keyBytesMin(), keyBytesMax());
+    return bytes == keyBytes || bounds.keyBytesMin() == keyBytesMax()
         ? this
-        : new MemoryPlan(heapBytes, directBytes, ownsJvm, keyBytesMin, keyBytesMax, bytes, connectionBytes, hasBackup);
+        : new MemoryPlan(bounds, bytes, connectionBytes, hasBackup);
   }
 
   /// The plan for connections that take `usedBytes`. It is this plan if nothing changes.
   public MemoryPlan withConnections(long usedBytes) {
     long bytes = usedBytes / CONNECTION_STEP_BYTES * CONNECTION_STEP_BYTES;
-    return bytes == connectionBytes
-        ? this
-        : new MemoryPlan(heapBytes, directBytes, ownsJvm, keyBytesMin, keyBytesMax, keyBytes, bytes, hasBackup);
+    return bytes == connectionBytes ? this : new MemoryPlan(bounds, keyBytes, bytes, hasBackup);
   }
 
   public MemoryPlan withBackup() {
-    return new MemoryPlan(heapBytes, directBytes, ownsJvm, keyBytesMin, keyBytesMax, keyBytes, connectionBytes, true);
+    return new MemoryPlan(bounds, keyBytes, connectionBytes, true);
   }
 
   public long bytes(Part part) {
@@ -177,14 +165,14 @@ public final class MemoryPlan {
   }
 
   private long fixedBytes(Part part) {
-    if (!ownsJvm && part != Part.CONNECTION_BUFFERS) {
+    if (!bounds.ownsJvm() && part != Part.CONNECTION_BUFFERS) {
       return 0;
     }
     return switch (part) {
       case RUNTIME -> 7 * MIB;
-      case COLLECTOR -> heapBytes / 8;
-      case TLS -> 2 * MIB + heapBytes / 64;
-      case LOG_LINES -> 2 * logLineBytesMax(heapBytes);
+      case COLLECTOR -> heapBytes() / 8;
+      case TLS -> 2 * MIB + heapBytes() / 64;
+      case LOG_LINES -> 2 * logLineBytesMax(heapBytes());
       case INSPECTION -> 2 * MIB;
       case BACKUP_UPLOAD -> hasBackup ? 7 * MIB : 0;
       case CONNECTION_BUFFERS -> CONNECTION_BUFFER_BYTES_MIN;
@@ -200,19 +188,19 @@ public final class MemoryPlan {
 
   /// For each peer, one encoded message and one piece of a snapshot.
   public long peerDirectBytes() {
-    return Math.min(directBytes / 4, 16 * MIB);
+    return Math.min(directBytes() / 4, 16 * MIB);
   }
 
   /// The connection buffers take at most half of this, because the pool cannot fill its chunks completely.
   public long clientDirectBytes() {
-    return Math.max(directBytes - storageDirectBytes() - peerDirectBytes(), 2 * MIB);
+    return Math.max(directBytes() - storageDirectBytes() - peerDirectBytes(), 2 * MIB);
   }
 
   // ---- Limits within the parts ----
 
   /// Above this, new keys and leases are refused.
   public long keyBytesMax() {
-    return keyBytesMax;
+    return bounds.keyBytesMax();
   }
 
   /// Above this, new connections are closed.
@@ -251,7 +239,7 @@ public final class MemoryPlan {
 
   /// The longest message that a peer's stream may bring. It is more than a member of this size takes from a client.
   public long peerMessageBytesMax() {
-    return keyBytesMax / 2;
+    return keyBytesMax() / 2;
   }
 
   /// The lines that may wait for one output. It is needed before there is a plan.
@@ -260,10 +248,10 @@ public final class MemoryPlan {
   }
 
   public long heapBytes() {
-    return heapBytes;
+    return bounds.heapBytes();
   }
 
   public long directBytes() {
-    return directBytes;
+    return bounds.directBytes();
   }
 }

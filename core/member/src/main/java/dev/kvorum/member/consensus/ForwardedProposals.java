@@ -1,5 +1,6 @@
 package dev.kvorum.member.consensus;
 
+import dev.kvorum.member.call.Allowance;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.EntrySize;
@@ -23,17 +24,16 @@ final class ForwardedProposals {
 
   private final RawNode node;
   private final WriteBacklog backlog;
-  private final MemoryBudget memory;
+  private final Allowance memory;
   private final int ticksMax;
   private final Queue<Message.Propose> held = new ArrayDeque<>();
-  private long heldBytes;
   private int heldTicks;
 
   /// @param ticksMax the held proposals are dropped if none of them could be stepped for this many ticks
   ForwardedProposals(RawNode node, WriteBacklog backlog, MemoryBudget memory, int ticksMax) {
     this.node = node;
     this.backlog = backlog;
-    this.memory = memory;
+    this.memory = new Allowance(memory, memory::tryTakeForLargeRequest, FREE_BYTES);
     this.ticksMax = ticksMax;
   }
 
@@ -87,26 +87,17 @@ final class ForwardedProposals {
   }
 
   private void hold(Message.Propose proposal) {
-    long after = heldBytes + sizeOf(proposal);
-    long due = charge(after) - charge(heldBytes);
-    if (due == 0 || memory.tryTakeForLargeRequest(due)) {
-      heldBytes = after;
+    if (memory.tryTake(sizeOf(proposal))) {
       held.add(proposal);
     }
   }
 
   private void removeOldest() {
-    long after = heldBytes - sizeOf(held.remove());
-    memory.give(charge(heldBytes) - charge(after));
-    heldBytes = after;
+    memory.give(sizeOf(held.remove()));
     heldTicks = 0;
   }
 
   private static long sizeOf(Message.Propose proposal) {
     return MESSAGE_BYTES + EntrySize.payload(proposal.entries());
-  }
-
-  private static long charge(long bytes) {
-    return Math.max(0, bytes - FREE_BYTES);
   }
 }

@@ -24,10 +24,6 @@ final class WriteBacklog {
   private static final int OWN_EIGHTHS = 6;
   private static final int FORWARDED_EIGHTHS = 7;
 
-  /// A backlog below this takes a proposal of any size. It is reached without any new entry, because
-  /// [StateMemory#isCommitDue] has the same threshold.
-  private static final int IDLE_EIGHTHS = 2;
-
   private final RawNode node;
   private final MemoryBudget memory;
   private final StateMemory state;
@@ -74,8 +70,9 @@ final class WriteBacklog {
         || !isAppending && node.applied() == node.committed() && isIdle(state.pendingBytes());
   }
 
+  /// An idle backlog takes a proposal of any size. Every backlog becomes idle without a new entry.
   private boolean isIdle(long heldBytes) {
-    return heldBytes <= memory.share(Part.WRITES) * IDLE_EIGHTHS / 8;
+    return heldBytes <= state.restingBytesMax();
   }
 
   /// Steps an append or a proposal, and counts its entries if they have entered the log.

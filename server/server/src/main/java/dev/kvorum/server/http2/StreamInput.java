@@ -1,5 +1,6 @@
 package dev.kvorum.server.http2;
 
+import dev.kvorum.member.call.Allowance;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2Error;
@@ -10,7 +11,7 @@ final class StreamInput {
   private final Http2Stream stream;
   private final StreamTable table;
   private final FrameWriter frames;
-  private final ReceiveBudget budget;
+  private final Allowance budget;
   /// -1 if the request does not state its length.
   private final long contentLength;
 

@@ -1,5 +1,6 @@
 package dev.kvorum.server.http2;
 
+import dev.kvorum.member.call.Allowance;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -12,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// The open streams of a connection, and the values with which a new one starts.
 final class StreamTable {
   final StreamDeadlines deadlines;
-  final ReceiveBudget receiveBudget;
+  /// For the data that streams have not read yet. The first window is free, so that watch and keep-alive streams
+  /// survive a full budget.
+  final Allowance receiveBudget;
 
   private final IntObjectMap<Http2Stream> open = new IntObjectHashMap<>();
   private final Flusher flusher;
@@ -30,7 +33,7 @@ final class StreamTable {
     this.deadlines = new StreamDeadlines(loop, this::all);
     this.receiveWindowBytes = options.memory().plan().streamWindowBytes();
     this.receiveWindowBytesMax = options.memory().plan().streamWindowBytesMax();
-    this.receiveBudget = new ReceiveBudget(options.memory(), receiveWindowBytes);
+    this.receiveBudget = new Allowance(options.memory(), options.memory()::tryTake, receiveWindowBytes);
     this.openMax = options.streamsMax();
   }
 
