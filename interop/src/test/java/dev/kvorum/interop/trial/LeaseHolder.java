@@ -16,7 +16,6 @@ import io.grpc.stub.BlockingClientCall;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// A client that holds a lease with a key on it, as sessions, locks and elections do, and renews it whenever it can. It
@@ -77,17 +76,18 @@ final class LeaseHolder {
     return held;
   }
 
+  /// The deadline covers the write, too: a member that waits for a snapshot takes connections and does not serve them.
   private boolean renew(Node node) throws InterruptedException {
     BlockingClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call =
-        LeaseGrpc.newBlockingV2Stub(node.channel()).leaseKeepAlive();
+        LeaseGrpc.newBlockingV2Stub(node.channel()).withDeadlineAfter(1, TimeUnit.SECONDS).leaseKeepAlive();
     try {
       call.write(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
-      @Nullable LeaseKeepAliveResponse renewed = call.read(1, TimeUnit.SECONDS);
+      @Nullable LeaseKeepAliveResponse renewed = call.read();
       if (renewed != null && renewed.getTTL() <= 0) {
         throw new Finding.Found("leases live", key().toStringUtf8() + " of " + ttlSeconds + " s is gone, says " + node);
       }
       return renewed != null;
-    } catch (StatusException | StatusRuntimeException | TimeoutException e) {
+    } catch (StatusException | StatusRuntimeException e) {
       return false;
     } finally {
       call.cancel("heard", null);
