@@ -11,22 +11,23 @@ import dev.kvorum.raft.ReadState;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Linearizable reads: a read may be served once everything committed when it arrived has been applied here, and this
 /// member's leader was a leader after that (Raft thesis §6.4).
 ///
-/// One round serves all readers that waited when it began. A round is asked for again, under a new id, every 500 ms
-/// until its readers' time is up; an answer to any of its ids counts. Owned by the raft loop.
+/// The answer to a round serves all readers that waited when it began, also those of earlier rounds. Rounds overlap, so
+/// that a read between distant members does not wait for the round of other reads. While no answer comes, another round
+/// begins every 500 ms, until the readers' time is up. Owned by the raft loop.
 ///
 /// A sole voter that leads needs no round: nobody else can have been elected without its vote, so the commit index it
 /// has published is the one to wait for, and the reader's own thread can see to it.
@@ -36,6 +37,9 @@ import org.slf4j.LoggerFactory;
 public final class ReadIndex {
   private static final Logger LOG = LoggerFactory.getLogger(ReadIndex.class);
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  /// The least time between rounds that overlap. Members that answer sooner have one round at a time.
+  private static final long ROUND_SPACING_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final int ROUNDS_MAX = 32;
 
   private final Clock clock;
   private final MemberConfig config;
@@ -43,13 +47,14 @@ public final class ReadIndex {
   private final ApplyLoop applyLoop;
   private final RequestIds ids;
   private final Meters meters;
-  private List<Reader> waitingForLog = new ArrayList<>();
+  private final List<Reader> waitingForLog = new ArrayList<>();
   private List<Reader> gathering = new ArrayList<>();
-  private List<Reader> inRound = List.of();
-  private final Set<Bytes> roundIds = new LinkedHashSet<>();
-  private long roundSentNanos;
-  private long sentId;
+  /// The rounds without an answer, oldest first.
+  private final ArrayDeque<Round> rounds = new ArrayDeque<>();
+  private boolean isBeginScheduled;
   private volatile boolean logStalled;
+
+  private record Round(Bytes id, long sentNanos, List<Reader> readers) {}
 
   private record Reader(Runnable serve, Consumer<EtcdException> refuse, Executor home, long deadlineNanos) {
     void refuse(EtcdError why) {
@@ -127,32 +132,40 @@ public final class ReadIndex {
     }
   }
 
-  /// Begins a round for those who gathered, unless one is under way.
+  /// Begins a round for the readers that have gathered, unless the last round is too recent.
   void begin() {
-    if (inRound.isEmpty() && !gathering.isEmpty()) {
-      inRound = gathering;
+    if (gathering.isEmpty() || isBeginScheduled && !rounds.isEmpty() || rounds.size() >= ROUNDS_MAX) {
+      return;
+    }
+    long waitNanos = rounds.isEmpty() ? 0 : rounds.getLast().sentNanos() + ROUND_SPACING_NANOS - clock.nanos();
+    if (waitNanos > 0) {
+      isBeginScheduled = true;
+      raftLoop.loop().schedule(waitNanos, () -> isBeginScheduled = false); // each turn of the loop calls this method
+    } else {
+      List<Reader> readers = gathering;
       gathering = new ArrayList<>();
-      send();
+      send(readers);
     }
   }
 
-  private void send() {
-    sentId = ids.next();
-    Bytes id = Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(sentId).array());
-    roundIds.add(id);
-    roundSentNanos = clock.nanos();
+  private void send(List<Reader> readers) {
+    Bytes id = Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(ids.next()).array());
+    rounds.add(new Round(id, clock.nanos(), readers));
     raftLoop.requestReadIndex(id);
   }
 
   void confirmed(ReadState state) {
-    if (!roundIds.contains(state.context())) {
+    if (rounds.stream().noneMatch(round -> round.id().equals(state.context()))) {
       ignore(state.context());
       return;
     }
-    List<Reader> readers = endRound();
-    for (Reader reader : readers) {
-      applyLoop.whenApplied(state.index(), reader.home, reader.serve, reader.refuse);
-    }
+    Round served;
+    do {
+      served = rounds.removeFirst();
+      for (Reader reader : served.readers()) {
+        applyLoop.whenApplied(state.index(), reader.home, reader.serve, reader.refuse);
+      }
+    } while (!rounds.isEmpty() && !served.id().equals(state.context()));
     begin();
   }
 
@@ -160,70 +173,73 @@ public final class ReadIndex {
   private void ignore(Bytes id) {
     meters.readIndexSlow();
     LOG.atWarn()
-        .addKeyValue("received-request-id", id.size() == Long.BYTES ? new BigInteger(1, id.array()) : BigInteger.ZERO)
+        .addKeyValue("received-request-id", number(id))
         .log(
             "ignored out-of-date read index response; local node read indexes queueing up and waiting to be in sync"
                 + " with leader");
   }
 
-  private List<Reader> endRound() {
-    List<Reader> readers = inRound;
-    inRound = List.of();
-    roundIds.clear();
-    return readers;
+  private static BigInteger number(Bytes id) {
+    return id.size() == Long.BYTES ? new BigInteger(1, id.array()) : BigInteger.ZERO;
   }
 
   void tick(boolean isLogStalled) {
     logStalled = isLogStalled;
     long now = clock.nanos();
-    waitingForLog = refuseLate(waitingForLog, now);
-    gathering = refuseLate(gathering, now);
-    if (!inRound.isEmpty()) {
-      inRound = refuseLate(inRound, now);
-      if (inRound.isEmpty()) {
-        roundIds.clear();
+    refuseLate(waitingForLog, now);
+    refuseLate(gathering, now);
+    boolean hadReaders = hasReadersInRounds();
+    rounds.forEach(round -> refuseLate(round.readers(), now));
+    if (!hasReadersInRounds()) {
+      rounds.clear();
+      if (hadReaders) {
         meters.readIndexSlow();
         LOG.atWarn()
             .addKeyValue("timeout", Duration.ofNanos(config.requestTimeoutNanos()))
             .log("timed out waiting for read index response (local node might have slow network)");
-      } else if (now - roundSentNanos >= RETRY_NANOS) {
-        LOG.atWarn()
-            .addKeyValue("sent-request-id", new BigInteger(Long.toUnsignedString(sentId)))
-            .addKeyValue("retry-timeout", Duration.ofNanos(RETRY_NANOS))
-            .log("waiting for ReadIndex response took too long, retrying");
-        send();
       }
+    } else if (now - rounds.getLast().sentNanos() >= RETRY_NANOS) {
+      LOG.atWarn()
+          .addKeyValue("sent-request-id", number(rounds.getLast().id()))
+          .addKeyValue("retry-timeout", Duration.ofNanos(RETRY_NANOS))
+          .log("waiting for ReadIndex response took too long, retrying");
+      send(new ArrayList<>());
     }
   }
 
-  private static List<Reader> refuseLate(List<Reader> readers, long now) {
-    List<Reader> left = new ArrayList<>();
-    for (Reader reader : readers) {
-      if (now - reader.deadlineNanos >= 0) {
-        reader.refuse(EtcdError.TIMEOUT);
-      } else {
-        left.add(reader);
-      }
-    }
-    return left;
+  private boolean hasReadersInRounds() {
+    return rounds.stream().anyMatch(round -> !round.readers().isEmpty());
   }
 
+  private static void refuseLate(List<Reader> readers, long now) {
+    Predicate<Reader> isLate = reader -> now - reader.deadlineNanos >= 0;
+    List<Reader> late = readers.stream().filter(isLate).toList();
+    readers.removeIf(isLate);
+    late.forEach(reader -> reader.refuse(EtcdError.TIMEOUT));
+  }
+
+  /// Only the readers of the oldest round fail. The others wait for a new round.
   void leaderChanged() {
-    List<Reader> readers = endRound();
-    if (!readers.isEmpty()) {
+    List<Reader> failed = rounds.isEmpty() ? List.of() : rounds.removeFirst().readers();
+    endRounds();
+    if (!failed.isEmpty()) {
       meters.readIndexFailed();
     }
-    readers.forEach(reader -> reader.refuse(EtcdError.LEADER_CHANGED));
+    failed.forEach(reader -> reader.refuse(EtcdError.LEADER_CHANGED));
+  }
+
+  /// Returns the readers of all rounds to those that gather.
+  private void endRounds() {
+    while (!rounds.isEmpty()) {
+      gathering.addAll(0, rounds.removeLast().readers());
+    }
   }
 
   void stop() {
-    List<Reader> all = new ArrayList<>(endRound());
-    all.addAll(waitingForLog);
-    waitingForLog.clear();
-    all.addAll(gathering);
+    endRounds();
+    logAdvanced();
+    List<Reader> all = gathering;
     gathering = new ArrayList<>();
-    for (Reader reader : all) {
-      reader.refuse(EtcdError.STOPPED);
-    }
+    all.forEach(reader -> reader.refuse(EtcdError.STOPPED));
   }
 }
