@@ -28,6 +28,9 @@
     <module>core/wal</module>
     <module>core/state</module>
     <module>core/member</module>
+    <module>core/healing</module>
+    <module>core/backup</module>
+    <module>core/inspect</module>
     <module>tests/sim</module>
     <module>server/config</module>
     <module>server/node</module>
@@ -161,6 +164,21 @@
       <dependency>
         <groupId>dev.kvorum</groupId>
         <artifactId>member</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>healing</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>inspect</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

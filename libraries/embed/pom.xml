@@ -142,12 +142,24 @@
                     </relocation>
                     <!-- One relocation for each package: the plugin would match a list of includes against every name. -->
                     <relocation>
+                      <pattern>dev.kvorum.backup</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.backup</shadedPattern>
+                    </relocation>
+                    <relocation>
                       <pattern>dev.kvorum.bolt</pattern>
                       <shadedPattern>dev.kvorum.embed.internal.bolt</shadedPattern>
                     </relocation>
                     <relocation>
                       <pattern>dev.kvorum.env</pattern>
                       <shadedPattern>dev.kvorum.embed.internal.env</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>dev.kvorum.healing</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.healing</shadedPattern>
+                    </relocation>
+                    <relocation>
+                      <pattern>dev.kvorum.inspect</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.inspect</shadedPattern>
                     </relocation>
                     <relocation>
                       <pattern>dev.kvorum.member</pattern>

@@ -18,7 +18,11 @@
   <dependencies>
     <dependency>
       <groupId>dev.kvorum</groupId>
-      <artifactId>member</artifactId>
+      <artifactId>healing</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>inspect</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.code.gson</groupId>

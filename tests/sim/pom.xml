@@ -42,7 +42,11 @@
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>
-      <artifactId>member</artifactId>
+      <artifactId>healing</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>backup</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

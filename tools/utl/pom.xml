@@ -23,7 +23,7 @@
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>
-      <artifactId>member</artifactId>
+      <artifactId>backup</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>

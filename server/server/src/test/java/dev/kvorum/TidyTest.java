@@ -40,11 +40,14 @@ class TidyTest {
           Map.entry("wal", Set.of("env", "api", "raft")),
           Map.entry("state", Set.of("env", "api", "protos", "bolt")),
           Map.entry("member", Set.of("env", "api", "protos", "raft", "bolt", "wal", "state")),
-          Map.entry("sim", coreAnd("sim-disk")),
+          Map.entry("healing", coreAnd()),
+          Map.entry("backup", coreAnd()),
+          Map.entry("inspect", coreAnd("backup")),
+          Map.entry("sim", coreAnd("healing", "backup", "sim-disk")),
           Map.entry("config", Set.of("env", "api")),
-          Map.entry("node", coreAnd()),
+          Map.entry("node", coreAnd("healing", "backup", "inspect")),
           Map.entry("console", Set.of()),
-          Map.entry("server", coreAnd("config", "node", "client")),
+          Map.entry("server", coreAnd("healing", "backup", "inspect", "config", "node", "client")),
           Map.entry("proxy", coreAnd("config", "node", "server")),
           Map.entry("daemon", coreAnd("env-linux", "config", "node", "client", "server", "proxy", "console")),
           Map.entry("s3", Set.of("env", "api")),
@@ -59,7 +62,7 @@ class TidyTest {
           Map.entry("client-tests", Set.of()),
           Map.entry("jar-tests", Set.of()),
           Map.entry("ctl", Set.of("env", "env-linux", "cli", "api", "client")),
-          Map.entry("utl", coreAnd("env-linux", "cli", "config")),
+          Map.entry("utl", coreAnd("backup", "env-linux", "cli", "config")),
           Map.entry("dist", Set.of("ctl", "utl", "daemon", "s3")),
           Map.entry("interop", Set.of("env", "api", "protos", "state", "sim", "client", "embed", "junit")),
           Map.entry("interop/beside", Set.of("client")),
@@ -75,6 +78,7 @@ class TidyTest {
           Map.entry("wal", Set.of("protos", "env-linux", "sim-disk")),
           Map.entry("state", Set.of("env-linux", "sim-disk")),
           Map.entry("member", Set.of("env-linux")),
+          Map.entry("healing", Set.of("env-linux")),
           Map.entry("node", Set.of("env-linux")),
           Map.entry("server", Set.of("env-linux", "sim-disk", "console")),
           Map.entry("client-tests", Set.of("client", "recipes", "embed", "protos")),
@@ -87,7 +91,8 @@ class TidyTest {
           Map.entry("fuzz", Set.of("member", "node", "server")));
 
   /// Modules that reach the world through `env` alone.
-  private static final List<String> PURE = List.of("raft", "bolt", "wal", "state", "member");
+  private static final List<String> PURE =
+      List.of("raft", "bolt", "wal", "state", "member", "healing", "backup", "inspect");
 
   private static final List<Pattern> WORLD =
       Stream.of(
@@ -153,7 +158,7 @@ class TidyTest {
   @ValueSource(
       strings = {
         "env", "api", "cli", "raft", "bolt", "wal", "state", "member", "config", "node", "server", "proxy", "daemon",
-        "env-linux", "client", "embed", "junit", "ctl", "utl"
+        "env-linux", "client", "embed", "junit", "ctl", "utl", "healing", "backup", "inspect"
       })
   void thePackagesOfAShippedModuleHaveNoCycle(String module) throws IOException {
     Pattern use = Pattern.compile("(dev\\.kvorum(?:\\.[a-z][a-z0-9]*)+)\\.[A-Z]");
@@ -170,6 +175,18 @@ class TidyTest {
       // a package that uses none of the remaining packages is on no cycle
     }
     assertThat(uses).isEmpty();
+  }
+
+  /// They use `MemberView` and `MemberActions` instead.
+  @Test
+  void extensionsNameNoLoopOfTheMember() throws IOException {
+    assertThat(linesOf(List.of("healing", "backup", "inspect"), "\\b((Raft|Log|Apply|Backend)Loop|Proposals)\\b"))
+        .isEmpty();
+  }
+
+  @Test
+  void onlyHealingActsOnTheCluster() throws IOException {
+    assertThat(linesOf(List.of("backup", "inspect"), "\\bMemberActions\\b")).isEmpty();
   }
 
   @Test

@@ -6,11 +6,11 @@ import dev.kvorum.env.World;
 import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.apply.AppliedState;
 import dev.kvorum.member.auth.AuthService;
-import dev.kvorum.member.backup.ship.BackupStatus;
 import dev.kvorum.member.bootstrap.Bootstrap;
-import dev.kvorum.member.bootstrap.DamageMarker;
 import dev.kvorum.member.bootstrap.DamagedDataException;
 import dev.kvorum.member.bootstrap.FirstStart;
+import dev.kvorum.member.bootstrap.MemberDirectory;
+import dev.kvorum.member.bootstrap.Startup;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Headers;
 import dev.kvorum.member.call.Login;
@@ -19,23 +19,16 @@ import dev.kvorum.member.cluster.ClusterService;
 import dev.kvorum.member.cluster.DowngradeService;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.ReadIndex;
-import dev.kvorum.member.healing.join.AutoStart;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.host.Surroundings;
 import dev.kvorum.member.host.Witness;
-import dev.kvorum.member.inspect.Inspection;
-import dev.kvorum.member.inspect.activity.ActivityService;
-import dev.kvorum.member.inspect.coordination.CoordinationService;
-import dev.kvorum.member.inspect.diagnosis.DiagnosisService;
-import dev.kvorum.member.inspect.keyspace.KeyspaceService;
 import dev.kvorum.member.kv.KvService;
 import dev.kvorum.member.lease.LeaseService;
 import dev.kvorum.member.maintenance.MaintenanceService;
 import dev.kvorum.member.maintenance.Upkeep;
 import dev.kvorum.member.peer.PeerService;
-import dev.kvorum.member.peer.StartupLinks;
 import dev.kvorum.member.watch.WatchHub;
 import dev.kvorum.state.alarm.AlarmMember;
 import dev.kvorum.state.backend.BackendSize;
@@ -74,22 +67,19 @@ public final class Member {
   private final ClusterService cluster;
   private final AuthService auth;
   private final DowngradeService downgrades;
-  private final KeyspaceService keyspace;
-  private final ActivityService activity;
-  private final CoordinationService coordination;
-  private final DiagnosisService diagnosis;
   private final Peers peers;
   private final boolean fresh;
   private final AtomicBoolean stopped = new AtomicBoolean();
 
-  private Member(Surroundings around, MemberConfig config, Bootstrap boot) {
+  private Member(Surroundings around, MemberConfig config, Startup.Result started, Extension.Factory extensions) {
+    Bootstrap boot = started.boot();
     World world = around.world();
     this.config = config;
     this.fresh = boot.fresh();
     this.memory = around.memory();
     this.witness = around.witness();
     this.failpoints = world.failpoints();
-    Replica own = new Replica(around, config, boot);
+    Replica own = new Replica(around, config, boot, started.check());
     this.replica = own;
     AppliedState state = own.state;
     Headers headers = own.headers;
@@ -107,7 +97,7 @@ public final class Member {
         new LeaseService(
             world, config, around.links(), own.leaderCalls, state, own.applyLoop, own.raftLoop, own.proposals,
             own.quota, own.leaseKeeper, headers, memory);
-    leases.serve(own.parts.methods());
+    leases.serve(own.peerMethods);
     this.maintenance =
         new MaintenanceService(
             world, config, state, own.versions::storage, own.applyLoop, own.raftLoop, own.backendLoop, own.proposals,
@@ -121,70 +111,45 @@ public final class Member {
             readIndex, own.proposals, state::rights, around.credentials(), state::currentRevision, headers);
     this.downgrades =
         new DowngradeService(readIndex, own.proposals, state::membership, state::currentRevision, headers);
-    Inspection inspection = new Inspection(own.parts, headers, admission);
-    this.keyspace = new KeyspaceService(inspection);
-    this.activity = new ActivityService(inspection);
-    this.coordination = new CoordinationService(inspection, own.watchHub, own.leaseKeeper);
-    this.diagnosis = new DiagnosisService(inspection, around, own.backup);
     this.peers = new Peers(config, own, boot.snapStore(), admission, leases, cluster);
+    MemberView view = new MemberView(around, config, own, peers, admission);
+    own.extensions = extensions.create(view, new MemberActions(own, around.lifecycle()));
+  }
+
+  /// Starts a member as etcd does, without extensions.
+  ///
+  /// @param firstStart says how this member comes to its cluster, if it has never started
+  public static Member start(Surroundings around, MemberConfig config, FirstStart firstStart) throws IOException {
+    return start(around, config, Startup.of(firstStart), Extension.Factory.NONE);
   }
 
   /// Opens the directory, recovers, and starts the loops.
   ///
-  /// @param firstStart says how this member comes to its cluster, should it never have started
   /// @throws dev.kvorum.member.bootstrap.StartupException when configuration and directory do not fit together
-  /// @throws IOException when the disk fails or holds what cannot be, or `firstStart` finds no way in
-  public static Member start(Surroundings around, MemberConfig config, FirstStart firstStart) throws IOException {
-    return launch(
-        around,
-        config,
-        (bounded, log) -> run(around, bounded, Bootstrap.run(around.world(), bounded, firstStart, log), null));
-  }
-
-  /// Starts a member that finds its own way into its cluster (ADR 17). Blocks until it has one.
-  public static Member start(Surroundings around, MemberConfig config, StartupLinks links) throws IOException {
-    return launch(
-        around,
-        config,
-        (bounded, log) -> {
-          AutoStart auto = new AutoStart(around.world(), bounded, links, log);
-          return run(around, bounded, auto.run(), auto);
-        });
-  }
-
-  @FunctionalInterface
-  private interface Start {
-    Member start(MemberConfig bounded, HealingLog log) throws IOException;
-  }
-
-  private static Member launch(Surroundings around, MemberConfig config, Start start) throws IOException {
+  /// @throws IOException when the disk fails, the data is damaged, or `startup` finds no cluster
+  public static Member start(Surroundings around, MemberConfig config, Startup startup, Extension.Factory extensions)
+      throws IOException {
     HealingLog log = new HealingLog(around.world().clock(), around.lifecycle());
     MemoryBudget memory = around.memory();
     memory.join();
     try {
-      if (around.backup() != null) {
-        memory.planBackup();
-      }
       long inflight = Math.min(config.raft().limits().inflightBytesMax(), memory.plan().inflightBytesMax());
       MemberConfig bounded = config.withRaft(raft -> raft.withLimits(raft.limits().withInflightBytes(inflight)));
-      return start.start(bounded, log);
+      Startup.Result started = startup.open(around.world(), bounded, log);
+      Bootstrap boot = started.boot();
+      LOG.atInfo().addKeyValue("current-rev", boot.machine().keys().currentRevision()).log("kvstore restored");
+      LOG.info("bootstrap successfully");
+      Member member = new Member(around, bounded, started, extensions);
+      member.replica.start(boot.log(), member.peers, boot.fresh());
+      return member;
     } catch (IOException | RuntimeException e) {
       memory.leave();
       if (DamagedDataException.isDamage(e)) {
-        String remedy = new DamageMarker(around.world().disk(), config).remedy();
+        String remedy = new MemberDirectory(around.world().disk(), config).damageRemedy();
         log.report(HealingStep.DAMAGE_FOUND, String.valueOf(e.getMessage()), "the member does not start; " + remedy);
       }
       throw e;
     }
-  }
-
-  private static Member run(Surroundings around, MemberConfig config, Bootstrap boot, @Nullable AutoStart auto) {
-    LOG.atInfo().addKeyValue("current-rev", boot.machine().keys().currentRevision()).log("kvstore restored");
-    LOG.info("bootstrap successfully");
-    Member member = new Member(around, config, boot);
-    member.replica.start(boot.log(), member.peers, boot.fresh(), auto);
-    member.diagnosis.start();
-    return member;
   }
 
   // ---- Services ----
@@ -199,9 +164,13 @@ public final class Member {
     return admission;
   }
 
-  /// Null if the member keeps no backup.
-  public @Nullable BackupStatus backup() {
-    return replica.backup == null ? null : replica.backup.status();
+  List<Extension> extensions() {
+    return replica.extensions;
+  }
+
+  /// The extension of that class, or null if the member has none.
+  public <E extends Extension> @Nullable E extension(Class<E> type) {
+    return extensions().stream().filter(type::isInstance).map(type::cast).findFirst().orElse(null);
   }
 
   public KvService kv() {
@@ -235,22 +204,6 @@ public final class Member {
 
   public DowngradeService downgrades() {
     return downgrades;
-  }
-
-  public KeyspaceService keyspace() {
-    return keyspace;
-  }
-
-  public ActivityService activity() {
-    return activity;
-  }
-
-  public CoordinationService coordination() {
-    return coordination;
-  }
-
-  public DiagnosisService diagnosis() {
-    return diagnosis;
   }
 
   /// What requests in flight hold of memory. The front books them there, too.

@@ -132,7 +132,7 @@ final class Peers implements PeerService {
 
   @Override
   public void call(String method, byte[] request, Reply<byte[]> reply) {
-    replica.parts.methods().call(method, request, reply);
+    replica.peerMethods.call(method, request, reply);
   }
 
   /// Who has yet to find out whether its own keys are right speaks against nobody else's.

@@ -8,9 +8,9 @@ import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.RequestTimes;
 import dev.kvorum.member.apply.Waiters;
 import dev.kvorum.member.auth.AuthLog;
-import dev.kvorum.member.backup.ship.ContinuousBackup;
 import dev.kvorum.member.bootstrap.Bootstrap;
-import dev.kvorum.member.bootstrap.DamageMarker;
+import dev.kvorum.member.bootstrap.MemberDirectory;
+import dev.kvorum.member.bootstrap.Startup;
 import dev.kvorum.member.call.Headers;
 import dev.kvorum.member.cluster.MembershipLog;
 import dev.kvorum.member.cluster.Readiness;
@@ -25,9 +25,6 @@ import dev.kvorum.member.consensus.RequestIds;
 import dev.kvorum.member.corruption.ClusterHashes;
 import dev.kvorum.member.corruption.CorruptionChecks;
 import dev.kvorum.member.corruption.RestoreCheck;
-import dev.kvorum.member.healing.MemberParts;
-import dev.kvorum.member.healing.join.AutoStart;
-import dev.kvorum.member.healing.scrub.ChecksumReports;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.Lifecycle;
@@ -36,6 +33,7 @@ import dev.kvorum.member.kv.QuotaGuard;
 import dev.kvorum.member.lease.LeaseKeeper;
 import dev.kvorum.member.maintenance.AutoCompactor;
 import dev.kvorum.member.maintenance.BackendLoop;
+import dev.kvorum.member.maintenance.ChecksumReports;
 import dev.kvorum.member.maintenance.KeyHasher;
 import dev.kvorum.member.maintenance.SnapshotSending;
 import dev.kvorum.member.maintenance.Upkeep;
@@ -63,7 +61,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,28 +93,31 @@ final class Replica {
   final KeyHasher keyHasher;
   final WatchHub watchHub;
   final Damage damage = new Damage();
-  final MemberParts parts;
-  final @Nullable ContinuousBackup backup;
+  final PeerMethods peerMethods = new PeerMethods();
+  final HealingLog healingLog;
+  final Startup.Check startCheck;
+  final LogLoop logLoop;
+  final Roster roster;
+  /// Set once, before the start.
+  volatile List<Extension> extensions = List.of();
 
   private final MemberConfig config;
   private final Surroundings around;
-  private final LogLoop logLoop;
   private final AutoCompactor autoCompactor;
   private final CorruptionChecks corruption;
   private final RestoreCheck restoreCheck;
-  private final Roster roster;
   private final MembershipLog membershipLog;
   private final AtomicBoolean halted = new AtomicBoolean();
   private volatile boolean ready;
-  /// Null unless the member has started automatically.
-  private volatile @Nullable AutoStart auto;
 
-  Replica(Surroundings around, MemberConfig config, Bootstrap boot) {
+  Replica(Surroundings around, MemberConfig config, Bootstrap boot, Startup.Check startCheck) {
     World world = around.world();
     PeerLinks links = around.links();
     long memberId = boot.memberId();
     this.config = config;
     this.around = around;
+    this.startCheck = startCheck;
+    this.healingLog = new HealingLog(world.clock(), around.lifecycle());
     this.machine = boot.machine();
     this.state = new AppliedState(machine, memberId);
     this.membershipLog = new MembershipLog(boot.clusterId(), memberId);
@@ -176,19 +176,12 @@ final class Replica {
             config.requests().bytesMax() + WatchHub.FRAGMENT_OVERHEAD_BYTES, config.requests().progressNanos(),
             config.batches(), machine.keys().currentRevision(), damage::isFound,
             failure -> halt("watch loop", failure));
-    this.parts =
-        new MemberParts(
-            world, config, boot.clusterId(), memberId, state, machine, raftLoop, logLoop, applyLoop, backendLoop,
-            upkeep, proposals, keyHasher, links, new PeerMethods(), around.meters(),
-            new HealingLog(world.clock(), around.lifecycle()), damage, () -> ready && !halted.get());
-    this.backup = around.backup() == null ? null : new ContinuousBackup(parts, around.backup(), around.memory());
   }
 
   /// @param log as the last stop has left it
   /// @param service what the others may do with this member
   /// @param fresh whether it has never started before
-  void start(LogStorage log, PeerService service, boolean fresh, @Nullable AutoStart autoStart) {
-    auto = autoStart;
+  void start(LogStorage log, PeerService service, boolean fresh) {
     backendLoop.listen(new ChecksumReports(config.checksumFile(), damage));
     membershipLog.recovered(state.membership());
     membershipLog.starting(config, state.membership());
@@ -206,7 +199,7 @@ final class Replica {
 
   /// From here on it is one of the cluster.
   private void takePart() {
-    applyLoop.loop().execute(() -> Healing.start(parts, roster, around.lifecycle(), auto));
+    applyLoop.loop().execute(() -> extensions.forEach(Extension::start));
     upkeep.start();
     leaseKeeper.start();
     autoCompactor.start();
@@ -219,15 +212,17 @@ final class Replica {
 
   private void becomeReady() {
     ready = true;
-    if (backup != null) {
-      applyLoop.loop().execute(backup::start);
-    }
+    applyLoop.loop().execute(() -> extensions.forEach(Extension::ready));
     around.lifecycle().ready();
   }
 
   /// Whether clients may be served. Any thread.
   boolean isReady() {
     return ready;
+  }
+
+  boolean hasHalted() {
+    return halted.get();
   }
 
   private LeaseExpiry leaseExpiry(World world) {
@@ -250,7 +245,7 @@ final class Replica {
     leaseKeeper.retire();
     leaderCalls.end();
     // A member on an old volume learns at its next start whether it has a successor.
-    boolean mayBeOutdated = auto != null && auto.isUnconfirmed() && !ready && !state.isRemoved();
+    boolean mayBeOutdated = startCheck.isUnconfirmed() && !ready && !state.isRemoved();
     Lifecycle lifecycle = around.lifecycle();
     // what the others still need of it, its acknowledgement of this very change above all, goes out meanwhile
     applyLoop.loop().schedule(REMOVED_NANOS, mayBeOutdated ? lifecycle::restartRequired : lifecycle::removed);
@@ -276,7 +271,7 @@ final class Replica {
           .log("{} failed; the member stops", what);
       raftLoop.stop(); // what comes now is refused, and who waits need not wait out his time
       waiters.refuseAll(EtcdError.STOPPED);
-      if (recordDamage() && auto != null && auto.replacesData()) {
+      if (recordDamage() && startCheck.replacesData(config)) {
         around.lifecycle().restartRequired();
       } else {
         around.lifecycle().halted(what, cause);
@@ -293,7 +288,7 @@ final class Replica {
       return false;
     }
     try {
-      new DamageMarker(around.world().disk(), config).write(finding);
+      new MemberDirectory(around.world().disk(), config).markDamaged(finding);
       return true;
     } catch (IOException e) {
       LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to record the damage");
@@ -367,15 +362,18 @@ final class Replica {
     @Override
     public void applied(Entry entry, ApplyOutcome outcome) {
       around.tap().applied(entry, outcome);
-      if (backup != null) {
-        backup.applied(entry, outcome.changes());
-      }
+      tellApplied(entry, outcome.changes());
     }
 
     @Override
     public void appliedEmpty(Entry entry) {
-      if (backup != null) {
-        backup.applied(entry, Changes.NONE);
+      tellApplied(entry, Changes.NONE);
+    }
+
+    private void tellApplied(Entry entry, Changes changes) {
+      long revision = machine.keys().currentRevision();
+      for (Extension extension : extensions) {
+        extension.applied(entry, changes, revision);
       }
     }
 
@@ -411,9 +409,7 @@ final class Replica {
       roster.changed(machine.membership().view());
       membershipLog.recovered(state.membership());
       versions.replaced();
-      if (backup != null) {
-        backup.stateReplaced();
-      }
+      extensions.forEach(Extension::stateReplaced);
       tellClusterVersion();
       around.meters().installingSnapshot(false);
       tell(snapshot, "applied snapshot");
@@ -435,9 +431,7 @@ final class Replica {
       autoCompactor.leads(true);
       versions.leads(true);
       corruption.leads(true);
-      if (backup != null) {
-        backup.leads(true);
-      }
+      extensions.forEach(extension -> extension.leads(true));
     }
 
     @Override
@@ -446,9 +440,7 @@ final class Replica {
       autoCompactor.leads(false);
       versions.leads(false);
       corruption.leads(false);
-      if (backup != null) {
-        backup.leads(false);
-      }
+      extensions.forEach(extension -> extension.leads(false));
     }
   }
 
@@ -473,8 +465,8 @@ final class Replica {
     }
     backendLoop.stop();
     boolean written = backendLoop.awaitStopped(timeoutNanos);
-    if (backup != null) {
-      backup.stop(applied);
+    for (Extension extension : extensions) {
+      extension.stop(applied);
     }
     watchHub.stop();
     ended &= watchHub.awaitStopped(timeoutNanos);

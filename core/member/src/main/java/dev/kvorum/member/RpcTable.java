@@ -37,17 +37,6 @@ import dev.kvorum.api.etcdserverpb.MoveLeaderRequest;
 import dev.kvorum.api.etcdserverpb.SnapshotRequest;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
-import dev.kvorum.api.inspectpb.AccessRequest;
-import dev.kvorum.api.inspectpb.BackupsRequest;
-import dev.kvorum.api.inspectpb.LeasesRequest;
-import dev.kvorum.api.inspectpb.LocksRequest;
-import dev.kvorum.api.inspectpb.ReportRequest;
-import dev.kvorum.api.inspectpb.SearchRequest;
-import dev.kvorum.api.inspectpb.TimelineRequest;
-import dev.kvorum.api.inspectpb.TopRequest;
-import dev.kvorum.api.inspectpb.UsageRequest;
-import dev.kvorum.api.inspectpb.VersionsRequest;
-import dev.kvorum.api.inspectpb.WatchersRequest;
 import dev.kvorum.api.v3electionpb.CampaignRequest;
 import dev.kvorum.api.v3electionpb.LeaderRequest;
 import dev.kvorum.api.v3electionpb.ProclaimRequest;
@@ -69,14 +58,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/// Every method of the API on one page, each with who may call it. A method that is not here is served to nobody.
+/// Every method of etcd's API on one page, each with the callers that may use it. An [Extension] adds its own methods.
 public final class RpcTable {
   /// What a damaged member still serves, besides the membership: an operator needs these to examine it.
   private static final List<String> SERVED_WHEN_DAMAGED =
       List.of(
           "Maintenance/Alarm", "Maintenance/Status", "Maintenance/Hash", "Maintenance/HashKV", "Maintenance/MoveLeader",
-          "Auth/AuthStatus", "Auth/Authenticate", "inspectpb.Diagnosis/Report", "inspectpb.Diagnosis/Timeline",
-          "inspectpb.Diagnosis/Backups", "inspectpb.Keyspace/Access");
+          "Auth/AuthStatus", "Auth/Authenticate");
 
   private final List<Rpc<?>> methods = new ArrayList<>();
   private final Admission admission;
@@ -95,7 +83,7 @@ public final class RpcTable {
     roles(member);
     locks(member);
     elections(member);
-    inspection(member);
+    member.extensions().forEach(extension -> extension.addRpcs(this));
   }
 
   public static List<Rpc<?>> of(Member member) {
@@ -201,30 +189,18 @@ public final class RpcTable {
     unary("v3electionpb.Election/Resign", BY_CONTENT, ResignRequest::parseFrom, elections::resign);
   }
 
-  /// Kvorum's own methods. Those that list keys leave out what the caller may not read.
-  private void inspection(Member member) {
-    var keyspace = member.keyspace();
-    unary("inspectpb.Keyspace/Usage", SIGNED_IN, UsageRequest::parseFrom, keyspace::usage);
-    unary("inspectpb.Keyspace/Search", SIGNED_IN, SearchRequest::parseFrom, keyspace::search);
-    unary("inspectpb.Keyspace/Versions", BY_CONTENT, VersionsRequest::parseFrom, keyspace::versions);
-    unary("inspectpb.Keyspace/Access", BY_CONTENT, AccessRequest::parseFrom, keyspace::access);
-    unary("inspectpb.Activity/Top", ROOT, TopRequest::parseFrom, member.activity()::top);
-    var coordination = member.coordination();
-    unary("inspectpb.Coordination/Watchers", ROOT, WatchersRequest::parseFrom, coordination::watchers);
-    unary("inspectpb.Coordination/Leases", SIGNED_IN, LeasesRequest::parseFrom, coordination::leases);
-    unary("inspectpb.Coordination/Locks", SIGNED_IN, LocksRequest::parseFrom, coordination::locks);
-    var diagnosis = member.diagnosis();
-    unary("inspectpb.Diagnosis/Report", SIGNED_IN, ReportRequest::parseFrom, diagnosis::report);
-    unary("inspectpb.Diagnosis/Timeline", SIGNED_IN, TimelineRequest::parseFrom, diagnosis::timeline);
-    unary("inspectpb.Diagnosis/Backups", ROOT, BackupsRequest::parseFrom, diagnosis::backups);
-  }
-
   /// Most methods are of one package.
   private static String full(String name) {
     return name.indexOf('.') < 0 ? "etcdserverpb." + name : name;
   }
 
-  private <Q> void unary(String name, Access access, Rpc.Parse<Q> parse, Rpc.Handler<Q> handler) {
+  /// Adds a method that a damaged member serves, too, because it returns no keys or values.
+  public <Q> void unaryWithoutData(String name, Access access, Rpc.Parse<Q> parse, Rpc.Handler<Q> handler) {
+    methods.add(new Rpc.Unary<>(full(name), false, parse, request -> access, admission, witness, handler));
+  }
+
+  /// @param name `package.Service/Method`
+  public <Q> void unary(String name, Access access, Rpc.Parse<Q> parse, Rpc.Handler<Q> handler) {
     unary(name, request -> access, parse, handler);
   }
 

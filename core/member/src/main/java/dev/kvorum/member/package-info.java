@@ -5,8 +5,8 @@
 /// committed), `consensus` (the log and raft) and `maintenance` (the file, and jobs that follow from what is applied);
 /// then what clients ask: `kv`, `watch`, `lease`, `cluster` and `auth`, and what `concurrency` makes of them.
 /// `bootstrap` finds out what a start has to go on with, `corruption` whether members hold the same.
-/// `healing` finds damage, and repairs the member and the cluster. `backup.ship` and `inspect` come last;
-/// `backup.format` and `backup.restore` need nothing else of a member.
+///
+/// What only Kvorum has is in the modules above this one. Each of them is an [Extension].
 @NullMarked
 package dev.kvorum.member;
 

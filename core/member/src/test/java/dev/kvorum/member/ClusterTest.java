@@ -255,7 +255,7 @@ class ClusterTest {
   /// It is still there, at whoever leads next.
   @Test
   void aLeaseIsRenewedThoughTheLeaderThatWasAskedStops() throws Exception {
-    try (LiveCluster cluster = LiveCluster.found(root, 3, LiveCluster::withoutComparison)) {
+    try (LiveCluster cluster = LiveCluster.found(root, 3, config -> config)) {
       LiveMember follower = cluster.follower();
       follower.grant(7, 60);
       cluster.network.refuseNextCall(EtcdError.STOPPED);

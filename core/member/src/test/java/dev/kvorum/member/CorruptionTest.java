@@ -171,7 +171,7 @@ class CorruptionTest {
 
   /// The regular comparison would quarantine the member that these tests restart and call.
   private LiveCluster checkedOnlyBy(int members, UnaryOperator<CorruptionOptions> checks) throws Exception {
-    return LiveCluster.found(root, members, config -> LiveCluster.withoutComparison(config).withCorruption(checks));
+    return LiveCluster.found(root, members, config -> config.withCorruption(checks));
   }
 
   private static void compact(LiveMember leader) throws Exception {

@@ -19,14 +19,17 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Several members of one cluster in this process.
-final class LiveCluster implements AutoCloseable {
-  final LiveLinks network = new LiveLinks();
-  final List<LiveMember> members = new ArrayList<>();
+public final class LiveCluster implements AutoCloseable {
+  public final LiveLinks network = new LiveLinks();
+  public final List<LiveMember> members = new ArrayList<>();
   private final Path root;
   private final UnaryOperator<MemberConfig> changes;
   private final MemoryBudget memory;
+  private final Extension.Factory extensions;
 
-  private LiveCluster(Path root, UnaryOperator<MemberConfig> changes, MemoryBudget memory) {
+  private LiveCluster(
+      Path root, UnaryOperator<MemberConfig> changes, MemoryBudget memory, Extension.Factory extensions) {
+    this.extensions = extensions;
     this.memory = memory;
     this.root = root;
     this.changes = changes;
@@ -35,25 +38,23 @@ final class LiveCluster implements AutoCloseable {
   /// Founds a cluster of `count`, and waits until all serve.
   ///
   /// @param changes to the usual configuration
-  static LiveCluster found(Path root, int count, UnaryOperator<MemberConfig> changes) throws Exception {
+  public static LiveCluster found(Path root, int count, UnaryOperator<MemberConfig> changes) throws Exception {
     return found(root, count, changes, new MemoryBudget(LiveMember.MEMORY_BYTES));
   }
 
   /// @param memory shared by all members
-  static LiveCluster found(Path root, int count, UnaryOperator<MemberConfig> changes, MemoryBudget memory)
+  public static LiveCluster found(Path root, int count, UnaryOperator<MemberConfig> changes, MemoryBudget memory)
       throws Exception {
-    LiveCluster cluster = new LiveCluster(root, changes, memory);
-    cluster.startFounders(count);
-    return cluster;
+    return new LiveCluster(root, changes, memory, Extension.Factory.NONE).startFounders(count);
   }
 
-  /// Turns the regular comparison of hashes off.
-  static MemberConfig withoutComparison(MemberConfig config) {
-    return config.withHealing(healing -> healing.withDetection(healing.checksums(), healing.scrubBytesPerSecond(), 0));
+  public static LiveCluster found(
+      Path root, int count, UnaryOperator<MemberConfig> changes, Extension.Factory extensions) throws Exception {
+    return new LiveCluster(root, changes, new MemoryBudget(LiveMember.MEMORY_BYTES), extensions).startFounders(count);
   }
 
   /// All at once: none serves before there is a majority.
-  private void startFounders(int count) throws InterruptedException {
+  private LiveCluster startFounders(int count) throws InterruptedException {
     List<Thread> starts = new ArrayList<>();
     LiveMember[] started = new LiveMember[count];
     for (int i = 0; i < count; i++) {
@@ -74,6 +75,7 @@ final class LiveCluster implements AutoCloseable {
     }
     members.clear();
     members.addAll(List.of(started));
+    return this;
   }
 
   private static Map<String, List<String>> founders(int count) {
@@ -84,7 +86,7 @@ final class LiveCluster implements AutoCloseable {
     return founders;
   }
 
-  static List<String> urls(String name) {
+  public static List<String> urls(String name) {
     return List.of("http://" + name + ":2380");
   }
 
@@ -96,7 +98,7 @@ final class LiveCluster implements AutoCloseable {
             .withCluster(cluster -> cluster.withInitial(founders));
     Origin origin = remote == null ? FirstStart.founding(usual).origin() : addition(name, remote);
     return LiveMember.start(
-        changes.apply(usual), Disks.ofThisMachine(), memory, network.of(origin.memberId()), () -> origin);
+        changes.apply(usual), Disks.ofThisMachine(), memory, network.of(origin.memberId()), () -> origin, extensions);
   }
 
   private static Origin addition(String name, RemoteCluster remote) {
@@ -108,12 +110,12 @@ final class LiveCluster implements AutoCloseable {
   }
 
   /// Stops member `at`, as a planned stop does.
-  void stop(int at) throws Exception {
+  public void stop(int at) throws Exception {
     members.get(at).close();
   }
 
   /// Starts a stopped member again on what it left.
-  void restart(int at) throws Exception {
+  public void restart(int at) throws Exception {
     String name = members.get(at).member.config().name();
     boolean founder = members.get(at).member.config().cluster().initial().containsKey(name);
     members.set(
@@ -124,13 +126,13 @@ final class LiveCluster implements AutoCloseable {
   }
 
   /// Stops all founders, and starts them again together.
-  void restartAll() throws Exception {
+  public void restartAll() throws Exception {
     close();
     startFounders(members.size());
   }
 
   /// Starts a member that was added under `name`.
-  LiveMember join(String name) throws Exception {
+  public LiveMember join(String name) throws Exception {
     LiveMember joined = start(name, Map.of(), remote());
     members.add(joined);
     return joined;
@@ -142,19 +144,19 @@ final class LiveCluster implements AutoCloseable {
   }
 
   /// Whoever leads, as soon as somebody does.
-  LiveMember leader() {
+  public LiveMember leader() {
     await("a leader", () -> members.stream().anyMatch(live -> live.member.isLeader()));
     return members.stream().filter(live -> live.member.isLeader()).findFirst().orElseThrow();
   }
 
   /// Someone who follows.
-  LiveMember follower() {
+  public LiveMember follower() {
     LiveMember leader = leader();
     return members.stream().filter(live -> live != leader).findFirst().orElseThrow();
   }
 
   /// Waits until all members have applied what the leader has, and hold the same.
-  void converge() throws Exception {
+  public void converge() throws Exception {
     long index = leader().member.appliedIndex();
     for (LiveMember live : members) {
       await("applied " + index, () -> live.member.appliedIndex() >= index);
@@ -169,7 +171,7 @@ final class LiveCluster implements AutoCloseable {
     assertThat(hashes).containsOnly(hashes.getFirst());
   }
 
-  static void await(String what, BooleanSupplier condition) {
+  public static void await(String what, BooleanSupplier condition) {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LiveMember.DEADLINE_SECONDS);
     while (!condition.getAsBoolean()) {
       assertThat(System.nanoTime() - deadline).as("waiting for %s", what).isNegative();

@@ -26,11 +26,11 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /// Members of one process that reach each other by calling: a network that loses nothing, unless somebody is cut off.
-final class LiveLinks {
+public final class LiveLinks {
   /// Bytes of entries in the longest message by which a follower has handed on proposals.
   final AtomicLong longestProposal = new AtomicLong();
   /// Gets the answer to each call between members.
-  volatile Consumer<Object> answerListener = answer -> {};
+  public volatile Consumer<Object> answerListener = answer -> {};
   /// Stands between each caller and the member that it asks.
   volatile UnaryOperator<PeerApi> interceptor = UnaryOperator.identity();
   /// The unanswered calls, each with the member that was asked.
@@ -41,22 +41,22 @@ final class LiveLinks {
   private final Queue<EtcdError> refusals = new ConcurrentLinkedQueue<>();
 
   /// From now on nothing reaches `member`, nor leaves it.
-  void cutOff(long member) {
+  public void cutOff(long member) {
     cut.add(member);
   }
 
   /// From now on `member` follows and asks as before, but gets no new entries.
-  void holdBack(long member) {
+  public void holdBack(long member) {
     late.add(member);
   }
 
-  void heal() {
+  public void heal() {
     cut.clear();
     late.clear();
   }
 
   /// What others may do with `member`.
-  PeerService service(long member) {
+  public PeerService service(long member) {
     return members.get(member);
   }
 

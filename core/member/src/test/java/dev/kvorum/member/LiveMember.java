@@ -22,6 +22,7 @@ import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.World;
 import dev.kvorum.member.bootstrap.FirstStart;
+import dev.kvorum.member.bootstrap.Startup;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.Reply;
@@ -47,15 +48,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// A member under test, on a real directory, without sockets.
-final class LiveMember implements AutoCloseable {
-  static final long DEADLINE_SECONDS = 30;
-  static final long MEMORY_BYTES = 256L << 20;
+public final class LiveMember implements AutoCloseable {
+  public static final long DEADLINE_SECONDS = 30;
+  public static final long MEMORY_BYTES = 256L << 20;
 
-  final Member member;
-  final LinkedBlockingQueue<Throwable> halts;
+  public final Member member;
+  public final LinkedBlockingQueue<Throwable> halts;
   /// How often it was told that it has had no leader for long.
-  final AtomicInteger leadersLost;
-  final List<HealingEvent> healing;
+  public final AtomicInteger leadersLost;
+  public final List<HealingEvent> healing;
   private final ThreadPoolExecutor workers;
 
   private LiveMember(
@@ -68,42 +69,61 @@ final class LiveMember implements AutoCloseable {
     this.leadersLost = leadersLost;
   }
 
-  static LiveMember start(Path directory) throws Exception {
+  public static LiveMember start(Path directory) throws Exception {
     return start(config(directory), Disks.ofThisMachine());
   }
 
-  static LiveMember start(Path directory, Clock clock) throws Exception {
+  public static LiveMember start(Path directory, Clock clock) throws Exception {
     MemberConfig config = config(directory);
     World real = RealWorld.create(2);
     World world = new World(clock, real.disk(), real.loops(), real.random());
-    return start(config, world, new MemoryBudget(MEMORY_BYTES), PeerLinks.toNobody(), FirstStart.founding(config));
+    return start(config, world);
   }
 
-  static LiveMember start(MemberConfig config, Failpoints failpoints) throws Exception {
+  public static LiveMember start(MemberConfig config, Failpoints failpoints) throws Exception {
     World real = RealWorld.create(2);
     World world = new World(real.clock(), real.disk(), real.loops(), real.random(), failpoints);
-    return start(config, world, new MemoryBudget(MEMORY_BYTES), PeerLinks.toNobody(), FirstStart.founding(config));
+    return start(config, world);
   }
 
   /// Starts it and waits until it serves.
-  static LiveMember start(MemberConfig config, Disk disk) throws Exception {
+  public static LiveMember start(MemberConfig config, Disk disk) throws Exception {
     return start(config, disk, new MemoryBudget(MEMORY_BYTES));
   }
 
-  static LiveMember start(MemberConfig config, Disk disk, MemoryBudget memory) throws Exception {
+  public static LiveMember start(MemberConfig config, Disk disk, MemoryBudget memory) throws Exception {
     return start(config, disk, memory, PeerLinks.toNobody(), FirstStart.founding(config));
   }
 
-  static LiveMember start(
+  public static LiveMember start(
       MemberConfig config, Disk disk, MemoryBudget memory, PeerLinks links, FirstStart firstStart)
+      throws Exception {
+    return start(config, disk, memory, links, firstStart, Extension.Factory.NONE);
+  }
+
+  public static LiveMember start(MemberConfig config, Extension.Factory extensions) throws Exception {
+    MemoryBudget memory = new MemoryBudget(MEMORY_BYTES);
+    return start(config, Disks.ofThisMachine(), memory, PeerLinks.toNobody(), FirstStart.founding(config), extensions);
+  }
+
+  static LiveMember start(
+      MemberConfig config, Disk disk, MemoryBudget memory, PeerLinks links, FirstStart firstStart,
+      Extension.Factory extensions)
       throws Exception {
     World real = RealWorld.create(2);
     World world = new World(real.clock(), disk, real.loops(), real.random());
-    return start(config, world, memory, links, firstStart);
+    return start(config, world, memory, links, firstStart, extensions);
+  }
+
+  private static LiveMember start(MemberConfig config, World world) throws Exception {
+    MemoryBudget memory = new MemoryBudget(MEMORY_BYTES);
+    return start(config, world, memory, PeerLinks.toNobody(), FirstStart.founding(config), Extension.Factory.NONE);
   }
 
   private static LiveMember start(
-      MemberConfig config, World world, MemoryBudget memory, PeerLinks links, FirstStart firstStart) throws Exception {
+      MemberConfig config, World world, MemoryBudget memory, PeerLinks links, FirstStart firstStart,
+      Extension.Factory extensions)
+      throws Exception {
     CountDownLatch ready = new CountDownLatch(1);
     LinkedBlockingQueue<Throwable> halts = new LinkedBlockingQueue<>();
     AtomicInteger leadersLost = new AtomicInteger();
@@ -131,7 +151,8 @@ final class LiveMember implements AutoCloseable {
             ready.countDown();
           }
         };
-    Member started = Member.start(new Surroundings(world, memory, links, lifecycle), config, firstStart);
+    Member started =
+        Member.start(new Surroundings(world, memory, links, lifecycle), config, Startup.of(firstStart), extensions);
     LiveMember live = new LiveMember(started, halts, leadersLost, healing, world);
     boolean serves = ready.await(DEADLINE_SECONDS, TimeUnit.SECONDS) && halts.isEmpty();
     if (!serves) {
@@ -142,7 +163,7 @@ final class LiveMember implements AutoCloseable {
   }
 
   /// The usual configuration with quick ticks.
-  static MemberConfig config(Path directory) {
+  public static MemberConfig config(Path directory) {
     return MemberConfig.of("default", directory)
         .withRaft(raft -> raft.withTickNanos(TimeUnit.MILLISECONDS.toNanos(10)));
   }
@@ -155,7 +176,7 @@ final class LiveMember implements AutoCloseable {
   }
 
   /// Keeps all workers busy until the result is run.
-  Runnable occupyWorkers() {
+  public Runnable occupyWorkers() {
     CompletableFuture<Boolean> released = new CompletableFuture<>();
     for (int i = 0; i < workers.getMaximumPoolSize(); i++) {
       workers.execute(released::join);
@@ -166,7 +187,7 @@ final class LiveMember implements AutoCloseable {
   // ---- Calls ----
 
   /// Makes a call, and hands out its answer to come.
-  static CompletableFuture<byte[]> call(Consumer<Reply<Encoded>> call) {
+  public static CompletableFuture<byte[]> call(Consumer<Reply<Encoded>> call) {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     call.accept(
         new Reply<>() {
@@ -184,7 +205,7 @@ final class LiveMember implements AutoCloseable {
   }
 
   /// @throws EtcdException when it is refused
-  static byte[] await(CompletableFuture<byte[]> answer) throws InterruptedException {
+  public static byte[] await(CompletableFuture<byte[]> answer) throws InterruptedException {
     try {
       return answer.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
@@ -194,67 +215,67 @@ final class LiveMember implements AutoCloseable {
     }
   }
 
-  CompletableFuture<byte[]> putSoon(String key, String value) {
+  public CompletableFuture<byte[]> putSoon(String key, String value) {
     Request.Put put = Request.Put.of(Bytes.utf8(key), Bytes.utf8(value));
     return call(reply -> member.kv().put(put, Caller.LOCAL, reply));
   }
 
   /// @return the revision
-  long put(String key, String value) throws Exception {
+  public long put(String key, String value) throws Exception {
     return PutResponse.parseFrom(await(putSoon(key, value))).getHeader().getRevision();
   }
 
-  long put(String key, String value, long lease) throws Exception {
+  public long put(String key, String value, long lease) throws Exception {
     Request.Put put = new Request.Put(Bytes.utf8(key), Bytes.utf8(value), lease, false, false, false);
     return PutResponse.parseFrom(await(call(reply -> member.kv().put(put, Caller.LOCAL, reply))))
         .getHeader()
         .getRevision();
   }
 
-  void delete(String key) throws Exception {
+  public void delete(String key) throws Exception {
     Request.DeleteRange delete = Request.DeleteRange.of(Bytes.utf8(key), Bytes.EMPTY);
     await(call(reply -> member.kv().deleteRange(delete, Caller.LOCAL, reply)));
   }
 
-  void deleteAll() throws Exception {
+  public void deleteAll() throws Exception {
     Bytes zero = Bytes.wrap(new byte[1]);
     await(call(reply -> member.kv().deleteRange(Request.DeleteRange.of(zero, zero), Caller.LOCAL, reply)));
   }
 
-  RangeResponse all() throws Exception {
+  public RangeResponse all() throws Exception {
     return all(0);
   }
 
   /// Every key, at `revision`.
-  RangeResponse all(long revision) throws Exception {
+  public RangeResponse all(long revision) throws Exception {
     Bytes zero = Bytes.wrap(new byte[1]);
     return RangeResponse.parseFrom(
         await(call(reply -> member.kv().range(Request.Range.at(zero, zero, revision), Caller.LOCAL, reply))));
   }
 
-  void compact(long revision, boolean physical) throws Exception {
+  public void compact(long revision, boolean physical) throws Exception {
     CompactionRequest request =
         CompactionRequest.newBuilder().setRevision(revision).setPhysical(physical).build();
     await(call(reply -> member.kv().compact(request, Caller.LOCAL, reply)));
   }
 
-  LeaseGrantResponse grant(long id, long ttl) throws Exception {
+  public LeaseGrantResponse grant(long id, long ttl) throws Exception {
     LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build();
     return LeaseGrantResponse.parseFrom(await(call(reply -> member.leases().grant(request, Caller.LOCAL, reply))));
   }
 
-  LeaseLeasesResponse leases() throws Exception {
+  public LeaseLeasesResponse leases() throws Exception {
     LeaseLeasesRequest request = LeaseLeasesRequest.getDefaultInstance();
     return LeaseLeasesResponse.parseFrom(await(call(reply -> member.leases().list(request, Caller.LOCAL, reply))));
   }
 
-  AlarmResponse alarm(AlarmRequest request) throws Exception {
+  public AlarmResponse alarm(AlarmRequest request) throws Exception {
     return AlarmResponse.parseFrom(
         await(call(reply -> member.maintenance().alarm(request, Caller.LOCAL, reply))));
   }
 
   /// For what no answer tells.
-  static void awaitThat(String what, BooleanSupplier holds) {
+  public static void awaitThat(String what, BooleanSupplier holds) {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
     while (!holds.getAsBoolean()) {
       assertThat(deadline - System.nanoTime()).as(what).isPositive();
@@ -262,7 +283,7 @@ final class LiveMember implements AutoCloseable {
     }
   }
 
-  static ByteString bytes(String text) {
+  public static ByteString bytes(String text) {
     return ByteString.copyFromUtf8(text);
   }
 }

@@ -1,7 +1,7 @@
 package dev.kvorum.node;
 
-import dev.kvorum.member.backup.ship.BackupStatus;
-import dev.kvorum.member.config.BackupOptions;
+import dev.kvorum.backup.ship.BackupOptions;
+import dev.kvorum.backup.ship.BackupStatus;
 import dev.kvorum.member.metrics.MetricsRegistry;
 
 /// The metrics of the continuous backup. Only a member with `--backup-url` has them.

@@ -2,7 +2,7 @@ package dev.kvorum.node;
 
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.FailureReason;
-import dev.kvorum.member.healing.join.SetAside;
+import dev.kvorum.healing.join.SetAside;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

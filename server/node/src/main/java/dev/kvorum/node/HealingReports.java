@@ -2,8 +2,8 @@ package dev.kvorum.node;
 
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.World;
+import dev.kvorum.healing.join.SetAside;
 import dev.kvorum.member.config.MemberConfig;
-import dev.kvorum.member.healing.join.SetAside;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.metrics.Counter;

@@ -1,9 +1,17 @@
 package dev.kvorum.node;
 
+import dev.kvorum.backup.ship.BackupTarget;
+import dev.kvorum.backup.ship.ContinuousBackup;
 import dev.kvorum.env.World;
+import dev.kvorum.healing.Healing;
+import dev.kvorum.healing.join.AutoStart;
+import dev.kvorum.healing.join.StartupLinks;
+import dev.kvorum.inspect.InspectionServices;
+import dev.kvorum.member.Extension;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.access.Credentials;
 import dev.kvorum.member.bootstrap.FirstStart;
+import dev.kvorum.member.bootstrap.Startup;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.RaftTap;
@@ -11,7 +19,6 @@ import dev.kvorum.member.host.Surroundings;
 import dev.kvorum.member.host.Witness;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.peer.PeerLinks;
-import dev.kvorum.member.peer.StartupLinks;
 import dev.kvorum.node.audit.AuditLog;
 import dev.kvorum.node.auth.BcryptPasswords;
 import dev.kvorum.node.auth.TokenOptions;
@@ -21,7 +28,7 @@ import dev.kvorum.node.call.RpcMetrics;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.util.Objects;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -68,8 +75,9 @@ public final class Node implements AutoCloseable {
     observer.onLeaderLost(calls::leaderLost);
     member.damage().whenFound(finding -> calls.endStreams(Damage.refusal()));
     describeMember();
-    if (settings.backup() != null) {
-      BackupMetrics.addTo(metrics.registry(), Objects.requireNonNull(member.backup()), settings.backup().options());
+    ContinuousBackup backup = member.extension(ContinuousBackup.class);
+    if (backup != null) {
+      BackupMetrics.addTo(metrics.registry(), backup.status(), backup.options());
     }
   }
 
@@ -79,7 +87,7 @@ public final class Node implements AutoCloseable {
   /// @throws IOException with etcd's text, if the settings or the data cannot be used
   public static Node start(NodeSettings settings, NodeEnvironment environment, FirstStart firstStart)
       throws IOException {
-    return launch(settings, environment, event -> {}, around -> Member.start(around, settings.member(), firstStart));
+    return launch(settings, environment, event -> {}, Startup.of(firstStart));
   }
 
   /// The same for a member that finds its own way into its cluster. Blocks until it has one.
@@ -88,16 +96,11 @@ public final class Node implements AutoCloseable {
   public static Node start(
       NodeSettings settings, NodeEnvironment environment, StartupLinks links, Consumer<HealingEvent> onHealing)
       throws IOException {
-    return launch(settings, environment, onHealing, around -> Member.start(around, settings.member(), links));
-  }
-
-  @FunctionalInterface
-  private interface MemberStart {
-    Member start(Surroundings around) throws IOException;
+    return launch(settings, environment, onHealing, AutoStart.through(links));
   }
 
   private static Node launch(
-      NodeSettings settings, NodeEnvironment environment, Consumer<HealingEvent> onHealing, MemberStart start)
+      NodeSettings settings, NodeEnvironment environment, Consumer<HealingEvent> onHealing, Startup startup)
       throws IOException {
     AuditLog audit = null;
     Member member = null;
@@ -110,14 +113,30 @@ public final class Node implements AutoCloseable {
       Surroundings around =
           new Surroundings(
               environment.world(), environment.memory(), environment.links(), credentials(settings.auth(), environment),
-              observer, observer, RaftTap.NONE, audit == null ? Witness.NONE : audit,
-              settings.backup() == null ? null : settings.backup().open(), environment.certificates());
-      member = DataDirectoryLock.whenFree(environment.world().disk(), settings, () -> start.start(around));
+              observer, observer, RaftTap.NONE, audit == null ? Witness.NONE : audit);
+      Extension.Factory extensions = extensions(settings, environment);
+      member =
+          DataDirectoryLock.whenFree(
+              environment.world().disk(), settings, () -> Member.start(around, settings.member(), startup, extensions));
       return new Node(settings, environment, audit, observer, member);
     } catch (IOException | RuntimeException e) {
       end(member, environment.tracer(), audit);
       throw e;
     }
+  }
+
+  /// Healing, the backup and inspection.
+  private static Extension.Factory extensions(NodeSettings settings, NodeEnvironment environment) throws IOException {
+    BackupTarget target = settings.backup() == null ? null : settings.backup().open();
+    if (target != null) {
+      environment.memory().planBackup();
+    }
+    return (local, actions) -> {
+      Healing healing = new Healing(local, actions);
+      ContinuousBackup backup = target == null ? null : new ContinuousBackup(local, target);
+      InspectionServices inspection = new InspectionServices(local, environment.certificates(), backup);
+      return backup == null ? List.of(healing, inspection) : List.of(healing, backup, inspection);
+    };
   }
 
   private static @Nullable AuditLog openAudit(NodeSettings.@Nullable Audit audit, EtcdMetrics metrics)

@@ -1,8 +1,8 @@
 package dev.kvorum.node;
 
 import dev.kvorum.env.World;
+import dev.kvorum.inspect.diagnosis.CertificateSource;
 import dev.kvorum.member.call.MemoryBudget;
-import dev.kvorum.member.host.CertificateSource;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.node.call.CallTracer;

@@ -1,12 +1,12 @@
 package dev.kvorum.node;
 
 import dev.kvorum.api.tls.SecretFiles;
+import dev.kvorum.backup.format.BackupKeys;
+import dev.kvorum.backup.ship.BackupOptions;
+import dev.kvorum.backup.ship.BackupTarget;
 import dev.kvorum.env.Disks;
 import dev.kvorum.env.store.StoreUrl;
-import dev.kvorum.member.backup.format.BackupKeys;
-import dev.kvorum.member.config.BackupOptions;
 import dev.kvorum.member.config.MemberConfig;
-import dev.kvorum.member.host.BackupTarget;
 import dev.kvorum.node.call.RpcDispatcher;
 import dev.kvorum.node.log.Rotation;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.kvorum.server;
 
+import dev.kvorum.backup.ship.BackupOptions;
 import dev.kvorum.env.store.StoreUrl;
 import dev.kvorum.member.config.AutoCompaction;
-import dev.kvorum.member.config.BackupOptions;
 import dev.kvorum.member.config.ClusterOptions;
 import dev.kvorum.member.config.HealingOptions;
 import dev.kvorum.member.config.MemberConfig;

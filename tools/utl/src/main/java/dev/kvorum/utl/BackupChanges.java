@@ -1,17 +1,17 @@
 package dev.kvorum.utl;
 
+import dev.kvorum.backup.format.LogRecord;
+import dev.kvorum.backup.format.Segment;
+import dev.kvorum.backup.restore.Catalog;
+import dev.kvorum.backup.restore.Chain;
+import dev.kvorum.backup.restore.Moment;
+import dev.kvorum.backup.restore.Replay;
+import dev.kvorum.backup.restore.Workspace;
 import dev.kvorum.cli.BackupRecord;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.Terminal;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.NativeText;
-import dev.kvorum.member.backup.format.LogRecord;
-import dev.kvorum.member.backup.format.Segment;
-import dev.kvorum.member.backup.restore.Catalog;
-import dev.kvorum.member.backup.restore.Chain;
-import dev.kvorum.member.backup.restore.Moment;
-import dev.kvorum.member.backup.restore.Replay;
-import dev.kvorum.member.backup.restore.Workspace;
 import dev.kvorum.state.ApplyOutcome;
 import dev.kvorum.state.keys.Event;
 import dev.kvorum.state.keys.EventBatch;

@@ -1,12 +1,12 @@
 package dev.kvorum.utl;
 
+import dev.kvorum.backup.format.ObjectName;
+import dev.kvorum.backup.restore.Catalog;
+import dev.kvorum.backup.restore.Chain;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.ToolException;
 import dev.kvorum.env.ByteSize;
 import dev.kvorum.env.Disk;
-import dev.kvorum.member.backup.format.ObjectName;
-import dev.kvorum.member.backup.restore.Catalog;
-import dev.kvorum.member.backup.restore.Chain;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,11 @@
 package dev.kvorum.utl;
 
+import dev.kvorum.backup.format.Position;
+import dev.kvorum.backup.restore.Catalog;
+import dev.kvorum.backup.restore.Chain;
+import dev.kvorum.backup.restore.Moment;
+import dev.kvorum.backup.restore.Replay;
+import dev.kvorum.backup.restore.RestorePlan;
 import dev.kvorum.cli.BackupRecord;
 import dev.kvorum.cli.Command;
 import dev.kvorum.cli.Flag;
@@ -9,12 +15,6 @@ import dev.kvorum.cli.ToolException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.NativeText;
-import dev.kvorum.member.backup.format.Position;
-import dev.kvorum.member.backup.restore.Catalog;
-import dev.kvorum.member.backup.restore.Chain;
-import dev.kvorum.member.backup.restore.Moment;
-import dev.kvorum.member.backup.restore.Replay;
-import dev.kvorum.member.backup.restore.RestorePlan;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KeyScan;
 import dev.kvorum.state.keys.KvView;

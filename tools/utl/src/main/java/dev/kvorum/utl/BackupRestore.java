@@ -1,15 +1,15 @@
 package dev.kvorum.utl;
 
+import dev.kvorum.backup.format.History;
+import dev.kvorum.backup.format.ObjectName;
+import dev.kvorum.backup.format.Position;
+import dev.kvorum.backup.restore.Catalog;
+import dev.kvorum.backup.restore.Moment;
+import dev.kvorum.backup.restore.Replay;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.ToolException;
 import dev.kvorum.env.Disk;
-import dev.kvorum.member.backup.format.History;
-import dev.kvorum.member.backup.format.ObjectName;
-import dev.kvorum.member.backup.format.Position;
-import dev.kvorum.member.backup.restore.Catalog;
-import dev.kvorum.member.backup.restore.Moment;
-import dev.kvorum.member.backup.restore.Replay;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;

@@ -1,15 +1,15 @@
 package dev.kvorum.utl;
 
 import dev.kvorum.api.tls.SecretFiles;
+import dev.kvorum.backup.format.BackupKeys;
+import dev.kvorum.backup.format.History;
+import dev.kvorum.backup.restore.Catalog;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.GoText;
 import dev.kvorum.cli.ToolException;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.store.ObjectStore;
 import dev.kvorum.env.store.StoreUrl;
-import dev.kvorum.member.backup.format.BackupKeys;
-import dev.kvorum.member.backup.format.History;
-import dev.kvorum.member.backup.restore.Catalog;
 import java.io.IOException;
 import java.text.ParseException;
 import java.util.ArrayList;

@@ -1,15 +1,15 @@
 package dev.kvorum.utl;
 
+import dev.kvorum.backup.format.DamagedObjectException;
+import dev.kvorum.backup.format.Position;
+import dev.kvorum.backup.restore.Catalog;
+import dev.kvorum.backup.restore.Moment;
+import dev.kvorum.backup.restore.RestorePlan;
+import dev.kvorum.backup.restore.Verification;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.Output;
 import dev.kvorum.cli.ToolException;
 import dev.kvorum.env.Disk;
-import dev.kvorum.member.backup.format.DamagedObjectException;
-import dev.kvorum.member.backup.format.Position;
-import dev.kvorum.member.backup.restore.Catalog;
-import dev.kvorum.member.backup.restore.Moment;
-import dev.kvorum.member.backup.restore.RestorePlan;
-import dev.kvorum.member.backup.restore.Verification;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,14 +1,14 @@
 package dev.kvorum.utl;
 
+import dev.kvorum.backup.format.DamagedObjectException;
+import dev.kvorum.backup.format.ObjectName;
+import dev.kvorum.backup.format.Segment;
+import dev.kvorum.backup.restore.Chain;
+import dev.kvorum.backup.restore.Workspace;
 import dev.kvorum.cli.Progress;
 import dev.kvorum.cli.Terminal;
 import dev.kvorum.env.ByteSize;
 import dev.kvorum.env.Disk;
-import dev.kvorum.member.backup.format.DamagedObjectException;
-import dev.kvorum.member.backup.format.ObjectName;
-import dev.kvorum.member.backup.format.Segment;
-import dev.kvorum.member.backup.restore.Chain;
-import dev.kvorum.member.backup.restore.Workspace;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;

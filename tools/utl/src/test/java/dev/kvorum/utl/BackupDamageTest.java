@@ -2,12 +2,12 @@ package dev.kvorum.utl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.backup.format.BackupKeys;
+import dev.kvorum.backup.format.History;
+import dev.kvorum.backup.format.ObjectName;
+import dev.kvorum.backup.restore.Catalog;
 import dev.kvorum.env.linux.LinuxDisk;
 import dev.kvorum.env.store.FileStore;
-import dev.kvorum.member.backup.format.BackupKeys;
-import dev.kvorum.member.backup.format.History;
-import dev.kvorum.member.backup.format.ObjectName;
-import dev.kvorum.member.backup.restore.Catalog;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;

@@ -2,13 +2,13 @@ package dev.kvorum.utl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.backup.format.BackupKeys;
+import dev.kvorum.backup.format.History;
+import dev.kvorum.backup.format.LogRecord;
+import dev.kvorum.backup.restore.Catalog;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.linux.LinuxDisk;
 import dev.kvorum.env.store.FileStore;
-import dev.kvorum.member.backup.format.BackupKeys;
-import dev.kvorum.member.backup.format.History;
-import dev.kvorum.member.backup.format.LogRecord;
-import dev.kvorum.member.backup.restore.Catalog;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.StateOptions;
 import dev.kvorum.state.keys.KeyRange;

@@ -4,6 +4,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.World;
 import dev.kvorum.member.apply.Memberships;
+import dev.kvorum.member.bootstrap.MemberDirectory.State;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.Lifecycle;
@@ -64,8 +65,7 @@ public record Bootstrap(
   public static Bootstrap run(World world, MemberConfig config, FirstStart firstStart, HealingLog healing)
       throws IOException {
     Disk disk = world.disk();
-    new DamageMarker(disk, config).requireAbsent();
-    boolean hasLog = Wal.exists(disk, config.walDir());
+    boolean hasLog = hasLog(new MemberDirectory(disk, config));
     Origin origin = hasLog ? null : firstStart.origin(); // who finds no way in has written nothing
     disk.createDirectories(config.snapDir());
     SnapStore snapStore = new SnapStore(disk, config.snapDir(), world.failpoints());
@@ -107,6 +107,18 @@ public record Bootstrap(
       }
       throw e;
     }
+  }
+
+  private static boolean hasLog(MemberDirectory directory) throws IOException {
+    State state = directory.read();
+    if (state instanceof State.Damaged damaged) {
+      if (damaged.hasData()) {
+        throw directory.recordedDamage();
+      }
+      directory.clearDamage();
+      return false;
+    }
+    return !(state instanceof State.Empty);
   }
 
   /// Like [#run], but returns null instead of making a first start.
@@ -168,7 +180,7 @@ public record Bootstrap(
       World world, MemberConfig config, SnapStore snapStore, StateMachine machine, Origin origin)
       throws IOException {
     requireEmpty(config, machine);
-    new RestoreMarker(world.disk(), config).clear();
+    new MemberDirectory(world.disk(), config).clearRestore();
     Wal wal = Wal.create(world.disk(), config.walDir(), identity(origin), config.log().wal());
     return enter(world, config, snapStore, machine, wal, origin);
   }
@@ -287,11 +299,12 @@ public record Bootstrap(
     long clusterId = log.metadata().clusterId();
     HardState hardState = log.hardState();
     List<Entry> entries = log.entries();
-    RestoreMarker marker = new RestoreMarker(world.disk(), config);
+    MemberDirectory directory = new MemberDirectory(world.disk(), config);
     if (Genesis.isWholeLog(start, entries) && machine.membership().view().members().size() > 1) {
-      marker.markUnchecked();
+      directory.markRestoreUnchecked();
+    } else if (directory.read() instanceof State.Refused) {
+      throw directory.refusedRestore();
     }
-    marker.requireNotRefused();
     if (config.cluster().forceNew()) {
       LoneMember lone = new LoneMember(self, machine.membership().view(), machine.backend().committedIndex());
       LoneMember.Forced forced = lone.force(hardState, entries);

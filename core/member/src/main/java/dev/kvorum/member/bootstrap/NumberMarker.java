@@ -7,12 +7,17 @@ import java.util.List;
 
 /// A number that is stored in the name of an empty file, so that a crash cannot leave half of it.
 public record NumberMarker(Disk disk, Path directory, String prefix) {
+  /// 0 if there is none.
+  public long first() throws IOException {
+    return read().stream().findFirst().orElse(0L);
+  }
+
   /// Usually one number or none.
-  public List<Long> read() throws IOException {
+  List<Long> read() throws IOException {
     return names().stream().map(name -> Long.parseUnsignedLong(name.substring(prefix.length()), 16)).toList();
   }
 
-  public Path file(long number) {
+  Path file(long number) {
     return directory.resolve(prefix + Long.toHexString(number));
   }
 

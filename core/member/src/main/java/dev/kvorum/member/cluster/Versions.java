@@ -1,19 +1,17 @@
 package dev.kvorum.member.cluster;
 
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Login;
-import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.Proposals;
 import dev.kvorum.member.maintenance.BackendCommits;
 import dev.kvorum.member.maintenance.SnapshotJob;
 import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.peer.Survey;
 import dev.kvorum.state.Effect;
 import dev.kvorum.state.StateMachine;
-import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.DowngradeInfo;
 import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.state.membership.MembershipView;
@@ -23,7 +21,6 @@ import dev.kvorum.state.schema.SchemaException;
 import dev.kvorum.state.schema.Version;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -138,32 +135,18 @@ public final class Versions {
     proposing = true;
     Map<Long, @Nullable String> known = new TreeMap<>();
     known.put(memberId, config.serverVersion());
-    List<Long> others =
-        machine.membership().view().members().stream().map(ClusterMember::id).filter(id -> id != memberId).toList();
-    if (others.isEmpty()) {
-      decide(known);
-    }
-    for (long other : others) {
-      links.ask(
-          other,
-          (peer, reply) -> peer.versions(Caller.LOCAL, reply),
-          ASK_NANOS,
-          new Reply<PeerApi.ServerVersions>() {
-            @Override
-            public void complete(PeerApi.ServerVersions answer) {
-              warnIfNewer(other, answer.server());
-              heard(other, answer.server().toString(), known, others.size() + 1);
-            }
-
-            @Override
-            public void refuse(EtcdException why) {
-              heard(other, null, known, others.size() + 1);
-            }
-          });
-    }
+    Survey.<PeerApi.ServerVersions>take(
+        machine.membership().view().others(memberId),
+        (other, reply) -> links.ask(other.id(), (peer, there) -> peer.versions(Caller.LOCAL, there), ASK_NANOS, reply),
+        applyLoop.loop(),
+        survey -> {
+          survey.failures().keySet().forEach(id -> known.put(id, null));
+          survey.values().forEach((id, versions) -> known.put(id, versions.server().toString()));
+          survey.values().forEach((id, versions) -> warnIfNewer(id, versions.server()));
+          decide(known);
+        });
   }
 
-  /// Any thread.
   private void warnIfNewer(long member, Version version) {
     Version own = Version.parse(config.serverVersion());
     if (own != null && own.isBelow(version)) {
@@ -173,18 +156,6 @@ public final class Versions {
           .addKeyValue("remote-member-version", version.toString())
           .log("leader found higher-versioned member");
     }
-  }
-
-  private void heard(long from, @Nullable String version, Map<Long, @Nullable String> known, int all) {
-    applyLoop
-        .loop()
-        .execute(
-            () -> {
-              known.put(from, version);
-              if (known.size() == all) {
-                decide(known);
-              }
-            });
   }
 
   private void decide(Map<Long, @Nullable String> known) {

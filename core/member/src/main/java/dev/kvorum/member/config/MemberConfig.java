@@ -76,6 +76,11 @@ public record MemberConfig(
     return memberDir().resolve("key-index");
   }
 
+  /// Holds the mark that tells the data directory from a copy.
+  public Path createdAtDir() {
+    return memberDir().resolve("created-at");
+  }
+
   public Path checksumFile() {
     return memberDir().resolve("db-checksums");
   }

@@ -10,76 +10,65 @@ import dev.kvorum.member.consensus.ReadIndex;
 import dev.kvorum.member.maintenance.KeyHasher;
 import dev.kvorum.member.peer.PeerApi.KeyHash;
 import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.peer.PeerQuestion;
+import dev.kvorum.member.peer.Survey;
 import dev.kvorum.state.alarm.AlarmType;
 import dev.kvorum.state.keys.KvHash;
-import dev.kvorum.state.membership.ClusterMember;
+import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.state.request.Request;
 import java.util.List;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// What the corruption checks ask of this member and, through its links, of the others. On the apply loop.
-public final class ClusterHashes implements HashedCluster {
-  private final long memberId;
-  private final ApplyLoop applyLoop;
-  private final ReadIndex readIndex;
-  private final KeyHasher hasher;
-  private final Proposals proposals;
-  private final PeerLinks links;
-  private final long timeoutNanos;
+/// What the corruption checks ask of this member and of the others. On the apply loop.
+///
+/// @param timeoutNanos how long another member may take for an answer
+public record ClusterHashes(
+    long memberId, ApplyLoop applyLoop, ReadIndex readIndex, KeyHasher hasher, Proposals proposals, PeerLinks links,
+    long timeoutNanos) {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterHashes.class);
 
-  /// @param timeoutNanos how long another may take for an answer
-  public ClusterHashes(
-      long memberId,
-      ApplyLoop applyLoop,
-      ReadIndex readIndex,
-      KeyHasher hasher,
-      Proposals proposals,
-      PeerLinks links,
-      long timeoutNanos) {
-    this.memberId = memberId;
-    this.applyLoop = applyLoop;
-    this.readIndex = readIndex;
-    this.hasher = hasher;
-    this.proposals = proposals;
-    this.links = links;
-    this.timeoutNanos = timeoutNanos;
-  }
-
-  @Override
-  public long memberId() {
-    return memberId;
-  }
-
-  @Override
-  public List<ClusterMember> others() {
-    return applyLoop.machine().membership().view().members().stream()
-        .filter(member -> member.id() != memberId)
-        .toList();
-  }
-
-  @Override
-  public void hash(long revision, Reply<KeyHash> reply) {
+  /// The hash of this member's own keys at `revision`, 0 for the current one.
+  void hash(long revision, Reply<KeyHash> reply) {
     hasher.hash(revision, reply);
   }
 
-  @Override
-  public void hashOf(ClusterMember other, long revision, Reply<KeyHash> reply) {
-    links.ask(other.id(), (peer, there) -> peer.hashKv(Caller.LOCAL, revision, there), timeoutNanos, reply);
+  /// Asks all other members, learners included, for their hash at `revision`.
+  void askOthers(long revision, Consumer<List<Survey.Answer<KeyHash>>> then) {
+    PeerQuestion<KeyHash> question = (peer, reply) -> peer.hashKv(Caller.LOCAL, revision, reply);
+    Survey.<KeyHash>take(
+        applyLoop.machine().membership().view().others(memberId),
+        (other, reply) -> links.ask(other.id(), question, timeoutNanos, reply),
+        applyLoop.loop(),
+        survey -> {
+          survey.missing().forEach(missing -> warnOf(missing, revision));
+          then.accept(survey.answers());
+        });
   }
 
-  @Override
-  public List<KvHash> compactionHashes() {
+  private void warnOf(Survey.Missing<KeyHash> missing, long revision) {
+    LOG.atWarn()
+        .addKeyValue("local-member-id", MemberIds.toHex(memberId))
+        .addKeyValue("requested-revision", revision)
+        .addKeyValue("remote-peer-endpoint", missing.member().peerUrlsOrNone())
+        .addKeyValue("error", missing.why().text())
+        .log("failed hash kv request");
+  }
+
+  /// What this member's newest compactions found, by revision.
+  List<KvHash> compactionHashes() {
     return applyLoop.machine().keys().compactionHashes();
   }
 
-  @Override
-  public void whenUpToDate(Runnable then, Consumer<EtcdException> refused) {
+  /// Runs `then` once this member has applied everything that was committed when it was asked.
+  void whenUpToDate(Runnable then, Consumer<EtcdException> refused) {
     readIndex.await(applyLoop.loop(), then, refused);
   }
 
-  /// Nobody waits for the outcome: a check that finds the same raises it again, which changes nothing.
-  @Override
-  public void accuse(long member) {
+  /// Raises the CORRUPT alarm for `member`, or for 0 if the wrong member is unknown. The outcome is not awaited,
+  /// because the next check raises the alarm again.
+  void accuse(long member) {
     proposals.propose(
         Login.MEMBER,
         new Request.Alarm(Request.Alarm.Action.ACTIVATE, member, AlarmType.CORRUPT), outcome -> {}, why -> {});

@@ -1,6 +1,7 @@
 package dev.kvorum.member.corruption;
 
 import dev.kvorum.member.peer.PeerApi.KeyHash;
+import dev.kvorum.member.peer.Survey;
 import dev.kvorum.state.keys.KvHash;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
@@ -34,11 +35,11 @@ record CompactHashCheck(long leader, KvHash found) {
     record Corrupt(List<Long> accused) implements Verdict {}
   }
 
-  Verdict judge(List<PeerHash> others) {
+  Verdict judge(List<Survey.Answer<KeyHash>> others) {
     Map<Integer, List<Long>> byHash = new TreeMap<>(Integer::compareUnsigned);
     byHash.computeIfAbsent(found.hash(), none -> new ArrayList<>()).add(leader);
     int compared = 0;
-    for (PeerHash other : others) {
+    for (Survey.Answer<KeyHash> other : others) {
       String reason = incomparable(other);
       if (!reason.isEmpty()) {
         LOG.atWarn()
@@ -47,7 +48,7 @@ record CompactHashCheck(long leader, KvHash found) {
             .addKeyValue("peer-id", MemberIds.toHex(other.member().id()))
             .addKeyValue("reason", reason)
             .log("Skipped peer's hash");
-      } else if (other instanceof PeerHash.Told(ClusterMember member, KeyHash hash)) {
+      } else if (other instanceof Survey.Given(ClusterMember member, KeyHash hash)) {
         compared++;
         byHash.computeIfAbsent(hash.hash(), none -> new ArrayList<>()).add(member.id());
       }
@@ -56,13 +57,13 @@ record CompactHashCheck(long leader, KvHash found) {
   }
 
   /// Why an answer cannot be compared; empty when it can.
-  private String incomparable(PeerHash other) {
+  private String incomparable(Survey.Answer<KeyHash> other) {
     return switch (other) {
-      case PeerHash.Untold ignored -> "no response";
-      case PeerHash.Told(var ignored, KeyHash hash) when hash.compactRevision() != found.compactRevision() ->
+      case Survey.Missing<KeyHash> ignored -> "no response";
+      case Survey.Given(var ignored, KeyHash hash) when hash.compactRevision() != found.compactRevision() ->
           "the peer's CompactRevision %d doesn't match leader's CompactRevision %d"
               .formatted(hash.compactRevision(), found.compactRevision());
-      case PeerHash.Told ignored -> "";
+      case Survey.Given<KeyHash> ignored -> "";
     };
   }
 

@@ -6,12 +6,10 @@ import dev.kvorum.member.bootstrap.StartupException;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.CorruptionOptions;
 import dev.kvorum.member.peer.PeerApi.KeyHash;
+import dev.kvorum.member.peer.Survey;
 import dev.kvorum.state.keys.KvHash;
-import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class CorruptionChecks {
   private static final Logger LOG = LoggerFactory.getLogger(CorruptionChecks.class);
 
-  private final HashedCluster cluster;
+  private final ClusterHashes cluster;
   private final Loop loop;
   private final CorruptionOptions options;
   private final long timeoutNanos;
@@ -34,7 +32,7 @@ public final class CorruptionChecks {
   private long checkedRevision;
 
   /// @param timeoutNanos how long an answer may take; for the log
-  public CorruptionChecks(HashedCluster cluster, Loop loop, CorruptionOptions options, long timeoutNanos) {
+  public CorruptionChecks(ClusterHashes cluster, Loop loop, CorruptionOptions options, long timeoutNanos) {
     this.cluster = cluster;
     this.loop = loop;
     this.options = options;
@@ -50,14 +48,14 @@ public final class CorruptionChecks {
               0,
               onLoop(
                   own ->
-                      askOthers(
+                      cluster.askOthers(
                           own.hashRevision(), others -> concludeInitial(own, others, passed, failed)),
                   why -> failed.accept(failure("failed to fetch hash (" + why.text() + ")"))));
         });
   }
 
   private void concludeInitial(
-      KeyHash own, List<PeerHash> others, Runnable passed, Consumer<StartupException> failed) {
+      KeyHash own, List<Survey.Answer<KeyHash>> others, Runnable passed, Consumer<StartupException> failed) {
     if (new InitialCheck(cluster.memberId(), own).passes(others)) {
       LOG.atInfo()
           .addKeyValue("local-member-id", MemberIds.toHex(cluster.memberId()))
@@ -118,7 +116,7 @@ public final class CorruptionChecks {
         0,
         onLoop(
             before ->
-                askOthers(
+                cluster.askOthers(
                     before.hashRevision(),
                     others ->
                         cluster.whenUpToDate(
@@ -127,7 +125,7 @@ public final class CorruptionChecks {
             failed));
   }
 
-  private void concludeKeys(KeyHash before, KeyHash after, List<PeerHash> others, Runnable ended) {
+  private void concludeKeys(KeyHash before, KeyHash after, List<Survey.Answer<KeyHash>> others, Runnable ended) {
     new PeriodicCheck(cluster.memberId(), before, after).accused(others).ifPresent(cluster::accuse);
     ended.run();
   }
@@ -151,7 +149,7 @@ public final class CorruptionChecks {
       return;
     }
     KvHash hash = unchecked.get(at);
-    askOthers(
+    cluster.askOthers(
         hash.revision(),
         others -> {
           if (others.isEmpty()) {
@@ -177,54 +175,11 @@ public final class CorruptionChecks {
     ended.run();
   }
 
-  // ---- Asking
-
   private void begins(String what) {
     LOG.atInfo()
         .addKeyValue("local-member-id", MemberIds.toHex(cluster.memberId()))
         .addKeyValue("timeout", Duration.ofNanos(timeoutNanos))
         .log(what);
-  }
-
-  /// Asks all others at once; `then` hears, on the loop, what each has said.
-  private void askOthers(long revision, Consumer<List<PeerHash>> then) {
-    List<ClusterMember> others = cluster.others();
-    if (others.isEmpty()) {
-      then.accept(List.of());
-      return;
-    }
-    PeerHash[] heard = new PeerHash[others.size()];
-    List<ClusterMember> silent = new ArrayList<>(others);
-    for (int i = 0; i < heard.length; i++) {
-      ClusterMember other = others.get(i);
-      int at = i;
-      Consumer<PeerHash> hear =
-          answer -> {
-            heard[at] = answer;
-            silent.remove(other);
-            if (silent.isEmpty()) {
-              then.accept(Arrays.asList(heard));
-            }
-          };
-      cluster.hashOf(
-          other,
-          revision,
-          onLoop(
-              hash -> hear.accept(new PeerHash.Told(other, hash)),
-              why -> {
-                warnOf(other, revision, why);
-                hear.accept(new PeerHash.Untold(other, why));
-              }));
-    }
-  }
-
-  private void warnOf(ClusterMember other, long revision, EtcdException why) {
-    LOG.atWarn()
-        .addKeyValue("local-member-id", MemberIds.toHex(cluster.memberId()))
-        .addKeyValue("requested-revision", revision)
-        .addKeyValue("remote-peer-endpoint", other.peerUrlsOrNone())
-        .addKeyValue("error", why.text())
-        .log("failed hash kv request");
   }
 
   private <T> Reply<T> onLoop(Consumer<T> complete, Consumer<EtcdException> refuse) {

@@ -2,6 +2,7 @@ package dev.kvorum.member.corruption;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.member.peer.PeerApi.KeyHash;
+import dev.kvorum.member.peer.Survey;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import java.util.List;
@@ -18,19 +19,19 @@ record InitialCheck(long memberId, KeyHash own) {
   private static final Logger LOG = LoggerFactory.getLogger(InitialCheck.class);
 
   /// @param others who were asked for the hash at the revision of `own`
-  boolean passes(List<PeerHash> others) {
+  boolean passes(List<Survey.Answer<KeyHash>> others) {
     boolean passes = true;
-    for (PeerHash other : others) {
+    for (Survey.Answer<KeyHash> other : others) {
       passes &= agrees(other);
     }
     return passes;
   }
 
-  private boolean agrees(PeerHash other) {
+  private boolean agrees(Survey.Answer<KeyHash> other) {
     return switch (other) {
-      case PeerHash.Told(ClusterMember member, KeyHash hash) -> agrees(member, hash);
-      case PeerHash.Untold untold -> {
-        warnOf(untold);
+      case Survey.Given(ClusterMember member, KeyHash hash) -> agrees(member, hash);
+      case Survey.Missing<KeyHash> missing -> {
+        warnOf(missing);
         yield true;
       }
     };
@@ -40,24 +41,24 @@ record InitialCheck(long memberId, KeyHash own) {
     if (hash.hash() == own.hash()) {
       return true;
     }
-    boolean comparable = hash.compactRevision() == own.compactRevision();
+    boolean contradicts = hash.contradicts(own);
     about(member)
         .addKeyValue("remote-peer-revision", hash.currentRevision())
         .addKeyValue("remote-peer-compact-revision", hash.compactRevision())
         .addKeyValue("remote-peer-hash", Integer.toUnsignedLong(hash.hash()))
         .log(
-            comparable
+            contradicts
                 ? "found different hash values from remote peer"
                 : "found different compact revision values from remote peer");
-    return !comparable;
+    return !contradicts;
   }
 
-  private void warnOf(PeerHash.Untold untold) {
-    EtcdError error = untold.why().error();
+  private void warnOf(Survey.Missing<KeyHash> missing) {
+    EtcdError error = missing.why().error();
     if (error == EtcdError.FUTURE_REV) {
-      about(untold.member()).log("cannot fetch hash from slow remote peer");
+      about(missing.member()).log("cannot fetch hash from slow remote peer");
     } else if (error == EtcdError.COMPACTED) {
-      about(untold.member()).log("cannot fetch hash from remote peer; local member is behind");
+      about(missing.member()).log("cannot fetch hash from remote peer; local member is behind");
     }
   }
 

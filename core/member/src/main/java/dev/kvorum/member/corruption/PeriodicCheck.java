@@ -1,6 +1,7 @@
 package dev.kvorum.member.corruption;
 
 import dev.kvorum.member.peer.PeerApi.KeyHash;
+import dev.kvorum.member.peer.Survey;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import java.util.List;
@@ -19,11 +20,11 @@ record PeriodicCheck(long leader, KeyHash before, KeyHash after) {
   private static final Logger LOG = LoggerFactory.getLogger(PeriodicCheck.class);
 
   /// @return whom the first difference speaks against: there is one alarm per check
-  OptionalLong accused(List<PeerHash> others) {
+  OptionalLong accused(List<Survey.Answer<KeyHash>> others) {
     OptionalLong accused = contradictsItself() ? OptionalLong.of(leader) : OptionalLong.empty();
     int told = 0;
-    for (PeerHash other : others) {
-      if (other instanceof PeerHash.Told(ClusterMember member, KeyHash hash)) {
+    for (Survey.Answer<KeyHash> other : others) {
+      if (other instanceof Survey.Given(ClusterMember member, KeyHash hash)) {
         told++;
         boolean differs = isAhead(member, hash) | isCompactedAhead(member, hash) | holdsOther(member, hash);
         if (differs && accused.isEmpty()) {
@@ -36,10 +37,7 @@ record PeriodicCheck(long leader, KeyHash before, KeyHash after) {
   }
 
   private boolean contradictsItself() {
-    boolean contradicts =
-        after.hash() != before.hash()
-            && after.hashRevision() == before.hashRevision()
-            && after.compactRevision() == before.compactRevision();
+    boolean contradicts = after.hashRevision() == before.hashRevision() && after.contradicts(before);
     if (contradicts) {
       LOG.atWarn()
           .addKeyValue("revision-1", before.hashRevision())
@@ -78,7 +76,7 @@ record PeriodicCheck(long leader, KeyHash before, KeyHash after) {
   }
 
   private boolean holdsOther(ClusterMember member, KeyHash hash) {
-    boolean other = hash.compactRevision() == before.compactRevision() && hash.hash() != before.hash();
+    boolean other = hash.contradicts(before);
     if (other) {
       LOG.atWarn()
           .addKeyValue("leader-compact-revision", before.compactRevision())

@@ -7,7 +7,7 @@ import dev.kvorum.env.World;
 import dev.kvorum.member.apply.AppliedState;
 import dev.kvorum.member.apply.DiskFailure;
 import dev.kvorum.member.apply.Halt;
-import dev.kvorum.member.bootstrap.RestoreMarker;
+import dev.kvorum.member.bootstrap.MemberDirectory;
 import dev.kvorum.member.bootstrap.StartupException;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
@@ -17,15 +17,15 @@ import dev.kvorum.member.corruption.RestoreComparison.Result;
 import dev.kvorum.member.maintenance.KeyHasher;
 import dev.kvorum.member.peer.PeerApi.KeyHash;
 import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.peer.PeerQuestion;
+import dev.kvorum.member.peer.Survey;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.state.schema.Version;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,7 +54,7 @@ public final class RestoreCheck {
   private final KeyHasher hasher;
   private final PeerLinks links;
   private final Halt halt;
-  private final RestoreMarker marker;
+  private final MemberDirectory directory;
   private final boolean founding;
   private final @Nullable Version versionAtStart;
   /// Whether the member was restored and has not passed the check yet.
@@ -88,8 +88,8 @@ public final class RestoreCheck {
     this.hasher = hasher;
     this.links = links;
     this.halt = halt;
-    this.marker = new RestoreMarker(world.disk(), config);
-    this.restored = marker.isUnchecked();
+    this.directory = new MemberDirectory(world.disk(), config);
+    this.restored = directory.isRestoreUnchecked();
   }
 
   /// Call this once, when the member has caught up with its leader.
@@ -127,14 +127,14 @@ public final class RestoreCheck {
 
   /// A leader that remembers this member's earlier log makes Raft fail before the check begins. Any thread.
   public void explainRaftFailure() {
-    if (marker.isUnchecked()) {
-      LOG.error("this member was restored from a snapshot, and its log does not fit. {}", RestoreMarker.REMEDY);
+    if (directory.isRestoreUnchecked()) {
+      LOG.error(
+          "this member was restored from a snapshot, and its log does not fit. {}", MemberDirectory.RESTORE_REMEDY);
     }
   }
 
   private void round() {
-    List<ClusterMember> others =
-        state.membership().members().stream().filter(member -> member.id() != memberId).toList();
+    List<ClusterMember> others = state.membership().others(memberId);
     if (others.isEmpty()) {
       pass();
       return;
@@ -146,30 +146,22 @@ public final class RestoreCheck {
 
   /// @param hashNanos how long this member took to hash. The others hash as much, for several members at once.
   private void askAll(List<ClusterMember> others, KeyHash own, long hashNanos) {
-    List<PeerHash> answers = new ArrayList<>();
-    Consumer<PeerHash> collect =
-        answer -> {
-          answers.add(answer);
-          if (answers.size() == others.size()) {
-            readIndex.await(loop, () -> conclude(own, answers), why -> loop.execute(() -> retry(why)));
-          }
-        };
-    others.forEach(other -> ask(other, own.hashRevision(), (timeoutNanos + 4 * hashNanos) * rounds, collect));
+    long hashTimeoutNanos = (timeoutNanos + 4 * hashNanos) * rounds;
+    Survey.<KeyHash>take(
+        others,
+        (other, reply) -> ask(other.id(), own.hashRevision(), hashTimeoutNanos, reply),
+        loop,
+        survey -> readIndex.await(loop, () -> conclude(own, survey.answers()), why -> loop.execute(() -> retry(why))));
   }
 
   /// The question about a downgrade is the only one of etcd's peer API that makes a member do a linearizable read.
-  private void ask(ClusterMember other, long revision, long hashTimeoutNanos, Consumer<PeerHash> answered) {
-    Consumer<EtcdException> refused = why -> answered.accept(new PeerHash.Untold(other, why));
-    Reply<KeyHash> hashed = Reply.on(loop, hash -> answered.accept(new PeerHash.Told(other, hash)), refused);
-    Runnable askForHash =
-        () ->
-            links.ask(
-                other.id(), (peer, reply) -> peer.hashKv(Caller.LOCAL, revision, reply), hashTimeoutNanos, hashed);
-    Reply<Boolean> upToDate = Reply.on(loop, ignored -> askForHash.run(), refused);
-    links.ask(other.id(), (peer, reply) -> peer.isDowngrading(Caller.LOCAL, reply), timeoutNanos, upToDate);
+  private void ask(long id, long revision, long hashTimeoutNanos, Reply<KeyHash> hashed) {
+    PeerQuestion<KeyHash> hash = (peer, reply) -> peer.hashKv(Caller.LOCAL, revision, reply);
+    Reply<Boolean> upToDate = Reply.on(loop, ignored -> links.ask(id, hash, hashTimeoutNanos, hashed), hashed::refuse);
+    links.ask(id, (peer, reply) -> peer.isDowngrading(Caller.LOCAL, reply), timeoutNanos, upToDate);
   }
 
-  private void conclude(KeyHash own, List<PeerHash> answers) {
+  private void conclude(KeyHash own, List<Survey.Answer<KeyHash>> answers) {
     RestoreComparison comparison;
     try (KvView view = state.view()) {
       comparison = new RestoreComparison(own, view.currentRevision(), view.compactRevision());
@@ -190,7 +182,7 @@ public final class RestoreCheck {
   private void pass() {
     if (restored && !isRefused) {
       restored = false;
-      mark(marker::markChecked);
+      mark(directory::clearRestore);
       LOG.info("the restored keys are the same as the cluster's");
       waiting.run();
     }
@@ -209,8 +201,9 @@ public final class RestoreCheck {
 
   private void refuse(String finding) {
     isRefused = true;
-    mark(marker::markRefused);
-    String reason = "the members have not started from the same data: " + finding + ". " + RestoreMarker.REMEDY;
+    mark(directory::markRestoreRefused);
+    String reason =
+        "the members have not started from the same data: " + finding + ". " + MemberDirectory.RESTORE_REMEDY;
     halt.because("the comparison with the other members", new StartupException(reason));
   }
 
@@ -227,8 +220,9 @@ public final class RestoreCheck {
     }
   }
 
-  private static List<ClusterMember> membersWith(Result result, RestoreComparison comparison, List<PeerHash> answers) {
-    return answers.stream().filter(answer -> comparison.with(answer) == result).map(PeerHash::member).toList();
+  private static List<ClusterMember> membersWith(
+      Result result, RestoreComparison comparison, List<Survey.Answer<KeyHash>> answers) {
+    return answers.stream().filter(answer -> comparison.with(answer) == result).map(Survey.Answer::member).toList();
   }
 
   private static long voters(List<ClusterMember> members) {

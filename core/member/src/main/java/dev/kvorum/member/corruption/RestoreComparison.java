@@ -2,6 +2,7 @@ package dev.kvorum.member.corruption;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.member.peer.PeerApi.KeyHash;
+import dev.kvorum.member.peer.Survey;
 
 /// Compares this member's keys with another member's answer while both apply writes.
 ///
@@ -19,11 +20,11 @@ record RestoreComparison(KeyHash own, long laterRevision, long laterCompactRevis
     UNKNOWN
   }
 
-  Result with(PeerHash other) {
+  Result with(Survey.Answer<KeyHash> other) {
     return switch (other) {
-      case PeerHash.Told(var ignored, KeyHash hash) -> with(hash);
-      case PeerHash.Untold untold -> {
-        EtcdError error = untold.why().error();
+      case Survey.Given(var ignored, KeyHash hash) -> with(hash);
+      case Survey.Missing<KeyHash> missing -> {
+        EtcdError error = missing.why().error();
         boolean ahead = error == EtcdError.FUTURE_REV;
         boolean missedCompaction = error == EtcdError.COMPACTED && laterCompactRevision <= own.hashRevision();
         yield ahead || missedCompaction ? Result.DIFFERENT : Result.UNKNOWN;
@@ -34,7 +35,6 @@ record RestoreComparison(KeyHash own, long laterRevision, long laterCompactRevis
   /// Hashes that were taken after different compactions cannot be compared. Then the revisions alone decide.
   private Result with(KeyHash other) {
     boolean behind = other.currentRevision() > laterRevision;
-    boolean otherKeys = other.compactRevision() == own.compactRevision() && other.hash() != own.hash();
-    return behind || otherKeys ? Result.DIFFERENT : Result.SAME;
+    return behind || other.contradicts(own) ? Result.DIFFERENT : Result.SAME;
   }
 }

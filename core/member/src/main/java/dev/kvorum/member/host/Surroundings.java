@@ -5,7 +5,6 @@ import dev.kvorum.member.access.Credentials;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.member.peer.PeerLinks;
-import org.jspecify.annotations.Nullable;
 
 /// What a member is put into, beside its settings.
 ///
@@ -13,32 +12,18 @@ import org.jspecify.annotations.Nullable;
 /// @param links to the other members of its cluster
 /// @param credentials how users prove who they are
 /// @param witness hears what clients ask
-/// @param backup null for none
 public record Surroundings(
-    World world,
-    MemoryBudget memory,
-    PeerLinks links,
-    Credentials credentials,
-    Lifecycle lifecycle,
-    Meters meters,
-    RaftTap tap,
-    Witness witness,
-    @Nullable BackupTarget backup,
-    CertificateSource certificates) {
-  /// Where nobody signs in, and no account is kept of what clients ask.
+    World world, MemoryBudget memory, PeerLinks links, Credentials credentials, Lifecycle lifecycle, Meters meters,
+    RaftTap tap, Witness witness) {
+
+  /// Without passwords and without an audit log.
   public Surroundings(
       World world, MemoryBudget memory, PeerLinks links, Lifecycle lifecycle, Meters meters, RaftTap tap) {
-    this(
-        world, memory, links, Credentials.WITHOUT_PASSWORDS, lifecycle, meters, tap, Witness.NONE, null,
-        CertificateSource.NONE);
+    this(world, memory, links, Credentials.WITHOUT_PASSWORDS, lifecycle, meters, tap, Witness.NONE);
   }
 
-  /// The same, where nobody counts.
+  /// The same, without metrics.
   public Surroundings(World world, MemoryBudget memory, PeerLinks links, Lifecycle lifecycle) {
     this(world, memory, links, lifecycle, Meters.NONE, RaftTap.NONE);
-  }
-
-  public Surroundings withBackup(@Nullable BackupTarget target) {
-    return new Surroundings(world, memory, links, credentials, lifecycle, meters, tap, witness, target, certificates);
   }
 }

@@ -44,7 +44,12 @@ public interface PeerApi {
   void hashKv(Caller caller, long revision, Reply<KeyHash> reply);
 
   /// @param currentRevision of the member asked
-  record KeyHash(long currentRevision, int hash, long compactRevision, long hashRevision) {}
+  record KeyHash(long currentRevision, int hash, long compactRevision, long hashRevision) {
+    /// Whether two hashes of one revision show different keys. After different compactions, they show nothing.
+    public boolean contradicts(KeyHash other) {
+      return compactRevision == other.compactRevision && hash != other.hash;
+    }
+  }
 
   /// Carries a [PeerMethod]. etcd refuses with `UNIMPLEMENTED`. Of any other refusal, only the text is sure to arrive.
   default void call(String method, byte[] request, Reply<byte[]> reply) {

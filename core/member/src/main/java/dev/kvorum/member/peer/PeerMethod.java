@@ -17,11 +17,6 @@ public record PeerMethod<Q extends MessageLite, A extends MessageLite>(
     return (peer, reply) -> peer.call(name, request.toByteArray(), parsing(reply));
   }
 
-  /// Calls this member's own handler.
-  public void callLocally(PeerMethods methods, Q request, Reply<A> reply) {
-    methods.call(name, request.toByteArray(), parsing(reply));
-  }
-
   private Reply<byte[]> parsing(Reply<A> reply) {
     return Reply.on(Runnable::run, bytes -> parse(bytes, reply), reply::refuse);
   }

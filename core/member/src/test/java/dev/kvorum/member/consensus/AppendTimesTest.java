@@ -3,9 +3,9 @@ package dev.kvorum.member.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
+import dev.kvorum.member.SteppedClock;
 import dev.kvorum.member.apply.CommitTime;
 import dev.kvorum.member.call.RequestTrace;
-import dev.kvorum.member.inspect.SteppedClock;
 import dev.kvorum.raft.Entry;
 import java.util.List;
 import java.util.stream.LongStream;

@@ -6,6 +6,7 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.corruption.CompactHashCheck.Verdict;
 import dev.kvorum.member.peer.PeerApi.KeyHash;
+import dev.kvorum.member.peer.Survey;
 import dev.kvorum.state.keys.KvHash;
 import dev.kvorum.state.membership.ClusterMember;
 import java.util.List;
@@ -14,13 +15,13 @@ import org.junit.jupiter.api.Test;
 
 /// What follows from the hashes that members tell: etcd's rules, case by case. Member 1 compares.
 class ChecksTest {
-  private static PeerHash told(long id, long revision, int hash, long compactRevision) {
-    return new PeerHash.Told(
+  private static Survey.Answer<KeyHash> told(long id, long revision, int hash, long compactRevision) {
+    return new Survey.Given<>(
         ClusterMember.voter(id, List.of("http://m" + id)), new KeyHash(revision, hash, compactRevision, revision));
   }
 
-  private static PeerHash refused(long id, EtcdError why) {
-    return new PeerHash.Untold(ClusterMember.voter(id, List.of("http://m" + id)), EtcdException.of(why));
+  private static Survey.Answer<KeyHash> refused(long id, EtcdError why) {
+    return new Survey.Missing<>(ClusterMember.voter(id, List.of("http://m" + id)), EtcdException.of(why));
   }
 
   @Nested

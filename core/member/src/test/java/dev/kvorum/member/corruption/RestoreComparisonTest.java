@@ -6,6 +6,7 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.corruption.RestoreComparison.Result;
 import dev.kvorum.member.peer.PeerApi.KeyHash;
+import dev.kvorum.member.peer.Survey;
 import dev.kvorum.state.membership.ClusterMember;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +27,7 @@ class RestoreComparisonTest {
     "a compaction and revisions that this member never reaches, 121, 8, 90, DIFFERENT"
   })
   void aHashDecides(String situation, long revision, int hash, long compactRevision, Result expected) {
-    PeerHash answer = new PeerHash.Told(OTHER, new KeyHash(revision, hash, compactRevision, 100));
+    Survey.Answer<KeyHash> answer = new Survey.Given<>(OTHER, new KeyHash(revision, hash, compactRevision, 100));
 
     assertThat(new RestoreComparison(OWN, 120, 50).with(answer)).as(situation).isEqualTo(expected);
   }
@@ -36,7 +37,7 @@ class RestoreComparisonTest {
     "FUTURE_REV, 50, DIFFERENT", "COMPACTED, 50, DIFFERENT", "COMPACTED, 110, UNKNOWN", "TIMEOUT, 50, UNKNOWN"
   })
   void aRefusalDecidesOnlyIfTheSameHistoryRulesItOut(EtcdError error, long laterCompactRevision, Result expected) {
-    PeerHash answer = new PeerHash.Untold(OTHER, EtcdException.of(error));
+    Survey.Answer<KeyHash> answer = new Survey.Missing<>(OTHER, EtcdException.of(error));
 
     assertThat(new RestoreComparison(OWN, 120, laterCompactRevision).with(answer)).isEqualTo(expected);
   }

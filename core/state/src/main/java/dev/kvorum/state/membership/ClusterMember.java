@@ -1,5 +1,6 @@
 package dev.kvorum.state.membership;
 
+import dev.kvorum.env.GoQuote;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,12 @@ public record ClusterMember(
 
   public boolean isStarted() {
     return !name.isEmpty();
+  }
+
+  /// The name and the ID, for messages.
+  public String describe() {
+    String hex = MemberIds.toHex(id);
+    return isStarted() ? "member " + GoQuote.of(name) + " (" + hex + ")" : "member " + hex;
   }
 
   public ClusterMember promoted() {

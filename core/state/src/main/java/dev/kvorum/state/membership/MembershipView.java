@@ -2,6 +2,7 @@ package dev.kvorum.state.membership;
 
 import dev.kvorum.state.schema.Version;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The membership at one moment, for other loops to read.
@@ -29,6 +30,16 @@ public record MembershipView(
 
   public boolean isRemoved(long id) {
     return removedIds.contains(id);
+  }
+
+  /// All members except the one with that ID.
+  public List<ClusterMember> others(long id) {
+    return members.stream().filter(member -> member.id() != id).toList();
+  }
+
+  /// Whether the voters for whose ID `counts` holds are a majority.
+  public boolean isQuorum(LongPredicate counts) {
+    return voters().stream().mapToLong(ClusterMember::id).filter(counts).count() > voters().size() / 2;
   }
 
   public List<ClusterMember> voters() {

@@ -4,6 +4,8 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.env.Clock;
+import dev.kvorum.inspect.InspectionServices;
+import dev.kvorum.inspect.activity.ActivityRecorder;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.RpcTable;
 import dev.kvorum.member.call.MemoryBudget;
@@ -12,6 +14,7 @@ import dev.kvorum.node.call.RpcMethod.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -51,10 +54,11 @@ public final class RpcDispatcher implements CallHandler {
   private record Route(RpcMethod method, Function<Call, ServedCall<?>> newCall) {}
 
   public RpcDispatcher(Member member, Limits limits, RpcMetrics metrics, CallTracer tracer, Clock clock) {
+    ActivityRecorder recorder = Objects.requireNonNull(member.extension(InspectionServices.class)).recorder();
     this.services =
         new CallServices(
             member::expectsLeader, member::isLearner, metrics, tracer, new OpenStreams(), new RunningCalls(),
-            new RequestStats(clock, limits.slowNanos(), member.activity().recorder()),
+            new RequestStats(clock, limits.slowNanos(), recorder),
             limits.maxRequestBytes() + REQUEST_OVERHEAD_BYTES, limits.stallNanos());
     this.memory = member.memory();
     RpcTable.of(member).forEach(this::add);

@@ -1,8 +1,8 @@
 package dev.kvorum.node.call;
 
 import dev.kvorum.env.GoDuration;
+import dev.kvorum.inspect.activity.EndedRequest;
 import dev.kvorum.member.call.RequestTrace;
-import dev.kvorum.member.inspect.activity.EndedRequest;
 import dev.kvorum.node.call.RequestStats.Late;
 import dev.kvorum.state.request.Request;
 import java.time.Duration;

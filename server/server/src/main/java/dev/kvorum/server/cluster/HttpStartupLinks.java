@@ -2,10 +2,10 @@ package dev.kvorum.server.cluster;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.healing.join.StartupLinks;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.PeerQuestion;
-import dev.kvorum.member.peer.StartupLinks;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ValueException;
 import dev.kvorum.server.peer.PeerClient;

@@ -1,8 +1,8 @@
 package dev.kvorum.server.cluster;
 
 import dev.kvorum.api.healingpb.StatusQuery;
+import dev.kvorum.healing.health.HealthMonitor;
 import dev.kvorum.member.call.Reply;
-import dev.kvorum.member.healing.Survey;
 import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.server.http.HttpAnswer;
@@ -39,7 +39,7 @@ public final class PeerPort implements HttpHandler {
   private static void announceCaller(PeerMethods starting, String urls) {
     if (!urls.isEmpty()) {
       StatusQuery query = StatusQuery.newBuilder().addAllCallerPeerUrls(List.of(urls.split(","))).build();
-      starting.call(Survey.STATUS.name(), query.toByteArray(), Reply.on(Runnable::run, status -> {}, why -> {}));
+      starting.call(HealthMonitor.STATUS.name(), query.toByteArray(), Reply.on(Runnable::run, status -> {}, why -> {}));
     }
   }
 

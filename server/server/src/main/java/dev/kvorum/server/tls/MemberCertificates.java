@@ -1,7 +1,7 @@
 package dev.kvorum.server.tls;
 
 import dev.kvorum.api.doctor.Certificate;
-import dev.kvorum.member.host.CertificateSource;
+import dev.kvorum.inspect.diagnosis.CertificateSource;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

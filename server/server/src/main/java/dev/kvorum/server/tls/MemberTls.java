@@ -1,7 +1,7 @@
 package dev.kvorum.server.tls;
 
 import dev.kvorum.api.doctor.Certificate;
-import dev.kvorum.member.host.CertificateSource;
+import dev.kvorum.inspect.diagnosis.CertificateSource;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.ServerConfig.Listeners;

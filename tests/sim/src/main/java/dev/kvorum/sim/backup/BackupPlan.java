@@ -1,7 +1,7 @@
 package dev.kvorum.sim.backup;
 
-import dev.kvorum.member.backup.format.BackupKeys;
-import dev.kvorum.member.config.BackupOptions;
+import dev.kvorum.backup.format.BackupKeys;
+import dev.kvorum.backup.ship.BackupOptions;
 import dev.kvorum.sim.cluster.Scenario;
 import java.io.IOException;
 import java.io.UncheckedIOException;

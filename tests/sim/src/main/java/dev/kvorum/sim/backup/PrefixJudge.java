@@ -1,10 +1,10 @@
 package dev.kvorum.sim.backup;
 
-import dev.kvorum.member.backup.format.BackupKeys;
-import dev.kvorum.member.backup.format.History;
-import dev.kvorum.member.backup.format.LogRecord;
-import dev.kvorum.member.backup.format.ObjectName;
-import dev.kvorum.member.backup.format.Segment;
+import dev.kvorum.backup.format.BackupKeys;
+import dev.kvorum.backup.format.History;
+import dev.kvorum.backup.format.LogRecord;
+import dev.kvorum.backup.format.ObjectName;
+import dev.kvorum.backup.format.Segment;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.client.Memory;
 import dev.kvorum.sim.cluster.Canary;

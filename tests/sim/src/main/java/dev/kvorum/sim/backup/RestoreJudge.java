@@ -1,12 +1,12 @@
 package dev.kvorum.sim.backup;
 
-import dev.kvorum.member.backup.format.History;
-import dev.kvorum.member.backup.restore.Catalog;
-import dev.kvorum.member.backup.restore.Chain;
-import dev.kvorum.member.backup.restore.Moment;
-import dev.kvorum.member.backup.restore.Replay;
-import dev.kvorum.member.backup.restore.Verification;
-import dev.kvorum.member.backup.restore.Workspace;
+import dev.kvorum.backup.format.History;
+import dev.kvorum.backup.restore.Catalog;
+import dev.kvorum.backup.restore.Chain;
+import dev.kvorum.backup.restore.Moment;
+import dev.kvorum.backup.restore.Replay;
+import dev.kvorum.backup.restore.Verification;
+import dev.kvorum.backup.restore.Workspace;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Databases;

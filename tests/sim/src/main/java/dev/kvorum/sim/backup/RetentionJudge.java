@@ -1,9 +1,9 @@
 package dev.kvorum.sim.backup;
 
-import dev.kvorum.member.backup.format.History;
-import dev.kvorum.member.backup.format.ObjectName;
-import dev.kvorum.member.backup.restore.Catalog;
-import dev.kvorum.member.backup.restore.Chain;
+import dev.kvorum.backup.format.History;
+import dev.kvorum.backup.format.ObjectName;
+import dev.kvorum.backup.restore.Catalog;
+import dev.kvorum.backup.restore.Chain;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.cluster.Cluster;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package dev.kvorum.sim.backup;
 
 import dev.kvorum.api.backuppb.BackupProgress;
+import dev.kvorum.backup.format.BackupKeys;
+import dev.kvorum.backup.format.History;
+import dev.kvorum.backup.restore.Verification;
+import dev.kvorum.backup.ship.BackupStatus;
+import dev.kvorum.backup.ship.BackupTarget;
 import dev.kvorum.member.Member;
-import dev.kvorum.member.backup.format.BackupKeys;
-import dev.kvorum.member.backup.format.History;
-import dev.kvorum.member.backup.restore.Verification;
-import dev.kvorum.member.backup.ship.BackupStatus;
-import dev.kvorum.member.host.BackupTarget;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.client.Memory;
 import dev.kvorum.sim.cluster.Cluster;
@@ -83,7 +83,7 @@ public final class SimBackup {
   /// The backup catches every exception, so a bug shows only as a failure without a cause.
   void checkMember(Node node) {
     Member member = node.member();
-    BackupStatus status = member == null ? null : member.backup();
+    BackupStatus status = node.backup();
     if (member == null || status == null) {
       return;
     }
@@ -107,7 +107,7 @@ public final class SimBackup {
       Node leader = cluster.leader();
       Member member = leader == null ? null : leader.member();
       if (leader != null && member != null) {
-        BackupProgress progress = Objects.requireNonNull(member.backup()).progress();
+        BackupProgress progress = Objects.requireNonNull(leader.backup()).progress();
         boolean isCurrent = leader.clock().simulated(progress.getLagNanos()) < scheduler.now() - begun - POLL_NANOS;
         if (isCurrent && progress.getSnapshotMillis() != 0) {
           return new History(store, plan.keys(), member.clusterId(), progress.getHistoryId());

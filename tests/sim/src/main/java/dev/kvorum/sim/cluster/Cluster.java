@@ -1,9 +1,9 @@
 package dev.kvorum.sim.cluster;
 
+import dev.kvorum.backup.ship.BackupTarget;
 import dev.kvorum.env.Invariant;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.config.MemberConfig;
-import dev.kvorum.member.host.BackupTarget;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.peer.RemoteCluster;
 import dev.kvorum.raft.Message;

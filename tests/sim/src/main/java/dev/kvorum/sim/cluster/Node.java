@@ -1,8 +1,15 @@
 package dev.kvorum.sim.cluster;
 
+import dev.kvorum.backup.ship.BackupStatus;
+import dev.kvorum.backup.ship.BackupTarget;
+import dev.kvorum.backup.ship.ContinuousBackup;
+import dev.kvorum.healing.Healing;
+import dev.kvorum.healing.join.AutoStart;
+import dev.kvorum.member.Extension;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.bootstrap.DamagedDataException;
 import dev.kvorum.member.bootstrap.Origin;
+import dev.kvorum.member.bootstrap.Startup;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.config.ClusterOptions;
 import dev.kvorum.member.config.MemberConfig;
@@ -243,12 +250,18 @@ public final class Node {
       Observer observer = new Observer(process);
       Meters meters = cluster.healingJudge().metersOf(this);
       Surroundings around =
-          new Surroundings(process.world(clock, view), new MemoryBudget(MEMORY_BYTES), net, observer, meters, observer)
-              .withBackup(cluster.backupOf(this));
-      Member started =
-          config.healing().autoJoin()
-              ? Member.start(around, config, net.startup())
-              : Member.start(around, config, this::origin);
+          new Surroundings(process.world(clock, view), new MemoryBudget(MEMORY_BYTES), net, observer, meters, observer);
+      BackupTarget target = cluster.backupOf(this);
+      if (target != null) {
+        around.memory().planBackup();
+      }
+      Startup startup = config.healing().autoJoin() ? AutoStart.through(net.startup()) : Startup.of(this::origin);
+      Extension.Factory extensions =
+          (local, actions) ->
+              target == null
+                  ? List.of(new Healing(local, actions))
+                  : List.of(new Healing(local, actions), new ContinuousBackup(local, target));
+      Member started = Member.start(around, config, startup, extensions);
       member = started;
       id = started.memberId();
       phase = Phase.UP;
@@ -260,6 +273,12 @@ public final class Node {
       }
       process.kill("cannot start: " + e);
     }
+  }
+
+  /// Null unless the member runs with a backup.
+  public @Nullable BackupStatus backup() {
+    ContinuousBackup backup = member == null ? null : member.extension(ContinuousBackup.class);
+    return backup == null ? null : backup.status();
   }
 
   private Origin origin() throws IOException {

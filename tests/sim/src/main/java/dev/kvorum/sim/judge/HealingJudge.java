@@ -1,7 +1,7 @@
 package dev.kvorum.sim.judge;
 
+import dev.kvorum.healing.join.SetAside;
 import dev.kvorum.member.Member;
-import dev.kvorum.member.healing.join.SetAside;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.raft.ConfState;

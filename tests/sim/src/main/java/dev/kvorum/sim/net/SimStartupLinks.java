@@ -2,13 +2,13 @@ package dev.kvorum.sim.net;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.healing.join.StartupLinks;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.peer.RemoteCluster;
-import dev.kvorum.member.peer.StartupLinks;
 import dev.kvorum.sim.world.Promise;
 import dev.kvorum.sim.world.SimClock;
 import dev.kvorum.state.membership.ClusterMember;

@@ -3,11 +3,11 @@ package dev.kvorum.sim.cluster;
 import static dev.kvorum.sim.cluster.Stage.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.member.backup.restore.Catalog;
-import dev.kvorum.member.backup.restore.Moment;
-import dev.kvorum.member.backup.restore.Replay;
-import dev.kvorum.member.backup.restore.Verification;
-import dev.kvorum.member.backup.restore.Workspace;
+import dev.kvorum.backup.restore.Catalog;
+import dev.kvorum.backup.restore.Moment;
+import dev.kvorum.backup.restore.Replay;
+import dev.kvorum.backup.restore.Verification;
+import dev.kvorum.backup.restore.Workspace;
 import dev.kvorum.sim.backup.StoreFault;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,13 +3,13 @@ package dev.kvorum.sim.cluster;
 import static dev.kvorum.sim.cluster.Stage.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.backup.format.BackupKeys;
+import dev.kvorum.backup.format.History;
+import dev.kvorum.backup.restore.Verification;
+import dev.kvorum.backup.ship.BackupOptions;
+import dev.kvorum.backup.ship.BackupStatus;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.store.ObjectStore;
-import dev.kvorum.member.backup.format.BackupKeys;
-import dev.kvorum.member.backup.format.History;
-import dev.kvorum.member.backup.restore.Verification;
-import dev.kvorum.member.backup.ship.BackupStatus;
-import dev.kvorum.member.config.BackupOptions;
 import dev.kvorum.sim.backup.BackupPlan;
 import dev.kvorum.sim.backup.MemoryStore;
 import dev.kvorum.sim.backup.SimBackup;
@@ -78,7 +78,7 @@ final class BackupStage {
   }
 
   static BackupStatus statusOf(Node node) {
-    return Objects.requireNonNull(HealingStage.memberOf(node).backup());
+    return Objects.requireNonNull(node.backup());
   }
 
   void inject(StoreFault fault) {

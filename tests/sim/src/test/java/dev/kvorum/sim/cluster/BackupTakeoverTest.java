@@ -3,8 +3,8 @@ package dev.kvorum.sim.cluster;
 import static dev.kvorum.sim.cluster.Stage.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.member.backup.format.BackupKeys;
-import dev.kvorum.member.config.BackupOptions;
+import dev.kvorum.backup.format.BackupKeys;
+import dev.kvorum.backup.ship.BackupOptions;
 import dev.kvorum.sim.backup.MemoryStore;
 import dev.kvorum.sim.backup.StoreFault;
 import dev.kvorum.state.request.Request;

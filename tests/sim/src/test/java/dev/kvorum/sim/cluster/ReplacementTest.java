@@ -3,7 +3,7 @@ package dev.kvorum.sim.cluster;
 import static dev.kvorum.sim.cluster.Stage.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.member.healing.join.SetAside;
+import dev.kvorum.healing.join.SetAside;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.simdisk.Fault;
 import dev.kvorum.simdisk.Faults;

@@ -1,0 +1,73 @@
+package dev.kvorum.backup.format;
+
+import dev.kvorum.env.FailureReason;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+
+/// The keys of a key file. The first one encrypts, and each one decrypts.
+public final class BackupKeys {
+  /// For a backup without encryption.
+  public static final BackupKeys NONE = new BackupKeys(List.of());
+
+  private static final int KEY_BYTES = 32;
+  private static final int FILE_BYTES_MAX = 64 << 10;
+  private static final String ADVICE = "; `openssl rand -base64 32` prints a key";
+
+  private final List<byte[]> keys;
+
+  private BackupKeys(List<byte[]> keys) {
+    this.keys = keys;
+  }
+
+  /// Opens a key file, which may be a pipe and so cannot be read at positions.
+  @FunctionalInterface
+  public interface Opener {
+    InputStream open(Path file) throws IOException;
+  }
+
+  /// Each line is a key in base64 or hexadecimal, a comment after `#`, or empty. No message shows a line.
+  public static BackupKeys read(Path file, Opener opener) throws IOException {
+    try (InputStream in = opener.open(file)) {
+      byte[] text = in.readNBytes(FILE_BYTES_MAX);
+      if (in.read() >= 0) {
+        throw new IOException("it is larger than 64 KiB");
+      }
+      return parse(new String(text, StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new IOException("cannot use the backup key file " + file + ": " + FailureReason.of(e), e);
+    }
+  }
+
+  public static BackupKeys parse(String text) throws IOException {
+    List<byte[]> keys = new ArrayList<>();
+    List<String> lines = text.replace("\uFEFF", "").lines().toList();
+    for (int i = 0; i < lines.size(); i++) {
+      String line = lines.get(i).replaceFirst("#.*", "").strip();
+      if (line.matches("\\p{XDigit}{64}")) {
+        keys.add(HexFormat.of().parseHex(line));
+      } else if (line.matches("[A-Za-z0-9+/]{43}=?")) {
+        keys.add(Base64.getDecoder().decode(line));
+      } else if (!line.isEmpty()) {
+        throw new IOException("line " + (i + 1) + " is not " + KEY_BYTES + " bytes in base64 or hexadecimal" + ADVICE);
+      }
+    }
+    if (keys.isEmpty()) {
+      throw new IOException("it holds no key" + ADVICE);
+    }
+    return new BackupKeys(keys);
+  }
+
+  public boolean isEmpty() {
+    return keys.isEmpty();
+  }
+
+  List<byte[]> all() {
+    return keys;
+  }
+}

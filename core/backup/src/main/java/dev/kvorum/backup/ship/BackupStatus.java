@@ -1,0 +1,87 @@
+package dev.kvorum.backup.ship;
+
+import dev.kvorum.api.backuppb.BackupProgress;
+import dev.kvorum.env.Clock;
+import dev.kvorum.env.FailureReason;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What one member knows of its cluster's backup. A follower has the progress from its leader. Thread-safe.
+public final class BackupStatus {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupStatus.class);
+  private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final Clock clock;
+  private final AtomicLong failures = new AtomicLong();
+  private final AtomicLong gaps = new AtomicLong();
+  private final Map<String, Long> warnedAtNanos = new ConcurrentHashMap<>();
+
+  private volatile BackupProgress progress = BackupProgress.getDefaultInstance();
+  private volatile long completeAtNanos;
+  private volatile long bufferBytes;
+
+  BackupStatus(Clock clock) {
+    this.clock = clock;
+    this.completeAtNanos = clock.nanos();
+  }
+
+  /// The lag counts from the member's start until it has heard of a complete backup.
+  public BackupProgress progress() {
+    return progress.toBuilder().setLagNanos(clock.nanos() - completeAtNanos).build();
+  }
+
+  /// This member's operations on the store that have failed.
+  public long failures() {
+    return failures.get();
+  }
+
+  /// The gaps that this member has recorded.
+  public long gaps() {
+    return gaps.get();
+  }
+
+  public long bufferBytes() {
+    return bufferBytes;
+  }
+
+  void update(BackupProgress now) {
+    progress = now;
+    completeAtNanos = clock.nanos() - now.getLagNanos();
+  }
+
+  void buffered(long bytes) {
+    bufferBytes = bytes;
+  }
+
+  void gapRecorded(String object, String reason) {
+    gaps.incrementAndGet();
+    LOG.atWarn().addKeyValue("object", object).addKeyValue("why", reason)
+        .log("the backup has a gap; a new snapshot follows");
+  }
+
+  /// @param task such as `ship the log`
+  void failed(String task, Throwable cause) {
+    failures.incrementAndGet();
+    warn(task, cause instanceof IOException io ? FailureReason.sentence(io) : cause.toString());
+  }
+
+  /// Logs each task once a minute at most.
+  void warn(String task, String error) {
+    Long before = warnedAtNanos.get(task);
+    if (before == null || clock.nanos() - before >= REPEAT_NANOS) {
+      warnedAtNanos.put(task, clock.nanos());
+      LOG.atWarn().addKeyValue("error", error).log("the backup failed to {}", task);
+    }
+  }
+
+  void succeeded(String task) {
+    if (warnedAtNanos.remove(task) != null) {
+      LOG.info("the backup can {} again", task);
+    }
+  }
+}

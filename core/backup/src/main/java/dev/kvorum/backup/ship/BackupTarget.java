@@ -1,0 +1,12 @@
+package dev.kvorum.backup.ship;
+
+import dev.kvorum.backup.format.BackupKeys;
+import dev.kvorum.env.store.ObjectStore;
+import java.util.random.RandomGenerator;
+
+/// Where and how a member keeps its cluster's backup. The member closes the store when it stops.
+///
+/// @param url of the store, without secrets
+/// @param random for names and salts. It must be thread-safe and, outside a simulation, secure
+public record BackupTarget(
+    String url, ObjectStore store, BackupKeys keys, BackupOptions options, RandomGenerator random) {}

@@ -1,0 +1,104 @@
+package dev.kvorum.backup.ship;
+
+import dev.kvorum.backup.format.History;
+import dev.kvorum.backup.format.ObjectName;
+import dev.kvorum.member.MemberView;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds this cluster's history in the store, and continues it. Owned by the log's [StoreLoop].
+final class LogShipper {
+  private static final Logger LOG = LoggerFactory.getLogger(LogShipper.class);
+
+  private final MemberView local;
+  private final BackupTarget target;
+  private final BackupStatus status;
+  private final HistoryMarker marker;
+
+  private @Nullable SegmentWriter writer;
+
+  /// The last segment of a history.
+  record Tail(History history, ObjectName segment) {}
+
+  LogShipper(MemberView local, BackupTarget target, BackupStatus status, HistoryMarker marker) {
+    this.local = local;
+    this.target = target;
+    this.status = status;
+    this.marker = marker;
+  }
+
+  /// The tails of all histories with this cluster's ID, the furthest first.
+  List<Tail> readTails() throws IOException {
+    List<Tail> tails = new ArrayList<>();
+    for (History history : History.all(target.store(), target.keys())) {
+      ObjectName segment = history.clusterId() == local.clusterId() ? history.tail() : null;
+      if (segment != null) {
+        tails.add(new Tail(history, segment));
+      }
+    }
+    tails.sort(Comparator.comparing(Tail::segment).reversed());
+    return tails;
+  }
+
+  /// @param tails null to go on where the last call has ended
+  /// @param log has all entries that were committed when `tails` was read
+  Shipment ship(@Nullable List<Tail> tails, BufferedLog log) throws IOException {
+    if (tails != null) {
+      writer = resume(tails, log);
+    }
+    return Objects.requireNonNull(writer).ship(log);
+  }
+
+  /// For a member that no longer leads: sends the remaining entries, in case that no other member takes over.
+  void flush(BufferedLog log) throws IOException {
+    if (writer != null) {
+      writer.appendEntries(log);
+    }
+  }
+
+  private SegmentWriter resume(List<Tail> tails, BufferedLog log) throws IOException {
+    Tail own = null;
+    for (Tail tail : tails) {
+      boolean isOwnWork = writer != null && tail.segment().equals(writer.tail());
+      if (isOwnWork || log.relationTo(tail.segment().end()) == BufferedLog.Relation.CONTAINS) {
+        return open(tail.history(), tail.segment(), log);
+      }
+      own = tail.history().id() == marker.read() ? tail : own;
+    }
+    if (own != null && log.relationTo(own.segment().end()) == BufferedLog.Relation.UNKNOWN) {
+      return open(own.history(), own.segment(), log);
+    }
+    int id = own == null && marker.read() != 0 ? marker.read() : target.random().nextInt(1, Integer.MAX_VALUE);
+    History history = new History(target.store(), target.keys(), local.clusterId(), id);
+    SegmentWriter first = open(history, null, log);
+    if (own == null && writer != null) {
+      status.gapRecorded(history.name(), "the log has vanished from the store");
+    } else if (!tails.isEmpty()) {
+      LOG.atWarn()
+          .addKeyValue("history", history.name())
+          .addKeyValue("others", tails.stream().map(tail -> tail.history().name()).toList())
+          .log("the store holds other backups with this cluster ID, which this cluster does not continue");
+    }
+    return first;
+  }
+
+  private SegmentWriter open(History history, @Nullable ObjectName tail, BufferedLog log) throws IOException {
+    marker.write(history.id());
+    long leaseTtlMinSeconds = local.storage().leaseTtlMinSeconds();
+    SegmentWriter opened = new SegmentWriter(history, target, status, leaseTtlMinSeconds);
+    opened.resume(tail, log);
+    if (writer == null || !Objects.equals(tail, writer.tail())) {
+      LOG.atInfo()
+          .addKeyValue("history", history.name())
+          .addKeyValue("encrypted", !target.keys().isEmpty())
+          .log(tail == null ? "this member has begun a new backup" : "this member continues the backup");
+    }
+    return opened;
+  }
+}

@@ -1,0 +1,110 @@
+package dev.kvorum.healing.compare;
+
+import dev.kvorum.member.MemberActions;
+import dev.kvorum.member.MemberView;
+import dev.kvorum.member.apply.AppliedPosition;
+import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.state.keys.Revision;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// One round of comparisons, one slice at a time. Owned by the apply loop.
+final class Round {
+  private final MemberView local;
+  private final MemberActions actions;
+  private final SliceService service;
+  private @Nullable RevisionRange suspect;
+  private boolean hasReported;
+  private boolean isUnanimous = true;
+
+  Round(MemberView local, MemberActions actions, SliceService service) {
+    this.local = local;
+    this.actions = actions;
+    this.service = service;
+  }
+
+  /// The first slice in which a member has differed, or null.
+  @Nullable RevisionRange suspect() {
+    return suspect;
+  }
+
+  /// Whether all members have agreed in all slices.
+  boolean isUnanimous() {
+    return isUnanimous;
+  }
+
+  /// @param range must end at a revision that this member has; if it is empty, only the positions are compared
+  /// @param then gets the rest of the range
+  void compare(RevisionRange range, int slicesMax, Consumer<RevisionRange> then) {
+    Consumer<SliceResult> proceed =
+        result -> {
+          boolean isCompared = !result.agreeing().isEmpty() || !result.differing().isEmpty();
+          RevisionRange rest = isCompared ? range.startingAt(result.range().to()) : range;
+          if (isCompared && slicesMax > 1 && !rest.isEmpty()) {
+            compare(rest, slicesMax - 1, then);
+          } else {
+            then.accept(rest);
+          }
+        };
+    service.awaitPosition(
+        0,
+        own ->
+            new SlicePoll(local, service, own, range, false)
+                .run(own, result -> examine(result, () -> proceed.accept(result))));
+  }
+
+  private void examine(SliceResult first, Runnable done) {
+    isUnanimous &= first.agreeing().size() == local.state().membership().members().size() - 1;
+    if (first.differing().isEmpty() || !service.takesPart()) {
+      done.run();
+      return;
+    }
+    if (suspect == null) {
+      suspect = first.range();
+    }
+    AppliedPosition reference = referenceAfter(first);
+    new SlicePoll(local, service, reference, rangeAfter(first, reference), true)
+        .run(
+            first.before(),
+            second -> {
+              report(Mismatch.of(local.memberId(), local.state().membership(), first, second));
+              done.run();
+            });
+  }
+
+  /// If this member's revisions have drifted, the others can agree only at a position of their own. The median is such
+  /// a position even if a second member has drifted.
+  private static AppliedPosition referenceAfter(SliceResult first) {
+    List<AppliedPosition> positions =
+        first.differing().stream()
+            .map(id -> SliceResult.positionOf(first.answerOf(id)))
+            .sorted(Comparator.comparingLong(AppliedPosition::revision))
+            .toList();
+    return positions.get(positions.size() / 2);
+  }
+
+  /// The same slice. At the end of the history, it includes the revisions that only one of the two members has.
+  private static RevisionRange rangeAfter(SliceResult first, AppliedPosition reference) {
+    AppliedPosition own = first.before();
+    boolean isSameIndex = own.index() == reference.index();
+    long last = isSameIndex ? Math.max(own.revision(), reference.revision()) : reference.revision();
+    Revision end = new Revision(last + 1, 0);
+    RevisionRange range = first.range();
+    return range.to().main() > own.revision() || range.to().compareTo(end) > 0 ? range.endingAt(end) : range;
+  }
+
+  private void report(@Nullable Mismatch mismatch) {
+    if (mismatch == null || !service.takesPart()) {
+      return;
+    }
+    if (mismatch.verdict() == Mismatch.Verdict.THIS_MEMBER_DIFFERS) {
+      local.healingLog().report(HealingStep.HASH_MISMATCH, mismatch.why(), mismatch.verdict().next);
+      actions.damage().found(mismatch.why());
+    } else if (!hasReported) {
+      hasReported = true;
+      local.healingLog().reportState(HealingStep.HASH_MISMATCH, mismatch.why(), mismatch.verdict().next);
+    }
+  }
+}

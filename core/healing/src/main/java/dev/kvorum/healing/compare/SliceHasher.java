@@ -1,0 +1,58 @@
+package dev.kvorum.healing.compare;
+
+import com.google.protobuf.ByteString;
+import dev.kvorum.api.healingpb.RecordHash;
+import dev.kvorum.api.healingpb.SliceHash;
+import dev.kvorum.api.healingpb.SliceQuery;
+import dev.kvorum.env.CorruptionException;
+import dev.kvorum.state.keys.HistoryScan;
+import dev.kvorum.state.keys.KvView;
+import dev.kvorum.state.keys.Revision;
+import java.util.zip.CRC32C;
+
+/// Hashes the records of one slice. Members of all versions must compute the same hash.
+final class SliceHasher {
+  /// With [#KEY_BYTES_MAX], this keeps a list of records below the 1 MiB that an answer may have.
+  static final int ROWS_MAX = 4096;
+
+  private static final int KEY_BYTES_MAX = 200;
+  private static final long BYTES_MAX = 4 << 20;
+
+  private final SliceHash.Builder slice = SliceHash.newBuilder();
+  private final CRC32C crc = new CRC32C();
+  private final boolean listsRecords;
+
+  private SliceHasher(boolean listsRecords) {
+    this.listsRecords = listsRecords;
+  }
+
+  /// Can wait for the disk, and fails as [HistoryScan#read] does.
+  static SliceHash hash(KvView view, SliceQuery query) throws CorruptionException {
+    Revision from = RevisionRange.decode(query.getFrom());
+    Revision to = RevisionRange.decode(query.getTo());
+    SliceHasher hasher = new SliceHasher(query.getListsRecords());
+    Revision end = new HistoryScan(from, to, query.getCompactRevision(), ROWS_MAX, BYTES_MAX).read(view, hasher::add);
+    return hasher.slice.setEnd(RevisionRange.encode(end)).build();
+  }
+
+  private void add(HistoryScan.Row row) {
+    crc.reset();
+    crc.update(row.record().array());
+    long hash = crc.getValue() << 1 | (row.isTombstone() ? 1 : 0);
+    slice.setHash(mix(mix(mix(slice.getHash(), row.revision().main()), row.revision().sub()), hash));
+    if (listsRecords) {
+      byte[] key = row.key().array();
+      slice.addRecords(
+          RecordHash.newBuilder()
+              .setId(RevisionRange.encode(row.revision()))
+              .setHash(hash)
+              .setKey(ByteString.copyFrom(key, 0, Math.min(key.length, KEY_BYTES_MAX)))
+              .setIsKeyTruncated(key.length > KEY_BYTES_MAX));
+    }
+  }
+
+  /// A bijection in each argument, so one changed value always changes the hash of the slice.
+  private static long mix(long hash, long value) {
+    return Long.rotateLeft((hash ^ value) * 0x9E3779B97F4A7C15L, 31);
+  }
+}

@@ -1,0 +1,90 @@
+package dev.kvorum.healing.compare;
+
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.healingpb.SliceAnswer;
+import dev.kvorum.api.healingpb.SliceQuery;
+import dev.kvorum.env.CorruptionException;
+import dev.kvorum.member.MemberView;
+import dev.kvorum.member.apply.AppliedPosition;
+import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.peer.PeerMethod;
+import dev.kvorum.state.keys.KvView;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Answers the queries of all members, this one included. Any thread. Workers read the records.
+final class SliceService {
+  static final PeerMethod<SliceQuery, SliceAnswer> METHOD =
+      new PeerMethod<>("compare", SliceQuery.parser(), SliceAnswer.parser());
+
+  private static final Logger LOG = LoggerFactory.getLogger(SliceService.class);
+  private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  private final MemberView local;
+
+  SliceService(MemberView local) {
+    this.local = local;
+  }
+
+  /// A restored member is ready only after its own check, so members that were restored by mistake form no majority.
+  boolean takesPart() {
+    return local.isReady() && !local.isDamaged() && !local.state().isRemoved();
+  }
+
+  void answer(SliceQuery query, Reply<SliceAnswer> reply) {
+    if (query.getClusterId() != local.clusterId() || query.getMemberId() != local.memberId()) {
+      reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "the query is for another member or cluster"));
+    } else if (!takesPart()) {
+      reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "this member is not ready, or is damaged"));
+    } else {
+      awaitPosition(query.getIndex(), position -> answerAt(position, query, reply));
+    }
+  }
+
+  /// Runs `then` on the apply loop when `index` is applied, or after one election timeout at most.
+  void awaitPosition(long index, Consumer<AppliedPosition> then) {
+    awaitPosition(index, FIRST_PAUSE_NANOS, then);
+  }
+
+  /// Polls, because a waiter in the apply loop would stay there for ever if the index never comes.
+  private void awaitPosition(long index, long pauseNanos, Consumer<AppliedPosition> then) {
+    if (local.appliedIndex() < index && 2 * pauseNanos <= local.electionNanos()) {
+      local.loop().schedule(pauseNanos, () -> awaitPosition(index, 2 * pauseNanos, then));
+    } else {
+      local.whenSettled(() -> then.accept(local.position()));
+    }
+  }
+
+  private void answerAt(AppliedPosition position, SliceQuery query, Reply<SliceAnswer> reply) {
+    SliceAnswer answer =
+        SliceAnswer.newBuilder()
+            .setIndex(position.index())
+            .setRevision(position.revision())
+            .setCompactRevision(position.compactRevision())
+            .build();
+    if (local.appliedIndex() < query.getIndex()) {
+      reply.complete(answer);
+      return;
+    }
+    try {
+      local.world().loops().workers().execute(() -> reply.complete(withSlice(answer, query)));
+    } catch (RejectedExecutionException full) {
+      reply.complete(answer);
+    }
+  }
+
+  private SliceAnswer withSlice(SliceAnswer answer, SliceQuery query) {
+    try (KvView view = local.state().view()) {
+      return answer.toBuilder().setSlice(SliceHasher.hash(view, query)).build();
+    } catch (EtcdException | IllegalStateException compactedOrStopped) {
+      return answer;
+    } catch (CorruptionException e) {
+      LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to read keys for a hash comparison");
+      return answer;
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package dev.kvorum.healing.health;
+
+import dev.kvorum.api.healingpb.MemberStatus;
+import dev.kvorum.state.membership.ClusterMember;
+import dev.kvorum.state.membership.MembershipView;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// What one member knows of all members at one moment.
+///
+/// @param isSelfHealthy whether that member is ready and needs no replacement
+/// @param statuses the last answer from the peer URL of each other member, which another process may have given
+/// @param etcdMembers a member that is out of reach counts as what it was when it last answered
+public record ClusterHealth(
+    long clusterId, long selfId, boolean isSelfHealthy, MembershipView membership, Map<Long, MemberStatus> statuses,
+    Set<Long> etcdMembers) {
+
+  /// Whether the member is ready and knows of no damage.
+  public boolean isHealthy(long id) {
+    if (id == selfId) {
+      return isSelfHealthy;
+    }
+    MemberStatus status = statuses.get(id);
+    return status != null
+        && status.getClusterId() == clusterId
+        && status.getMemberId() == id
+        && status.getIsReady()
+        && !status.getIsDamaged();
+  }
+
+  /// Whether this member may defragment, clear alarms and give leadership away by itself.
+  public boolean allowsMaintenance() {
+    return isSelfHealthy && etcdMembers.isEmpty();
+  }
+
+  /// The voters to which a damaged leader may give its leadership.
+  public List<Long> possibleLeaders() {
+    return membership.voters().stream()
+        .map(ClusterMember::id)
+        .filter(id -> isHealthy(id) || etcdMembers.contains(id))
+        .toList();
+  }
+}

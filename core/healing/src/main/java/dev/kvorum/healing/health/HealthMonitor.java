@@ -1,0 +1,86 @@
+package dev.kvorum.healing.health;
+
+import dev.kvorum.api.healingpb.MemberStatus;
+import dev.kvorum.api.healingpb.StatusQuery;
+import dev.kvorum.member.MemberView;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.member.peer.PeerMethod;
+import dev.kvorum.member.peer.Survey;
+import dev.kvorum.state.membership.ClusterMember;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// Keeps what the other members last said about themselves. Owned by the apply loop.
+public final class HealthMonitor {
+  public static final PeerMethod<StatusQuery, MemberStatus> STATUS =
+      new PeerMethod<>("status", StatusQuery.parser(), MemberStatus.parser());
+
+  private final MemberView local;
+  private final Map<Long, MemberStatus> statuses = new HashMap<>();
+  private final Set<Long> etcdMembers = new HashSet<>();
+
+  public HealthMonitor(MemberView local) {
+    this.local = local;
+  }
+
+  /// How long a member may take to tell its status, with a TLS handshake.
+  public static long timeoutNanos(MemberConfig config) {
+    return TimeUnit.SECONDS.toNanos(1) + config.raft().electionNanos();
+  }
+
+  /// Asks all members once in each election timeout from now on.
+  public void start() {
+    refresh(this::reportEtcdMembers);
+    local.loop().schedule(local.electionNanos(), this::start);
+  }
+
+  public ClusterHealth now() {
+    return new ClusterHealth(
+        local.clusterId(), local.memberId(), local.isReady() && !local.needsReplacement(), local.state().membership(),
+        Map.copyOf(statuses), Set.copyOf(etcdMembers));
+  }
+
+  /// Runs `then` when every other member has answered or failed to.
+  public void refresh(Consumer<ClusterHealth> then) {
+    List<ClusterMember> others = local.state().membership().others(local.memberId());
+    List<Long> ids = others.stream().map(ClusterMember::id).toList();
+    statuses.keySet().retainAll(ids);
+    etcdMembers.retainAll(ids);
+    StatusQuery query = StatusQuery.newBuilder().addAllCallerPeerUrls(local.config().advertised().peer()).build();
+    Survey.Call<MemberStatus> call = local.asking(STATUS.question(query), timeoutNanos(local.config()));
+    Survey.take(others, call, local.loop(), this::keep, all -> then.accept(now()));
+  }
+
+  private void keep(Survey.Answer<MemberStatus> answer) {
+    long id = answer.member().id();
+    switch (answer) {
+      case Survey.Given<MemberStatus> given -> {
+        statuses.put(id, given.value());
+        etcdMembers.remove(id);
+      }
+      case Survey.Missing<MemberStatus> missing -> {
+        statuses.remove(id);
+        if (missing.runsEtcd()) {
+          etcdMembers.add(id);
+        }
+      }
+    }
+  }
+
+  private void reportEtcdMembers(ClusterHealth health) {
+    for (ClusterMember member : health.membership().members()) {
+      if (health.etcdMembers().contains(member.id())) {
+        local.healingLog().reportState(
+            HealingStep.DISABLED,
+            member.describe() + " runs etcd, or a Kvorum without self-healing",
+            "self-healing begins when all members support it");
+      }
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package dev.kvorum.healing.join;
+
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.healingpb.MemberStatus;
+import dev.kvorum.state.membership.ClusterMember;
+import dev.kvorum.state.membership.MemberIds;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What the other members have answered to one round of a starting member's questions.
+///
+/// @param atOwnUrl null if this member's own peer URL gave no answer
+record Answers(List<Answer> others, @Nullable MemberStatus atOwnUrl) {
+  /// @param status the default instance after a failure
+  record Answer(List<String> urls, MemberStatus status, @Nullable EtcdException failure) {
+    boolean isEtcd() {
+      return failure != null && failure.code() == GrpcCode.UNIMPLEMENTED;
+    }
+
+    String describe() {
+      return String.join(",", urls) + " " + (failure == null ? state() : "does not answer (" + failure.text() + ")");
+    }
+
+    private String state() {
+      return switch (status.getPhase()) {
+        case CANDIDATE -> status.getIsDamaged() ? "is damaged" : "has no data";
+        case CHECKING, RUNNING -> "belongs to cluster " + MemberIds.toHex(status.getClusterId());
+        case OPENING, UNRECOGNIZED -> "is starting";
+      };
+    }
+  }
+
+  Stream<MemberStatus> statuses() {
+    return others.stream().map(Answer::status);
+  }
+
+  /// The default instance if there was no answer.
+  MemberStatus at(List<String> urls) {
+    Answer answer = find(other -> !Collections.disjoint(other.urls(), urls));
+    return answer == null ? MemberStatus.getDefaultInstance() : answer.status();
+  }
+
+  @Nullable Answer find(Predicate<Answer> condition) {
+    return others.stream().filter(condition).findFirst().orElse(null);
+  }
+
+  /// The answer of one of `members` that runs etcd, or null. A list can also hold addresses of former members.
+  @Nullable Answer etcdAmong(List<ClusterMember> members) {
+    return find(answer -> answer.isEtcd() && Statuses.memberAt(members, answer.urls()) != null);
+  }
+
+  Set<Long> clusterIds() {
+    return statuses().map(MemberStatus::getClusterId).filter(id -> id != 0).collect(Collectors.toSet());
+  }
+
+  String describe() {
+    return others.isEmpty()
+        ? "no other member is listed"
+        : others.stream().map(Answer::describe).collect(Collectors.joining("; "));
+  }
+}

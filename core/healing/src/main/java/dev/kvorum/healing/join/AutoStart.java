@@ -1,0 +1,151 @@
+package dev.kvorum.healing.join;
+
+import dev.kvorum.api.healingpb.MemberStatus;
+import dev.kvorum.env.Invariant;
+import dev.kvorum.env.World;
+import dev.kvorum.healing.join.StartRules.Decision;
+import dev.kvorum.member.bootstrap.Bootstrap;
+import dev.kvorum.member.bootstrap.DamagedDataException;
+import dev.kvorum.member.bootstrap.MemberDirectory;
+import dev.kvorum.member.bootstrap.MemberDirectory.State;
+import dev.kvorum.member.bootstrap.Origin;
+import dev.kvorum.member.bootstrap.Startup;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.host.HealingLog;
+import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.state.membership.MemberIds;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/// The start of a member with `--initial-cluster-state=auto`: on its data if that is sound and current, and otherwise
+/// as a [Candidate].
+public final class AutoStart {
+  private final World world;
+  private final MemberConfig config;
+  private final HealingLog log;
+  private final StartupPeers peers;
+  private final MemberDirectory directory;
+
+  private AutoStart(World world, MemberConfig config, StartupLinks links, HealingLog log) {
+    this.world = world;
+    this.config = config;
+    this.log = log;
+    this.peers = new StartupPeers(links, config, world.clock(), log);
+    this.directory = new MemberDirectory(world.disk(), config);
+  }
+
+  /// @param links the other members get answers through them from the beginning of the start
+  public static Startup through(StartupLinks links) {
+    return (world, config, log) -> new AutoStart(world, config, links, log).run();
+  }
+
+  private Startup.Result run() throws IOException {
+    Startup.Result resumed;
+    try {
+      resumed = resume();
+    } catch (IOException e) {
+      if (!config.healing().selfHeal() || !DamagedDataException.isDamage(e)) {
+        throw e;
+      }
+      return enter(replaceData(String.valueOf(e.getMessage())));
+    }
+    return resumed != null ? resumed : enter(new Candidate(world, config, peers, false).awaitOrigin());
+  }
+
+  /// @return null if the member has no data
+  private Startup.@Nullable Result resume() throws IOException {
+    Bootstrap boot = Bootstrap.resumeIfAny(world, config, log);
+    if (boot != null) {
+      return finish(boot, !config.cluster().forceNew());
+    }
+    if (!(directory.read() instanceof State.Empty)) {
+      new OwnData(world.disk(), config).discardUnusedLog();
+    }
+    return null;
+  }
+
+  /// Follows the [StartRules]. Blocks while it is unsafe to go on.
+  ///
+  /// @throws DamagedDataException if the directory is outdated
+  private Startup.Check check(OwnLog own) throws IOException {
+    own.members().forEach(member -> peers.learn(member.peerUrlsOrNone()));
+    while (true) {
+      boolean isCopy = !(directory.read() instanceof State.Original);
+      peers.announce(
+          Statuses.of(config, MemberStatus.Phase.CHECKING)
+              .setClusterId(own.clusterId())
+              .setMemberId(own.memberId())
+              .setIsCopy(isCopy));
+      Answers answers = peers.askAll(status -> StartRules.isLeaderOf(own.clusterId(), status));
+      switch (new StartRules(config, own, isCopy, answers, peers.waitedNanos()).decide()) {
+        case Decision.Start(Startup.Check check) -> {
+          return check;
+        }
+        case Decision.Wait wait -> peers.waitBecause(wait.obstacle());
+        case Decision.Outdated(String why) -> throw new DamagedDataException("the data directory is outdated: " + why);
+      }
+    }
+  }
+
+  private Origin replaceData(String finding) throws IOException {
+    log.report(HealingStep.DAMAGE_FOUND, finding, Withdrawal.REPLACEMENT);
+    // Once the old ID is removed, only the marker tells this member from one that an operator has removed.
+    retry(
+        () -> {
+          directory.markDamaged(finding);
+          return config.memberDir();
+        });
+    Origin origin = new Candidate(world, config, peers, true).awaitOrigin();
+    Invariant.check(origin instanceof Origin.Addition, "data is set aside only after a leader has added the member");
+    Path kept = retry(new SetAside(world, config)::move);
+    log.report(
+        HealingStep.SET_ASIDE,
+        finding,
+        "the member copies the data of the leader. Examine " + kept + ", and then delete it");
+    return origin;
+  }
+
+  @FunctionalInterface
+  private interface DiskStep {
+    Path run() throws IOException;
+  }
+
+  /// A process that exited instead would change the membership at each of its restarts.
+  private Path retry(DiskStep step) throws InterruptedIOException {
+    while (true) {
+      try {
+        return step.run();
+      } catch (IOException e) {
+        peers.waitBecause(Obstacles.diskFailure(e));
+      }
+    }
+  }
+
+  private Startup.Result enter(Origin origin) throws IOException {
+    String identity =
+        "member " + MemberIds.toHex(origin.memberId()) + " of cluster " + MemberIds.toHex(origin.clusterId());
+    if (origin instanceof Origin.Founder) {
+      log.report(HealingStep.FOUNDED, "all listed members are empty", "this member starts as " + identity);
+    } else {
+      log.report(
+          HealingStep.JOINED,
+          "the cluster exists, and this member has no data",
+          "it starts as " + identity + ", and votes when it has caught up");
+    }
+    return finish(Bootstrap.run(world, config, () -> origin, log), false);
+  }
+
+  private Startup.Result finish(Bootstrap boot, boolean needsCheck) throws IOException {
+    try {
+      Startup.Check check = needsCheck ? check(OwnLog.of(boot)) : Startup.Check.SETTLED;
+      directory.candidateId().clear(); // the ID must not outlive the WAL as that of a candidate
+      directory.markOriginal();
+      return new Startup.Result(boot, check);
+    } catch (IOException | RuntimeException e) {
+      boot.close();
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,152 @@
+package dev.kvorum.healing.join;
+
+import dev.kvorum.api.healingpb.ListedMember;
+import dev.kvorum.api.healingpb.MemberStatus;
+import dev.kvorum.api.healingpb.Obstacle;
+import dev.kvorum.member.bootstrap.Origin;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.peer.RemoteCluster;
+import dev.kvorum.state.membership.ClusterMember;
+import dev.kvorum.state.membership.MemberIds;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Decides how a member without usable data enters a cluster. A pure function.
+///
+/// @param id the ID that the member offers
+/// @param ownClusterId the cluster that the member's damaged data belongs to, or 0
+/// @param mayFound false once anything has shown that there has been a cluster
+/// @param emptyNanos for how long the [#emptyMembers] have been the same
+record EntryRules(MemberConfig config, long id, long ownClusterId, boolean mayFound, Answers answers, long emptyNanos) {
+  /// In election timeouts. A running member calls all its peers once in each.
+  static final int CALL_WAIT = 3;
+
+  sealed interface Decision {
+    /// The member founds a cluster, or is on the list of one.
+    record Enter(Origin origin) implements Decision {}
+
+    /// The member asks again.
+    ///
+    /// @param obstacle null if the wait is part of an ordinary start
+    record Wait(@Nullable Obstacle obstacle) implements Decision {}
+
+    /// The member cannot enter with this ID.
+    record DrawNewId() implements Decision {}
+
+    record AskLeader(List<String> urls) implements Decision {}
+
+    /// No leader can add the member. It may take an ID from `etcdctl member add`; see [#addedByOperator].
+    record LookForAddedId(boolean isLeaderless, Obstacle otherwise) implements Decision {}
+  }
+
+  Decision decide() {
+    Set<Long> clusters = answers.clusterIds();
+    Answers.Answer listing = answers.find(answer -> entryIn(answer.status()) != null);
+    if (answers.atOwnUrl() != null && answers.atOwnUrl().getMemberId() != id) {
+      return new Decision.Wait(Obstacles.otherProcess(config.advertised().peer()));
+    } else if (clusters.size() > 1 || (ownClusterId != 0 && !clusters.isEmpty() && !clusters.contains(ownClusterId))) {
+      return new Decision.Wait(Obstacles.otherCluster(answers.describe()));
+    } else if (answers.statuses().anyMatch(this::showsIdAsUsed)) {
+      return new Decision.DrawNewId();
+    } else if (listing != null) {
+      return enter(listing.status());
+    }
+    return clusters.isEmpty() && answers.find(Answers.Answer::isEtcd) == null ? found() : join();
+  }
+
+  private @Nullable ListedMember entryIn(MemberStatus status) {
+    return status.getMembersList().stream().filter(member -> member.getId() == id).findFirst().orElse(null);
+  }
+
+  /// The stored ID can be out of date, for example in a copy of the directory.
+  private boolean showsIdAsUsed(MemberStatus status) {
+    ListedMember entry = entryIn(status);
+    return status.getRecord().getIsRemoved()
+        || status.getRecord().getMatchIndex() > 0
+        || (entry != null && entry.getClientUrlsCount() > 0);
+  }
+
+  /// A founder writes the first entries itself. If it received them one by one, it could take the first founders for
+  /// all voters, and lead without a majority.
+  private Decision enter(MemberStatus status) {
+    List<ClusterMember> members = Statuses.members(status);
+    Origin.Founder founder =
+        new Origin.Founder(id, members.stream().map(each -> each.withAttributes(each.name(), List.of())).toList());
+    if (founder.clusterId() == status.getClusterId()) {
+      return new Decision.Enter(founder);
+    }
+    // Only a founder has a name before its first start.
+    if (members.stream().noneMatch(member -> member.id() == id && member.isStarted())) {
+      return new Decision.Enter(new Origin.Addition(id, new RemoteCluster(status.getClusterId(), members)));
+    }
+    return status.getIsReady()
+        ? new Decision.DrawNewId() // the members have changed since the founding, so this member joins as a learner
+        : new Decision.Wait(Obstacles.temporary("the list of the founders is not available"));
+  }
+
+  /// Only the listed member with the first name founds.
+  private Decision found() {
+    SortedMap<String, List<String>> listed = listed(config);
+    List<ClusterMember> empty = emptyMembers(config, id, answers);
+    if (!mayFound) {
+      return new Decision.Wait(Obstacles.noCluster(answers.describe()));
+    } else if (empty.size() != listed.size()) {
+      return new Decision.Wait(Obstacles.notAllEmpty(answers.describe()));
+    }
+    return emptyNanos >= CALL_WAIT * config.raft().electionNanos() && config.name().equals(listed.firstKey())
+        ? new Decision.Enter(new Origin.Founder(id, empty))
+        : new Decision.Wait(null);
+  }
+
+  private Decision join() {
+    Answers.Answer leader = answers.find(answer -> answer.status().hasRecord());
+    Answers.Answer etcd =
+        leader == null ? answers.find(Answers.Answer::isEtcd) : answers.etcdAmong(Statuses.members(leader.status()));
+    if (etcd != null) {
+      return new Decision.LookForAddedId(false, Obstacles.etcdMember(String.join(",", etcd.urls())));
+    } else if (leader == null) {
+      return new Decision.LookForAddedId(true, Obstacles.noLeader(answers.describe()));
+    }
+    return leader.status().getJoinsAutomatically()
+        ? new Decision.AskLeader(leader.urls())
+        : new Decision.LookForAddedId(false, Obstacles.leaderNotAutomatic());
+  }
+
+  /// The entry from `etcdctl member add` that this member may take in `cluster`, as etcd does, or null. Without a
+  /// leader that is safe only for the second voter, because the first has every committed entry.
+  static @Nullable Origin addedByOperator(MemberConfig config, RemoteCluster cluster, boolean isLeaderless) {
+    ClusterMember own = Statuses.memberAt(cluster.members(), config.advertised().peer());
+    return own == null || own.isStarted() || (isLeaderless && (own.isLearner() || cluster.members().size() != 2))
+        ? null
+        : new Origin.Addition(own.id(), cluster);
+  }
+
+  /// Equal on members that have the same list and token.
+  static long foundingHash(MemberConfig config) {
+    return MemberIds.ofBootstrap(List.of(listed(config).toString()), config.cluster().token());
+  }
+
+  /// This member and the listed members that would found the same cluster, in the order of their IDs.
+  static List<ClusterMember> emptyMembers(MemberConfig config, long ownId, Answers answers) {
+    SortedMap<Long, ClusterMember> byId = new TreeMap<>(Long::compareUnsigned);
+    long hash = foundingHash(config);
+    listed(config).forEach(
+        (name, urls) -> {
+          boolean isSelf = name.equals(config.name());
+          if (isSelf || answers.at(urls).getFoundingHash() == hash) {
+            long id = isSelf ? ownId : answers.at(urls).getMemberId();
+            byId.put(id, ClusterMember.voter(id, urls).withAttributes(name, List.of()));
+          }
+        });
+    return List.copyOf(byId.values());
+  }
+
+  private static SortedMap<String, List<String>> listed(MemberConfig config) {
+    SortedMap<String, List<String>> listed = new TreeMap<>();
+    config.cluster().initial().forEach((name, urls) -> listed.put(name, urls.stream().sorted().toList()));
+    return listed;
+  }
+}

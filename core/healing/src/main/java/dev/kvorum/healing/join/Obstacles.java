@@ -1,0 +1,145 @@
+package dev.kvorum.healing.join;
+
+import dev.kvorum.api.healingpb.Obstacle;
+import dev.kvorum.env.GoDuration;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.state.membership.ClusterMember;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Every reason for which a member waits, with what happens next or what an operator must do.
+final class Obstacles {
+  private static final String RETRY = "the member tries again";
+  private static final String RECOVER =
+      "the member waits for the others. If a majority has lost its data, stop all members and run `etcdutl recover` on"
+          + " the one with the best data, or restore a backup";
+  private static final String BY_HAND =
+      "replace this member with `etcdctl member remove`, `etcdctl member add` and an empty data directory";
+
+  private Obstacles() {}
+
+  private static Obstacle of(String why, String next) {
+    return Obstacle.newBuilder().setWhy(why).setNext(next).build();
+  }
+
+  static Obstacle temporary(String why) {
+    return of(why, RETRY);
+  }
+
+  // ---- Found by the member that waits ----
+
+  static Obstacle notAllEmpty(String answers) {
+    return of(
+        "no cluster answers, and not all listed members are known to be empty: " + answers,
+        "start all members of --initial-cluster, with the same list and token");
+  }
+
+  static Obstacle noCluster(String answers) {
+    return of(
+        "no cluster answers, and this member founds none, because there has been one: " + answers,
+        "start the other members, or restore a backup. For a new, empty cluster, empty all data directories and"
+            + " restart all members with --initial-cluster-state=auto");
+  }
+
+  static Obstacle noLeader(String answers) {
+    return of("the cluster exists, but no leader answers: " + answers, RECOVER);
+  }
+
+  static Obstacle noOtherLeader() {
+    return of("no other member leads the cluster", RECOVER);
+  }
+
+  static Obstacle diskFailure(IOException cause) {
+    return of("cannot use the data directory: " + cause.getMessage(), "free some space, or replace the disk");
+  }
+
+  static Obstacle otherCluster(String answers) {
+    return of(
+        "another cluster answers at the addresses of the members: " + answers,
+        "decide which cluster is the right one. Stop the members of the other, or empty their data directories");
+  }
+
+  static Obstacle removedLeader(String answers) {
+    return otherCluster("its leader is one that this member has removed, for example in a recovery; " + answers);
+  }
+
+  static Obstacle unconfirmedCopy(MemberConfig config, String answers) {
+    return of(
+        "the data directory is a copy, which may lack acknowledged writes, and no leader confirms it: " + answers,
+        "start the other members. If the copy is current, or the best data there is, delete "
+            + config.createdAtDir());
+  }
+
+  static Obstacle setAsideLimit(Path root, int count) {
+    return of(
+        root + " holds " + count + " directories, which is the limit",
+        "check the disk. Then remove directories from there, or raise --self-heal-max-set-aside");
+  }
+
+  static Obstacle backoff(long nanos) {
+    return of(
+        "this member has replaced its data less than " + GoDuration.format(nanos) + " ago",
+        "the member tries again after that time. Check the disk");
+  }
+
+  // ---- Found by either side ----
+
+  static Obstacle etcdMember(String member) {
+    return of("self-healing is off, because " + member + " runs etcd, or a Kvorum without self-healing", BY_HAND);
+  }
+
+  static Obstacle otherProcess(List<String> peerUrls) {
+    return of(
+        "another process answers at " + String.join(",", peerUrls) + ", the peer URL of this member",
+        "stop one of the two processes, or give it another name and URL");
+  }
+
+  // ---- Found by the leader ----
+
+  static Obstacle leaderNotAutomatic() {
+    return of(
+        "the leader runs without --self-heal or --initial-cluster-state=auto", "give all members one of these flags");
+  }
+
+  static Obstacle otherToken() {
+    return of(
+        "the leader has another --initial-cluster-token, so it may belong to another cluster",
+        "correct the token or --initial-cluster");
+  }
+
+  static Obstacle nameTaken(ClusterMember holder) {
+    return of(
+        holder.describe() + " has the same name, and the peer URL " + String.join(",", holder.peerUrlsOrNone()),
+        "choose another name, or remove that member with `etcdctl member remove`");
+  }
+
+  static Obstacle unreachable(List<String> peerUrls) {
+    return of(
+        "the leader cannot reach this member at " + String.join(",", peerUrls),
+        RETRY + ". If this lasts, check the DNS, the firewall and the peer certificates");
+  }
+
+  static Obstacle otherLearner(ClusterMember learner) {
+    return of(
+        learner.describe() + " is a learner, and members join one at a time",
+        RETRY + ". Remove that learner if it is gone, or raise --max-learners on all members if it is permanent");
+  }
+
+  static Obstacle noHealthyMajority(int healthy, int voters) {
+    return of("only " + healthy + " of " + voters + " members are healthy", RECOVER);
+  }
+
+  static Obstacle noRoom() {
+    return of(
+        "the disk has no room for a new WAL and a copy of the database beside the damaged data",
+        "free some space, or enlarge the volume");
+  }
+
+  static Obstacle disagreement(String members) {
+    return of(
+        "the leader holds other keys than " + members,
+        "unless a majority settles this, decide which member has the right data. Stop all members, run"
+            + " `etcdutl recover` on that one, and move the data of the others away");
+  }
+}

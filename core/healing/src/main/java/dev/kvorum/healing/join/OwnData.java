@@ -1,0 +1,38 @@
+package dev.kvorum.healing.join;
+
+import dev.kvorum.env.Disk;
+import dev.kvorum.member.bootstrap.MemberDirectory;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.raft.Founding;
+import dev.kvorum.wal.WalReading;
+import dev.kvorum.wal.WalSnapshot;
+import java.io.IOException;
+import java.util.List;
+
+/// The identity that is left in a data directory on which the member does not run.
+record OwnData(Disk disk, MemberConfig config) {
+  /// Undoes a first start that ended before its WAL had a term. The member keeps the ID as a candidate.
+  void discardUnusedLog() throws IOException {
+    long id = WalReading.read(disk, config.walDir(), WalSnapshot.EMPTY).metadata().nodeId();
+    new MemberDirectory(disk, config).candidateId().write(id);
+    for (String name : disk.list(config.walDir()).reversed()) {
+      if (name.endsWith(".wal")) {
+        disk.delete(config.walDir().resolve(name));
+        disk.syncDirectory(config.walDir());
+      }
+    }
+  }
+
+  /// The cluster in which the WAL has received entries from a leader. 0 if there is none, or the WAL is unreadable.
+  long usedClusterId() {
+    try {
+      List<WalSnapshot> marks = WalReading.validSnapshots(disk, config.walDir());
+      WalSnapshot start = marks.isEmpty() ? WalSnapshot.EMPTY : marks.getLast();
+      WalReading.Contents log = WalReading.read(disk, config.walDir(), start);
+      long lastTerm = log.entries().isEmpty() ? start.term() : log.entries().getLast().term();
+      return lastTerm > Founding.TERM ? log.metadata().clusterId() : 0;
+    } catch (IOException unreadable) {
+      return 0;
+    }
+  }
+}

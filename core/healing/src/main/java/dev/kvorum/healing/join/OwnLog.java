@@ -1,0 +1,48 @@
+package dev.kvorum.healing.join;
+
+import dev.kvorum.member.bootstrap.Bootstrap;
+import dev.kvorum.raft.ConfChange;
+import dev.kvorum.raft.ConfChangeCodec;
+import dev.kvorum.raft.Entry;
+import dev.kvorum.raft.EntryType;
+import dev.kvorum.raft.Founding;
+import dev.kvorum.raft.MemoryLog;
+import dev.kvorum.raft.RaftConfig;
+import dev.kvorum.state.membership.ClusterMember;
+import dev.kvorum.state.membership.MembershipView;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// What a starting member's WAL and database say about that member.
+///
+/// @param hasLeadersEntries no leader writes in the term of the founding, so a log that ends there has acknowledged
+///     nothing
+/// @param removedIds includes removals that are committed and not applied yet
+/// @param isOnlyVoter and no change of the members waits in the log
+record OwnLog(
+    long clusterId, long memberId, long term, long lastIndex, boolean hasLeadersEntries, boolean hasSnapshot,
+    List<ClusterMember> members, List<Long> removedIds, boolean isOnlyVoter) {
+
+  static OwnLog of(Bootstrap boot) throws IOException {
+    MemoryLog log = boot.log();
+    MembershipView membership = boot.machine().membership().view();
+    long applied = boot.machine().backend().committedIndex();
+    List<Entry> changes =
+        log.entries(log.firstIndex(), log.lastIndex() + 1, RaftConfig.UNLIMITED).stream()
+            .filter(entry -> entry.index() > applied && entry.type() == EntryType.CONF_CHANGE)
+            .toList();
+    Stream<Long> removals =
+        changes.stream()
+            .filter(entry -> entry.index() <= boot.node().committed())
+            .map(entry -> ConfChangeCodec.decodeV1(entry.data()))
+            .filter(change -> change.type() == ConfChange.Type.REMOVE_NODE)
+            .map(ConfChange.V1::nodeId);
+    List<Long> voters = membership.voters().stream().map(ClusterMember::id).toList();
+    return new OwnLog(
+        boot.clusterId(), boot.memberId(), boot.node().term(), boot.node().lastIndex(),
+        log.term(log.lastIndex()) > Founding.TERM, boot.snapshotIndex() > 0, membership.members(),
+        Stream.concat(membership.removedIds().stream(), removals).toList(),
+        voters.equals(List.of(boot.memberId())) && changes.isEmpty());
+  }
+}

@@ -1,0 +1,53 @@
+package dev.kvorum.healing.join;
+
+import dev.kvorum.api.healingpb.JoinRequest;
+import dev.kvorum.api.healingpb.MemberStatus;
+import dev.kvorum.healing.health.ClusterHealth;
+import dev.kvorum.healing.health.HealthMonitor;
+import dev.kvorum.member.MemberActions;
+import dev.kvorum.member.MemberView;
+import dev.kvorum.state.membership.ClusterMember;
+
+/// Follows a member from its [AutoStart] until it is a ready voter. Owned by the apply loop.
+public final class Promotion {
+  private final MemberView local;
+  private final MemberActions actions;
+  private final HealthMonitor health;
+  private final JoinClient leader;
+
+  public Promotion(MemberView local, MemberActions actions, HealthMonitor health) {
+    this.local = local;
+    this.actions = actions;
+    this.health = health;
+    this.leader = new JoinClient(local);
+  }
+
+  public void start() {
+    local.loop().schedule(2 * local.config().raft().tickNanos(), this::step);
+  }
+
+  private void step() {
+    if (local.isReady()) {
+      if (local.state().isLearner() && !local.isDamaged()) {
+        leader.ask(JoinRequest.Kind.PROMOTE, 0, () -> {}, this::step);
+      }
+    } else if (isExpectedByOtherCluster(health.now())) {
+      actions.restart(); // that cluster was down during the start
+    } else {
+      start();
+    }
+  }
+
+  private boolean isExpectedByOtherCluster(ClusterHealth now) {
+    for (ClusterMember member : now.membership().members()) {
+      MemberStatus other = now.statuses().get(member.id());
+      if (other != null
+          && other.getIsLeader()
+          && other.getClusterId() != local.clusterId()
+          && Statuses.memberAt(Statuses.members(other), local.config().advertised().peer()) != null) {
+        return local.raft().lead() == 0 && now.etcdMembers().isEmpty() && !local.config().cluster().forceNew();
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,24 @@
+package dev.kvorum.healing.join;
+
+import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.peer.PeerMethods;
+import dev.kvorum.member.peer.PeerQuestion;
+import java.io.InterruptedIOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// How a member reaches the others before it has an identity. Only the thread that starts the member calls it.
+public interface StartupLinks {
+  /// Answers [PeerApi#call] with `methods` until the member runs.
+  void serve(PeerMethods methods);
+
+  /// Like [PeerLinks#ask], by address. The reply comes exactly once, on any thread.
+  <A> void ask(List<String> peerUrls, PeerQuestion<A> question, long timeoutNanos, Reply<A> reply);
+
+  /// Blocks until `done` is complete or the time is over.
+  void await(CompletableFuture<?> done, long timeoutNanos) throws InterruptedIOException;
+
+  default void pause(long nanos) throws InterruptedIOException {
+    await(new CompletableFuture<>(), nanos);
+  }
+}

@@ -1,0 +1,169 @@
+package dev.kvorum.healing.join;
+
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.healingpb.MemberStatus;
+import dev.kvorum.api.healingpb.Obstacle;
+import dev.kvorum.api.healingpb.StatusQuery;
+import dev.kvorum.env.Clock;
+import dev.kvorum.healing.health.HealthMonitor;
+import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.host.HealingLog;
+import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.member.peer.PeerMethods;
+import dev.kvorum.member.peer.PeerQuestion;
+import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// A starting member's conversation with the other members. Its methods block the starting thread.
+final class StartupPeers {
+  /// Callers can name any address.
+  private static final int ADDRESSES_MAX = 64;
+  /// In election timeouts. A shorter wait is part of an ordinary start, and is not reported.
+  private static final int QUIET_WAIT = 5;
+
+  private final StartupLinks links;
+  private final MemberConfig config;
+  private final Clock clock;
+  private final HealingLog log;
+  private final Set<List<String>> addresses = new CopyOnWriteArraySet<>();
+
+  private volatile MemberStatus status;
+  private long sinceNanos;
+
+  StartupPeers(StartupLinks links, MemberConfig config, Clock clock, HealingLog log) {
+    this.links = links;
+    this.config = config;
+    this.clock = clock;
+    this.log = log;
+    this.sinceNanos = clock.nanos();
+    this.status = Statuses.of(config, MemberStatus.Phase.OPENING).build();
+    new TreeMap<>(config.cluster().initial()).values().forEach(this::learn);
+    PeerMethods methods = new PeerMethods();
+    methods.answer(HealthMonitor.STATUS, this::answer);
+    links.serve(methods);
+  }
+
+  private void answer(StatusQuery query, Reply<MemberStatus> reply) {
+    learn(query.getCallerPeerUrlsList());
+    reply.complete(status);
+  }
+
+  /// Sets what the other members are told.
+  void announce(MemberStatus.Builder next) {
+    if (next.getPhase() != status.getPhase()) {
+      sinceNanos = clock.nanos();
+    }
+    status = next.build();
+  }
+
+  /// Whether a member with data has called or was named, and is not on this member's list.
+  boolean knowsUnlistedMember() {
+    return !config.cluster().initial().values().containsAll(addresses);
+  }
+
+  /// Adds a member to those that are asked. Any thread.
+  void learn(List<String> urls) {
+    boolean isNew =
+        Collections.disjoint(urls, config.advertised().peer())
+            && addresses.stream().allMatch(known -> Collections.disjoint(known, urls));
+    if (isNew && !urls.isEmpty() && addresses.size() < ADDRESSES_MAX) {
+      addresses.add(List.copyOf(urls));
+    }
+  }
+
+  /// Asks all known members for their status, and the leader for its record of the announced ID.
+  ///
+  /// @param isDecisive after such an answer, the remaining members get only one more heartbeat interval
+  Answers askAll(Predicate<MemberStatus> isDecisive) throws InterruptedIOException {
+    List<List<String>> asked = List.copyOf(addresses);
+    List<CompletableFuture<Answers.Answer>> pending = asked.stream().map(this::askStatus).toList();
+    CompletableFuture<Answers.Answer> own = askStatus(config.advertised().peer());
+    CompletableFuture<Void> all = CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new));
+    CompletableFuture<Void> decided = new CompletableFuture<>();
+    for (CompletableFuture<Answers.Answer> future : pending) {
+      future.thenAccept(
+          answer -> {
+            if (isDecisive.test(answer.status())) {
+              decided.complete(null);
+            }
+          });
+    }
+    links.await(CompletableFuture.anyOf(all, decided), HealthMonitor.timeoutNanos(config));
+    links.await(CompletableFuture.allOf(all, own), config.raft().tickNanos());
+
+    List<Answers.Answer> others = new ArrayList<>();
+    for (int i = 0; i < asked.size(); i++) {
+      others.add(pending.get(i).getNow(failed(asked.get(i), timeout())));
+    }
+    Answers answers = new Answers(others, own.isDone() && own.join().failure() == null ? own.join().status() : null);
+    // The leader may be missing from this member's list.
+    answers.statuses()
+        .map(Statuses::members)
+        .forEach(members -> members.forEach(member -> learn(member.peerUrlsOrNone())));
+    return answers;
+  }
+
+  private CompletableFuture<Answers.Answer> askStatus(List<String> urls) {
+    CompletableFuture<Answers.Answer> result = new CompletableFuture<>();
+    StatusQuery.Builder query = StatusQuery.newBuilder().setRecordOf(status.getMemberId());
+    if (status.getClusterId() != 0 || status.getIsDamaged()) {
+      query.addAllCallerPeerUrls(config.advertised().peer());
+    }
+    links.ask(
+        urls,
+        HealthMonitor.STATUS.question(query.build()),
+        HealthMonitor.timeoutNanos(config),
+        Reply.on(
+            Runnable::run,
+            answer -> result.complete(new Answers.Answer(urls, answer, null)),
+            why -> result.complete(failed(urls, why))));
+    return result;
+  }
+
+  private static Answers.Answer failed(List<String> urls, EtcdException why) {
+    return new Answers.Answer(urls, MemberStatus.getDefaultInstance(), why);
+  }
+
+  private static EtcdException timeout() {
+    return EtcdException.of(GrpcCode.UNAVAILABLE, "timeout");
+  }
+
+  /// @return null if the member has refused or not answered
+  <A> @Nullable A ask(List<String> urls, PeerQuestion<A> question) throws InterruptedIOException {
+    CompletableFuture<Optional<A>> result = new CompletableFuture<>();
+    Reply<A> reply =
+        Reply.on(
+            Runnable::run, answer -> result.complete(Optional.of(answer)), why -> result.complete(Optional.empty()));
+    links.ask(urls, question, HealthMonitor.timeoutNanos(config), reply);
+    links.await(result, HealthMonitor.timeoutNanos(config));
+    return result.getNow(Optional.empty()).orElse(null);
+  }
+
+  /// How long the announced phase has lasted.
+  long waitedNanos() {
+    return clock.nanos() - sinceNanos;
+  }
+
+  /// Pauses before the next round.
+  ///
+  /// @param obstacle null if the wait is part of an ordinary start
+  void waitBecause(@Nullable Obstacle obstacle) throws InterruptedIOException {
+    if (obstacle != null && waitedNanos() >= QUIET_WAIT * config.raft().electionNanos()) {
+      log.reportState(HealingStep.WAITING, obstacle.getWhy(), obstacle.getNext());
+      links.pause(config.raft().electionNanos());
+    } else {
+      links.pause(2 * config.raft().tickNanos());
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package dev.kvorum.healing.join;
+
+import dev.kvorum.api.healingpb.ListedMember;
+import dev.kvorum.api.healingpb.MemberStatus;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.state.membership.ClusterMember;
+import dev.kvorum.state.membership.MemberIds;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Conversions to and from [MemberStatus].
+final class Statuses {
+  private Statuses() {}
+
+  static MemberStatus.Builder of(MemberConfig config, MemberStatus.Phase phase) {
+    return MemberStatus.newBuilder()
+        .setPhase(phase)
+        .setTokenHash(tokenHash(config))
+        .setJoinsAutomatically(config.healing().autoJoin());
+  }
+
+  static long tokenHash(MemberConfig config) {
+    return MemberIds.ofBootstrap(List.of(), config.cluster().token());
+  }
+
+  static ListedMember listed(ClusterMember member) {
+    return ListedMember.newBuilder()
+        .setId(member.id())
+        .setName(member.name())
+        .addAllPeerUrls(member.peerUrlsOrNone())
+        .addAllClientUrls(member.clientUrls())
+        .setIsLearner(member.isLearner())
+        .build();
+  }
+
+  static List<ClusterMember> members(MemberStatus status) {
+    return status.getMembersList().stream().map(Statuses::member).toList();
+  }
+
+  private static ClusterMember member(ListedMember listed) {
+    return new ClusterMember(
+        listed.getId(), listed.getPeerUrlsList(), listed.getIsLearner(), listed.getName(), listed.getClientUrlsList());
+  }
+
+  /// The member that has one of `peerUrls`, or null.
+  static @Nullable ClusterMember memberAt(List<ClusterMember> members, List<String> peerUrls) {
+    return members.stream()
+        .filter(member -> !Collections.disjoint(member.peerUrlsOrNone(), peerUrls))
+        .findFirst()
+        .orElse(null);
+  }
+}

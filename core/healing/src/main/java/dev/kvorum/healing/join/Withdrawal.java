@@ -1,0 +1,105 @@
+package dev.kvorum.healing.join;
+
+import dev.kvorum.api.healingpb.JoinRequest;
+import dev.kvorum.api.healingpb.Obstacle;
+import dev.kvorum.healing.health.HealthMonitor;
+import dev.kvorum.member.MemberActions;
+import dev.kvorum.member.MemberView;
+import dev.kvorum.member.bootstrap.MemberDirectory;
+import dev.kvorum.member.host.HealingStep;
+import java.io.IOException;
+import java.util.List;
+
+/// What a running member does when it cannot keep its data: it avoids leadership, and asks to be replaced. Owned by the
+/// apply loop.
+public final class Withdrawal {
+  static final String REPLACEMENT =
+      "the member serves no clients. It sets its data aside and joins again, when the others are a healthy majority";
+
+  private final MemberView local;
+  private final MemberActions actions;
+  private final HealthMonitor health;
+  private final MemberDirectory directory;
+  private final SetAside setAside;
+  private final JoinClient leader;
+  private final boolean isReplaceable;
+  private boolean avoidsLeadership;
+  private boolean awaitsReplacement;
+  private int transfers;
+
+  public Withdrawal(MemberView local, MemberActions actions, HealthMonitor health) {
+    this.local = local;
+    this.actions = actions;
+    this.health = health;
+    this.directory = new MemberDirectory(local.world().disk(), local.config());
+    this.setAside = new SetAside(local.world(), local.config());
+    this.leader = new JoinClient(local);
+    this.isReplaceable = local.startCheck().replacesData(local.config());
+  }
+
+  /// The member has found damage. The finding is recorded before the member asks to be replaced. Any thread.
+  public void quarantine(String finding) {
+    String next = isReplaceable ? REPLACEMENT : "the member serves no clients; " + directory.damageRemedy();
+    local.healingLog().report(HealingStep.DAMAGE_FOUND, finding, next);
+    local.loop().execute(() -> record(finding));
+    local.loop().execute(this::avoidLeadership);
+  }
+
+  private void record(String finding) {
+    try {
+      directory.markDamaged(finding);
+    } catch (IOException e) {
+      leader.waitBecause(Obstacles.diskFailure(e), () -> record(finding));
+      return;
+    }
+    awaitReplacement();
+  }
+
+  /// Restarts the member as soon as the leader would replace it.
+  void awaitReplacement() {
+    if (isReplaceable && !awaitsReplacement) {
+      awaitsReplacement = true;
+      askLeader();
+    }
+  }
+
+  private void askLeader() {
+    try {
+      boolean hasData = local.world().disk().exists(local.config().memberDir());
+      Obstacle own = hasData ? setAside.obstacle() : null;
+      if (own == null) {
+        long freeBytes = hasData ? setAside.freeBytes() : Long.MAX_VALUE;
+        leader.ask(JoinRequest.Kind.CHECK, freeBytes, actions::restart, this::askLeader);
+      } else {
+        leader.waitBecause(own, this::askLeader);
+      }
+    } catch (IOException e) {
+      leader.waitBecause(Obstacles.diskFailure(e), this::askLeader);
+    }
+  }
+
+  /// From now on, the member leads only while no other member is healthy.
+  void avoidLeadership() {
+    if (!avoidsLeadership) {
+      avoidsLeadership = true;
+      checkLeadership();
+    }
+  }
+
+  private void checkLeadership() {
+    Runnable later = () -> local.loop().schedule(local.electionNanos(), this::checkLeadership);
+    if (local.raft().leader()) {
+      health.refresh(now -> transferLeadership(now.possibleLeaders(), later));
+    } else {
+      later.run();
+    }
+  }
+
+  private void transferLeadership(List<Long> targets, Runnable done) {
+    if (targets.isEmpty()) {
+      done.run();
+    } else {
+      actions.transferLeader(targets.get(transfers++ % targets.size()), done, why -> done.run());
+    }
+  }
+}

@@ -1,0 +1,229 @@
+package dev.kvorum.healing;
+
+import static dev.kvorum.healing.HealingFixtures.HEALING;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.kvorum.api.Encoded;
+import dev.kvorum.api.etcdserverpb.RangeResponse;
+import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
+import dev.kvorum.api.etcdserverpb.WatchResponse;
+import dev.kvorum.env.Bytes;
+import dev.kvorum.env.Disks;
+import dev.kvorum.member.LiveMember;
+import dev.kvorum.member.bootstrap.DamagedDataException;
+import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.host.Damage;
+import dev.kvorum.member.host.HealingEvent;
+import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.member.rpc.DamageGuard;
+import dev.kvorum.member.rpc.Rpc;
+import dev.kvorum.member.watch.WatchSession;
+import dev.kvorum.state.request.Request;
+import dev.kvorum.testing.SeededTest;
+import dev.kvorum.testing.Tier;
+import dev.kvorum.wal.WalOptions;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A lone member whose files are changed, while it is stopped and while it runs.
+class DamagedFilesTest {
+  private static final String VALUE = "AMOUNT=1000";
+  private static final long FAST_SCRUB = 1L << 30;
+
+  @TempDir Path directory;
+
+  private MemberConfig config(long scrubRate) {
+    return LiveMember.config(directory)
+        .withLog(log -> log.withWal(new WalOptions(256 << 10, 64 << 10, true)))
+        .withHealing(healing -> healing.withDetection(true, scrubRate, 0));
+  }
+
+  private LiveMember start(long scrubRate) throws Exception {
+    return LiveMember.start(config(scrubRate), HEALING);
+  }
+
+  /// Later commits do not touch the page of the first key.
+  private void fill() throws Exception {
+    try (LiveMember live = start(0)) {
+      live.put("account", VALUE);
+      for (int i = 0; i < 40; i++) {
+        live.put("key" + i, "v".repeat(i % 10 == 9 ? 9000 : 400));
+      }
+      assertThat(live.healing).isEmpty();
+    }
+  }
+
+  private static void changeAmount(Path file) throws IOException {
+    String content = Files.readString(file, StandardCharsets.ISO_8859_1);
+    assertThat(content.indexOf(VALUE)).isPositive();
+    try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+      for (int at = content.indexOf(VALUE); at >= 0; at = content.indexOf(VALUE, at + 1)) {
+        out.seek(at + VALUE.indexOf('1'));
+        out.write('9');
+      }
+    }
+  }
+
+  private static String awaitFinding(LiveMember live) {
+    LiveMember.awaitThat("a report", () -> !live.healing.isEmpty());
+    assertThat(live.healing.getFirst().step()).isEqualTo(HealingStep.DAMAGE_FOUND);
+    assertThat(live.halts).isEmpty();
+    return live.healing.getFirst().why();
+  }
+
+  @Test
+  void aChangedValueStopsTheStartUntilTheChecksumsAreDeleted() throws Exception {
+    fill();
+    changeAmount(config(0).dbFile());
+
+    assertThatThrownBy(() -> start(0))
+        .hasMessageContainingAll(config(0).dbFile() + " at offset", "\"account\" at revision 2")
+        .hasMessageNotContaining("AMOUNT");
+
+    Files.delete(config(0).checksumFile());
+    try (LiveMember live = start(0)) {
+      assertThat(live.all().getKvs(0).getValue().toStringUtf8()).isEqualTo("AMOUNT=9000");
+      assertThat(live.healing).extracting(HealingEvent::step).containsExactly(HealingStep.CHECKSUMS_REBUILT);
+    }
+  }
+
+  @Test
+  void theScrubFindsAChangedValueThatNobodyReads() throws Exception {
+    fill();
+    try (LiveMember live = start(FAST_SCRUB)) {
+      changeAmount(config(0).dbFile());
+
+      assertThat(awaitFinding(live)).contains("\"account\" at revision 2");
+    }
+  }
+
+  @Test
+  void theScrubFindsAChangedRecordInTheLog() throws Exception {
+    fill();
+    Path segment = config(0).walDir().resolve("0000000000000000-0000000000000000.wal");
+    try (LiveMember live = start(FAST_SCRUB)) {
+      changeAmount(segment);
+
+      assertThat(awaitFinding(live)).contains(segment.toString(), "crc mismatch");
+    }
+  }
+
+  @Test
+  void aReadFindsAChangedValueWithoutTheScrub() throws Exception {
+    fill();
+    try (LiveMember live = start(0)) {
+      changeAmount(config(0).dbFile());
+      Request.Range range = Request.Range.at(Bytes.utf8("account"), Bytes.EMPTY, 0);
+      Rpc.Handler<Request.Range> guarded = new DamageGuard(live.member.damage()).unary(live.member.kv()::range);
+
+      assertThatThrownBy(() -> LiveMember.await(LiveMember.call(reply -> guarded.call(range, Caller.LOCAL, reply))))
+          .hasMessage(Damage.refusal().getMessage());
+      assertThat(awaitFinding(live)).contains("\"account\" at revision 2");
+    }
+  }
+
+  @Test
+  void aWatchDoesNotGetTheChangedValueThatItHasRead() throws Exception {
+    fill();
+    try (LiveMember live = start(0)) {
+      changeAmount(config(0).dbFile());
+      CountDownLatch flushed = new CountDownLatch(1);
+      Runnable outlet =
+          () -> {
+            if (live.member.damage().isFound()) {
+              flushed.countDown();
+            }
+          };
+      WatchSession session = live.member.watches().openForClient(outlet);
+      session.create(WatchCreateRequest.newBuilder().setKey(LiveMember.bytes("account")).setStartRevision(1).build());
+
+      assertThat(flushed.await(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
+      for (Encoded response = session.poll(); response != null; response = session.poll()) {
+        assertThat(WatchResponse.parseFrom(response.toByteArray()).getEventsList()).isEmpty();
+      }
+    }
+  }
+
+  @SeededTest
+  void eachChangedByteIsHarmlessOrStopsTheStart(long seed) throws Exception {
+    fill();
+    Map<Path, byte[]> killed;
+    RangeResponse expected;
+    MemberConfig noCommits = config(0).withBackend(backend -> backend.withCommitNanos(TimeUnit.HOURS.toNanos(1)));
+    try (LiveMember live = LiveMember.start(noCommits, HEALING)) {
+      live.put("late", "only in the log");
+      expected = live.all();
+      killed = readFiles();
+    }
+    Map<Path, byte[]> stopped = readFiles();
+    SplittableRandom random = new SplittableRandom(seed);
+    int rounds = Tier.count(10, 1000);
+    for (Map<Path, byte[]> files : List.of(stopped, killed)) {
+      int reported = 0;
+      for (int i = 0; i < rounds; i++) {
+        writeWithChangedByte(files, random);
+        reported += isReportedElseHarmless(expected) ? 1 : 0;
+      }
+      System.out.println(reported + " of " + rounds + " changed bytes were reported; the others were harmless");
+      assertThat(reported).isPositive();
+    }
+  }
+
+  private boolean isReportedElseHarmless(RangeResponse expected) throws Exception {
+    try (LiveMember live = start(0)) {
+      assertThat(live.all().getKvsList()).isEqualTo(expected.getKvsList());
+      assertThat(live.healing).isEmpty();
+      return false;
+    } catch (IOException e) {
+      assertThat(e).matches(DamagedDataException::isDamage).hasMessageContaining(config(0).dbFile().toString());
+      return true;
+    }
+  }
+
+  private Map<Path, byte[]> readFiles() throws IOException {
+    List<Path> paths = new ArrayList<>(List.of(config(0).dbFile(), config(0).checksumFile()));
+    try (Stream<Path> log = Files.list(config(0).walDir())) {
+      paths.addAll(log.filter(path -> path.toString().endsWith(".wal")).toList());
+    }
+    Map<Path, byte[]> files = new TreeMap<>();
+    for (Path path : paths) {
+      try (InputStream in = Files.newInputStream(path)) {
+        files.put(path, in.readNBytes(512 << 10)); // the rest of the db is room to grow
+      }
+    }
+    return files;
+  }
+
+  /// Every second change hits the first bytes of a page, which hold its structure.
+  private void writeWithChangedByte(Map<Path, byte[]> files, SplittableRandom random) throws IOException {
+    Disks.ofThisMachine().deleteTree(config(0).memberDir());
+    for (Map.Entry<Path, byte[]> file : files.entrySet()) {
+      Files.createDirectories(file.getKey().getParent());
+      Files.write(file.getKey(), file.getValue());
+    }
+    byte[] db = Files.readAllBytes(config(0).dbFile());
+    int last = db.length - 1;
+    while (db[last] == 0) {
+      last--;
+    }
+    int at = random.nextInt(last / 4096 + 1) * 4096 + random.nextInt(random.nextBoolean() ? 80 : 4096);
+    db[at] ^= (byte) random.nextInt(1, 256);
+    Files.write(config(0).dbFile(), db);
+  }
+}

@@ -1,0 +1,108 @@
+package dev.kvorum.healing.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.api.healingpb.SliceAnswer;
+import dev.kvorum.api.healingpb.SliceHash;
+import dev.kvorum.member.apply.AppliedPosition;
+import dev.kvorum.state.membership.ClusterMember;
+import dev.kvorum.state.membership.DowngradeInfo;
+import dev.kvorum.state.membership.MembershipView;
+import dev.kvorum.testing.Combinations;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MismatchTest {
+  private static final AppliedPosition OWN = new AppliedPosition(100, 50, 10);
+
+  /// One letter for each member, this member first. Equal letters are equal hashes, `-` is no hash, and an
+  /// upper-case letter is a learner.
+  @ParameterizedTest
+  @CsvSource({
+    "abb, abb, THIS_MEMBER_DIFFERS",
+    "abbbc, abbbc, THIS_MEMBER_DIFFERS",
+    "Abb-, Abb-, THIS_MEMBER_DIFFERS",
+    "aab, aab, OTHER_MEMBER_DIFFERS",
+    "aBB, aBB, OTHER_MEMBER_DIFFERS",
+    "ab, ab, NO_MAJORITY",
+    "abc, abc, NO_MAJORITY",
+    "aabb, aabb, NO_MAJORITY",
+    "abb--, abb--, NO_MAJORITY",
+    "ab-B, ab-B, NO_MAJORITY",
+    "ab-, abb, NO_MAJORITY",
+    "abb, ab-, NO_MAJORITY",
+    "abb, abc, NO_MAJORITY",
+    "abb, aaa,",
+    "abb, a--,",
+    "abb, -bb,"
+  })
+  void onlyAQuorumOfOtherVotersThatDiffersTwiceDecidesAgainstThisMember(
+      String first, String second, Mismatch.@Nullable Verdict expected) {
+    assertThat(verdict(first, second)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5})
+  void thisMemberIsFoundWrongExactlyIfAMajorityOfOthersAgreesAgainstItTwice(int size) {
+    List<String> polls =
+        Combinations.of(List.of("a", "b", "c", "-"), size - 1).stream().map(all -> "a" + String.join("", all)).toList();
+    for (String first : polls) {
+      for (String second : polls) {
+        String repeated =
+            IntStream.range(1, size)
+                .filter(i -> first.charAt(i) == 'b' || first.charAt(i) == 'c')
+                .mapToObj(i -> second.substring(i, i + 1))
+                .collect(Collectors.joining());
+        boolean isOutvoted =
+            "bc".chars().anyMatch(hash -> repeated.chars().filter(each -> each == hash).count() > size / 2);
+
+        assertThat(verdict(first, second) == Mismatch.Verdict.THIS_MEMBER_DIFFERS)
+            .as("%s, then %s", first, second)
+            .isEqualTo(isOutvoted);
+      }
+    }
+  }
+
+  private static Mismatch.@Nullable Verdict verdict(String first, String second) {
+    List<ClusterMember> members = new ArrayList<>();
+    for (int i = 0; i < first.length(); i++) {
+      members.add(new ClusterMember(i + 1, List.of(), Character.isUpperCase(first.charAt(i)), "m" + i, List.of()));
+    }
+    MembershipView membership = new MembershipView(members, List.of(), null, DowngradeInfo.NONE);
+    Mismatch mismatch = Mismatch.of(1, membership, result(first), result(second));
+    return mismatch == null ? null : mismatch.verdict();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "100, 50, 10, false", "90, 50, 10, false", "90, 45, 0, false", "110, 55, 55, false",
+    "100, 49, 10, true", "100, 50, 11, true", "90, 51, 10, true", "110, 49, 10, true"
+  })
+  void revisionsMustGrowWithTheLogIndex(long index, long revision, long compacted, boolean contradicts) {
+    assertThat(new AppliedPosition(index, revision, compacted).contradicts(OWN)).isEqualTo(contradicts);
+  }
+
+  private static SliceResult result(String hashes) {
+    Map<Long, SliceAnswer> others = new TreeMap<>();
+    for (int i = 1; i < hashes.length(); i++) {
+      others.put(i + 1L, answer(hashes.charAt(i)));
+    }
+    return new SliceResult(RevisionRange.of(0, 50), OWN, OWN, answer(hashes.charAt(0)), others);
+  }
+
+  private static SliceAnswer answer(char hash) {
+    SliceAnswer.Builder answer = SliceAnswer.newBuilder().setIndex(100).setRevision(50).setCompactRevision(10);
+    if (hash != '-') {
+      answer.setSlice(SliceHash.newBuilder().setHash(Character.toLowerCase(hash)));
+    }
+    return answer.build();
+  }
+}

@@ -1,0 +1,123 @@
+package dev.kvorum.healing.join;
+
+import static dev.kvorum.healing.join.TestMembers.CLUSTER;
+import static dev.kvorum.healing.join.TestMembers.OTHER_CLUSTER;
+import static dev.kvorum.healing.join.TestMembers.answer;
+import static dev.kvorum.healing.join.TestMembers.config;
+import static dev.kvorum.healing.join.TestMembers.failure;
+import static dev.kvorum.healing.join.TestMembers.running;
+import static dev.kvorum.healing.join.TestMembers.urls;
+import static dev.kvorum.healing.join.TestMembers.voter;
+import static dev.kvorum.healing.join.TestMembers.voters;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.healingpb.LeaderRecord;
+import dev.kvorum.api.healingpb.ListedMember;
+import dev.kvorum.api.healingpb.MemberStatus;
+import dev.kvorum.healing.join.EntryRules.Decision;
+import dev.kvorum.member.bootstrap.Origin;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.peer.RemoteCluster;
+import dev.kvorum.state.membership.ClusterMember;
+import dev.kvorum.testing.Combinations;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The first or the last member of the list has no data, and offers the ID 99.
+class EntryRulesTest {
+  private static final long ID = 99;
+  private static final long LONG_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /// The leaders differ in what they know of that ID.
+  private enum Other {
+    SILENT, ETCD, EMPTY, EMPTY_WITH_OTHER_LIST, FOLLOWER, OF_OTHER_CLUSTER, LEADER, LEADER_WITH_ID, LEADER_WITH_USED_ID
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5})
+  void oneMemberFoundsAndOnlyIfAllHaveBeenEmptyForAWhile(int size) {
+    for (long self : List.of(1, size)) {
+      MemberConfig config = config(self, size);
+      for (List<Other> others : Combinations.of(List.of(Other.values()), size - 1)) {
+        Answers answers = answers(config, self, others);
+        boolean areAllEmpty = others.stream().allMatch(Other.EMPTY::equals);
+
+        assertThat(founds(new EntryRules(config, ID, 0, true, answers, LONG_NANOS)))
+            .as("member %d beside %s", self, others)
+            .isEqualTo(self == 1 && areAllEmpty);
+        if (areAllEmpty) {
+          assertThat(founds(new EntryRules(config, ID, 0, false, answers, LONG_NANOS))).isFalse();
+          assertThat(founds(new EntryRules(config, ID, 0, true, answers, 0))).isFalse();
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 4, 5})
+  void aMemberJoinsOnlyOneClusterAndUnderAnIdThatHasNeverBeenUsed(int size) {
+    MemberConfig config = config(1, size);
+    for (List<Other> others : Combinations.of(List.of(Other.values()), size - 1)) {
+      Answers answers = answers(config, 1, others);
+      boolean mayJoin =
+          others.contains(Other.LEADER_WITH_ID)
+              && !others.contains(Other.LEADER_WITH_USED_ID)
+              && !others.contains(Other.OF_OTHER_CLUSTER);
+
+      Decision ofThisCluster = new EntryRules(config, ID, CLUSTER, false, answers, LONG_NANOS).decide();
+      Decision ofThirdCluster = new EntryRules(config, ID, OTHER_CLUSTER + 1, false, answers, LONG_NANOS).decide();
+
+      assertThat(ofThisCluster instanceof Decision.Enter).as("%s", others).isEqualTo(mayJoin);
+      assertThat(ofThirdCluster).as("%s", others).isNotInstanceOfAny(Decision.Enter.class, Decision.AskLeader.class);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4})
+  void withoutALeaderOnlyTheSecondVoterTakesAnIdFromAnOperator(int others) {
+    MemberConfig config = config(5, 5);
+    ClusterMember added = ClusterMember.voter(5, urls(5));
+    for (ClusterMember entry : List.of(added, ClusterMember.learner(5, urls(5)), voter(5))) {
+      RemoteCluster cluster =
+          new RemoteCluster(CLUSTER, Stream.concat(voters(others).stream(), Stream.of(entry)).toList());
+
+      assertThat(EntryRules.addedByOperator(config, cluster, false) != null).isEqualTo(!entry.isStarted());
+      assertThat(EntryRules.addedByOperator(config, cluster, true) != null)
+          .isEqualTo(entry.equals(added) && others == 1);
+    }
+  }
+
+  private static boolean founds(EntryRules rules) {
+    return rules.decide() instanceof Decision.Enter(Origin.Founder _);
+  }
+
+  private static Answers answers(MemberConfig config, long self, List<Other> others) {
+    List<ClusterMember> members = voters(others.size() + 1).stream().filter(each -> each.id() != self).toList();
+    ListedMember added = Statuses.listed(ClusterMember.learner(ID, urls(self)));
+    List<Answers.Answer> answers = new ArrayList<>();
+    for (Other other : others) {
+      long n = members.get(answers.size()).id();
+      MemberStatus.Builder status = running(n, members);
+      MemberStatus.Builder empty = MemberStatus.newBuilder().setPhase(MemberStatus.Phase.CANDIDATE).setMemberId(n);
+      LeaderRecord.Builder record = LeaderRecord.newBuilder().setTerm(5);
+      answers.add(
+          switch (other) {
+            case SILENT -> failure(n, GrpcCode.UNAVAILABLE);
+            case ETCD -> failure(n, GrpcCode.UNIMPLEMENTED);
+            case EMPTY -> answer(n, empty.setFoundingHash(EntryRules.foundingHash(config)));
+            case EMPTY_WITH_OTHER_LIST -> answer(n, empty.setFoundingHash(1));
+            case FOLLOWER -> answer(n, status);
+            case OF_OTHER_CLUSTER -> answer(n, status.setClusterId(OTHER_CLUSTER));
+            case LEADER -> answer(n, status.setRecord(record));
+            case LEADER_WITH_ID -> answer(n, status.addMembers(added).setRecord(record));
+            case LEADER_WITH_USED_ID -> answer(n, status.addMembers(added).setRecord(record.setMatchIndex(3)));
+          });
+    }
+    return new Answers(answers, null);
+  }
+}

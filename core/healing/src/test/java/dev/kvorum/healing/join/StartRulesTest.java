@@ -1,0 +1,104 @@
+package dev.kvorum.healing.join;
+
+import static dev.kvorum.healing.join.TestMembers.CLUSTER;
+import static dev.kvorum.healing.join.TestMembers.OTHER_CLUSTER;
+import static dev.kvorum.healing.join.TestMembers.answer;
+import static dev.kvorum.healing.join.TestMembers.config;
+import static dev.kvorum.healing.join.TestMembers.failure;
+import static dev.kvorum.healing.join.TestMembers.running;
+import static dev.kvorum.healing.join.TestMembers.voters;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.healingpb.LeaderRecord;
+import dev.kvorum.api.healingpb.MemberStatus;
+import dev.kvorum.healing.join.StartRules.Decision;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.state.membership.ClusterMember;
+import dev.kvorum.testing.Combinations;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Member 1 starts with a log that ends at entry 10 of term 5.
+class StartRulesTest {
+  private static final long LONG_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /// The leaders differ in what they know of member 1.
+  private enum Other {
+    SILENT, ETCD, EMPTY, STARTING_ON_COPY, FOLLOWER, OF_OTHER_CLUSTER,
+    LEADER, LATER_LEADER, LEADER_WITH_MORE_ACKNOWLEDGED, LEADER_WITH_SUCCESSOR;
+
+    boolean isLeader() {
+      return compareTo(LEADER) >= 0;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5})
+  void outdatedDataNeverVotesAndCurrentDataIsNeverGivenUp(int size) {
+    MemberConfig config = config(1, size);
+    OwnLog own = new OwnLog(CLUSTER, 1, 5, 10, true, false, voters(size), List.of(), size == 1);
+    for (List<Other> others : Combinations.of(List.of(Other.values()), size - 1)) {
+      List<Other> leaders = others.stream().filter(Other::isLeader).toList();
+      if (leaders.size() > 1) {
+        continue; // a leader confirms its leadership before it answers
+      }
+      Answers answers = answers(others);
+      for (boolean isCopy : List.of(false, true)) {
+        boolean isOutdated =
+            leaders.contains(Other.LEADER_WITH_MORE_ACKNOWLEDGED)
+                || leaders.contains(Other.LEADER_WITH_SUCCESSOR)
+                || (isCopy && leaders.contains(Other.LATER_LEADER));
+        boolean isUnconfirmedCopy =
+            isCopy && leaders.isEmpty() && !others.stream().allMatch(Other.STARTING_ON_COPY::equals);
+        Class<? extends Decision> expected =
+            others.contains(Other.ETCD)
+                ? Decision.Start.class
+                : isOutdated ? Decision.Outdated.class : isUnconfirmedCopy ? Decision.Wait.class : Decision.Start.class;
+
+        Decision early = new StartRules(config, own, isCopy, answers, 0).decide();
+        Decision late = new StartRules(config, own, isCopy, answers, LONG_NANOS).decide();
+
+        assertThat(late).as("%s, copy: %s", others, isCopy).isInstanceOf(expected);
+        assertThat(early).as("%s, copy: %s", others, isCopy).isIn(late, new Decision.Wait(null));
+      }
+    }
+  }
+
+  @Test
+  void aMemberLetsTheOthersElectALeaderFirst() {
+    OwnLog own = new OwnLog(CLUSTER, 1, 5, 10, true, false, voters(3), List.of(), false);
+    Answers answers = answers(List.of(Other.FOLLOWER, Other.FOLLOWER));
+
+    assertThat(new StartRules(config(1, 3), own, false, answers, 0).decide()).isEqualTo(new Decision.Wait(null));
+  }
+
+  private static Answers answers(List<Other> others) {
+    List<ClusterMember> members = voters(others.size() + 1);
+    List<Answers.Answer> answers = new ArrayList<>();
+    for (Other other : others) {
+      long n = answers.size() + 2L;
+      MemberStatus.Builder status = running(n, members);
+      LeaderRecord.Builder record = LeaderRecord.newBuilder().setTerm(5).setMatchIndex(10);
+      answers.add(
+          switch (other) {
+            case SILENT -> failure(n, GrpcCode.UNAVAILABLE);
+            case ETCD -> failure(n, GrpcCode.UNIMPLEMENTED);
+            case EMPTY -> answer(n, status.clear().setPhase(MemberStatus.Phase.CANDIDATE));
+            case STARTING_ON_COPY ->
+                answer(n, status.clear().setPhase(MemberStatus.Phase.CHECKING).setClusterId(CLUSTER).setIsCopy(true));
+            case FOLLOWER -> answer(n, status);
+            case OF_OTHER_CLUSTER -> answer(n, status.setClusterId(OTHER_CLUSTER).clearMembers().setRecord(record));
+            case LEADER -> answer(n, status.setRecord(record));
+            case LATER_LEADER -> answer(n, status.setRecord(record.setTerm(6).setMatchIndex(0)));
+            case LEADER_WITH_MORE_ACKNOWLEDGED -> answer(n, status.setRecord(record.setMatchIndex(11)));
+            case LEADER_WITH_SUCCESSOR -> answer(n, status.setRecord(record.setMatchIndex(0).setIsRemoved(true)));
+          });
+    }
+    return new Answers(answers, null);
+  }
+}

@@ -1,0 +1,70 @@
+package dev.kvorum.inspect.activity;
+
+import com.google.protobuf.ByteString;
+import dev.kvorum.api.inspectpb.SlowRequest;
+import dev.kvorum.member.call.RequestTrace;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// What is kept of a request until it is counted. It does not hold the request's values.
+///
+/// @param remote with the port
+/// @param times null if the duration is not counted
+/// @param weight how many requests it stands for
+record RequestSample(
+    String method,
+    ByteString key,
+    String remote,
+    String user,
+    boolean isWrite,
+    int receivedBytes,
+    long sentBytes,
+    String error,
+    long startMillis,
+    RequestTrace.@Nullable Times times,
+    int weight) {
+  private static final int TEXT_MAX = 256;
+
+  RequestSample {
+    user = user.substring(0, Math.min(user.length(), TEXT_MAX));
+    error = error.substring(0, Math.min(error.length(), TEXT_MAX));
+  }
+
+  long nanos() {
+    return times == null ? 0 : times.totalNanos();
+  }
+
+  String shortMethod() {
+    return method.substring(method.lastIndexOf('.') + 1);
+  }
+
+  String host() {
+    int port = remote.lastIndexOf(':');
+    return port < 0 ? remote : remote.substring(0, port);
+  }
+
+  Counts counts() {
+    return new Counts(
+        isWrite ? 0 : weight, isWrite ? weight : 0, error.isEmpty() ? 0 : weight, (long) weight * receivedBytes,
+        weight * sentBytes, weight * nanos());
+  }
+
+  SlowRequest message(long memberId) {
+    RequestTrace.Times phases = Objects.requireNonNull(times);
+    return SlowRequest.newBuilder()
+        .setMemberId(memberId)
+        .setStartMillis(startMillis)
+        .setMethod(shortMethod())
+        .setKey(key)
+        .setClient(remote)
+        .setUser(user)
+        .setError(error)
+        .setSentBytes(sentBytes)
+        .setNanos(phases.totalNanos())
+        .setQueueNanos(phases.queueNanos())
+        .setLogNanos(phases.logNanos())
+        .setReplicationNanos(phases.replicationNanos())
+        .setApplyNanos(phases.applyNanos())
+        .build();
+  }
+}

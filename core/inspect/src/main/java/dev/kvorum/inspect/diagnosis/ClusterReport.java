@@ -1,0 +1,156 @@
+package dev.kvorum.inspect.diagnosis;
+
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.doctor.Certificate;
+import dev.kvorum.api.doctor.ClusterFacts;
+import dev.kvorum.api.doctor.Doctor;
+import dev.kvorum.api.doctor.ExaminedMember;
+import dev.kvorum.api.doctor.MemberFacts;
+import dev.kvorum.api.doctor.Step;
+import dev.kvorum.api.inspectpb.CommandStep;
+import dev.kvorum.api.inspectpb.Finding;
+import dev.kvorum.api.inspectpb.MemberReport;
+import dev.kvorum.api.inspectpb.PeerCertificate;
+import dev.kvorum.api.inspectpb.PeerFacts;
+import dev.kvorum.api.inspectpb.ReportResponse;
+import dev.kvorum.member.MemberView;
+import dev.kvorum.member.peer.PeerMethods;
+import dev.kvorum.member.peer.Survey;
+import dev.kvorum.state.alarm.AlarmMember;
+import dev.kvorum.state.alarm.AlarmType;
+import dev.kvorum.state.membership.ClusterMember;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/// Builds the answer of `Report` from the members' facts.
+///
+/// @param isRoot other users learn only of the certificate that a TLS handshake shows, and of no file
+record ClusterReport(MemberView local, Survey<PeerFacts> answers, boolean isRoot) {
+  ReportResponse.Builder build(long historyBytes) {
+    List<ExaminedMember> members =
+        local.state().membership().members().stream()
+            .filter(member -> answers.values().containsKey(member.id()) || answers.failures().containsKey(member.id()))
+            .sorted(Comparator.comparing(ClusterMember::name))
+            .map(this::examined)
+            .toList();
+    if (members.stream().allMatch(member -> member.answer() == null)) {
+      throw EtcdException.of(GrpcCode.UNAVAILABLE, "etcdserver: the member is starting or stopping");
+    }
+    ClusterFacts cluster =
+        new ClusterFacts(
+            members, raisers(AlarmType.NOSPACE), !raisers(AlarmType.CORRUPT).isEmpty(), historyBytes,
+            local.world().clock().wallMillis());
+    ReportResponse.Builder report =
+        ReportResponse.newBuilder().setLeaderId(cluster.leaderId()).setFailuresTolerated(cluster.failuresTolerated());
+    for (ExaminedMember member : members) {
+      report.addMembers(describe(cluster, member));
+    }
+    List<ExaminedMember> unexamined = members.stream().filter(ExaminedMember::isUnexamined).toList();
+    if (!unexamined.isEmpty()) {
+      report.addUnchecked(Doctor.uncheckedSentence(unexamined));
+    }
+    if (!isRoot && answers.values().values().stream().anyMatch(facts -> facts.getCertificatesCount() > 0)) {
+      report.addUnchecked("Peer and CA certificates are checked only for users with the root role.");
+    }
+    for (var finding : Doctor.examine(cluster)) {
+      report.addFindings(
+          Finding.newBuilder()
+              .setSeverity(finding.isCritical() ? Finding.Severity.CRITICAL : Finding.Severity.WARNING)
+              .setCode(finding.code())
+              .setMemberId(finding.memberId())
+              .setMessage(finding.message())
+              .setAdvice((isRoot ? finding : finding.withRootNotice()).advice())
+              .setCommand(finding.command(Step::line))
+              .addAllSteps(finding.steps().stream().map(ClusterReport::encode).toList()));
+    }
+    return report.setHistoryBytes(historyBytes);
+  }
+
+  private Set<Long> raisers(AlarmType type) {
+    return Set.copyOf(
+        local.state().alarms().stream().filter(each -> each.type().equals(type)).map(AlarmMember::memberId).toList());
+  }
+
+  private static CommandStep encode(Step step) {
+    return CommandStep.newBuilder()
+        .setMemberId(step.memberId())
+        .setEndpoint(step.endpoint())
+        .setWords(step.words())
+        .build();
+  }
+
+  private ExaminedMember examined(ClusterMember member) {
+    PeerFacts told = answers.values().get(member.id());
+    MemberFacts facts =
+        told != null && told.getMemberId() == member.id() && told.getClusterId() == local.clusterId()
+            ? decode(told)
+            : null;
+    return new ExaminedMember(
+        member.id(), member.name(), member.clientUrls(), member.isLearner(),
+        facts != null || lacksMethod(member.id()), facts);
+  }
+
+  private boolean lacksMethod(long id) {
+    EtcdException why = answers.failures().get(id);
+    return why != null && PeerMethods.isUnknownMethod(why) && local.isConnectedTo(id);
+  }
+
+  private MemberFacts decode(PeerFacts told) {
+    Latencies syncs = Latencies.of(told.getSyncs());
+    return new MemberFacts(
+        new MemberFacts.Raft(
+            told.getTerm(), told.getLeaderId(), told.getCommitIndex(), told.getAppliedIndex(), told.getSettledIndex()),
+        new MemberFacts.Space(
+            told.getFileBytes(), told.getInUseBytes(), told.getQuotaBytes(), false,
+            new MemberFacts.Growth(told.getGrowthBytesPerHour(), told.getSecondsUntilQuota(), told.getGrowthSeconds())),
+        new MemberFacts.History(
+            told.getRevision(), told.getCompactRevision(), told.getKeys(), told.getUncompactedSeconds(),
+            told.getHasAutoCompaction()),
+        new MemberFacts.Syncs(
+            syncs.count(), syncs.countAbove(MemberFacts.Syncs.SLOW_MILLIS),
+            syncs.countAbove(MemberFacts.Syncs.STALLED_MILLIS), syncs.meanNanos(), told.getSyncSeconds()),
+        new MemberFacts.Backup(
+            told.getHasContinuousBackup(), told.getBackupAgeSeconds(), told.getBackupIntervalSeconds()),
+        told.getCertificatesList().stream()
+            .filter(certificate -> isRoot || certificate.getPurpose().equals(Certificate.SERVER))
+            .map(this::decode)
+            .toList(),
+        told.getIsDamaged());
+  }
+
+  private Certificate decode(PeerCertificate told) {
+    return new Certificate(
+        told.getPurpose(), isRoot ? told.getFile() : "", told.getNotBeforeMillis(), told.getNotAfterMillis());
+  }
+
+  private MemberReport.Builder describe(ClusterFacts cluster, ExaminedMember member) {
+    MemberReport.Role voter = member.id() == cluster.leaderId() ? MemberReport.Role.LEADER : MemberReport.Role.FOLLOWER;
+    MemberReport.Builder report =
+        MemberReport.newBuilder()
+            .setId(member.id())
+            .setName(member.name())
+            .addAllClientUrls(member.clientUrls())
+            .setRole(member.isLearner() ? MemberReport.Role.LEARNER : voter)
+            .setIsReachable(member.isReachable());
+    MemberFacts facts = member.answer();
+    if (facts == null) {
+      return report;
+    }
+    PeerFacts told = Objects.requireNonNull(answers.values().get(member.id()));
+    return report
+        .setHasDetails(true)
+        .setIsDamaged(facts.isDamaged())
+        .setVersion(told.getVersion())
+        .setLagEntries(cluster.lagEntries(facts))
+        .setRevision(told.getRevision())
+        .setDbBytes(told.getFileBytes())
+        .setDbBytesInUse(told.getInUseBytes())
+        .setQuotaBytes(told.getQuotaBytes())
+        .setGrowthBytesPerHour(told.getGrowthBytesPerHour())
+        .setSecondsUntilQuota(told.getSecondsUntilQuota())
+        .setSyncNanos(facts.syncs().meanNanos());
+  }
+}

@@ -1,0 +1,136 @@
+package dev.kvorum.inspect.diagnosis;
+
+import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.doctor.Certificate;
+import dev.kvorum.api.doctor.MemberFacts;
+import dev.kvorum.api.doctor.MemberFacts.Growth;
+import dev.kvorum.api.inspectpb.PeerCertificate;
+import dev.kvorum.api.inspectpb.PeerFacts;
+import dev.kvorum.backup.ship.ContinuousBackup;
+import dev.kvorum.member.MemberView;
+import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.config.AutoCompaction;
+import dev.kvorum.member.consensus.RaftStatus;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Tells this member's facts. It waits neither for the disk nor for a loop, so a slow member answers. Thread-safe.
+final class LocalFacts {
+  private static final long SYNC_WINDOW_SECONDS = 60;
+  private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
+
+  private final MemberView local;
+  private final Sampler sampler;
+  private final CertificateSource certificateSource;
+  private final @Nullable ContinuousBackup backup;
+  private final long startedAtNanos;
+
+  LocalFacts(MemberView local, Sampler sampler, CertificateSource certificates, @Nullable ContinuousBackup backup) {
+    this.local = local;
+    this.sampler = sampler;
+    this.certificateSource = certificates;
+    this.backup = backup;
+    this.startedAtNanos = local.world().clock().nanos();
+  }
+
+  void tell(Reply<PeerFacts> reply) {
+    certificateSource.read(certificates -> tell(certificates, reply));
+  }
+
+  private void tell(List<Certificate> certificates, Reply<PeerFacts> reply) {
+    List<Reading> earlier = sampler.readings();
+    Reading now;
+    try {
+      now = sampler.read();
+    } catch (IllegalStateException closed) {
+      reply.refuse(EtcdException.of(EtcdError.STOPPED));
+      return;
+    }
+    PeerFacts.Builder facts =
+        PeerFacts.newBuilder()
+            .setClusterId(local.clusterId())
+            .setMemberId(local.memberId())
+            .setVersion(local.config().serverVersion())
+            .setIsDamaged(local.needsReplacement());
+    addRaft(facts, now, earlier);
+    addSpace(facts, now);
+    addSyncs(facts, now, earlier);
+    addBackup(facts, now);
+    for (Certificate certificate : certificates) {
+      facts.addCertificates(
+          PeerCertificate.newBuilder()
+              .setPurpose(certificate.purpose())
+              .setFile(certificate.file())
+              .setNotBeforeMillis(certificate.notBeforeMillis())
+              .setNotAfterMillis(certificate.notAfterMillis()));
+    }
+    reply.complete(facts.build());
+  }
+
+  private void addRaft(PeerFacts.Builder facts, Reading now, List<Reading> earlier) {
+    RaftStatus raft = local.raft();
+    facts.setTerm(raft.term()).setLeaderId(raft.lead()).setCommitIndex(raft.committed());
+    facts.setAppliedIndex(local.appliedIndex());
+    earlier.reversed().stream()
+        .filter(reading -> seconds(now.nanos() - reading.nanos()) >= MemberFacts.Raft.SETTLE_SECONDS)
+        .findFirst()
+        .ifPresent(reading -> facts.setSettledIndex(reading.commitIndex()));
+  }
+
+  private void addSpace(PeerFacts.Builder facts, Reading now) {
+    long quotaBytes = Math.max(0, local.config().backend().quotaBytes());
+    Growth growth = sampler.forecast().at(now.size().liveBytes(), quotaBytes);
+    facts
+        .setFileBytes(now.size().bytes())
+        .setInUseBytes(now.size().liveBytes())
+        .setQuotaBytes(quotaBytes)
+        .setGrowthBytesPerHour(growth.bytesPerHour())
+        .setSecondsUntilQuota(compactsBefore(growth.secondsUntilQuota(), now) ? 0 : growth.secondsUntilQuota())
+        .setGrowthSeconds(growth.observedSeconds())
+        .setRevision(now.revision())
+        .setCompactRevision(now.compactRevision())
+        .setKeys(now.keys())
+        .setUncompactedSeconds(seconds(now.nanos() - now.compactedAtNanos()))
+        .setHasAutoCompaction(!(local.config().compaction().auto() instanceof AutoCompaction.Off));
+  }
+
+  /// After a start, the history grows for the retention and one more period before periodic compaction limits it.
+  private boolean compactsBefore(long secondsUntilQuota, Reading now) {
+    if (local.config().compaction().auto() instanceof AutoCompaction.ByAge(long retention)) {
+      long leftNanos = retention + Math.min(retention, HOUR_NANOS) - (now.nanos() - startedAtNanos);
+      return leftNanos > 0 && seconds(leftNanos) < secondsUntilQuota;
+    }
+    return false;
+  }
+
+  /// The last minute, or as much more as a quiet member needs for enough syncs.
+  private static void addSyncs(PeerFacts.Builder facts, Reading now, List<Reading> earlier) {
+    Reading from = now;
+    for (Reading reading : earlier.reversed()) {
+      from = reading;
+      if (seconds(now.nanos() - from.nanos()) >= SYNC_WINDOW_SECONDS
+          && now.syncs().count() - from.syncs().count() >= MemberFacts.Syncs.COUNT_MIN) {
+        break;
+      }
+    }
+    facts.setSyncs(now.syncs().since(from.syncs()).toMessage());
+    facts.setSyncSeconds(Math.max(1, seconds(now.nanos() - from.nanos())));
+  }
+
+  private void addBackup(PeerFacts.Builder facts, Reading now) {
+    if (backup == null) {
+      facts.setBackupAgeSeconds(seconds(now.nanos() - now.snapshotAtNanos()));
+    } else {
+      facts
+          .setHasContinuousBackup(true)
+          .setBackupAgeSeconds(seconds(backup.status().progress().getLagNanos()))
+          .setBackupIntervalSeconds(seconds(backup.options().intervalNanos()));
+    }
+  }
+
+  private static long seconds(long nanos) {
+    return TimeUnit.NANOSECONDS.toSeconds(nanos);
+  }
+}

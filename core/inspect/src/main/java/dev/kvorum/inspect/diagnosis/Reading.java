@@ -1,0 +1,13 @@
+package dev.kvorum.inspect.diagnosis;
+
+import dev.kvorum.state.backend.BackendSize;
+
+/// A member's counters and sizes at one time. The latencies are totals since the member's start.
+///
+/// @param timeMillis see [Sampler#nowMillis]
+/// @param compactedAtNanos the first reading with this `compactRevision`
+/// @param snapshotAtNanos the first reading with this number of `snapshots` sent to clients
+record Reading(
+    long nanos, long timeMillis, Latencies reads, Latencies writes, Latencies syncs, BackendSize size, long keys,
+    long commitIndex, long revision, long compactRevision, long compactedAtNanos, long snapshots,
+    long snapshotAtNanos) {}

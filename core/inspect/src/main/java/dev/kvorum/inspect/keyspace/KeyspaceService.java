@@ -1,0 +1,107 @@
+package dev.kvorum.inspect.keyspace;
+
+import com.google.protobuf.ByteString;
+import dev.kvorum.api.Encoded;
+import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.inspectpb.AccessRequest;
+import dev.kvorum.api.inspectpb.AccessResponse;
+import dev.kvorum.api.inspectpb.KeyInterval;
+import dev.kvorum.api.inspectpb.KeyVersion;
+import dev.kvorum.api.inspectpb.SearchRequest;
+import dev.kvorum.api.inspectpb.UsageRequest;
+import dev.kvorum.api.inspectpb.VersionsRequest;
+import dev.kvorum.api.inspectpb.VersionsResponse;
+import dev.kvorum.env.Bytes;
+import dev.kvorum.inspect.common.Inspection;
+import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.call.Reply;
+import dev.kvorum.state.auth.Judgement;
+import dev.kvorum.state.keys.KeyChange;
+import dev.kvorum.state.keys.KeyRange;
+import dev.kvorum.state.keys.KvView;
+import java.util.List;
+
+/// Serves `inspectpb.Keyspace`. Thread-safe.
+public final class KeyspaceService {
+  private final Inspection inspection;
+
+  public KeyspaceService(Inspection inspection) {
+    this.inspection = inspection;
+  }
+
+  public void usage(UsageRequest request, Caller caller, Reply<Encoded> reply) {
+    inspection.read(
+        Inspection.toClient(caller, reply),
+        view ->
+            new UsagePage(request, inspection.local().world().clock())
+                .read(view, readable(caller, request.getPrefix()))
+                .setHeader(inspection.header(view))
+                .build());
+  }
+
+  public void search(SearchRequest request, Caller caller, Reply<Encoded> reply) {
+    inspection.readLast(
+        Inspection.toClient(caller, reply),
+        view ->
+            new SearchPage(request, inspection.local().world().clock())
+                .read(view, readable(caller, request.getPrefix()))
+                .setHeader(inspection.header(view))
+                .build());
+  }
+
+  public void versions(VersionsRequest request, Caller caller, Reply<Encoded> reply) {
+    inspection.read(Inspection.toClient(caller, reply), view -> readVersions(view, request, caller));
+  }
+
+  private VersionsResponse readVersions(KvView view, VersionsRequest request, Caller caller) {
+    Bytes key = Bytes.wrap(request.getKey().toByteArray());
+    EtcdError refusal = key.isEmpty() ? EtcdError.EMPTY_KEY : inspection.rightsOf(caller).reading(KeyRange.single(key));
+    if (refusal != null) {
+      throw EtcdException.of(refusal);
+    }
+    int limit = Inspection.pageSize(request.getLimit());
+    long newest = request.getBeforeRevision() > 0 ? request.getBeforeRevision() - 1 : view.currentRevision();
+    List<KeyChange> changes = KeyChange.list(view, key, newest, limit + 1);
+    return VersionsResponse.newBuilder()
+        .setHeader(inspection.header(view))
+        .addAllVersions(changes.stream().limit(limit).map(KeyspaceService::version).toList())
+        .setMore(changes.size() > limit)
+        .setCompactRevision(Math.max(0, view.compactRevision()))
+        .build();
+  }
+
+  private static KeyVersion version(KeyChange change) {
+    return KeyVersion.newBuilder()
+        .setRevision(change.revision())
+        .setIsDeletion(change.isDeletion())
+        .setValueBytes(change.valueBytes())
+        .build();
+  }
+
+  public void access(AccessRequest request, Caller caller, Reply<Encoded> reply) {
+    Judgement rights = inspection.rightsOf(caller);
+    AccessResponse.Builder access =
+        AccessResponse.newBuilder()
+            .setHeader(inspection.header())
+            .setAuthEnabled(inspection.local().state().rights().isEnabled());
+    if (rights.signedIn() == null) {
+      access.setUser(caller.login().user()).setIsRoot(rights.ruling() == null);
+      rights.readableParts(KeyRange.all()).forEach(range -> access.addReadable(interval(range)));
+      rights.writableParts(KeyRange.all()).forEach(range -> access.addWritable(interval(range)));
+    }
+    Inspection.toClient(caller, reply).complete(access.build());
+  }
+
+  private static KeyInterval interval(KeyRange range) {
+    Bytes end = range.end();
+    return KeyInterval.newBuilder()
+        .setKey(ByteString.copyFrom(range.start().array()))
+        .setRangeEnd(ByteString.copyFrom(end == null ? new byte[1] : end.array()))
+        .build();
+  }
+
+  private List<KeyRange> readable(Caller caller, ByteString prefix) {
+    return inspection.readable(caller, KeyRange.prefix(Bytes.wrap(prefix.toByteArray())));
+  }
+}

@@ -1,0 +1,41 @@
+package dev.kvorum.member;
+
+import dev.kvorum.raft.Entry;
+import dev.kvorum.state.keys.Changes;
+import java.util.List;
+
+/// A part of Kvorum that etcd does not have, and that a member runs without knowing it: healing, the backup or
+/// inspection. It reads through a [MemberView], and acts through [MemberActions].
+///
+/// Methods are called on the apply loop and must not block, unless they say otherwise.
+public interface Extension {
+  /// Creates the extensions of a member whose loops have not started yet.
+  @FunctionalInterface
+  interface Factory {
+    Factory NONE = (local, actions) -> List.of();
+
+    List<Extension> create(MemberView local, MemberActions actions);
+  }
+
+  /// The member has begun to take part in Raft.
+  default void start() {}
+
+  /// The member has caught up, and serves clients from now on.
+  default void ready() {}
+
+  /// @param revision the revision of the keys after the entry
+  default void applied(Entry entry, Changes changes, long revision) {}
+
+  /// A snapshot from the leader has replaced the state.
+  default void stateReplaced() {}
+
+  default void leads(boolean isLeader) {}
+
+  /// Any thread.
+  default void addRpcs(RpcTable table) {}
+
+  /// May block briefly. On the thread that stops the member, after the backend loop was told to stop.
+  ///
+  /// @param hasApplyLoopEnded whether that thread now owns the state of the apply loop
+  default void stop(boolean hasApplyLoopEnded) throws InterruptedException {}
+}

@@ -1,0 +1,59 @@
+package dev.kvorum.member;
+
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.member.host.Damage;
+import dev.kvorum.member.host.Lifecycle;
+import dev.kvorum.state.membership.MembershipChange;
+import dev.kvorum.state.request.Request;
+import java.util.function.Consumer;
+
+/// All that an [Extension] can do to its member and to the cluster. Methods are called on the apply loop, unless they
+/// say otherwise. Their callbacks run on any thread.
+public final class MemberActions {
+  private final Replica replica;
+  private final Lifecycle lifecycle;
+
+  MemberActions(Replica replica, Lifecycle lifecycle) {
+    this.replica = replica;
+    this.lifecycle = lifecycle;
+  }
+
+  /// Quarantines this member, and tells when that has happened. Any thread.
+  public Damage damage() {
+    return replica.damage;
+  }
+
+  /// Has this member stopped and started again.
+  public void restart() {
+    lifecycle.restartRequired();
+  }
+
+  /// The request enters the log only if this member leads, and in the present term.
+  ///
+  /// @param applied runs on the apply loop
+  public void propose(Request request, Runnable applied, Consumer<EtcdException> refused) {
+    replica.proposals.proposeIn(replica.raftLoop.status().term(), request, outcome -> applied.run(), refused);
+  }
+
+  public void changeMembers(MembershipChange change, Runnable applied, Consumer<EtcdException> refused) {
+    replica.proposals.reconfigure(
+        change,
+        outcome -> {
+          if (outcome.refusal() == null) {
+            applied.run();
+          } else {
+            refused.accept(outcome.refusal());
+          }
+        },
+        refused);
+  }
+
+  public void transferLeader(long heir, Runnable done, Consumer<EtcdException> refused) {
+    replica.raftLoop.transferLeader(heir, done, refused);
+  }
+
+  /// Both callbacks run on the apply loop.
+  public void defragment(Runnable done, Consumer<EtcdException> refused) {
+    replica.upkeep.defragmentation().run(done, refused);
+  }
+}

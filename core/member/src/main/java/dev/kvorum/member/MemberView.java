@@ -1,0 +1,189 @@
+package dev.kvorum.member;
+
+import com.google.protobuf.MessageLite;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.env.Loop;
+import dev.kvorum.env.World;
+import dev.kvorum.member.access.Admission;
+import dev.kvorum.member.apply.AppliedPosition;
+import dev.kvorum.member.apply.AppliedState;
+import dev.kvorum.member.bootstrap.Startup;
+import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.consensus.RaftStatus;
+import dev.kvorum.member.host.HealingLog;
+import dev.kvorum.member.host.Surroundings;
+import dev.kvorum.member.metrics.Meters;
+import dev.kvorum.member.peer.PeerApi;
+import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.peer.PeerMethod;
+import dev.kvorum.member.peer.PeerQuestion;
+import dev.kvorum.member.peer.Survey;
+import dev.kvorum.raft.Status;
+import dev.kvorum.state.keys.KvStore;
+import dev.kvorum.state.membership.MembershipView;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/// What an [Extension] may read of its member, and ask the other members. Any thread, unless a method says otherwise.
+public final class MemberView {
+  private final Surroundings context;
+  private final MemberConfig config;
+  private final Replica replica;
+  private final PeerApi ownAnswers;
+  private final StorageView storage;
+  private final ClientView clients;
+
+  MemberView(Surroundings context, MemberConfig config, Replica replica, PeerApi ownAnswers, Admission admission) {
+    this.context = context;
+    this.config = config;
+    this.replica = replica;
+    this.ownAnswers = ownAnswers;
+    this.storage = new StorageView(replica);
+    this.clients = new ClientView(replica, admission);
+  }
+
+  public World world() {
+    return context.world();
+  }
+
+  public MemberConfig config() {
+    return config;
+  }
+
+  public long electionNanos() {
+    return config.raft().electionNanos();
+  }
+
+  public Meters meters() {
+    return context.meters();
+  }
+
+  public MemoryBudget memory() {
+    return context.memory();
+  }
+
+  public HealingLog healingLog() {
+    return replica.healingLog;
+  }
+
+  /// The apply loop, which owns the state of the extensions.
+  public Loop loop() {
+    return replica.applyLoop.loop();
+  }
+
+  // ---- This member ----
+
+  public long clusterId() {
+    return replica.headers.clusterId();
+  }
+
+  public long memberId() {
+    return replica.headers.memberId();
+  }
+
+  public Startup.Check startCheck() {
+    return replica.startCheck;
+  }
+
+  /// Whether the member has caught up since its start, and has not halted.
+  public boolean isReady() {
+    return replica.isReady() && !replica.hasHalted();
+  }
+
+  public boolean isStandingBy() {
+    return replica.raftLoop.isStandingBy();
+  }
+
+  public boolean isDamaged() {
+    return replica.damage.isFound();
+  }
+
+  /// Whether the data is damaged, or its files were deleted.
+  public boolean needsReplacement() {
+    return replica.damage.needsReplacement();
+  }
+
+  public AppliedState state() {
+    return replica.state;
+  }
+
+  public StorageView storage() {
+    return storage;
+  }
+
+  public ClientView clients() {
+    return clients;
+  }
+
+  // ---- The log ----
+
+  public RaftStatus raft() {
+    return replica.raftLoop.status();
+  }
+
+  /// @param then runs on the raft loop. A leader's status has the progress of each member
+  public void raftDetails(Consumer<Status> then) {
+    replica.raftLoop.status(then);
+  }
+
+  public long appliedIndex() {
+    return replica.applyLoop.appliedIndex();
+  }
+
+  /// On [#loop]. The index is that of the database, which is ahead of [#appliedIndex] after a start or a snapshot.
+  public AppliedPosition position() {
+    KvStore keys = replica.machine.keys();
+    long index = replica.machine.applier().appliedIndex();
+    return new AppliedPosition(index, keys.currentRevision(), Math.max(0, keys.compactRevision()));
+  }
+
+  /// Runs `then` on [#loop] between two entries, and not while a snapshot replaces the state.
+  public void whenSettled(Runnable then) {
+    replica.applyLoop.whenSettled((index, term) -> then.run());
+  }
+
+  /// Runs `then`, at once or on [#loop], when all entries that are committed now have been applied.
+  ///
+  /// @param failed runs on any thread
+  public void afterReadIndex(Runnable then, Consumer<EtcdException> failed) {
+    replica.raftLoop.readIndex().await(loop(), then, failed);
+  }
+
+  // ---- The other members ----
+
+  /// The membership, with the members that a new member has not read of in its log yet.
+  public MembershipView knownMembers() {
+    return replica.roster.reachable();
+  }
+
+  public boolean isConnectedTo(long id) {
+    return context.links().activeSinceNanos(id) != PeerLinks.INACTIVE;
+  }
+
+  /// @param handler called on any thread; must not block
+  public <Q extends MessageLite, A extends MessageLite> void answer(
+      PeerMethod<Q, A> method, BiConsumer<Q, Reply<A>> handler) {
+    replica.peerMethods.answer(method, handler);
+  }
+
+  /// Asks one member. If that is this member, there is no timeout.
+  public <A> void ask(long id, PeerQuestion<A> question, long timeoutNanos, Reply<A> reply) {
+    if (id == memberId()) {
+      question.ask(ownAnswers, reply);
+    } else {
+      context.links().ask(id, question, timeoutNanos, reply);
+    }
+  }
+
+  /// The same with the request timeout. One of the two consumers runs, on [#loop].
+  public <A> void ask(long id, PeerQuestion<A> question, Consumer<A> answered, Consumer<EtcdException> failed) {
+    ask(id, question, config.requestTimeoutNanos(), Reply.on(loop(), answered, failed));
+  }
+
+  /// The call for a [Survey] in which all members get the same question.
+  public <A> Survey.Call<A> asking(PeerQuestion<A> question, long timeoutNanos) {
+    return (member, reply) -> ask(member.id(), question, timeoutNanos, reply);
+  }
+}

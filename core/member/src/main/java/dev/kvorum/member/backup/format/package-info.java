@@ -1,6 +1,0 @@
-/// The objects of a continuous backup, as `docs/backup-format.md` defines them: start at
-/// [dev.kvorum.member.backup.format.History].
-@NullMarked
-package dev.kvorum.member.backup.format;
-
-import org.jspecify.annotations.NullMarked;

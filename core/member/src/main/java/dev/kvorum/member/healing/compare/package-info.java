@@ -1,5 +1,0 @@
-/// Compares this member's keys with those of the other members.
-@NullMarked
-package dev.kvorum.member.healing.compare;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Founding, joining, quarantine and the replacement of damaged data, by the rules of ADR 17.
-@NullMarked
-package dev.kvorum.member.healing.join;
-
-import org.jspecify.annotations.NullMarked;

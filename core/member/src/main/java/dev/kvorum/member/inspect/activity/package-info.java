@@ -1,5 +1,0 @@
-/// The busiest prefixes, clients and methods of the last minutes, and the slowest requests.
-@NullMarked
-package dev.kvorum.member.inspect.activity;
-
-import org.jspecify.annotations.NullMarked;

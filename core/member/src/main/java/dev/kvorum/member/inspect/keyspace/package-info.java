@@ -1,5 +1,0 @@
-/// Sums by prefix, and the search in keys and values.
-@NullMarked
-package dev.kvorum.member.inspect.keyspace;
-
-import org.jspecify.annotations.NullMarked;
