@@ -38,4 +38,27 @@
       <artifactId>testing</artifactId>
     </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <!-- -Dexec.skip is meant for the packing of the archive -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>generate-sources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>false</skip>
+              <executable>${project.basedir}/../protos/src/main/generate-pb</executable>
+              <commandlineArgs>target/generated-sources/pb/dev/kvorum/api/Pb.java</commandlineArgs>
+              <sourceRoot>${project.build.directory}/generated-sources/pb</sourceRoot>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -45,6 +45,25 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- As in api, which may be built after this module. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>generate-sources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>false</skip>
+              <executable>${project.basedir}/../../core/protos/src/main/generate-pb</executable>
+              <commandlineArgs>target/generated-sources/pb/dev/kvorum/api/Pb.java</commandlineArgs>
+              <sourceRoot>${project.build.directory}/generated-sources/pb</sourceRoot>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- client-tests uses the same fakes -->
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

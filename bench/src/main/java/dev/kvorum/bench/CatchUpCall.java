@@ -1,5 +1,6 @@
 package dev.kvorum.bench;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
@@ -7,11 +8,6 @@ import dev.kvorum.api.etcdserverpb.WatchRequest;
 
 /// A watcher of all keys that begins in the past, and is done once it has seen the revision it was to reach.
 final class CatchUpCall extends GrpcStream {
-  private static final int CANCELED = 4;
-  private static final int EVENTS = 11;
-  private static final int EVENT_KV = 2;
-  private static final int KV_MOD_REVISION = 3;
-
   private final long goal;
   private long seen;
   private long events;
@@ -51,14 +47,14 @@ final class CatchUpCall extends GrpcStream {
   void onMessage(byte[] message, int length) throws WireFormatException {
     ProtoReader in = new ProtoReader(message, 0, length);
     for (int field = in.next(); field != 0; field = in.next()) {
-      if (field == EVENTS) {
+      if (field == Pb.WatchResponse.EVENTS) {
         int outer = in.enter();
         onEvent(in);
         in.leave(outer);
         continue;
       }
       in.skip();
-      if (field == CANCELED) {
+      if (field == Pb.WatchResponse.CANCELED) {
         failure = "the watcher was cancelled";
       }
     }
@@ -66,20 +62,12 @@ final class CatchUpCall extends GrpcStream {
 
   private void onEvent(ProtoReader in) throws WireFormatException {
     events++;
-    for (int field = in.next(); field != 0; field = in.next()) {
-      if (field == EVENT_KV) {
-        int outer = in.enter();
-        for (int inner = in.next(); inner != 0; inner = in.next()) {
-          if (inner == KV_MOD_REVISION) {
-            onRevision(in.number());
-          } else {
-            in.skip();
-          }
-        }
-        in.leave(outer);
-      } else {
-        in.skip();
+    while (in.find(Pb.Event.KV)) {
+      int outer = in.enter();
+      while (in.find(Pb.KeyValue.MOD_REVISION)) {
+        onRevision(in.number());
       }
+      in.leave(outer);
     }
   }
 

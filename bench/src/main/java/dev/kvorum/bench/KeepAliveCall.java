@@ -1,5 +1,6 @@
 package dev.kvorum.bench;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.api.etcdserverpb.LeaseKeepAliveRequest;
@@ -7,8 +8,6 @@ import dev.kvorum.api.etcdserverpb.LeaseKeepAliveRequest;
 /// One closed-loop lease: renewed again as soon as the last renewal is answered, on one long stream.
 final class KeepAliveCall extends GrpcStream {
   static final String PATH = "/etcdserverpb.Lease/LeaseKeepAlive";
-
-  private static final int TTL = 3;
 
   private final Http2Connection connection;
   private final Meter meter;
@@ -35,13 +34,7 @@ final class KeepAliveCall extends GrpcStream {
   @Override
   void onMessage(byte[] message, int length) throws WireFormatException {
     meter.record(System.nanoTime() - startNanos);
-    ProtoReader fields = new ProtoReader(message, 0, length);
-    boolean alive = false;
-    for (int field = fields.next(); field != 0; field = fields.next()) {
-      alive |= field == TTL;
-      fields.skip();
-    }
-    if (!alive) {
+    if (new ProtoReader(message, 0, length).findNumber(Pb.LeaseKeepAliveResponse.TTL) == 0) {
       meter.error(0, "the lease is gone");
     }
     renew();

@@ -1,14 +1,10 @@
 package dev.kvorum.bench;
 
+import dev.kvorum.api.Pb;
+import dev.kvorum.api.ProtoReader;
+
 /// Counts the keys of an encoded RangeResponse that comes in pieces, without keeping any of it.
 final class RangeScanner {
-  private static final int KVS = 2;
-  private static final int COUNT = 4;
-  private static final int VARINT = 0;
-  private static final int FIXED64 = 1;
-  private static final int BYTES = 2;
-  private static final int FIXED32 = 5;
-
   private enum Part {
     TAG,
     LENGTH,
@@ -68,7 +64,7 @@ final class RangeScanner {
       case TAG -> onTag((int) (whole >>> 3), (int) whole & 7);
       case LENGTH -> skip(whole);
       default -> {
-        count = field == COUNT ? whole : count;
+        count = field == Pb.RangeResponse.COUNT ? whole : count;
         part = Part.TAG;
       }
     }
@@ -77,13 +73,13 @@ final class RangeScanner {
   private void onTag(int field, int wireType) {
     this.field = field;
     switch (wireType) {
-      case VARINT -> part = Part.VALUE;
-      case BYTES -> {
+      case ProtoReader.VARINT -> part = Part.VALUE;
+      case ProtoReader.LENGTH_DELIMITED -> {
         part = Part.LENGTH;
-        keys += field == KVS ? 1 : 0;
+        keys += field == Pb.RangeResponse.KVS ? 1 : 0;
       }
-      case FIXED64 -> skip(8);
-      case FIXED32 -> skip(4);
+      case ProtoReader.FIXED64 -> skip(8);
+      case ProtoReader.FIXED32 -> skip(4);
       default -> malformed = true;
     }
   }

@@ -1,5 +1,6 @@
 package dev.kvorum.bench;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
@@ -8,13 +9,6 @@ import dev.kvorum.api.etcdserverpb.WatchRequest;
 /// One watcher of one key or of many: counts events, and takes their time from the stamp in the value.
 final class WatchCall extends GrpcStream {
   static final String PATH = "/etcdserverpb.Watch/Watch";
-
-  private static final int CREATED = 3;
-  private static final int CANCELED = 4;
-  private static final int EVENTS = 11;
-  private static final int EVENT_KV = 2;
-  private static final int KV_MOD_REVISION = 3;
-  private static final int KV_VALUE = 5;
 
   private final Meter meter;
   private boolean created;
@@ -52,38 +46,34 @@ final class WatchCall extends GrpcStream {
   void onMessage(byte[] message, int length) throws WireFormatException {
     ProtoReader in = new ProtoReader(message, 0, length);
     for (int field = in.next(); field != 0; field = in.next()) {
-      if (field == EVENTS) {
+      if (field == Pb.WatchResponse.EVENTS) {
         int outer = in.enter();
         onEvent(message, in);
         in.leave(outer);
         continue;
       }
       in.skip();
-      if (field == CREATED) {
+      if (field == Pb.WatchResponse.CREATED) {
         created = true;
-      } else if (field == CANCELED) {
+      } else if (field == Pb.WatchResponse.CANCELED) {
         meter.error(0, "the watcher was cancelled");
       }
     }
   }
 
   private void onEvent(byte[] message, ProtoReader in) throws WireFormatException {
-    for (int field = in.next(); field != 0; field = in.next()) {
-      if (field == EVENT_KV) {
-        int outer = in.enter();
-        onKeyValue(message, in);
-        in.leave(outer);
-      } else {
-        in.skip();
-      }
+    while (in.find(Pb.Event.KV)) {
+      int outer = in.enter();
+      onKeyValue(message, in);
+      in.leave(outer);
     }
   }
 
   private void onKeyValue(byte[] message, ProtoReader in) throws WireFormatException {
     for (int field = in.next(); field != 0; field = in.next()) {
-      if (field == KV_MOD_REVISION) {
+      if (field == Pb.KeyValue.MOD_REVISION) {
         revision = in.number();
-      } else if (field == KV_VALUE) {
+      } else if (field == Pb.KeyValue.VALUE) {
         int outer = in.enter();
         if (in.limit() - in.position() >= Template.STAMP_BYTES) {
           meter.record(System.nanoTime() - Template.readStamp(message, in.position()));

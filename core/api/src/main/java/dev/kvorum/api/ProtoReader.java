@@ -10,22 +10,9 @@ import java.util.function.LongConsumer;
 /// A cursor over the fields of one protobuf message inside an array it does not own, for what is too hot for generated
 /// classes. [ProtoWriter] is its other half.
 ///
-/// Call [#next] until it answers 0, and after each either read the value by the field's type or [#skip] it. A
-/// sub-message is entered with [#enter] and left with [#leave], so that nesting allocates nothing:
-///
-/// ```java
-/// for (int field = in.next(); field != 0; field = in.next()) {
-///   switch (field) {
-///     case 1 -> term = in.number();
-///     case 2 -> {
-///       int outer = in.enter();
-///       metadata = metadata(in);
-///       in.leave(outer);
-///     }
-///     default -> in.skip();
-///   }
-/// }
-/// ```
+/// Call [#next] until it answers 0, and after each either read the value by the field's type or [#skip] it. [Pb] has
+/// the numbers of the fields. Read a sub-message with [#message], or between [#enter] and [#leave], which allocate
+/// nothing.
 ///
 /// A value read as what its wire type is not is refused. Where a known number with another type shall pass as an
 /// unknown field, as protobuf has it for clients' messages, ask [#is] first. Whatever runs past the end is refused
@@ -71,6 +58,26 @@ public final class ProtoReader {
     }
     tag = (int) read;
     return field;
+  }
+
+  /// Skips to the next occurrence of `field`. @return false at the end of the message
+  public boolean find(int field) throws WireFormatException {
+    for (int next = next(); next != 0; next = next()) {
+      if (next == field) {
+        return true;
+      }
+      skip();
+    }
+    return false;
+  }
+
+  /// Reads the rest of the message for one number field. @return its last value, or 0 if it is absent
+  public long findNumber(int field) throws WireFormatException {
+    long number = 0;
+    while (find(field)) {
+      number = number();
+    }
+    return number;
   }
 
   /// True when the field just met has wire type `type`, one of the constants here.
@@ -124,6 +131,13 @@ public final class ProtoReader {
     } catch (CharacterCodingException e) {
       throw malformed("a string field contains invalid UTF-8");
     }
+  }
+
+  /// A reader of the sub-message, or the content of the bytes field, just met. This reader moves past it.
+  public ProtoReader message() throws WireFormatException {
+    int length = length();
+    position += length;
+    return new ProtoReader(array, position - length, position);
   }
 
   /// Narrows the cursor to the sub-message, or the content of the bytes field, just met: from [#position] to [#limit].

@@ -13,11 +13,11 @@ import java.util.Objects;
 ///
 /// ```java
 /// ProtoWriter w = new ProtoWriter(64);
-/// int header = w.open(RangeResponse.HEADER_FIELD_NUMBER);
-/// w.number(ResponseHeader.REVISION_FIELD_NUMBER, revision);
+/// int header = w.open(Pb.RangeResponse.HEADER);
+/// w.number(Pb.ResponseHeader.REVISION, revision);
 /// w.close(header);
-/// w.splice(RangeResponse.KVS_FIELD_NUMBER, storedKeyValue);
-/// w.number(RangeResponse.COUNT_FIELD_NUMBER, 1);
+/// w.splice(Pb.RangeResponse.KVS, storedKeyValue);
+/// w.number(Pb.RangeResponse.COUNT, 1);
 /// Encoded answer = w.finish();
 /// ```
 ///

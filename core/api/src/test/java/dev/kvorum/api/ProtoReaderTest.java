@@ -39,6 +39,27 @@ class ProtoReaderTest {
   }
 
   @Test
+  void findSkipsOtherFieldsAndFindNumberGivesTheLastValue() throws Exception {
+    ProtoReader in = reader("0801 1202 1807 1805 0802 1806");
+    assertThat(in.find(3)).isTrue();
+    assertThat(in.number()).isEqualTo(5);
+    assertThat(in.find(2)).isFalse();
+    assertThat(reader("1805 0802 1806").findNumber(3)).isEqualTo(6);
+    assertThat(reader("0802").findNumber(3)).isZero();
+  }
+
+  @Test
+  void theReaderOfASubMessageEndsWithIt() throws Exception {
+    ProtoReader in = reader("0a02 1807 1805 0a03 1807");
+    in.next();
+    assertThat(in.message().findNumber(3)).isEqualTo(7);
+    assertThat(in.next()).isEqualTo(3);
+    assertThat(in.number()).isEqualTo(5);
+    in.next();
+    assertThatThrownBy(in::message).isInstanceOf(WireFormatException.class).hasMessageContaining("past the end");
+  }
+
+  @Test
   void varintsBeyond64BitsAreRefusedAsGoRefusesThem() throws Exception {
     ProtoReader largest = reader("08 ffffffffffffffffff01");
     largest.next();

@@ -3,6 +3,7 @@ package dev.kvorum.state;
 import static dev.kvorum.api.ProtoReader.LENGTH_DELIMITED;
 import static dev.kvorum.api.ProtoReader.VARINT;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
@@ -42,24 +43,24 @@ final class KvRequestCodec {
     long minCreate = 0;
     long maxCreate = 0;
     for (int field = in.next(); field != 0; field = in.next()) {
-      if (!in.is(field <= 2 ? LENGTH_DELIMITED : VARINT)) {
+      if (!in.is(field == Pb.RangeRequest.KEY || field == Pb.RangeRequest.RANGE_END ? LENGTH_DELIMITED : VARINT)) {
         in.skip();
         continue;
       }
       switch (field) {
-        case 1 -> key = Bytes.wrap(in.bytes());
-        case 2 -> rangeEnd = Bytes.wrap(in.bytes());
-        case 3 -> limit = in.number();
-        case 4 -> revision = in.number();
-        case 5 -> order = in.enumNumber();
-        case 6 -> target = in.enumNumber();
-        case 7 -> serializable = in.flag();
-        case 8 -> keysOnly = in.flag();
-        case 9 -> countOnly = in.flag();
-        case 10 -> minMod = in.number();
-        case 11 -> maxMod = in.number();
-        case 12 -> minCreate = in.number();
-        case 13 -> maxCreate = in.number();
+        case Pb.RangeRequest.KEY -> key = Bytes.wrap(in.bytes());
+        case Pb.RangeRequest.RANGE_END -> rangeEnd = Bytes.wrap(in.bytes());
+        case Pb.RangeRequest.LIMIT -> limit = in.number();
+        case Pb.RangeRequest.REVISION -> revision = in.number();
+        case Pb.RangeRequest.SORT_ORDER -> order = in.enumNumber();
+        case Pb.RangeRequest.SORT_TARGET -> target = in.enumNumber();
+        case Pb.RangeRequest.SERIALIZABLE -> serializable = in.flag();
+        case Pb.RangeRequest.KEYS_ONLY -> keysOnly = in.flag();
+        case Pb.RangeRequest.COUNT_ONLY -> countOnly = in.flag();
+        case Pb.RangeRequest.MIN_MOD_REVISION -> minMod = in.number();
+        case Pb.RangeRequest.MAX_MOD_REVISION -> maxMod = in.number();
+        case Pb.RangeRequest.MIN_CREATE_REVISION -> minCreate = in.number();
+        case Pb.RangeRequest.MAX_CREATE_REVISION -> maxCreate = in.number();
         default -> in.skip();
       }
     }
@@ -69,19 +70,21 @@ final class KvRequestCodec {
   }
 
   static void write(ProtoWriter out, Request.Range range) {
-    out.bytes(1, range.key().array());
-    out.bytes(2, range.rangeEnd().array());
-    out.number(3, range.limit());
-    out.number(4, range.revision());
-    out.number(5, range.sortOrder() == Request.SortOrder.UNKNOWN ? UNKNOWN_NUMBER : range.sortOrder().ordinal());
-    out.number(6, range.sortTarget() == Request.SortTarget.UNKNOWN ? UNKNOWN_NUMBER : range.sortTarget().ordinal());
-    out.flag(7, range.serializable());
-    out.flag(8, range.keysOnly());
-    out.flag(9, range.countOnly());
-    out.number(10, range.minModRevision());
-    out.number(11, range.maxModRevision());
-    out.number(12, range.minCreateRevision());
-    out.number(13, range.maxCreateRevision());
+    out.bytes(Pb.RangeRequest.KEY, range.key().array());
+    out.bytes(Pb.RangeRequest.RANGE_END, range.rangeEnd().array());
+    out.number(Pb.RangeRequest.LIMIT, range.limit());
+    out.number(Pb.RangeRequest.REVISION, range.revision());
+    out.number(Pb.RangeRequest.SORT_ORDER,
+        range.sortOrder() == Request.SortOrder.UNKNOWN ? UNKNOWN_NUMBER : range.sortOrder().ordinal());
+    out.number(Pb.RangeRequest.SORT_TARGET,
+        range.sortTarget() == Request.SortTarget.UNKNOWN ? UNKNOWN_NUMBER : range.sortTarget().ordinal());
+    out.flag(Pb.RangeRequest.SERIALIZABLE, range.serializable());
+    out.flag(Pb.RangeRequest.KEYS_ONLY, range.keysOnly());
+    out.flag(Pb.RangeRequest.COUNT_ONLY, range.countOnly());
+    out.number(Pb.RangeRequest.MIN_MOD_REVISION, range.minModRevision());
+    out.number(Pb.RangeRequest.MAX_MOD_REVISION, range.maxModRevision());
+    out.number(Pb.RangeRequest.MIN_CREATE_REVISION, range.minCreateRevision());
+    out.number(Pb.RangeRequest.MAX_CREATE_REVISION, range.maxCreateRevision());
   }
 
   static Request.Put put(ProtoReader in) throws WireFormatException {
@@ -92,17 +95,17 @@ final class KvRequestCodec {
     boolean ignoreValue = false;
     boolean ignoreLease = false;
     for (int field = in.next(); field != 0; field = in.next()) {
-      if (!in.is(field <= 2 ? LENGTH_DELIMITED : VARINT)) {
+      if (!in.is(field == Pb.PutRequest.KEY || field == Pb.PutRequest.VALUE ? LENGTH_DELIMITED : VARINT)) {
         in.skip();
         continue;
       }
       switch (field) {
-        case 1 -> key = Bytes.wrap(in.bytes());
-        case 2 -> value = Bytes.wrap(in.bytes());
-        case 3 -> lease = in.number();
-        case 4 -> prevKv = in.flag();
-        case 5 -> ignoreValue = in.flag();
-        case 6 -> ignoreLease = in.flag();
+        case Pb.PutRequest.KEY -> key = Bytes.wrap(in.bytes());
+        case Pb.PutRequest.VALUE -> value = Bytes.wrap(in.bytes());
+        case Pb.PutRequest.LEASE -> lease = in.number();
+        case Pb.PutRequest.PREV_KV -> prevKv = in.flag();
+        case Pb.PutRequest.IGNORE_VALUE -> ignoreValue = in.flag();
+        case Pb.PutRequest.IGNORE_LEASE -> ignoreLease = in.flag();
         default -> in.skip();
       }
     }
@@ -110,12 +113,12 @@ final class KvRequestCodec {
   }
 
   static void write(ProtoWriter out, Request.Put put) {
-    out.bytes(1, put.key().array());
-    out.bytes(2, put.value().array());
-    out.number(3, put.lease());
-    out.flag(4, put.prevKv());
-    out.flag(5, put.ignoreValue());
-    out.flag(6, put.ignoreLease());
+    out.bytes(Pb.PutRequest.KEY, put.key().array());
+    out.bytes(Pb.PutRequest.VALUE, put.value().array());
+    out.number(Pb.PutRequest.LEASE, put.lease());
+    out.flag(Pb.PutRequest.PREV_KV, put.prevKv());
+    out.flag(Pb.PutRequest.IGNORE_VALUE, put.ignoreValue());
+    out.flag(Pb.PutRequest.IGNORE_LEASE, put.ignoreLease());
   }
 
   static Request.DeleteRange deleteRange(ProtoReader in) throws WireFormatException {
@@ -123,11 +126,11 @@ final class KvRequestCodec {
     Bytes rangeEnd = Bytes.EMPTY;
     boolean prevKv = false;
     for (int field = in.next(); field != 0; field = in.next()) {
-      if (field == 1 && in.is(LENGTH_DELIMITED)) {
+      if (field == Pb.DeleteRangeRequest.KEY && in.is(LENGTH_DELIMITED)) {
         key = Bytes.wrap(in.bytes());
-      } else if (field == 2 && in.is(LENGTH_DELIMITED)) {
+      } else if (field == Pb.DeleteRangeRequest.RANGE_END && in.is(LENGTH_DELIMITED)) {
         rangeEnd = Bytes.wrap(in.bytes());
-      } else if (field == 3 && in.is(VARINT)) {
+      } else if (field == Pb.DeleteRangeRequest.PREV_KV && in.is(VARINT)) {
         prevKv = in.flag();
       } else {
         in.skip();
@@ -137,9 +140,9 @@ final class KvRequestCodec {
   }
 
   static void write(ProtoWriter out, Request.DeleteRange delete) {
-    out.bytes(1, delete.key().array());
-    out.bytes(2, delete.rangeEnd().array());
-    out.flag(3, delete.prevKv());
+    out.bytes(Pb.DeleteRangeRequest.KEY, delete.key().array());
+    out.bytes(Pb.DeleteRangeRequest.RANGE_END, delete.rangeEnd().array());
+    out.flag(Pb.DeleteRangeRequest.PREV_KV, delete.prevKv());
   }
 
   static Request.Txn txn(ProtoReader in) throws WireFormatException {
@@ -154,14 +157,14 @@ final class KvRequestCodec {
     List<Op> success = new ArrayList<>(4);
     List<Op> failure = new ArrayList<>(4);
     for (int field = in.next(); field != 0; field = in.next()) {
-      if (field > 3 || !in.is(LENGTH_DELIMITED)) {
+      if (field > Pb.TxnRequest.FAILURE || !in.is(LENGTH_DELIMITED)) {
         in.skip();
         continue;
       }
       int outer = in.enter();
       switch (field) {
-        case 1 -> compares.add(compare(in));
-        case 2 -> success.add(op(in, depth));
+        case Pb.TxnRequest.COMPARE -> compares.add(compare(in));
+        case Pb.TxnRequest.SUCCESS -> success.add(op(in, depth));
         default -> failure.add(op(in, depth));
       }
       in.leave(outer);
@@ -171,12 +174,12 @@ final class KvRequestCodec {
 
   static void write(ProtoWriter out, Request.Txn txn) {
     for (Compare compare : txn.compares()) {
-      int mark = out.open(1);
+      int mark = out.open(Pb.TxnRequest.COMPARE);
       write(out, compare);
       out.close(mark);
     }
-    writeOps(out, 2, txn.success());
-    writeOps(out, 3, txn.failure());
+    writeOps(out, Pb.TxnRequest.SUCCESS, txn.success());
+    writeOps(out, Pb.TxnRequest.FAILURE, txn.failure());
   }
 
   private static void writeOps(ProtoWriter out, int field, List<Op> ops) {
@@ -190,15 +193,15 @@ final class KvRequestCodec {
   private static Op op(ProtoReader in, int depth) throws WireFormatException {
     Op op = Request.Unset.INSTANCE;
     for (int field = in.next(); field != 0; field = in.next()) {
-      if (field > 4 || !in.is(LENGTH_DELIMITED)) {
+      if (field > Pb.RequestOp.REQUEST_TXN || !in.is(LENGTH_DELIMITED)) {
         in.skip();
         continue;
       }
       int outer = in.enter();
       op = switch (field) {
-        case 1 -> range(in);
-        case 2 -> put(in);
-        case 3 -> deleteRange(in);
+        case Pb.RequestOp.REQUEST_RANGE -> range(in);
+        case Pb.RequestOp.REQUEST_PUT -> put(in);
+        case Pb.RequestOp.REQUEST_DELETE_RANGE -> deleteRange(in);
         default -> txn(in, depth + 1);
       };
       in.leave(outer);
@@ -210,22 +213,22 @@ final class KvRequestCodec {
     int mark;
     switch (op) {
       case Request.Range range -> {
-        mark = out.open(1);
+        mark = out.open(Pb.RequestOp.REQUEST_RANGE);
         write(out, range);
         out.close(mark);
       }
       case Request.Put put -> {
-        mark = out.open(2);
+        mark = out.open(Pb.RequestOp.REQUEST_PUT);
         write(out, put);
         out.close(mark);
       }
       case Request.DeleteRange delete -> {
-        mark = out.open(3);
+        mark = out.open(Pb.RequestOp.REQUEST_DELETE_RANGE);
         write(out, delete);
         out.close(mark);
       }
       case Request.Txn txn -> {
-        mark = out.open(4);
+        mark = out.open(Pb.RequestOp.REQUEST_TXN);
         write(out, txn);
         out.close(mark);
       }
@@ -242,24 +245,24 @@ final class KvRequestCodec {
     long number = 0;
     Bytes value = Bytes.EMPTY;
     for (int field = in.next(); field != 0; field = in.next()) {
-      boolean isBytes = field == 3 || field == 7 || field == 64;
+      boolean isBytes = field == Pb.Compare.KEY || field == Pb.Compare.VALUE || field == Pb.Compare.RANGE_END;
       if (!in.is(isBytes ? LENGTH_DELIMITED : VARINT)) {
         in.skip();
         continue;
       }
       switch (field) {
-        case 1 -> result = in.enumNumber();
-        case 2 -> target = in.enumNumber();
-        case 3 -> key = Bytes.wrap(in.bytes());
-        case 4, 5, 6, 8 -> {
+        case Pb.Compare.RESULT -> result = in.enumNumber();
+        case Pb.Compare.TARGET -> target = in.enumNumber();
+        case Pb.Compare.KEY -> key = Bytes.wrap(in.bytes());
+        case Pb.Compare.VERSION, Pb.Compare.CREATE_REVISION, Pb.Compare.MOD_REVISION, Pb.Compare.LEASE -> {
           operandField = field;
           number = in.number();
         }
-        case 7 -> {
+        case Pb.Compare.VALUE -> {
           operandField = field;
           value = Bytes.wrap(in.bytes());
         }
-        case 64 -> rangeEnd = Bytes.wrap(in.bytes());
+        case Pb.Compare.RANGE_END -> rangeEnd = Bytes.wrap(in.bytes());
         default -> in.skip();
       }
     }
@@ -267,30 +270,32 @@ final class KvRequestCodec {
     boolean matches = operandField == operandField(known);
     return new Compare(
         Compare.Result.of(result), known, key, rangeEnd,
-        matches && operandField != 7 ? number : 0,
-        matches && operandField == 7 ? value : Bytes.EMPTY);
+        matches && operandField != Pb.Compare.VALUE ? number : 0,
+        matches && operandField == Pb.Compare.VALUE ? value : Bytes.EMPTY);
   }
 
   private static void write(ProtoWriter out, Compare compare) {
-    out.number(1, compare.result() == Compare.Result.UNKNOWN ? UNKNOWN_NUMBER : compare.result().ordinal());
-    out.number(2, compare.target() == Compare.Target.UNKNOWN ? UNKNOWN_NUMBER : compare.target().ordinal());
-    out.bytes(3, compare.key().array());
+    out.number(Pb.Compare.RESULT,
+        compare.result() == Compare.Result.UNKNOWN ? UNKNOWN_NUMBER : compare.result().ordinal());
+    out.number(Pb.Compare.TARGET,
+        compare.target() == Compare.Target.UNKNOWN ? UNKNOWN_NUMBER : compare.target().ordinal());
+    out.bytes(Pb.Compare.KEY, compare.key().array());
     switch (compare.target()) {
-      case VALUE -> out.bytesAlways(7, compare.value().array(), 0, compare.value().size());
+      case VALUE -> out.bytesAlways(Pb.Compare.VALUE, compare.value().array(), 0, compare.value().size());
       case VERSION, CREATE, MOD, LEASE -> out.numberAlways(operandField(compare.target()), compare.number());
       case UNKNOWN -> {}
     }
-    out.bytes(64, compare.rangeEnd().array());
+    out.bytes(Pb.Compare.RANGE_END, compare.rangeEnd().array());
   }
 
   /// The field of the operand that belongs to `target`; a request may bring another one, which then counts for nothing.
   private static int operandField(Compare.Target target) {
     return switch (target) {
-      case VERSION -> 4;
-      case CREATE -> 5;
-      case MOD -> 6;
-      case VALUE -> 7;
-      case LEASE -> 8;
+      case VERSION -> Pb.Compare.VERSION;
+      case CREATE -> Pb.Compare.CREATE_REVISION;
+      case MOD -> Pb.Compare.MOD_REVISION;
+      case VALUE -> Pb.Compare.VALUE;
+      case LEASE -> Pb.Compare.LEASE;
       case UNKNOWN -> -1;
     };
   }

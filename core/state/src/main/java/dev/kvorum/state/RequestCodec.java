@@ -8,6 +8,7 @@ import static dev.kvorum.api.ProtoWriter.flagSize;
 import static dev.kvorum.api.ProtoWriter.numberSize;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
@@ -28,13 +29,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Source: etcd `api/etcdserverpb/raft_internal.proto`, `apply-semantics.md` §1.
 public final class RequestCodec {
-  static final int LEGACY_ID = 1;
-  static final int RANGE = 3;
-  static final int PUT = 4;
-  static final int DELETE_RANGE = 5;
-  static final int TXN = 6;
-  static final int HEADER = 100;
-
   /// What the tags and lengths of a put and its header take at most.
   private static final int PUT_OVERHEAD_BYTES = 96;
 
@@ -46,21 +40,21 @@ public final class RequestCodec {
       case Request.Put put -> put(header, put);
       case Request.Range range -> {
         ProtoWriter out = new ProtoWriter(range.key().size() + range.rangeEnd().size() + PUT_OVERHEAD_BYTES);
-        int mark = out.open(RANGE);
+        int mark = out.open(Pb.InternalRaftRequest.RANGE);
         KvRequestCodec.write(out, range);
         out.close(mark);
         yield finish(out, header);
       }
       case Request.DeleteRange delete -> {
         ProtoWriter out = new ProtoWriter(delete.key().size() + delete.rangeEnd().size() + PUT_OVERHEAD_BYTES);
-        int mark = out.open(DELETE_RANGE);
+        int mark = out.open(Pb.InternalRaftRequest.DELETE_RANGE);
         KvRequestCodec.write(out, delete);
         out.close(mark);
         yield finish(out, header);
       }
       case Request.Txn txn -> {
         ProtoWriter out = new ProtoWriter(512);
-        int mark = out.open(TXN);
+        int mark = out.open(Pb.InternalRaftRequest.TXN);
         KvRequestCodec.write(out, txn);
         out.close(mark);
         yield finish(out, header);
@@ -93,13 +87,14 @@ public final class RequestCodec {
     int requestField = Integer.MAX_VALUE;
     long legacyId = 0;
     for (int field = in.next(); field != 0; field = in.next()) {
-      if (field == LEGACY_ID && in.is(VARINT)) {
+      if (field == Pb.InternalRaftRequest.ID && in.is(VARINT)) {
         legacyId = in.number();
-      } else if (field == HEADER && in.is(LENGTH_DELIMITED)) {
+      } else if (field == Pb.InternalRaftRequest.HEADER && in.is(LENGTH_DELIMITED)) {
         int outer = in.enter();
         header = header(in);
         in.leave(outer);
-      } else if (field >= RANGE && field <= TXN && in.is(LENGTH_DELIMITED)) {
+      } else if (field >= Pb.InternalRaftRequest.RANGE && field <= Pb.InternalRaftRequest.TXN
+          && in.is(LENGTH_DELIMITED)) {
         int outer = in.enter();
         Request read = kvRequest(in, field);
         in.leave(outer);
@@ -140,9 +135,9 @@ public final class RequestCodec {
 
   private static Request kvRequest(ProtoReader in, int field) throws WireFormatException {
     return switch (field) {
-      case RANGE -> KvRequestCodec.range(in);
-      case PUT -> KvRequestCodec.put(in);
-      case DELETE_RANGE -> KvRequestCodec.deleteRange(in);
+      case Pb.InternalRaftRequest.RANGE -> KvRequestCodec.range(in);
+      case Pb.InternalRaftRequest.PUT -> KvRequestCodec.put(in);
+      case Pb.InternalRaftRequest.DELETE_RANGE -> KvRequestCodec.deleteRange(in);
       default -> KvRequestCodec.txn(in);
     };
   }
@@ -152,11 +147,11 @@ public final class RequestCodec {
     String username = "";
     long authRevision = 0;
     for (int field = in.next(); field != 0; field = in.next()) {
-      if (field == 1 && in.is(VARINT)) {
+      if (field == Pb.RequestHeader.ID && in.is(VARINT)) {
         id = in.number();
-      } else if (field == 2 && in.is(LENGTH_DELIMITED)) {
+      } else if (field == Pb.RequestHeader.USERNAME && in.is(LENGTH_DELIMITED)) {
         username = in.text();
-      } else if (field == 3 && in.is(VARINT)) {
+      } else if (field == Pb.RequestHeader.AUTH_REVISION && in.is(VARINT)) {
         authRevision = in.number();
       } else {
         in.skip();
@@ -187,10 +182,10 @@ public final class RequestCodec {
   }
 
   private static byte[] finish(ProtoWriter out, RequestHeader header) {
-    int mark = out.open(HEADER);
-    out.number(1, header.id());
-    out.text(2, header.username());
-    out.number(3, header.authRevision());
+    int mark = out.open(Pb.InternalRaftRequest.HEADER);
+    out.number(Pb.RequestHeader.ID, header.id());
+    out.text(Pb.RequestHeader.USERNAME, header.username());
+    out.number(Pb.RequestHeader.AUTH_REVISION, header.authRevision());
     out.close(mark);
     return out.toByteArray();
   }
@@ -199,16 +194,21 @@ public final class RequestCodec {
   private static byte[] put(RequestHeader header, Request.Put put) {
     byte[] username =
         header.username().isEmpty() ? Bytes.EMPTY.array() : header.username().getBytes(StandardCharsets.UTF_8);
-    int putSize = bytesSize(1, put.key().size()) + bytesSize(2, put.value().size()) + numberSize(3, put.lease())
-        + flagSize(4, put.prevKv()) + flagSize(5, put.ignoreValue()) + flagSize(6, put.ignoreLease());
-    int headerSize = numberSize(1, header.id()) + bytesSize(2, username.length) + numberSize(3, header.authRevision());
-    ProtoWriter out = ProtoWriter.measured(bytesAlwaysSize(PUT, putSize) + bytesAlwaysSize(HEADER, headerSize));
-    out.head(PUT, putSize);
+    int putSize = bytesSize(Pb.PutRequest.KEY, put.key().size()) + bytesSize(Pb.PutRequest.VALUE, put.value().size())
+        + numberSize(Pb.PutRequest.LEASE, put.lease()) + flagSize(Pb.PutRequest.PREV_KV, put.prevKv())
+        + flagSize(Pb.PutRequest.IGNORE_VALUE, put.ignoreValue())
+        + flagSize(Pb.PutRequest.IGNORE_LEASE, put.ignoreLease());
+    int headerSize = numberSize(Pb.RequestHeader.ID, header.id())
+        + bytesSize(Pb.RequestHeader.USERNAME, username.length)
+        + numberSize(Pb.RequestHeader.AUTH_REVISION, header.authRevision());
+    ProtoWriter out = ProtoWriter.measured(bytesAlwaysSize(Pb.InternalRaftRequest.PUT, putSize)
+        + bytesAlwaysSize(Pb.InternalRaftRequest.HEADER, headerSize));
+    out.head(Pb.InternalRaftRequest.PUT, putSize);
     KvRequestCodec.write(out, put);
-    out.head(HEADER, headerSize);
-    out.number(1, header.id());
-    out.bytes(2, username);
-    out.number(3, header.authRevision());
+    out.head(Pb.InternalRaftRequest.HEADER, headerSize);
+    out.number(Pb.RequestHeader.ID, header.id());
+    out.bytes(Pb.RequestHeader.USERNAME, username);
+    out.number(Pb.RequestHeader.AUTH_REVISION, header.authRevision());
     return out.toByteArray();
   }
 }

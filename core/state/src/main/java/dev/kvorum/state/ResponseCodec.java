@@ -1,6 +1,7 @@
 package dev.kvorum.state;
 
 import dev.kvorum.api.Encoded;
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.state.alarm.AlarmMember;
@@ -11,7 +12,6 @@ import java.util.List;
 ///
 /// Headers of answers inside a txn hold the revision alone, and a nested txn's holds nothing (`api.md` §2.2).
 public final class ResponseCodec {
-  private static final int HEADER = 1;
   /// An answer without key values fits.
   private static final int SMALL_BYTES = 96;
 
@@ -31,16 +31,17 @@ public final class ResponseCodec {
       case Response.DeleteRange delete -> body(out, delete);
       case Response.Txn txn -> body(out, txn);
       case Response.LeaseGrant grant -> {
-        out.number(2, grant.id());
-        out.number(3, grant.ttlSeconds());
+        out.number(Pb.LeaseGrantResponse.ID, grant.id());
+        out.number(Pb.LeaseGrantResponse.TTL, grant.ttlSeconds());
       }
       case Response.Alarm alarm -> alarms(out, alarm.alarms());
       case Response.AuthStatus status -> {
-        out.flag(2, status.enabled());
-        out.number(3, status.authRevision());
+        out.flag(Pb.AuthStatusResponse.ENABLED, status.enabled());
+        out.number(Pb.AuthStatusResponse.AUTH_REVISION, status.authRevision());
       }
-      case Response.SignedIn signedIn -> out.text(2, signedIn.token());
-      case Response.Names names -> names.names().forEach(name -> out.splice(2, Bytes.utf8(name).array()));
+      case Response.SignedIn signedIn -> out.text(Pb.AuthenticateResponse.TOKEN, signedIn.token());
+      case Response.Names names -> // lists of roles have the same field
+          names.names().forEach(name -> out.splice(Pb.AuthUserListResponse.USERS, Bytes.utf8(name).array()));
       case Response.Permissions role -> role.permissions().forEach(permission -> permission(out, permission));
       case Response.Compact ignored -> {}
       case Response.LeaseRevoke ignored -> {}
@@ -50,37 +51,37 @@ public final class ResponseCodec {
     return out.finish();
   }
 
-  /// Writes a `ResponseHeader` as field 1 of the message being written.
+  /// Writes the `ResponseHeader`, which has the same field number in every response.
   public static void header(ProtoWriter out, Responder responder, long revision) {
-    int mark = out.open(HEADER);
-    out.number(1, responder.clusterId());
-    out.number(2, responder.memberId());
-    out.number(3, revision);
-    out.number(4, responder.raftTerm());
+    int mark = out.open(Pb.RangeResponse.HEADER);
+    out.number(Pb.ResponseHeader.CLUSTER_ID, responder.clusterId());
+    out.number(Pb.ResponseHeader.MEMBER_ID, responder.memberId());
+    out.number(Pb.ResponseHeader.REVISION, revision);
+    out.number(Pb.ResponseHeader.RAFT_TERM, responder.raftTerm());
     out.close(mark);
   }
 
   private static void body(ProtoWriter out, Response.Range range) {
-    keyValues(out, 2, range.kvs());
-    out.flag(3, range.more());
-    out.number(4, range.count());
+    keyValues(out, Pb.RangeResponse.KVS, range.kvs());
+    out.flag(Pb.RangeResponse.MORE, range.more());
+    out.number(Pb.RangeResponse.COUNT, range.count());
   }
 
   private static void body(ProtoWriter out, Response.Put put) {
     if (put.prevKv() != null) {
-      out.splice(2, put.prevKv());
+      out.splice(Pb.PutResponse.PREV_KV, put.prevKv());
     }
   }
 
   private static void body(ProtoWriter out, Response.DeleteRange delete) {
-    out.number(2, delete.deleted());
-    keyValues(out, 3, delete.prevKvs());
+    out.number(Pb.DeleteRangeResponse.DELETED, delete.deleted());
+    keyValues(out, Pb.DeleteRangeResponse.PREV_KVS, delete.prevKvs());
   }
 
   private static void body(ProtoWriter out, Response.Txn txn) {
-    out.flag(2, txn.succeeded());
+    out.flag(Pb.TxnResponse.SUCCEEDED, txn.succeeded());
     for (Response.Op op : txn.responses()) {
-      int mark = out.open(3);
+      int mark = out.open(Pb.TxnResponse.RESPONSES);
       op(out, op);
       out.close(mark);
     }
@@ -89,25 +90,25 @@ public final class ResponseCodec {
   private static void op(ProtoWriter out, Response.Op op) {
     switch (op) {
       case Response.Range range -> {
-        int mark = out.open(1);
+        int mark = out.open(Pb.ResponseOp.RESPONSE_RANGE);
         nestedHeader(out, range.revision());
         body(out, range);
         out.close(mark);
       }
       case Response.Put put -> {
-        int mark = out.open(2);
+        int mark = out.open(Pb.ResponseOp.RESPONSE_PUT);
         nestedHeader(out, put.revision());
         body(out, put);
         out.close(mark);
       }
       case Response.DeleteRange delete -> {
-        int mark = out.open(3);
+        int mark = out.open(Pb.ResponseOp.RESPONSE_DELETE_RANGE);
         nestedHeader(out, delete.revision());
         body(out, delete);
         out.close(mark);
       }
       case Response.Txn txn -> {
-        int mark = out.open(4);
+        int mark = out.open(Pb.ResponseOp.RESPONSE_TXN);
         nestedHeader(out, 0);
         body(out, txn);
         out.close(mark);
@@ -117,8 +118,8 @@ public final class ResponseCodec {
   }
 
   private static void nestedHeader(ProtoWriter out, long revision) {
-    int mark = out.open(HEADER);
-    out.number(3, revision);
+    int mark = out.open(Pb.RangeResponse.HEADER);
+    out.number(Pb.ResponseHeader.REVISION, revision);
     out.close(mark);
   }
 
@@ -129,18 +130,18 @@ public final class ResponseCodec {
   }
 
   private static void permission(ProtoWriter out, AuthRequest.Permission permission) {
-    int mark = out.open(2);
-    out.number(1, permission.type());
-    out.bytes(2, permission.key().array());
-    out.bytes(3, permission.rangeEnd().array());
+    int mark = out.open(Pb.AuthRoleGetResponse.PERM);
+    out.number(Pb.Permission.PERM_TYPE, permission.type());
+    out.bytes(Pb.Permission.KEY, permission.key().array());
+    out.bytes(Pb.Permission.RANGE_END, permission.rangeEnd().array());
     out.close(mark);
   }
 
   private static void alarms(ProtoWriter out, List<AlarmMember> alarms) {
     for (AlarmMember alarm : alarms) {
-      int mark = out.open(2);
-      out.number(1, alarm.memberId());
-      out.number(2, alarm.type().number());
+      int mark = out.open(Pb.AlarmResponse.ALARMS);
+      out.number(Pb.AlarmMember.MEMBER_ID, alarm.memberId());
+      out.number(Pb.AlarmMember.ALARM, alarm.type().number());
       out.close(mark);
     }
   }

@@ -6,6 +6,7 @@ import static dev.kvorum.api.ProtoWriter.flagSize;
 import static dev.kvorum.api.ProtoWriter.numberAlwaysSize;
 import static dev.kvorum.api.ProtoWriter.numberSize;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
@@ -38,27 +39,8 @@ import java.util.List;
 /// once, in [#encode] and in [#decode]. Which fields are present, zero or not, is what etcd 3.7's raft sets: an append
 /// always says index 0, a heartbeat never does. Types that only a node and its own storage exchange do not travel:
 /// encoding one is our bug, decoding one is the sender's.
-///
-/// ```text
-/// 1 type 2 to 3 from 4 term 5 logTerm 6 index 7 entries 8 commit 9 snapshot 10 reject 11 rejectHint 12 context 13 vote
-/// ```
 public final class MessageCodec {
   private MessageCodec() {}
-
-  private static final int PROPOSE = 2;
-  private static final int APPEND = 3;
-  private static final int APPEND_RESPONSE = 4;
-  private static final int VOTE = 5;
-  private static final int VOTE_RESPONSE = 6;
-  private static final int SNAPSHOT = 7;
-  private static final int HEARTBEAT = 8;
-  private static final int HEARTBEAT_RESPONSE = 9;
-  private static final int TRANSFER_LEADER = 13;
-  private static final int TIMEOUT_NOW = 14;
-  private static final int READ_INDEX = 15;
-  private static final int READ_INDEX_RESPONSE = 16;
-  private static final int PRE_VOTE = 17;
-  private static final int PRE_VOTE_RESPONSE = 18;
 
   /// The message that keeps an idle link alive: a heartbeat from nobody to nobody. Receivers drop it.
   public static final Heartbeat LINK_HEARTBEAT = new Heartbeat(0, 0, 0, 0, Bytes.EMPTY);
@@ -70,26 +52,28 @@ public final class MessageCodec {
 
   private static Fields fields(Message message) {
     return switch (message) {
-      case Propose m -> new Fields(PROPOSE, m).entries(m.entries());
-      case Append m -> new Fields(APPEND, m)
+      case Propose m -> new Fields(Pb.MessageType.MSG_PROP, m).entries(m.entries());
+      case Append m -> new Fields(Pb.MessageType.MSG_APP, m)
           .logTerm(m.prevTerm()).index(m.prevIndex()).entries(m.entries()).commit(m.commit());
-      case AppendResponse m when m.reject() -> new Fields(APPEND_RESPONSE, m)
-          .logTerm(m.hintTerm()).index(m.index()).reject().rejectHint(m.hintIndex());
-      case AppendResponse m when m.index() == 0 -> new Fields(APPEND_RESPONSE, m);
-      case AppendResponse m -> new Fields(APPEND_RESPONSE, m).index(m.index());
-      case Vote m -> new Fields(VOTE, m).logTerm(m.lastTerm()).index(m.lastIndex()).context(m.context());
-      case VoteResponse m -> new Fields(VOTE_RESPONSE, m).reject(m.reject());
-      case InstallSnapshot m -> new Fields(SNAPSHOT, m).snapshot(m.snapshot());
-      case Heartbeat m when m.to() == 0 && m.from() == 0 -> new Fields(HEARTBEAT, m);
-      case Heartbeat m -> new Fields(HEARTBEAT, m).commit(m.commit()).context(m.context());
-      case HeartbeatResponse m -> new Fields(HEARTBEAT_RESPONSE, m).context(m.context());
-      case TransferLeader m -> new Fields(TRANSFER_LEADER, m);
-      case TimeoutNow m -> new Fields(TIMEOUT_NOW, m);
-      case ReadIndex m -> new Fields(READ_INDEX, m).entries(List.of(read(m.context())));
-      case ReadIndexResponse m -> new Fields(READ_INDEX_RESPONSE, m)
+      case AppendResponse m when m.reject() -> new Fields(Pb.MessageType.MSG_APP_RESP, m)
+          .logTerm(m.hintTerm()).index(m.index()).reject(true).rejectHint(m.hintIndex());
+      case AppendResponse m when m.index() == 0 -> new Fields(Pb.MessageType.MSG_APP_RESP, m);
+      case AppendResponse m -> new Fields(Pb.MessageType.MSG_APP_RESP, m).index(m.index());
+      case Vote m ->
+          new Fields(Pb.MessageType.MSG_VOTE, m).logTerm(m.lastTerm()).index(m.lastIndex()).context(m.context());
+      case VoteResponse m -> new Fields(Pb.MessageType.MSG_VOTE_RESP, m).reject(m.reject());
+      case InstallSnapshot m -> new Fields(Pb.MessageType.MSG_SNAP, m).snapshot(m.snapshot());
+      case Heartbeat m when m.to() == 0 && m.from() == 0 -> new Fields(Pb.MessageType.MSG_HEARTBEAT, m);
+      case Heartbeat m -> new Fields(Pb.MessageType.MSG_HEARTBEAT, m).commit(m.commit()).context(m.context());
+      case HeartbeatResponse m -> new Fields(Pb.MessageType.MSG_HEARTBEAT_RESP, m).context(m.context());
+      case TransferLeader m -> new Fields(Pb.MessageType.MSG_TRANSFER_LEADER, m);
+      case TimeoutNow m -> new Fields(Pb.MessageType.MSG_TIMEOUT_NOW, m);
+      case ReadIndex m -> new Fields(Pb.MessageType.MSG_READ_INDEX, m).entries(List.of(read(m.context())));
+      case ReadIndexResponse m -> new Fields(Pb.MessageType.MSG_READ_INDEX_RESP, m)
           .index(m.index()).entries(List.of(read(m.context())));
-      case PreVote m -> new Fields(PRE_VOTE, m).logTerm(m.lastTerm()).index(m.lastIndex()).context(m.context());
-      case PreVoteResponse m -> new Fields(PRE_VOTE_RESPONSE, m).reject(m.reject());
+      case PreVote m ->
+          new Fields(Pb.MessageType.MSG_PRE_VOTE, m).logTerm(m.lastTerm()).index(m.lastIndex()).context(m.context());
+      case PreVoteResponse m -> new Fields(Pb.MessageType.MSG_PRE_VOTE_RESP, m).reject(m.reject());
       case Message.Unreachable m -> throw local(m);
       case Message.SnapshotStatus m -> throw local(m);
       case Message.StorageAppend m -> throw local(m);
@@ -117,20 +101,21 @@ public final class MessageCodec {
   public static Message decode(byte[] bytes, int offset, int length) throws WireFormatException {
     Fields m = Fields.decode(new ProtoReader(bytes, offset, offset + length));
     return switch (m.type) {
-      case PROPOSE -> new Propose(m.to, m.from, m.entries);
-      case APPEND -> new Append(m.to, m.from, m.term, m.logTerm, m.index, m.entries, m.commit);
-      case APPEND_RESPONSE -> new AppendResponse(m.to, m.from, m.term, m.index, m.reject, m.logTerm, m.rejectHint);
-      case VOTE -> new Vote(m.to, m.from, m.term, m.logTerm, m.index, m.context);
-      case VOTE_RESPONSE -> new VoteResponse(m.to, m.from, m.term, m.reject);
-      case SNAPSHOT -> new InstallSnapshot(m.to, m.from, m.term, m.snapshot);
-      case HEARTBEAT -> new Heartbeat(m.to, m.from, m.term, m.commit, m.context);
-      case HEARTBEAT_RESPONSE -> new HeartbeatResponse(m.to, m.from, m.term, m.context);
-      case TRANSFER_LEADER -> new TransferLeader(m.to, m.from, m.term);
-      case TIMEOUT_NOW -> new TimeoutNow(m.to, m.from, m.term);
-      case READ_INDEX -> new ReadIndex(m.to, m.from, m.readContext());
-      case READ_INDEX_RESPONSE -> new ReadIndexResponse(m.to, m.from, m.term, m.index, m.readContext());
-      case PRE_VOTE -> new PreVote(m.to, m.from, m.term, m.logTerm, m.index, m.context);
-      case PRE_VOTE_RESPONSE -> new PreVoteResponse(m.to, m.from, m.term, m.reject);
+      case Pb.MessageType.MSG_PROP -> new Propose(m.to, m.from, m.entries);
+      case Pb.MessageType.MSG_APP -> new Append(m.to, m.from, m.term, m.logTerm, m.index, m.entries, m.commit);
+      case Pb.MessageType.MSG_APP_RESP ->
+          new AppendResponse(m.to, m.from, m.term, m.index, m.reject, m.logTerm, m.rejectHint);
+      case Pb.MessageType.MSG_VOTE -> new Vote(m.to, m.from, m.term, m.logTerm, m.index, m.context);
+      case Pb.MessageType.MSG_VOTE_RESP -> new VoteResponse(m.to, m.from, m.term, m.reject);
+      case Pb.MessageType.MSG_SNAP -> new InstallSnapshot(m.to, m.from, m.term, m.snapshot);
+      case Pb.MessageType.MSG_HEARTBEAT -> new Heartbeat(m.to, m.from, m.term, m.commit, m.context);
+      case Pb.MessageType.MSG_HEARTBEAT_RESP -> new HeartbeatResponse(m.to, m.from, m.term, m.context);
+      case Pb.MessageType.MSG_TRANSFER_LEADER -> new TransferLeader(m.to, m.from, m.term);
+      case Pb.MessageType.MSG_TIMEOUT_NOW -> new TimeoutNow(m.to, m.from, m.term);
+      case Pb.MessageType.MSG_READ_INDEX -> new ReadIndex(m.to, m.from, m.readContext());
+      case Pb.MessageType.MSG_READ_INDEX_RESP -> new ReadIndexResponse(m.to, m.from, m.term, m.index, m.readContext());
+      case Pb.MessageType.MSG_PRE_VOTE -> new PreVote(m.to, m.from, m.term, m.logTerm, m.index, m.context);
+      case Pb.MessageType.MSG_PRE_VOTE_RESP -> new PreVoteResponse(m.to, m.from, m.term, m.reject);
       default -> throw new WireFormatException("raft message of type " + m.type + " from the network");
     };
   }
@@ -193,10 +178,6 @@ public final class MessageCodec {
       return this;
     }
 
-    Fields reject() {
-      return reject(true);
-    }
-
     Fields reject(boolean value) {
       reject = value;
       return this;
@@ -221,47 +202,48 @@ public final class MessageCodec {
     }
 
     private int size() {
-      int size = numberAlwaysSize(1, type) + numberSize(2, to) + numberSize(3, from) + numberSize(4, term);
-      size += hasLogTerm ? numberAlwaysSize(5, logTerm) : 0;
-      size += hasIndex ? numberAlwaysSize(6, index) : 0;
+      int size = numberAlwaysSize(Pb.Message.TYPE, type) + numberSize(Pb.Message.TO, to)
+          + numberSize(Pb.Message.FROM, from) + numberSize(Pb.Message.TERM, term);
+      size += hasLogTerm ? numberAlwaysSize(Pb.Message.LOG_TERM, logTerm) : 0;
+      size += hasIndex ? numberAlwaysSize(Pb.Message.INDEX, index) : 0;
       for (Entry entry : entries) {
-        size = Math.addExact(size, bytesAlwaysSize(7, RaftCodec.sizeOf(entry)));
+        size = Math.addExact(size, bytesAlwaysSize(Pb.Message.ENTRIES, RaftCodec.sizeOf(entry)));
       }
-      size += hasCommit ? numberAlwaysSize(8, commit) : 0;
-      size += hasSnapshot ? bytesAlwaysSize(9, RaftCodec.sizeOf(snapshot)) : 0;
-      size += flagSize(10, reject);
-      size += hasRejectHint ? numberAlwaysSize(11, rejectHint) : 0;
-      return Math.addExact(size, bytesSize(12, context.size()));
+      size += hasCommit ? numberAlwaysSize(Pb.Message.COMMIT, commit) : 0;
+      size += hasSnapshot ? bytesAlwaysSize(Pb.Message.SNAPSHOT, RaftCodec.sizeOf(snapshot)) : 0;
+      size += flagSize(Pb.Message.REJECT, reject);
+      size += hasRejectHint ? numberAlwaysSize(Pb.Message.REJECT_HINT, rejectHint) : 0;
+      return Math.addExact(size, bytesSize(Pb.Message.CONTEXT, context.size()));
     }
 
     byte[] encode() {
       ProtoWriter out = ProtoWriter.measured(size());
-      out.numberAlways(1, type);
-      out.number(2, to);
-      out.number(3, from);
-      out.number(4, term);
+      out.numberAlways(Pb.Message.TYPE, type);
+      out.number(Pb.Message.TO, to);
+      out.number(Pb.Message.FROM, from);
+      out.number(Pb.Message.TERM, term);
       if (hasLogTerm) {
-        out.numberAlways(5, logTerm);
+        out.numberAlways(Pb.Message.LOG_TERM, logTerm);
       }
       if (hasIndex) {
-        out.numberAlways(6, index);
+        out.numberAlways(Pb.Message.INDEX, index);
       }
       for (Entry entry : entries) {
-        out.head(7, RaftCodec.sizeOf(entry));
+        out.head(Pb.Message.ENTRIES, RaftCodec.sizeOf(entry));
         RaftCodec.put(entry, out);
       }
       if (hasCommit) {
-        out.numberAlways(8, commit);
+        out.numberAlways(Pb.Message.COMMIT, commit);
       }
       if (hasSnapshot) {
-        out.head(9, RaftCodec.sizeOf(snapshot));
+        out.head(Pb.Message.SNAPSHOT, RaftCodec.sizeOf(snapshot));
         RaftCodec.put(snapshot, out);
       }
-      out.flag(10, reject);
+      out.flag(Pb.Message.REJECT, reject);
       if (hasRejectHint) {
-        out.numberAlways(11, rejectHint);
+        out.numberAlways(Pb.Message.REJECT_HINT, rejectHint);
       }
-      out.bytes(12, context.array());
+      out.bytes(Pb.Message.CONTEXT, context.array());
       return out.toByteArray();
     }
 
@@ -270,26 +252,22 @@ public final class MessageCodec {
       List<Entry> entries = new ArrayList<>();
       for (int field = in.next(); field != 0; field = in.next()) {
         switch (field) {
-          case 1 -> m.type = in.enumNumber();
-          case 2 -> m.to = in.number();
-          case 3 -> m.from = in.number();
-          case 4 -> m.term = in.number();
-          case 5 -> m.logTerm = in.number();
-          case 6 -> m.index = in.number();
-          case 7 -> {
+          case Pb.Message.TYPE -> m.type = in.enumNumber();
+          case Pb.Message.TO -> m.to = in.number();
+          case Pb.Message.FROM -> m.from = in.number();
+          case Pb.Message.TERM -> m.term = in.number();
+          case Pb.Message.LOG_TERM -> m.logTerm = in.number();
+          case Pb.Message.INDEX -> m.index = in.number();
+          case Pb.Message.ENTRIES -> {
             int outer = in.enter();
             entries.add(RaftCodec.decodeEntry(in));
             in.leave(outer);
           }
-          case 8 -> m.commit = in.number();
-          case 9 -> {
-            int outer = in.enter();
-            m.snapshot = RaftCodec.decodeSnapshot(in);
-            in.leave(outer);
-          }
-          case 10 -> m.reject = in.flag();
-          case 11 -> m.rejectHint = in.number();
-          case 12 -> m.context = Bytes.wrap(in.bytes());
+          case Pb.Message.COMMIT -> m.commit = in.number();
+          case Pb.Message.SNAPSHOT -> m.snapshot = RaftCodec.decodeSnapshot(in.message());
+          case Pb.Message.REJECT -> m.reject = in.flag();
+          case Pb.Message.REJECT_HINT -> m.rejectHint = in.number();
+          case Pb.Message.CONTEXT -> m.context = Bytes.wrap(in.bytes());
           default -> in.skip();
         }
       }

@@ -4,6 +4,7 @@ import static dev.kvorum.api.ProtoWriter.bytesAlwaysSize;
 import static dev.kvorum.api.ProtoWriter.bytesSize;
 import static dev.kvorum.api.ProtoWriter.numberAlwaysSize;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
@@ -27,7 +28,7 @@ public final class RaftCodec {
 
   private static final EntryType[] ENTRY_TYPES = EntryType.values();
 
-  // --- Entry: 1 type, 2 term, 3 index, 4 data ---
+  // --- Entry ---
 
   /// The encoded size in bytes; what etcd counts against its message limits.
   public static int sizeOf(Entry entry) {
@@ -37,20 +38,20 @@ public final class RaftCodec {
   /// Puts an entry's bytes up to its data (at most 32): all of it when the data is empty. @return the position behind
   public static int putHead(Entry entry, byte[] target, int at) {
     if (entry.type() != EntryType.NORMAL) {
-      target[at++] = 0x08;
+      target[at++] = Pb.Entry.TYPE << 3;
       target[at++] = (byte) entry.type().ordinal();
     }
     if (entry.term() != 0) {
-      target[at++] = 0x10;
+      target[at++] = Pb.Entry.TERM << 3;
       at = ProtoWriter.putVarint(target, at, entry.term());
     }
     if (entry.index() != 0) {
-      target[at++] = 0x18;
+      target[at++] = Pb.Entry.INDEX << 3;
       at = ProtoWriter.putVarint(target, at, entry.index());
     }
     int data = entry.data().size();
     if (data != 0) {
-      target[at++] = 0x22;
+      target[at++] = Pb.Entry.DATA << 3 | ProtoReader.LENGTH_DELIMITED;
       at = ProtoWriter.putVarint(target, at, data);
     }
     return at;
@@ -58,10 +59,10 @@ public final class RaftCodec {
 
   /// Writes the fields of an entry, [#sizeOf] bytes.
   static void put(Entry entry, ProtoWriter out) {
-    out.number(1, entry.type().ordinal());
-    out.number(2, entry.term());
-    out.number(3, entry.index());
-    out.bytes(4, entry.data().array());
+    out.number(Pb.Entry.TYPE, entry.type().ordinal());
+    out.number(Pb.Entry.TERM, entry.term());
+    out.number(Pb.Entry.INDEX, entry.index());
+    out.bytes(Pb.Entry.DATA, entry.data().array());
   }
 
   public static byte[] encode(Entry entry) {
@@ -86,24 +87,24 @@ public final class RaftCodec {
     Bytes data = Bytes.EMPTY;
     for (int field = in.next(); field != 0; field = in.next()) {
       switch (field) {
-        case 1 -> type = in.enumNumber();
-        case 2 -> term = in.number();
-        case 3 -> index = in.number();
-        case 4 -> data = Bytes.wrap(in.bytes());
+        case Pb.Entry.TYPE -> type = in.enumNumber();
+        case Pb.Entry.TERM -> term = in.number();
+        case Pb.Entry.INDEX -> index = in.number();
+        case Pb.Entry.DATA -> data = Bytes.wrap(in.bytes());
         default -> in.skip();
       }
     }
     return new Entry(pick(ENTRY_TYPES, type, "entry type"), term, index, data);
   }
 
-  // --- HardState: 1 term, 2 vote, 3 commit ---
+  // --- HardState ---
 
   public static byte[] encode(HardState state) {
-    ProtoWriter out = ProtoWriter.measured(numberAlwaysSize(1, state.term()) + numberAlwaysSize(2, state.vote())
-        + numberAlwaysSize(3, state.commit()));
-    out.numberAlways(1, state.term());
-    out.numberAlways(2, state.vote());
-    out.numberAlways(3, state.commit());
+    ProtoWriter out = ProtoWriter.measured(numberAlwaysSize(Pb.HardState.TERM, state.term())
+        + numberAlwaysSize(Pb.HardState.VOTE, state.vote()) + numberAlwaysSize(Pb.HardState.COMMIT, state.commit()));
+    out.numberAlways(Pb.HardState.TERM, state.term());
+    out.numberAlways(Pb.HardState.VOTE, state.vote());
+    out.numberAlways(Pb.HardState.COMMIT, state.commit());
     return out.toByteArray();
   }
 
@@ -117,20 +118,21 @@ public final class RaftCodec {
     long commit = 0;
     for (int field = in.next(); field != 0; field = in.next()) {
       switch (field) {
-        case 1 -> term = in.number();
-        case 2 -> vote = in.number();
-        case 3 -> commit = in.number();
+        case Pb.HardState.TERM -> term = in.number();
+        case Pb.HardState.VOTE -> vote = in.number();
+        case Pb.HardState.COMMIT -> commit = in.number();
         default -> in.skip();
       }
     }
     return new HardState(term, vote, commit);
   }
 
-  // --- ConfState: 1 voters, 2 learners, 3 voters_outgoing, 4 learners_next, 5 auto_leave ---
+  // --- ConfState ---
 
   static int sizeOf(ConfState state) {
-    return sizeOf(1, state.voters()) + sizeOf(2, state.learners()) + sizeOf(3, state.votersOutgoing())
-        + sizeOf(4, state.learnersNext()) + numberAlwaysSize(5, 1);
+    return sizeOf(Pb.ConfState.VOTERS, state.voters()) + sizeOf(Pb.ConfState.LEARNERS, state.learners())
+        + sizeOf(Pb.ConfState.VOTERS_OUTGOING, state.votersOutgoing())
+        + sizeOf(Pb.ConfState.LEARNERS_NEXT, state.learnersNext()) + numberAlwaysSize(Pb.ConfState.AUTO_LEAVE, 1);
   }
 
   private static int sizeOf(int field, List<Long> ids) {
@@ -142,11 +144,11 @@ public final class RaftCodec {
   }
 
   static void put(ConfState state, ProtoWriter out) {
-    put(1, state.voters(), out);
-    put(2, state.learners(), out);
-    put(3, state.votersOutgoing(), out);
-    put(4, state.learnersNext(), out);
-    out.numberAlways(5, state.autoLeave() ? 1 : 0);
+    put(Pb.ConfState.VOTERS, state.voters(), out);
+    put(Pb.ConfState.LEARNERS, state.learners(), out);
+    put(Pb.ConfState.VOTERS_OUTGOING, state.votersOutgoing(), out);
+    put(Pb.ConfState.LEARNERS_NEXT, state.learnersNext(), out);
+    out.numberAlways(Pb.ConfState.AUTO_LEAVE, state.autoLeave() ? 1 : 0);
   }
 
   private static void put(int field, List<Long> ids, ProtoWriter out) {
@@ -173,35 +175,37 @@ public final class RaftCodec {
     boolean autoLeave = false;
     for (int field = in.next(); field != 0; field = in.next()) {
       switch (field) {
-        case 1 -> in.numbers(voters::add);
-        case 2 -> in.numbers(learners::add);
-        case 3 -> in.numbers(votersOutgoing::add);
-        case 4 -> in.numbers(learnersNext::add);
-        case 5 -> autoLeave = in.flag();
+        case Pb.ConfState.VOTERS -> in.numbers(voters::add);
+        case Pb.ConfState.LEARNERS -> in.numbers(learners::add);
+        case Pb.ConfState.VOTERS_OUTGOING -> in.numbers(votersOutgoing::add);
+        case Pb.ConfState.LEARNERS_NEXT -> in.numbers(learnersNext::add);
+        case Pb.ConfState.AUTO_LEAVE -> autoLeave = in.flag();
         default -> in.skip();
       }
     }
     return new ConfState(voters, learners, votersOutgoing, learnersNext, autoLeave);
   }
 
-  // --- Snapshot: 1 data, 2 metadata { 1 conf_state, 2 index, 3 term } ---
+  // --- Snapshot ---
 
   private static int metadataSize(Snapshot snapshot) {
-    return bytesAlwaysSize(1, sizeOf(snapshot.confState())) + numberAlwaysSize(2, snapshot.index())
-        + numberAlwaysSize(3, snapshot.term());
+    return bytesAlwaysSize(Pb.SnapshotMetadata.CONF_STATE, sizeOf(snapshot.confState()))
+        + numberAlwaysSize(Pb.SnapshotMetadata.INDEX, snapshot.index())
+        + numberAlwaysSize(Pb.SnapshotMetadata.TERM, snapshot.term());
   }
 
   static int sizeOf(Snapshot snapshot) {
-    return bytesSize(1, snapshot.data().size()) + bytesAlwaysSize(2, metadataSize(snapshot));
+    return bytesSize(Pb.Snapshot.DATA, snapshot.data().size())
+        + bytesAlwaysSize(Pb.Snapshot.METADATA, metadataSize(snapshot));
   }
 
   static void put(Snapshot snapshot, ProtoWriter out) {
-    out.bytes(1, snapshot.data().array());
-    out.head(2, metadataSize(snapshot));
-    out.head(1, sizeOf(snapshot.confState()));
+    out.bytes(Pb.Snapshot.DATA, snapshot.data().array());
+    out.head(Pb.Snapshot.METADATA, metadataSize(snapshot));
+    out.head(Pb.SnapshotMetadata.CONF_STATE, sizeOf(snapshot.confState()));
     put(snapshot.confState(), out);
-    out.numberAlways(2, snapshot.index());
-    out.numberAlways(3, snapshot.term());
+    out.numberAlways(Pb.SnapshotMetadata.INDEX, snapshot.index());
+    out.numberAlways(Pb.SnapshotMetadata.TERM, snapshot.term());
   }
 
   public static byte[] encode(Snapshot snapshot) {
@@ -219,12 +223,8 @@ public final class RaftCodec {
     WalSnapshot metadata = WalSnapshot.EMPTY;
     for (int field = in.next(); field != 0; field = in.next()) {
       switch (field) {
-        case 1 -> data = Bytes.wrap(in.bytes());
-        case 2 -> {
-          int outer = in.enter();
-          metadata = decodeSnapshotMetadata(in);
-          in.leave(outer);
-        }
+        case Pb.Snapshot.DATA -> data = Bytes.wrap(in.bytes());
+        case Pb.Snapshot.METADATA -> metadata = decodeSnapshotMetadata(in.message());
         default -> in.skip();
       }
     }
@@ -237,13 +237,9 @@ public final class RaftCodec {
     long term = 0;
     for (int field = in.next(); field != 0; field = in.next()) {
       switch (field) {
-        case 1 -> {
-          int outer = in.enter();
-          confState = decodeConfState(in);
-          in.leave(outer);
-        }
-        case 2 -> index = in.number();
-        case 3 -> term = in.number();
+        case Pb.SnapshotMetadata.CONF_STATE -> confState = decodeConfState(in.message());
+        case Pb.SnapshotMetadata.INDEX -> index = in.number();
+        case Pb.SnapshotMetadata.TERM -> term = in.number();
         default -> in.skip();
       }
     }

@@ -3,6 +3,7 @@ package dev.kvorum.wal;
 import static dev.kvorum.api.ProtoWriter.bytesAlwaysSize;
 import static dev.kvorum.api.ProtoWriter.numberAlwaysSize;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
@@ -11,17 +12,22 @@ import dev.kvorum.raft.HardState;
 
 /// The records that only the log has: metadata and snapshot marks (walpb), and the hard state as logs hold it.
 final class RecordCodec {
+  /// The tags of a record's fields, one byte each.
+  static final byte TYPE_TAG = Pb.WalRecord.TYPE << 3;
+  static final byte CRC_TAG = Pb.WalRecord.CRC << 3;
+  static final byte DATA_TAG = Pb.WalRecord.DATA << 3 | ProtoReader.LENGTH_DELIMITED;
+
   /// Stands for all fields beyond those we know.
   private static final int OTHER_FIELD = 31;
 
   private RecordCodec() {}
 
-  /// 1 node id, 2 cluster id; both always present.
+  /// Both fields are always present.
   static byte[] encode(WalMetadata metadata) {
-    ProtoWriter out = ProtoWriter.measured(
-        numberAlwaysSize(1, metadata.nodeId()) + numberAlwaysSize(2, metadata.clusterId()));
-    out.numberAlways(1, metadata.nodeId());
-    out.numberAlways(2, metadata.clusterId());
+    ProtoWriter out = ProtoWriter.measured(numberAlwaysSize(Pb.Metadata.NODE_ID, metadata.nodeId())
+        + numberAlwaysSize(Pb.Metadata.CLUSTER_ID, metadata.clusterId()));
+    out.numberAlways(Pb.Metadata.NODE_ID, metadata.nodeId());
+    out.numberAlways(Pb.Metadata.CLUSTER_ID, metadata.clusterId());
     return out.toByteArray();
   }
 
@@ -32,12 +38,12 @@ final class RecordCodec {
     for (int field = in.next(); field != 0; field = in.next()) {
       seen |= 1 << Math.min(field, OTHER_FIELD);
       switch (field) {
-        case 1 -> nodeId = in.number();
-        case 2 -> clusterId = in.number();
+        case Pb.Metadata.NODE_ID -> nodeId = in.number();
+        case Pb.Metadata.CLUSTER_ID -> clusterId = in.number();
         default -> in.skip();
       }
     }
-    require((seen & 0b110) == 0b110, "metadata lacks a field");
+    require(has(seen, Pb.Metadata.NODE_ID) && has(seen, Pb.Metadata.CLUSTER_ID), "metadata lacks a field");
     return new WalMetadata(nodeId, clusterId);
   }
 
@@ -51,14 +57,19 @@ final class RecordCodec {
     for (int field = in.next(); field != 0; field = in.next()) {
       seen |= 1 << Math.min(field, OTHER_FIELD);
       switch (field) {
-        case 1 -> term = in.number();
-        case 2 -> vote = in.number();
-        case 3 -> commit = in.number();
+        case Pb.HardState.TERM -> term = in.number();
+        case Pb.HardState.VOTE -> vote = in.number();
+        case Pb.HardState.COMMIT -> commit = in.number();
         default -> in.skip();
       }
     }
-    require(seen == 0b1110, "a hard state has three fields");
+    require(seen == (1 << Pb.HardState.TERM | 1 << Pb.HardState.VOTE | 1 << Pb.HardState.COMMIT),
+        "a hard state has three fields");
     return new HardState(term, vote, commit);
+  }
+
+  private static boolean has(int seen, int field) {
+    return (seen & 1 << field) != 0;
   }
 
   private static void require(boolean condition, String message) throws WireFormatException {
@@ -67,16 +78,17 @@ final class RecordCodec {
     }
   }
 
-  /// 1 index, 2 term, 3 conf_state; the last only behind the beginning.
+  /// The mark at index 0 has no `conf_state`.
   static byte[] encode(WalSnapshot snapshot) {
     boolean hasConfState = snapshot.index() != 0;
     int confState = RaftCodec.sizeOf(snapshot.confState());
-    ProtoWriter out = ProtoWriter.measured(numberAlwaysSize(1, snapshot.index()) + numberAlwaysSize(2, snapshot.term())
-        + (hasConfState ? bytesAlwaysSize(3, confState) : 0));
-    out.numberAlways(1, snapshot.index());
-    out.numberAlways(2, snapshot.term());
+    ProtoWriter out = ProtoWriter.measured(numberAlwaysSize(Pb.WalSnapshot.INDEX, snapshot.index())
+        + numberAlwaysSize(Pb.WalSnapshot.TERM, snapshot.term())
+        + (hasConfState ? bytesAlwaysSize(Pb.WalSnapshot.CONF_STATE, confState) : 0));
+    out.numberAlways(Pb.WalSnapshot.INDEX, snapshot.index());
+    out.numberAlways(Pb.WalSnapshot.TERM, snapshot.term());
     if (hasConfState) {
-      out.head(3, confState);
+      out.head(Pb.WalSnapshot.CONF_STATE, confState);
       RaftCodec.put(snapshot.confState(), out);
     }
     return out.toByteArray();
@@ -90,17 +102,13 @@ final class RecordCodec {
     for (int field = in.next(); field != 0; field = in.next()) {
       seen |= 1 << Math.min(field, OTHER_FIELD);
       switch (field) {
-        case 1 -> index = in.number();
-        case 2 -> term = in.number();
-        case 3 -> {
-          int outer = in.enter();
-          confState = RaftCodec.decodeConfState(in);
-          in.leave(outer);
-        }
+        case Pb.WalSnapshot.INDEX -> index = in.number();
+        case Pb.WalSnapshot.TERM -> term = in.number();
+        case Pb.WalSnapshot.CONF_STATE -> confState = RaftCodec.decodeConfState(in.message());
         default -> in.skip();
       }
     }
-    require((seen & 0b110) == 0b110, "a snapshot's mark lacks a field");
+    require(has(seen, Pb.WalSnapshot.INDEX) && has(seen, Pb.WalSnapshot.TERM), "a snapshot's mark lacks a field");
     return new WalSnapshot(index, term, confState);
   }
 }

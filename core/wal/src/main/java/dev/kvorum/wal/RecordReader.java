@@ -1,5 +1,6 @@
 package dev.kvorum.wal;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.env.CorruptionException;
@@ -226,9 +227,9 @@ final class RecordReader {
     try {
       for (int field = in.next(); field != 0; field = in.next()) {
         switch (field) {
-          case 1 -> type = (int) Math.clamp(in.number(), -1, Integer.MAX_VALUE);
-          case 2 -> recordCrc = in.enumNumber();
-          case 3 -> {
+          case Pb.WalRecord.TYPE -> type = (int) Math.clamp(in.number(), -1, Integer.MAX_VALUE);
+          case Pb.WalRecord.CRC -> recordCrc = in.enumNumber();
+          case Pb.WalRecord.DATA -> {
             int outer = in.enter();
             dataStart = in.position();
             dataEnd = in.limit();
@@ -261,10 +262,10 @@ final class RecordReader {
     int at = load(recordOffset + HEAD_BYTES, headMax);
     int end = at + headMax;
     int[] position = {at};
-    if (!skipVarintField(position, end, 0x08) || !skipVarintField(position, end, 0x10)) {
+    if (!skipVarintField(position, end, RecordCodec.TYPE_TAG) || !skipVarintField(position, end, RecordCodec.CRC_TAG)) {
       return NO_RECORD;
     }
-    if (position[0] == end || window[position[0]] != 0x1a) {
+    if (position[0] == end || window[position[0]] != RecordCodec.DATA_TAG) {
       return 0;
     }
     position[0]++;

@@ -93,7 +93,7 @@ final class SegmentWriter {
     int length = Math.addExact(
         2 + 1 + ProtoWriter.varintSize(value & 0xFFFF_FFFFL) + 1 + ProtoWriter.varintSize(dataLength), dataLength);
     frameHead(type, value, length);
-    buffer.put((byte) 0x1a);
+    buffer.put(RecordCodec.DATA_TAG);
     putVarint(dataLength);
     return length;
   }
@@ -104,7 +104,7 @@ final class SegmentWriter {
     }
     int padding = -length & 7;
     buffer.putLong(padding == 0 ? length : length | (0x80L | padding) << 56);
-    buffer.put((byte) 0x08).put((byte) type).put((byte) 0x10);
+    buffer.put(RecordCodec.TYPE_TAG).put((byte) type).put(RecordCodec.CRC_TAG);
     putVarint(crcValue & 0xFFFF_FFFFL);
   }
 

@@ -1,6 +1,7 @@
 package dev.kvorum.wal;
 
 import dev.kvorum.api.GoJson;
+import dev.kvorum.api.JsonWriter;
 import dev.kvorum.env.Bytes;
 import java.util.List;
 import java.util.Map;
@@ -53,30 +54,17 @@ public final class V2MembershipJson {
   }
 
   private static String raftAttributes(V2Member member) {
-    StringBuilder json = new StringBuilder("{\"peerURLs\":");
-    strings(member.peerUrls(), json);
-    return json.append(member.isLearner() ? ",\"isLearner\":true}" : "}").toString();
+    JsonWriter json = new JsonWriter().texts("peerURLs", member.peerUrls());
+    return (member.isLearner() ? json.flag("isLearner", true) : json).finish();
   }
 
   /// Go leaves out what is empty.
   private static String attributes(String name, List<String> clientUrls) {
-    StringBuilder json = new StringBuilder("{");
+    JsonWriter json = new JsonWriter();
     if (!name.isEmpty()) {
-      GoJson.quote(name, json.append("\"name\":"));
+      json.text("name", name);
     }
-    if (!clientUrls.isEmpty()) {
-      strings(clientUrls, json.append(name.isEmpty() ? "\"clientURLs\":" : ",\"clientURLs\":"));
-    }
-    return json.append('}').toString();
-  }
-
-  private static void strings(List<String> values, StringBuilder json) {
-    char before = '[';
-    for (String value : values) {
-      GoJson.quote(value, json.append(before));
-      before = ',';
-    }
-    json.append(before == '[' ? "[]" : "]");
+    return (clientUrls.isEmpty() ? json : json.texts("clientURLs", clientUrls)).finish();
   }
 
   private sealed interface Node permits Directory, Leaf {}

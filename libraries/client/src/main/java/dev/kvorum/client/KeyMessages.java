@@ -1,12 +1,13 @@
 package dev.kvorum.client;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The messages of etcd's `KV` service, field by field as `rpc.proto` numbers them.
+/// The messages of etcd's `KV` service.
 final class KeyMessages {
   private KeyMessages() {}
 
@@ -24,59 +25,61 @@ final class KeyMessages {
     } else if (operation instanceof Delete) {
       Delete delete = (Delete) operation;
       writeRange(out, delete.range());
-      out.flag(3, delete.tellsPrevious());
+      out.flag(Pb.DeleteRangeRequest.PREV_KV, delete.tellsPrevious());
     } else {
       writeTxn(out, (Txn) operation);
     }
   }
 
+  /// A `DeleteRangeRequest` has the same two fields.
   private static void writeRange(ProtoWriter out, KeyRange range) {
-    out.bytes(1, range.key().array());
-    out.bytes(2, range.end().array());
+    out.bytes(Pb.RangeRequest.KEY, range.key().array());
+    out.bytes(Pb.RangeRequest.RANGE_END, range.end().array());
   }
 
   private static void writeGet(ProtoWriter out, Get get) {
     writeRange(out, get.range());
-    out.number(3, get.limit());
-    out.number(4, get.revision());
+    out.number(Pb.RangeRequest.LIMIT, get.limit());
+    out.number(Pb.RangeRequest.REVISION, get.revision());
     boolean isSorted = get.isDescending() || get.order() != Get.Order.KEY;
-    out.number(5, get.isDescending() ? 2 : isSorted ? 1 : 0);
-    out.number(6, get.order().ordinal());
-    out.flag(7, get.stale());
-    out.flag(8, get.detail() == Get.Detail.KEYS);
-    out.flag(9, get.detail() == Get.Detail.COUNT);
-    out.number(10, get.window().minMod());
-    out.number(11, get.window().maxMod());
-    out.number(12, get.window().minCreate());
-    out.number(13, get.window().maxCreate());
+    out.number(Pb.RangeRequest.SORT_ORDER, get.isDescending() ? 2 : isSorted ? 1 : 0);
+    out.number(Pb.RangeRequest.SORT_TARGET, get.order().ordinal());
+    out.flag(Pb.RangeRequest.SERIALIZABLE, get.stale());
+    out.flag(Pb.RangeRequest.KEYS_ONLY, get.detail() == Get.Detail.KEYS);
+    out.flag(Pb.RangeRequest.COUNT_ONLY, get.detail() == Get.Detail.COUNT);
+    out.number(Pb.RangeRequest.MIN_MOD_REVISION, get.window().minMod());
+    out.number(Pb.RangeRequest.MAX_MOD_REVISION, get.window().maxMod());
+    out.number(Pb.RangeRequest.MIN_CREATE_REVISION, get.window().minCreate());
+    out.number(Pb.RangeRequest.MAX_CREATE_REVISION, get.window().maxCreate());
   }
 
   private static void writePut(ProtoWriter out, Put put) {
     Bytes value = put.value();
     boolean isSameLease = put.lease() == Put.SAME_LEASE;
-    out.bytes(1, put.key().array());
-    out.bytes(2, value == null ? Bytes.EMPTY.array() : value.array());
-    out.number(3, isSameLease ? 0 : put.lease());
-    out.flag(4, put.tellsPrevious());
-    out.flag(5, value == null);
-    out.flag(6, isSameLease);
+    out.bytes(Pb.PutRequest.KEY, put.key().array());
+    out.bytes(Pb.PutRequest.VALUE, value == null ? Bytes.EMPTY.array() : value.array());
+    out.number(Pb.PutRequest.LEASE, isSameLease ? 0 : put.lease());
+    out.flag(Pb.PutRequest.PREV_KV, put.tellsPrevious());
+    out.flag(Pb.PutRequest.IGNORE_VALUE, value == null);
+    out.flag(Pb.PutRequest.IGNORE_LEASE, isSameLease);
   }
 
   private static void writeTxn(ProtoWriter out, Txn txn) {
     for (Condition condition : txn.conditions()) {
-      int open = out.open(1);
+      int open = out.open(Pb.TxnRequest.COMPARE);
       writeCondition(out, condition);
       out.close(open);
     }
-    writeBranch(out, 2, txn.success());
-    writeBranch(out, 3, txn.failure());
+    writeBranch(out, Pb.TxnRequest.SUCCESS, txn.success());
+    writeBranch(out, Pb.TxnRequest.FAILURE, txn.failure());
   }
 
   private static void writeBranch(ProtoWriter out, int field, List<Operation<?>> operations) {
     for (Operation<?> operation : operations) {
       int open = out.open(field);
-      int inner = out.open(operation instanceof Get ? 1 : operation instanceof Put ? 2
-          : operation instanceof Delete ? 3 : 4);
+      int inner = out.open(operation instanceof Get ? Pb.RequestOp.REQUEST_RANGE
+          : operation instanceof Put ? Pb.RequestOp.REQUEST_PUT
+          : operation instanceof Delete ? Pb.RequestOp.REQUEST_DELETE_RANGE : Pb.RequestOp.REQUEST_TXN);
       write(out, operation);
       out.close(inner);
       out.close(open);
@@ -84,17 +87,17 @@ final class KeyMessages {
   }
 
   private static void writeCondition(ProtoWriter out, Condition condition) {
-    out.number(1, condition.relation().ordinal());
-    out.number(2, condition.subject().ordinal());
-    out.bytes(3, condition.range().key().array());
-    int field = 4 + condition.subject().ordinal();
+    out.number(Pb.Compare.RESULT, condition.relation().ordinal());
+    out.number(Pb.Compare.TARGET, condition.subject().ordinal());
+    out.bytes(Pb.Compare.KEY, condition.range().key().array());
+    int field = Pb.Compare.VERSION + condition.subject().ordinal(); // the operands are in the order of the subjects
     if (condition.operand() instanceof Bytes) {
       byte[] value = ((Bytes) condition.operand()).array();
       out.bytesAlways(field, value, 0, value.length);
     } else {
       out.numberAlways(field, (Long) condition.operand());
     }
-    out.bytes(64, condition.range().end().array());
+    out.bytes(Pb.Compare.RANGE_END, condition.range().end().array());
   }
 
   /// The answer to `operation`.
@@ -115,10 +118,10 @@ final class KeyMessages {
     boolean more = false;
     for (int field = in.next(); field != 0; field = in.next()) {
       switch (field) {
-        case 1 -> revision = revision(in, outer);
-        case 2 -> found.add(entered(in));
-        case 3 -> more = in.flag();
-        case 4 -> count = in.number();
+        case Pb.RangeResponse.HEADER -> revision = revision(in, outer);
+        case Pb.RangeResponse.KVS -> found.add(keyValue(in.message()));
+        case Pb.RangeResponse.MORE -> more = in.flag();
+        case Pb.RangeResponse.COUNT -> count = in.number();
         default -> in.skip();
       }
     }
@@ -130,8 +133,8 @@ final class KeyMessages {
     KeyValue previous = null;
     for (int field = in.next(); field != 0; field = in.next()) {
       switch (field) {
-        case 1 -> revision = revision(in, outer);
-        case 2 -> previous = entered(in);
+        case Pb.PutResponse.HEADER -> revision = revision(in, outer);
+        case Pb.PutResponse.PREV_KV -> previous = keyValue(in.message());
         default -> in.skip();
       }
     }
@@ -144,9 +147,9 @@ final class KeyMessages {
     List<KeyValue> previous = new ArrayList<>();
     for (int field = in.next(); field != 0; field = in.next()) {
       switch (field) {
-        case 1 -> revision = revision(in, outer);
-        case 2 -> deleted = in.number();
-        case 3 -> previous.add(entered(in));
+        case Pb.DeleteRangeResponse.HEADER -> revision = revision(in, outer);
+        case Pb.DeleteRangeResponse.DELETED -> deleted = in.number();
+        case Pb.DeleteRangeResponse.PREV_KVS -> previous.add(keyValue(in.message()));
         default -> in.skip();
       }
     }
@@ -159,13 +162,9 @@ final class KeyMessages {
     List<Result> results = new ArrayList<>();
     for (int field = in.next(); field != 0; field = in.next()) {
       switch (field) {
-        case 1 -> revision = revision(in, outer);
-        case 2 -> succeeded = in.flag();
-        case 3 -> {
-          int whole = in.enter();
-          results.add(part(in, revision));
-          in.leave(whole);
-        }
+        case Pb.TxnResponse.HEADER -> revision = revision(in, outer);
+        case Pb.TxnResponse.SUCCEEDED -> succeeded = in.flag();
+        case Pb.TxnResponse.RESPONSES -> results.add(part(in.message(), revision));
         default -> in.skip();
       }
     }
@@ -174,45 +173,22 @@ final class KeyMessages {
 
   private static Result part(ProtoReader in, long revision) throws WireFormatException {
     int kind = in.next();
-    if (kind < 1 || kind > 4) {
-      throw new WireFormatException("a transaction's answer of unknown kind " + kind);
-    }
-    int outer = in.enter();
-    Result result =
-        switch (kind) {
-          case 1 -> get(in, revision);
-          case 2 -> put(in, revision);
-          case 3 -> delete(in, revision);
-          default -> txn(in, revision);
-        };
-    in.leave(outer);
-    return result;
+    return switch (kind) {
+      case Pb.ResponseOp.RESPONSE_RANGE -> get(in.message(), revision);
+      case Pb.ResponseOp.RESPONSE_PUT -> put(in.message(), revision);
+      case Pb.ResponseOp.RESPONSE_DELETE_RANGE -> delete(in.message(), revision);
+      case Pb.ResponseOp.RESPONSE_TXN -> txn(in.message(), revision);
+      default -> throw new WireFormatException("a transaction's answer of unknown kind " + kind);
+    };
   }
 
   /// The revision in the `ResponseHeader` just met.
   private static long revision(ProtoReader in, long otherwise) throws WireFormatException {
-    int outer = in.enter();
-    long revision = 0;
-    for (int field = in.next(); field != 0; field = in.next()) {
-      if (field == 3) {
-        revision = in.number();
-      } else {
-        in.skip();
-      }
-    }
-    in.leave(outer);
+    long revision = in.message().findNumber(Pb.ResponseHeader.REVISION);
     return revision == 0 ? otherwise : revision;
   }
 
-  /// The `KeyValue` just met.
-  static KeyValue entered(ProtoReader in) throws WireFormatException {
-    int outer = in.enter();
-    KeyValue keyValue = keyValue(in);
-    in.leave(outer);
-    return keyValue;
-  }
-
-  private static KeyValue keyValue(ProtoReader in) throws WireFormatException {
+  static KeyValue keyValue(ProtoReader in) throws WireFormatException {
     Bytes key = Bytes.EMPTY;
     Bytes value = Bytes.EMPTY;
     long create = 0;
@@ -221,12 +197,12 @@ final class KeyMessages {
     long lease = 0;
     for (int field = in.next(); field != 0; field = in.next()) {
       switch (field) {
-        case 1 -> key = Bytes.wrap(in.bytes());
-        case 2 -> create = in.number();
-        case 3 -> mod = in.number();
-        case 4 -> version = in.number();
-        case 5 -> value = Bytes.wrap(in.bytes());
-        case 6 -> lease = in.number();
+        case Pb.KeyValue.KEY -> key = Bytes.wrap(in.bytes());
+        case Pb.KeyValue.CREATE_REVISION -> create = in.number();
+        case Pb.KeyValue.MOD_REVISION -> mod = in.number();
+        case Pb.KeyValue.VERSION -> version = in.number();
+        case Pb.KeyValue.VALUE -> value = Bytes.wrap(in.bytes());
+        case Pb.KeyValue.LEASE -> lease = in.number();
         default -> in.skip();
       }
     }

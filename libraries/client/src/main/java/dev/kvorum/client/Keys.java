@@ -1,6 +1,7 @@
 package dev.kvorum.client;
 
 import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.client.Request.Effect;
 import java.time.Duration;
@@ -171,8 +172,8 @@ public final class Keys {
   /// @param isPhysical whether to wait until the space is free
   public void compact(long revision, boolean isPhysical) {
     ProtoWriter out = new ProtoWriter(16);
-    out.number(1, revision);
-    out.flag(2, isPhysical);
+    out.number(Pb.CompactionRequest.REVISION, revision);
+    out.flag(Pb.CompactionRequest.PHYSICAL, isPhysical);
     requests.await(
         Request.settledBy(
             EtcdError.COMPACTED, true, "etcdserverpb.KV/Compact", out.toByteArray(), in -> true));

@@ -1,6 +1,7 @@
 package dev.kvorum.client;
 
 import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.client.rpc.CallException;
@@ -236,7 +237,7 @@ public final class Lease implements AutoCloseable {
     CallOptions options = new CallOptions(Duration.ofNanos(tryNanos), Map.of("hasleader", "true"));
     try {
       requests
-          .send(Leases.RENEWAL, Leases.idAlone(id), options)
+          .send(Leases.RENEWAL, Request.withNumber(Pb.LeaseKeepAliveRequest.ID, id), options)
           .whenComplete((answer, failure) -> hear(askedNanos, answer, failure));
     } catch (RuntimeException | OutOfMemoryError e) {
       hear(askedNanos, null, e);

@@ -1,6 +1,7 @@
 package dev.kvorum.client;
 
 import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
@@ -46,8 +47,8 @@ public final class Leases {
 
   public Granted grant(Duration ttl, long id) {
     ProtoWriter out = new ProtoWriter(32);
-    out.number(1, Math.max(1, ttl.toSeconds()));
-    out.number(2, id);
+    out.number(Pb.LeaseGrantRequest.TTL, Math.max(1, ttl.toSeconds()));
+    out.number(Pb.LeaseGrantRequest.ID, id);
     return requests.await(
         Request.settledBy(
             EtcdError.LEASE_EXIST,
@@ -69,7 +70,7 @@ public final class Leases {
             Request.of(
                 Effect.REPEATABLE,
                 RENEWAL,
-                idAlone(id),
+                Request.withNumber(Pb.LeaseKeepAliveRequest.ID, id),
                 in -> Duration.ofSeconds(Counts.read(in).ttl)));
     if (left.isNegative() || left.isZero()) {
       throw new LeaseLostException(id);
@@ -79,15 +80,15 @@ public final class Leases {
 
   /// Ends it, and deletes its keys. No harm is done when it has ended before a repeated request comes.
   public void revoke(long id) {
+    byte[] message = Request.withNumber(Pb.LeaseRevokeRequest.ID, id);
     requests.await(
-        Request.settledBy(
-            EtcdError.LEASE_NOT_FOUND, true, "etcdserverpb.Lease/LeaseRevoke", idAlone(id), in -> true));
+        Request.settledBy(EtcdError.LEASE_NOT_FOUND, true, "etcdserverpb.Lease/LeaseRevoke", message, in -> true));
   }
 
   public State state(long id) {
     ProtoWriter out = new ProtoWriter(16);
-    out.number(1, id);
-    out.flag(2, true);
+    out.number(Pb.LeaseTimeToLiveRequest.ID, id);
+    out.flag(Pb.LeaseTimeToLiveRequest.KEYS, true);
     return requests.await(
         Request.of(
             Effect.READ,
@@ -107,22 +108,10 @@ public final class Leases {
         Request.of(Effect.READ, "etcdserverpb.Lease/LeaseLeases", new byte[0], Leases::ids));
   }
 
-  static byte[] idAlone(long id) {
-    ProtoWriter out = new ProtoWriter(16);
-    out.number(1, id);
-    return out.toByteArray();
-  }
-
   private static List<Long> ids(ProtoReader in) throws WireFormatException {
     List<Long> ids = new ArrayList<>();
-    for (int field = in.next(); field != 0; field = in.next()) {
-      if (field == 2) {
-        int outer = in.enter();
-        ids.add(in.next() == 1 ? in.number() : 0);
-        in.leave(outer);
-      } else {
-        in.skip();
-      }
+    while (in.find(Pb.LeaseLeasesResponse.LEASES)) {
+      ids.add(in.message().findNumber(Pb.LeaseStatus.ID));
     }
     return ids;
   }
@@ -148,16 +137,16 @@ public final class Leases {
       Counts counts = new Counts();
       for (int field = in.next(); field != 0; field = in.next()) {
         switch (field) {
-          case 2 -> counts.id = in.number();
-          case 3 -> counts.ttl = in.number();
-          case 4 -> {
+          case Pb.LeaseTimeToLiveResponse.ID -> counts.id = in.number();
+          case Pb.LeaseTimeToLiveResponse.TTL -> counts.ttl = in.number();
+          case Pb.LeaseTimeToLiveResponse.GRANTED_TTL -> {
             if (in.is(ProtoReader.VARINT)) {
               counts.grantedTtl = in.number();
             } else {
               in.skip(); // of a grant: a text that etcd never sets
             }
           }
-          case 5 -> counts.keys.add(Bytes.wrap(in.bytes()));
+          case Pb.LeaseTimeToLiveResponse.KEYS -> counts.keys.add(Bytes.wrap(in.bytes()));
           default -> in.skip();
         }
       }

@@ -1,6 +1,7 @@
 package dev.kvorum.client;
 
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
@@ -39,26 +40,22 @@ public final class Maintenance {
   /// Ends an alarm, once its cause is gone.
   public void disarm(Alarm alarm) {
     ProtoWriter out = new ProtoWriter(32);
-    out.number(1, 2);
-    out.number(2, alarm.member());
-    out.number(3, 1 + alarm.kind().ordinal());
+    out.number(Pb.AlarmRequest.ACTION, Pb.AlarmRequest.AlarmAction.DEACTIVATE);
+    out.number(Pb.AlarmRequest.MEMBER_ID, alarm.member());
+    out.number(Pb.AlarmRequest.ALARM, 1 + alarm.kind().ordinal());
     requests.await(Request.of(Effect.REPEATABLE, SERVICE + "Alarm", out.toByteArray(), in -> true));
   }
 
   private static List<Alarm> alarms(ProtoReader in) throws WireFormatException {
     List<Alarm> alarms = new ArrayList<>();
-    for (int field = in.next(); field != 0; field = in.next()) {
-      if (field != 2) {
-        in.skip();
-        continue;
-      }
+    while (in.find(Pb.AlarmResponse.ALARMS)) {
       int outer = in.enter();
       long member = ANY_MEMBER;
       long kind = 0;
       for (int part = in.next(); part != 0; part = in.next()) {
         switch (part) {
-          case 1 -> member = in.number();
-          case 2 -> kind = in.number();
+          case Pb.AlarmMember.MEMBER_ID -> member = in.number();
+          case Pb.AlarmMember.ALARM -> kind = in.number();
           default -> in.skip();
         }
       }
@@ -84,13 +81,14 @@ public final class Maintenance {
   ///
   /// @param to a voter's id
   public void moveLeader(long to) {
-    requests.await(Request.of(Effect.ONCE, SERVICE + "MoveLeader", Leases.idAlone(to), in -> true));
+    byte[] message = Request.withNumber(Pb.MoveLeaderRequest.TARGET_ID, to);
+    requests.await(Request.of(Effect.ONCE, SERVICE + "MoveLeader", message, in -> true));
   }
 
   /// A hash over all keys as of `revision`, or of now with 0: members that have the same keys have the same.
   public KeysHash hashKeys(long revision) {
-    return requests.await(
-        Request.of(Effect.READ, SERVICE + "HashKV", Leases.idAlone(revision), KeysHash::read));
+    byte[] message = Request.withNumber(Pb.HashKVRequest.REVISION, revision);
+    return requests.await(Request.of(Effect.READ, SERVICE + "HashKV", message, KeysHash::read));
   }
 
   /// @param compactRevision from which on revisions are in it
@@ -101,9 +99,9 @@ public final class Maintenance {
       long revision = 0;
       for (int field = in.next(); field != 0; field = in.next()) {
         switch (field) {
-          case 2 -> hash = in.number();
-          case 3 -> compact = in.number();
-          case 4 -> revision = in.number();
+          case Pb.HashKVResponse.HASH -> hash = in.number();
+          case Pb.HashKVResponse.COMPACT_REVISION -> compact = in.number();
+          case Pb.HashKVResponse.HASH_REVISION -> revision = in.number();
           default -> in.skip();
         }
       }
@@ -125,11 +123,7 @@ public final class Maintenance {
       for (byte[] message = stream.next(requests.patience()); message != null;
           message = stream.next(requests.patience())) {
         ProtoReader in = new ProtoReader(message);
-        for (int field = in.next(); field != 0; field = in.next()) {
-          if (field != 3) {
-            in.skip();
-            continue;
-          }
+        while (in.find(Pb.SnapshotResponse.BLOB)) {
           int outer = in.enter();
           out.write(message, in.position(), in.limit() - in.position());
           bytes += in.limit() - in.position();

@@ -1,5 +1,6 @@
 package dev.kvorum.client;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.PeerUrlSyntax;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
@@ -18,9 +19,9 @@ public final class Members {
 
   public List<Member> list() {
     ProtoWriter out = new ProtoWriter(8);
-    out.flag(1, true);
+    out.flag(Pb.MemberListRequest.LINEARIZABLE, true);
     return requests.await(
-        Request.of(Effect.READ, "etcdserverpb.Cluster/MemberList", out.toByteArray(), in -> Answer.read(in).members));
+        Request.of(Effect.READ, "etcdserverpb.Cluster/MemberList", out.toByteArray(), Members::members));
   }
 
   /// Adds a voter, which is to be started with the cluster as it is then.
@@ -37,15 +38,15 @@ public final class Members {
 
   private Member add(List<String> peerUrls, boolean isLearner) {
     ProtoWriter out = new ProtoWriter(64);
-    peerUrls.forEach(url -> out.text(1, url));
-    out.flag(2, isLearner);
+    peerUrls.forEach(url -> out.text(Pb.MemberAddRequest.PEER_URLS, url));
+    out.flag(Pb.MemberAddRequest.IS_LEARNER, isLearner);
     return requests.await(
-        Request.of(Effect.ONCE, "etcdserverpb.Cluster/MemberAdd", out.toByteArray(), in -> Answer.read(in).member()));
+        Request.of(Effect.ONCE, "etcdserverpb.Cluster/MemberAdd", out.toByteArray(), Members::added));
   }
 
   /// @return those that are left
   public List<Member> remove(long id) {
-    return change("MemberRemove", Leases.idAlone(id));
+    return change("MemberRemove", Request.withNumber(Pb.MemberRemoveRequest.ID, id));
   }
 
   /// Gives a member other URLs for its peers.
@@ -56,68 +57,52 @@ public final class Members {
       throw new IllegalArgumentException("invalid peer URLs: " + peerUrls);
     }
     ProtoWriter out = new ProtoWriter(64);
-    out.number(1, id);
-    peerUrls.forEach(url -> out.text(2, url));
+    out.number(Pb.MemberUpdateRequest.ID, id);
+    peerUrls.forEach(url -> out.text(Pb.MemberUpdateRequest.PEER_URLS, url));
     return change("MemberUpdate", out.toByteArray());
   }
 
   /// Gives a learner its vote.
   public List<Member> promote(long id) {
-    return change("MemberPromote", Leases.idAlone(id));
+    return change("MemberPromote", Request.withNumber(Pb.MemberPromoteRequest.ID, id));
   }
 
   private List<Member> change(String method, byte[] message) {
-    return requests.await(
-        Request.of(Effect.ONCE, "etcdserverpb.Cluster/" + method, message, in -> Answer.read(in).members));
+    return requests.await(Request.of(Effect.ONCE, "etcdserverpb.Cluster/" + method, message, Members::members));
   }
 
-  /// All answers of the service: the member in question, if there is one, comes before the list.
-  private static final class Answer {
-    private final List<Member> first = new ArrayList<>();
-    private final List<Member> members = new ArrayList<>();
-
-    /// An addition has its member in field 2 and the list in 3; the others have the list in 2.
-    static Answer read(ProtoReader in) throws WireFormatException {
-      Answer answer = new Answer();
-      for (int field = in.next(); field != 0; field = in.next()) {
-        if (field != 2 && field != 3) {
-          in.skip();
-          continue;
-        }
-        int outer = in.enter();
-        (field == 2 ? answer.first : answer.members).add(member(in));
-        in.leave(outer);
-      }
-      if (answer.members.isEmpty()) {
-        answer.members.addAll(answer.first);
-      }
-      return answer;
+  /// The responses to a removal, an update and a promotion have the same fields as the list.
+  private static List<Member> members(ProtoReader in) throws WireFormatException {
+    List<Member> members = new ArrayList<>();
+    while (in.find(Pb.MemberListResponse.MEMBERS)) {
+      members.add(member(in.message()));
     }
+    return members;
+  }
 
-    private Member member() throws WireFormatException {
-      if (first.isEmpty()) {
-        throw new WireFormatException("a member was added, and is not told");
-      }
-      return first.get(0);
+  private static Member added(ProtoReader in) throws WireFormatException {
+    if (!in.find(Pb.MemberAddResponse.MEMBER)) {
+      throw new WireFormatException("a member was added, and is not told");
     }
+    return member(in.message());
+  }
 
-    private static Member member(ProtoReader in) throws WireFormatException {
-      long id = 0;
-      String name = "";
-      List<String> peerUrls = new ArrayList<>();
-      List<String> clientUrls = new ArrayList<>();
-      boolean isLearner = false;
-      for (int field = in.next(); field != 0; field = in.next()) {
-        switch (field) {
-          case 1 -> id = in.number();
-          case 2 -> name = in.text();
-          case 3 -> peerUrls.add(in.text());
-          case 4 -> clientUrls.add(in.text());
-          case 5 -> isLearner = in.flag();
-          default -> in.skip();
-        }
+  private static Member member(ProtoReader in) throws WireFormatException {
+    long id = 0;
+    String name = "";
+    List<String> peerUrls = new ArrayList<>();
+    List<String> clientUrls = new ArrayList<>();
+    boolean isLearner = false;
+    for (int field = in.next(); field != 0; field = in.next()) {
+      switch (field) {
+        case Pb.Member.ID -> id = in.number();
+        case Pb.Member.NAME -> name = in.text();
+        case Pb.Member.PEER_URLS -> peerUrls.add(in.text());
+        case Pb.Member.CLIENT_URLS -> clientUrls.add(in.text());
+        case Pb.Member.IS_LEARNER -> isLearner = in.flag();
+        default -> in.skip();
       }
-      return new Member(id, name, peerUrls, clientUrls, isLearner);
     }
+    return new Member(id, name, peerUrls, clientUrls, isLearner);
   }
 }

@@ -2,6 +2,7 @@ package dev.kvorum.client;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.ProtoReader;
+import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,13 @@ record Request<R>(
   static <R> Request<R> settledBy(
       EtcdError settled, R done, String method, byte[] message, Decoder<R> decoder) {
     return new Request<>(method, message, decoder, Effect.REPEATABLE, settled, done);
+  }
+
+  /// A message whose only field is a number.
+  static byte[] withNumber(int field, long value) {
+    ProtoWriter out = new ProtoWriter(16);
+    out.number(field, value);
+    return out.toByteArray();
   }
 
   Request<R> repeatable() {

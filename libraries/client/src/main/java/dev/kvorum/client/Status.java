@@ -1,5 +1,6 @@
 package dev.kvorum.client;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.WireFormatException;
 import java.util.ArrayList;
@@ -31,36 +32,27 @@ public record Status(
   }
 
   static Status read(ProtoReader in) throws WireFormatException {
-    long[] numbers = new long[14];
+    long member = 0;
+    long[] numbers = new long[Pb.StatusResponse.DB_SIZE_QUOTA + 1];
     String version = "";
     String storageVersion = "";
     List<String> errors = new ArrayList<>();
     for (int field = in.next(); field != 0; field = in.next()) {
       switch (field) {
-        case 1 -> numbers[1] = memberInHeader(in);
-        case 2 -> version = in.text();
-        case 3, 4, 5, 6, 7, 9, 10, 12 -> numbers[field] = in.number();
-        case 8 -> errors.add(in.text());
-        case 11 -> storageVersion = in.text();
+        case Pb.StatusResponse.HEADER -> member = in.message().findNumber(Pb.ResponseHeader.MEMBER_ID);
+        case Pb.StatusResponse.VERSION -> version = in.text();
+        case Pb.StatusResponse.DB_SIZE, Pb.StatusResponse.LEADER, Pb.StatusResponse.RAFT_INDEX,
+            Pb.StatusResponse.RAFT_TERM, Pb.StatusResponse.RAFT_APPLIED_INDEX, Pb.StatusResponse.DB_SIZE_IN_USE,
+            Pb.StatusResponse.IS_LEARNER, Pb.StatusResponse.DB_SIZE_QUOTA -> numbers[field] = in.number();
+        case Pb.StatusResponse.ERRORS -> errors.add(in.text());
+        case Pb.StatusResponse.STORAGE_VERSION -> storageVersion = in.text();
         default -> in.skip();
       }
     }
     return new Status(
-        numbers[1], version, storageVersion, numbers[4], numbers[6], numbers[5], numbers[7], numbers[3], numbers[9],
-        numbers[12], numbers[10] != 0, List.copyOf(errors));
-  }
-
-  private static long memberInHeader(ProtoReader in) throws WireFormatException {
-    int outer = in.enter();
-    long member = 0;
-    for (int field = in.next(); field != 0; field = in.next()) {
-      if (field == 2) {
-        member = in.number();
-      } else {
-        in.skip();
-      }
-    }
-    in.leave(outer);
-    return member;
+        member, version, storageVersion, numbers[Pb.StatusResponse.LEADER], numbers[Pb.StatusResponse.RAFT_TERM],
+        numbers[Pb.StatusResponse.RAFT_INDEX], numbers[Pb.StatusResponse.RAFT_APPLIED_INDEX],
+        numbers[Pb.StatusResponse.DB_SIZE], numbers[Pb.StatusResponse.DB_SIZE_IN_USE],
+        numbers[Pb.StatusResponse.DB_SIZE_QUOTA], numbers[Pb.StatusResponse.IS_LEARNER] != 0, List.copyOf(errors));
   }
 }

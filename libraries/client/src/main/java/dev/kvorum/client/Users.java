@@ -1,5 +1,6 @@
 package dev.kvorum.client;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
@@ -29,20 +30,7 @@ public final class Users {
   public boolean isAuthEnabled() {
     return requests.await(
         Request.of(
-            Effect.READ,
-            SERVICE + "AuthStatus",
-            new byte[0],
-            in -> {
-              boolean isEnabled = false;
-              for (int field = in.next(); field != 0; field = in.next()) {
-                if (field == 2) {
-                  isEnabled = in.flag();
-                } else {
-                  in.skip();
-                }
-              }
-              return isEnabled;
-            }));
+            Effect.READ, SERVICE + "AuthStatus", new byte[0], in -> in.findNumber(Pb.AuthStatusResponse.ENABLED) != 0));
   }
 
   public void add(String user, String password) {
@@ -52,9 +40,9 @@ public final class Users {
   /// One who is known by the name in his certificate.
   public void addWithoutPassword(String user) {
     ProtoWriter out = new ProtoWriter(32);
-    out.text(1, user);
-    int options = out.open(3);
-    out.flag(1, true);
+    out.text(Pb.AuthUserAddRequest.NAME, user);
+    int options = out.open(Pb.AuthUserAddRequest.OPTIONS);
+    out.flag(Pb.UserAddOptions.NO_PASSWORD, true);
     out.close(options);
     write("UserAdd", out);
   }
@@ -68,12 +56,12 @@ public final class Users {
   }
 
   public List<String> list() {
-    return texts("UserList");
+    return texts("UserList", Pb.AuthUserListResponse.USERS);
   }
 
   /// The roles of a user.
   public List<String> rolesOf(String user) {
-    return texts("UserGet", user);
+    return texts("UserGet", Pb.AuthUserGetResponse.ROLES, user);
   }
 
   public void grantRole(String user, String role) {
@@ -93,7 +81,7 @@ public final class Users {
   }
 
   public List<String> roles() {
-    return texts("RoleList");
+    return texts("RoleList", Pb.AuthRoleListResponse.ROLES);
   }
 
   public List<Permission> permissionsOf(String role) {
@@ -103,10 +91,10 @@ public final class Users {
 
   public void grant(String role, Permission permission) {
     ProtoWriter out = message(role);
-    int open = out.open(2);
-    out.number(1, permission.access().ordinal());
-    out.bytes(2, permission.range().key().array());
-    out.bytes(3, permission.range().end().array());
+    int open = out.open(Pb.AuthRoleGrantPermissionRequest.PERM);
+    out.number(Pb.Permission.PERM_TYPE, permission.access().ordinal());
+    out.bytes(Pb.Permission.KEY, permission.range().key().array());
+    out.bytes(Pb.Permission.RANGE_END, permission.range().end().array());
     out.close(open);
     write("RoleGrantPermission", out);
   }
@@ -114,8 +102,8 @@ public final class Users {
   /// Takes back what was granted for exactly this range.
   public void revoke(String role, KeyRange range) {
     ProtoWriter out = message(role);
-    out.bytes(2, range.key().array());
-    out.bytes(3, range.end().array());
+    out.bytes(Pb.AuthRoleRevokePermissionRequest.KEY, range.key().array());
+    out.bytes(Pb.AuthRoleRevokePermissionRequest.RANGE_END, range.end().array());
     write("RoleRevokePermission", out);
   }
 
@@ -136,7 +124,7 @@ public final class Users {
   }
 
   /// Answers that are lists of names.
-  private List<String> texts(String method, String... texts) {
+  private List<String> texts(String method, int field, String... texts) {
     return requests.await(
         Request.of(
             Effect.READ,
@@ -144,12 +132,8 @@ public final class Users {
             message(texts).toByteArray(),
             in -> {
               List<String> found = new ArrayList<>();
-              for (int field = in.next(); field != 0; field = in.next()) {
-                if (field == 2) {
-                  found.add(in.text());
-                } else {
-                  in.skip();
-                }
+              while (in.find(field)) {
+                found.add(in.text());
               }
               return List.copyOf(found);
             }));
@@ -157,14 +141,8 @@ public final class Users {
 
   private static List<Permission> permissions(ProtoReader in) throws WireFormatException {
     List<Permission> permissions = new ArrayList<>();
-    for (int field = in.next(); field != 0; field = in.next()) {
-      if (field == 2) {
-        int outer = in.enter();
-        permissions.add(permission(in));
-        in.leave(outer);
-      } else {
-        in.skip();
-      }
+    while (in.find(Pb.AuthRoleGetResponse.PERM)) {
+      permissions.add(permission(in.message()));
     }
     return List.copyOf(permissions);
   }
@@ -175,9 +153,9 @@ public final class Users {
     Bytes end = Bytes.EMPTY;
     for (int field = in.next(); field != 0; field = in.next()) {
       switch (field) {
-        case 1 -> access = in.number();
-        case 2 -> key = Bytes.wrap(in.bytes());
-        case 3 -> end = Bytes.wrap(in.bytes());
+        case Pb.Permission.PERM_TYPE -> access = in.number();
+        case Pb.Permission.KEY -> key = Bytes.wrap(in.bytes());
+        case Pb.Permission.RANGE_END -> end = Bytes.wrap(in.bytes());
         default -> in.skip();
       }
     }

@@ -1,5 +1,6 @@
 package dev.kvorum.client;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
@@ -40,28 +41,24 @@ record WatchAnswer(
     List<Event> events = new ArrayList<>();
     for (int field = in.next(); field != 0; field = in.next()) {
       switch (field) {
-        case 1 -> {
+        case Pb.WatchResponse.HEADER -> {
           int outer = in.enter();
           for (int part = in.next(); part != 0; part = in.next()) {
             switch (part) {
-              case 1 -> clusterId = in.number();
-              case 3 -> revision = in.number();
+              case Pb.ResponseHeader.CLUSTER_ID -> clusterId = in.number();
+              case Pb.ResponseHeader.REVISION -> revision = in.number();
               default -> in.skip();
             }
           }
           in.leave(outer);
         }
-        case 2 -> id = in.number();
-        case 3 -> isCreated = in.flag();
-        case 4 -> isCanceled = in.flag();
-        case 5 -> compactRevision = in.number();
-        case 6 -> cancelReason = in.text();
-        case 7 -> isFragment = in.flag();
-        case 11 -> {
-          int outer = in.enter();
-          events.add(event(in));
-          in.leave(outer);
-        }
+        case Pb.WatchResponse.WATCH_ID -> id = in.number();
+        case Pb.WatchResponse.CREATED -> isCreated = in.flag();
+        case Pb.WatchResponse.CANCELED -> isCanceled = in.flag();
+        case Pb.WatchResponse.COMPACT_REVISION -> compactRevision = in.number();
+        case Pb.WatchResponse.CANCEL_REASON -> cancelReason = in.text();
+        case Pb.WatchResponse.FRAGMENT -> isFragment = in.flag();
+        case Pb.WatchResponse.EVENTS -> events.add(event(in.message()));
         default -> in.skip();
       }
     }
@@ -75,9 +72,9 @@ record WatchAnswer(
     KeyValue previous = null;
     for (int field = in.next(); field != 0; field = in.next()) {
       switch (field) {
-        case 1 -> kind = in.number() == 0 ? Event.Kind.PUT : Event.Kind.DELETE;
-        case 2 -> keyValue = KeyMessages.entered(in);
-        case 3 -> previous = KeyMessages.entered(in);
+        case Pb.Event.TYPE -> kind = in.number() == 0 ? Event.Kind.PUT : Event.Kind.DELETE;
+        case Pb.Event.KV -> keyValue = KeyMessages.keyValue(in.message());
+        case Pb.Event.PREV_KV -> previous = KeyMessages.keyValue(in.message());
         default -> in.skip();
       }
     }
@@ -91,34 +88,34 @@ record WatchAnswer(
   /// etcd's `grpc-proxy` reports progress in no other way.
   static byte[] create(long id, WatchRequest request, long fromRevision) {
     ProtoWriter out = new ProtoWriter(128);
-    int open = out.open(1);
-    out.bytes(1, request.range().key().array());
-    out.bytes(2, request.range().end().array());
-    out.number(3, fromRevision);
-    out.flag(4, true);
+    int open = out.open(Pb.WatchRequest.CREATE_REQUEST);
+    out.bytes(Pb.WatchCreateRequest.KEY, request.range().key().array());
+    out.bytes(Pb.WatchCreateRequest.RANGE_END, request.range().end().array());
+    out.number(Pb.WatchCreateRequest.START_REVISION, fromRevision);
+    out.flag(Pb.WatchCreateRequest.PROGRESS_NOTIFY, true);
     if (!request.puts()) {
-      out.numberAlways(5, 0);
+      out.numberAlways(Pb.WatchCreateRequest.FILTERS, Pb.WatchCreateRequest.FilterType.NOPUT);
     }
     if (!request.deletes()) {
-      out.numberAlways(5, 1);
+      out.numberAlways(Pb.WatchCreateRequest.FILTERS, Pb.WatchCreateRequest.FilterType.NODELETE);
     }
-    out.flag(6, request.tellsPrevious());
-    out.number(7, id);
-    out.flag(8, true);
+    out.flag(Pb.WatchCreateRequest.PREV_KV, request.tellsPrevious());
+    out.number(Pb.WatchCreateRequest.WATCH_ID, id);
+    out.flag(Pb.WatchCreateRequest.FRAGMENT, true);
     out.close(open);
     return out.toByteArray();
   }
 
   static byte[] progressRequest() {
     ProtoWriter out = new ProtoWriter(8);
-    out.close(out.open(3));
+    out.close(out.open(Pb.WatchRequest.PROGRESS_REQUEST));
     return out.toByteArray();
   }
 
   static byte[] cancel(long id) {
     ProtoWriter out = new ProtoWriter(16);
-    int open = out.open(2);
-    out.number(1, id);
+    int open = out.open(Pb.WatchRequest.CANCEL_REQUEST);
+    out.number(Pb.WatchCancelRequest.WATCH_ID, id);
     out.close(open);
     return out.toByteArray();
   }

@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.ToolException;
@@ -8,15 +9,14 @@ import java.io.IOException;
 /// `alarm`: what keeps a cluster from taking writes.
 final class AlarmCommands {
   private static final String METHOD = "Maintenance/Alarm";
-  private static final int DEACTIVATE = 2;
 
   private AlarmCommands() {}
 
   static String name(long alarm) {
     return switch ((int) alarm) {
-      case 0 -> "NONE";
-      case 1 -> "NOSPACE";
-      case 2 -> "CORRUPT";
+      case Pb.AlarmType.NONE -> "NONE";
+      case Pb.AlarmType.NOSPACE -> "NOSPACE";
+      case Pb.AlarmType.CORRUPT -> "CORRUPT";
       default -> "UNKNOWN";
     };
   }
@@ -37,13 +37,13 @@ final class AlarmCommands {
     }
     try (Session cluster = Session.open(call)) {
       ProtoWriter ended = new ProtoWriter(32);
-      for (Message alarm : cluster.ask(METHOD, new ProtoWriter(0)).messages(2)) {
+      for (Message alarm : cluster.ask(METHOD, new ProtoWriter(0)).messages(Pb.AlarmResponse.ALARMS)) {
         ProtoWriter request = new ProtoWriter(16);
-        request.number(1, DEACTIVATE);
-        request.number(2, alarm.number(1));
-        request.number(3, alarm.number(2));
-        for (Message one : cluster.ask(METHOD, request).messages(2)) {
-          ended.splice(2, one.content());
+        request.number(Pb.AlarmRequest.ACTION, Pb.AlarmRequest.AlarmAction.DEACTIVATE);
+        request.number(Pb.AlarmRequest.MEMBER_ID, alarm.number(Pb.AlarmMember.MEMBER_ID));
+        request.number(Pb.AlarmRequest.ALARM, alarm.number(Pb.AlarmMember.ALARM));
+        for (Message one : cluster.ask(METHOD, request).messages(Pb.AlarmResponse.ALARMS)) {
+          ended.splice(Pb.AlarmResponse.ALARMS, one.content());
         }
       }
       show(cluster.display(), new Message(ended.toByteArray()));
@@ -53,17 +53,17 @@ final class AlarmCommands {
   private static void show(Display display, Message answer) throws ToolException, IOException {
     switch (display.format()) {
       case SIMPLE -> {
-        for (Message alarm : answer.messages(2)) {
-          String member = Long.toUnsignedString(alarm.number(1));
-          display.out().line("memberID:" + member + "  alarm:" + name(alarm.number(2)));
+        for (Message alarm : answer.messages(Pb.AlarmResponse.ALARMS)) {
+          String member = Long.toUnsignedString(alarm.number(Pb.AlarmMember.MEMBER_ID));
+          display.out().line("memberID:" + member + "  alarm:" + name(alarm.number(Pb.AlarmMember.ALARM)));
         }
       }
       case FIELDS -> {
         Fields fields = display.fields();
         fields.header(answer);
-        for (Message alarm : answer.messages(2)) {
-          fields.member("MemberID", alarm.number(1));
-          fields.bare("AlarmType", name(alarm.number(2)));
+        for (Message alarm : answer.messages(Pb.AlarmResponse.ALARMS)) {
+          fields.member("MemberID", alarm.number(Pb.AlarmMember.MEMBER_ID));
+          fields.bare("AlarmType", name(alarm.number(Pb.AlarmMember.ALARM)));
           display.out().line("");
         }
       }

@@ -1,6 +1,7 @@
 package dev.kvorum.ctl;
 
 import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.Output;
@@ -19,11 +20,11 @@ final class AuthCommands {
     try (Session cluster = Session.open(call)) {
       while (!isEnabled(cluster)) {
         ProtoWriter role = new ProtoWriter(8);
-        role.text(1, ROOT);
+        role.text(Pb.AuthRoleAddRequest.NAME, ROOT);
         cluster.ask("Auth/RoleAdd", role);
         ProtoWriter grant = new ProtoWriter(16);
-        grant.text(1, ROOT);
-        grant.text(2, ROOT);
+        grant.text(Pb.AuthUserGrantRoleRequest.USER, ROOT);
+        grant.text(Pb.AuthUserGrantRoleRequest.ROLE, ROOT);
         cluster.ask("Auth/UserGrantRole", grant);
       }
     }
@@ -57,8 +58,8 @@ final class AuthCommands {
       Display display = cluster.display();
       if (display.format() == Display.Format.SIMPLE) {
         Output out = display.out();
-        out.line("Authentication Status: " + answer.truth(2));
-        out.line("AuthRevision: " + Long.toUnsignedString(answer.number(3)));
+        out.line("Authentication Status: " + answer.truth(Pb.AuthStatusResponse.ENABLED));
+        out.line("AuthRevision: " + Long.toUnsignedString(answer.number(Pb.AuthStatusResponse.AUTH_REVISION)));
       } else {
         display.whole(Shape.AUTH_STATUS, answer);
       }

@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.cli.BadValueException;
 import dev.kvorum.cli.ExitStatus;
@@ -22,8 +23,8 @@ final class CompactionCommand {
       throw new ToolException(ExitStatus.ERROR, String.valueOf(e.getMessage()));
     }
     ProtoWriter request = new ProtoWriter(16);
-    request.number(1, revision);
-    request.flag(2, call.truth("physical"));
+    request.number(Pb.CompactionRequest.REVISION, revision);
+    request.flag(Pb.CompactionRequest.PHYSICAL, call.truth("physical"));
     try (Session session = Session.open(call)) {
       session.ask("KV/Compact", request);
     }

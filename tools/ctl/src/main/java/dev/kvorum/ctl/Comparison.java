@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.cli.BadValueException;
 import dev.kvorum.cli.ExitStatus;
@@ -43,14 +44,14 @@ final class Comparison {
       throw malformed(" (unknown operator " + operator + ")");
     }
     return switch (target) {
-      case "ver", "version" -> encode(result, 0, 4, number(10));
-      case "c", "create" -> encode(result, 1, 5, number(10));
-      case "m", "mod" -> encode(result, 2, 6, number(10));
-      case "lease" -> encode(result, 4, 8, number(16));
+      case "ver", "version" -> encode(result, Pb.Compare.CompareTarget.VERSION, Pb.Compare.VERSION, number(10));
+      case "c", "create" -> encode(result, Pb.Compare.CompareTarget.CREATE, Pb.Compare.CREATE_REVISION, number(10));
+      case "m", "mod" -> encode(result, Pb.Compare.CompareTarget.MOD, Pb.Compare.MOD_REVISION, number(10));
+      case "lease" -> encode(result, Pb.Compare.CompareTarget.LEASE, Pb.Compare.LEASE, number(16));
       case "val", "value" -> {
-        ProtoWriter compare = begin(result, 3);
+        ProtoWriter compare = begin(result, Pb.Compare.CompareTarget.VALUE);
         byte[] bytes = NativeText.encode(value);
-        compare.bytesAlways(7, bytes, 0, bytes.length);
+        compare.bytesAlways(Pb.Compare.VALUE, bytes, 0, bytes.length);
         yield compare.toByteArray();
       }
       default -> throw malformed(" (unknown target " + target + ")");
@@ -116,9 +117,9 @@ final class Comparison {
 
   private ProtoWriter begin(int result, int target) {
     ProtoWriter compare = new ProtoWriter(64);
-    compare.number(1, result);
-    compare.number(2, target);
-    compare.bytes(3, NativeText.encode(key));
+    compare.number(Pb.Compare.RESULT, result);
+    compare.number(Pb.Compare.TARGET, target);
+    compare.bytes(Pb.Compare.KEY, NativeText.encode(key));
     return compare;
   }
 

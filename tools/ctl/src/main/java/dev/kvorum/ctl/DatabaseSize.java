@@ -1,20 +1,24 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.env.ByteSize;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The database of the member that has answered a report. Field numbers are those of `diagnosis.proto`.
+/// The database of the member that has answered a report.
 ///
 /// @param quotaBytes limits the bytes in use; 0 if there is no quota
 /// @param secondsUntilQuota 0 if it is unknown
 record DatabaseSize(long bytes, long bytesInUse, long quotaBytes, long growthBytesPerHour, long secondsUntilQuota) {
   static @Nullable DatabaseSize of(Message report) throws WireFormatException {
-    for (Message member : report.messages(2)) {
-      if (member.number(1) == report.message(1).number(2) && member.truth(15)) {
+    for (Message member : report.messages(Pb.ReportResponse.MEMBERS)) {
+      if (member.number(Pb.MemberReport.ID) == report.header().number(Pb.ResponseHeader.MEMBER_ID)
+          && member.truth(Pb.MemberReport.HAS_DETAILS)) {
         return new DatabaseSize(
-            member.number(9), member.number(10), member.number(11), member.number(12), member.number(13));
+            member.number(Pb.MemberReport.DB_BYTES), member.number(Pb.MemberReport.DB_BYTES_IN_USE),
+            member.number(Pb.MemberReport.QUOTA_BYTES), member.number(Pb.MemberReport.GROWTH_BYTES_PER_HOUR),
+            member.number(Pb.MemberReport.SECONDS_UNTIL_QUOTA));
       }
     }
     return null;

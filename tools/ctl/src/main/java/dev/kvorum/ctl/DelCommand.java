@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.cli.ExitStatus;
@@ -40,24 +41,24 @@ final class DelCommand {
       TimeUnit.SECONDS.sleep(SECOND_THOUGHTS_SECONDS);
     }
     ProtoWriter request = new ProtoWriter(64);
-    request.bytes(1, range.key());
-    request.bytes(2, range.end());
-    request.flag(3, call.truth("prev-kv"));
+    request.bytes(Pb.DeleteRangeRequest.KEY, range.key());
+    request.bytes(Pb.DeleteRangeRequest.RANGE_END, range.end());
+    request.flag(Pb.DeleteRangeRequest.PREV_KV, call.truth("prev-kv"));
     return request;
   }
 
   static void show(Display display, Message answer) throws ToolException, WireFormatException {
     switch (display.format()) {
       case SIMPLE -> {
-        display.out().line(Long.toString(answer.number(2)));
-        for (Message pair : answer.messages(3)) {
+        display.out().line(Long.toString(answer.number(Pb.DeleteRangeResponse.DELETED)));
+        for (Message pair : answer.messages(Pb.DeleteRangeResponse.PREV_KVS)) {
           Pairs.of(display).show(pair);
         }
       }
       case FIELDS -> {
         display.fields().header(answer);
-        display.fields().number("Deleted", answer.number(2));
-        for (Message pair : answer.messages(3)) {
+        display.fields().number("Deleted", answer.number(Pb.DeleteRangeResponse.DELETED));
+        for (Message pair : answer.messages(Pb.DeleteRangeResponse.PREV_KVS)) {
           display.fields().pair("Prev", pair);
         }
       }

@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.api.doctor.ClusterFacts;
 import dev.kvorum.api.doctor.ExaminedMember;
@@ -13,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What `doctor` has learned about a cluster. Field numbers are those of `diagnosis.proto`.
+/// What `doctor` has learned about a cluster.
 ///
 /// @param unchecked sentences
 /// @param endpoints how the user's endpoints have answered
@@ -27,7 +28,8 @@ record DoctorReport(
     Message best = reports.first();
     long clusterId = EndpointAnswers.clusterId(best);
     for (Message report : reports.received().values()) {
-      if (EndpointAnswers.clusterId(report) == clusterId && report.number(5) > best.number(5)) {
+      if (EndpointAnswers.clusterId(report) == clusterId
+          && report.number(Pb.ReportResponse.FAILURES_TOLERATED) > best.number(Pb.ReportResponse.FAILURES_TOLERATED)) {
         best = report;
       }
     }
@@ -38,22 +40,27 @@ record DoctorReport(
     Message best = best(reports);
     long clusterId = EndpointAnswers.clusterId(best);
     List<ExaminedMember> members = new ArrayList<>();
-    for (Message member : best.messages(2)) {
-      boolean isLearner = member.number(4) == 2;
+    for (Message member : best.messages(Pb.ReportResponse.MEMBERS)) {
+      boolean isLearner = member.number(Pb.MemberReport.ROLE) == Pb.MemberReport.Role.LEARNER;
       members.add(
-          new ExaminedMember(member.number(1), member.text(2), member.texts(3), isLearner, member.truth(5), null));
+          new ExaminedMember(member.number(Pb.MemberReport.ID), member.text(Pb.MemberReport.NAME),
+              member.texts(Pb.MemberReport.CLIENT_URLS), isLearner, member.truth(Pb.MemberReport.IS_REACHABLE), null));
     }
     List<Finding> findings = new ArrayList<>();
-    for (Message finding : best.messages(3)) {
+    for (Message finding : best.messages(Pb.ReportResponse.FINDINGS)) {
       List<Step> steps = new ArrayList<>();
-      for (Message step : finding.messages(7)) {
-        steps.add(new Step(step.number(1), step.text(2), step.text(3)));
+      for (Message step : finding.messages(Pb.Finding.STEPS)) {
+        steps.add(new Step(step.number(Pb.CommandStep.MEMBER_ID), step.text(Pb.CommandStep.ENDPOINT),
+            step.text(Pb.CommandStep.WORDS)));
       }
-      findings.add(
-          new Finding(finding.text(2), finding.truth(1), finding.number(3), finding.text(4), finding.text(5), steps));
+      findings.add(new Finding(
+          finding.text(Pb.Finding.CODE), finding.truth(Pb.Finding.SEVERITY), finding.number(Pb.Finding.MEMBER_ID),
+          finding.text(Pb.Finding.MESSAGE), finding.text(Pb.Finding.ADVICE), steps));
     }
     return new DoctorReport(
-        clusterId, members, best.number(4), (int) best.number(5), findings, best.texts(6), best.number(7), reports);
+        clusterId, members, best.number(Pb.ReportResponse.LEADER_ID),
+        (int) best.number(Pb.ReportResponse.FAILURES_TOLERATED), findings, best.texts(Pb.ReportResponse.UNCHECKED),
+        best.number(Pb.ReportResponse.HISTORY_BYTES), reports);
   }
 
   /// A report without members.

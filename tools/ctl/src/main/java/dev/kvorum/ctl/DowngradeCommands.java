@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.ToolException;
@@ -9,22 +10,18 @@ import java.util.List;
 
 /// `downgrade`: prepares a cluster for members of the version before.
 final class DowngradeCommands {
-  private static final int VALIDATE = 0;
-  private static final int ENABLE = 1;
-  private static final int CANCEL = 2;
-
   private DowngradeCommands() {}
 
   static void validate(Invocation call) throws ToolException, IOException, InterruptedException {
-    ask(call, VALIDATE, target(call), "validate");
+    ask(call, Pb.DowngradeRequest.DowngradeAction.VALIDATE, target(call), "validate");
   }
 
   static void enable(Invocation call) throws ToolException, IOException, InterruptedException {
-    ask(call, ENABLE, target(call), "enable");
+    ask(call, Pb.DowngradeRequest.DowngradeAction.ENABLE, target(call), "enable");
   }
 
   static void cancel(Invocation call) throws ToolException, IOException, InterruptedException {
-    ask(call, CANCEL, "", "cancel");
+    ask(call, Pb.DowngradeRequest.DowngradeAction.CANCEL, "", "cancel");
   }
 
   private static String target(Invocation call) throws ToolException {
@@ -44,13 +41,14 @@ final class DowngradeCommands {
   private static void ask(Invocation call, int action, String version, String name)
       throws ToolException, IOException, InterruptedException {
     ProtoWriter request = new ProtoWriter(32);
-    request.number(1, action);
-    request.bytes(2, NativeText.encode(version));
+    request.number(Pb.DowngradeRequest.ACTION, action);
+    request.bytes(Pb.DowngradeRequest.VERSION, NativeText.encode(version));
     try (Session cluster = Session.open(call)) {
       Message answer = cluster.ask("Maintenance/Downgrade", request);
       Display display = cluster.display();
       if (display.format() == Display.Format.SIMPLE) {
-        display.out().line("Downgrade " + name + " success, cluster version " + answer.text(2));
+        display.out()
+            .line("Downgrade " + name + " success, cluster version " + answer.text(Pb.DowngradeResponse.VERSION));
       } else {
         display.whole(Shape.DOWNGRADE, answer);
       }

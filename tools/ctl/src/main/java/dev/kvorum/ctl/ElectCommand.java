@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.Invocation;
@@ -69,14 +70,14 @@ final class ElectCommand {
       while (true) {
         KeyValue leader = leaders.next();
         ProtoWriter request = new ProtoWriter(64);
-        request.bytes(1, leader.key().toByteArray());
+        request.bytes(Pb.RangeRequest.KEY, leader.key().toByteArray());
         Message answer = session.ask("KV/Range", request); // not at the key's revision, which may be compacted
-        if (answer.message(2).number(3) != leader.modRevision()) {
+        if (answer.message(Pb.RangeResponse.KVS).number(Pb.KeyValue.MOD_REVISION) != leader.modRevision()) {
           continue; // the key has changed since, and the observer reports that next
         }
         ProtoWriter shown = new ProtoWriter(128); // there is no count of leaders
-        shown.splice(1, answer.message(1).content());
-        shown.splice(2, answer.message(2).content());
+        shown.splice(Pb.RangeResponse.HEADER, answer.header().content());
+        shown.splice(Pb.RangeResponse.KVS, answer.message(Pb.RangeResponse.KVS).content());
         GetCommand.show(session.display(), new Message(shown.toByteArray()));
         session.display().out().flush();
       }

@@ -2,6 +2,7 @@ package dev.kvorum.ctl;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.ToolException;
@@ -102,10 +103,10 @@ record EndpointAnswers(Map<String, Message> received, Map<String, CallException>
   }
 
   static long clusterId(Message answer) throws WireFormatException {
-    return answer.message(1).number(1);
+    return answer.header().number(Pb.ResponseHeader.CLUSTER_ID);
   }
 
   static long memberId(Message answer) throws WireFormatException {
-    return answer.message(1).number(2);
+    return answer.header().number(Pb.ResponseHeader.MEMBER_ID);
   }
 }

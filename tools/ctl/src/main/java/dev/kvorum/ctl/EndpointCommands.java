@@ -1,6 +1,7 @@
 package dev.kvorum.ctl;
 
 import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.Invocation;
@@ -35,8 +36,9 @@ final class EndpointCommands {
     }
     List<String> all = new ArrayList<>();
     try {
-      for (Message member : cluster.ask("Cluster/MemberList", MemberCommands.listRequest(true)).messages(2)) {
-        all.addAll(member.texts(4));
+      for (Message member : cluster.ask("Cluster/MemberList", MemberCommands.listRequest(true))
+          .messages(Pb.MemberListResponse.MEMBERS)) {
+        all.addAll(member.texts(Pb.Member.CLIENT_URLS));
       }
     } catch (ToolException e) {
       throw new ToolException(
@@ -85,7 +87,7 @@ final class EndpointCommands {
       String error = "";
       try {
         ProtoWriter request = new ProtoWriter(8);
-        request.text(1, "health");
+        request.text(Pb.RangeRequest.KEY, "health");
         member.ask("KV/Range", request);
       } catch (ToolException e) {
         if (e.status() == ExitStatus.BAD_CONNECTION) {
@@ -105,8 +107,8 @@ final class EndpointCommands {
   private static String alarmsOf(Session member) throws IOException, InterruptedException {
     StringBuilder alarms = new StringBuilder();
     try {
-      for (Message alarm : member.ask("Maintenance/Alarm", new ProtoWriter(0)).messages(2)) {
-        alarms.append(AlarmCommands.name(alarm.number(2))).append(' ');
+      for (Message alarm : member.ask("Maintenance/Alarm", new ProtoWriter(0)).messages(Pb.AlarmResponse.ALARMS)) {
+        alarms.append(AlarmCommands.name(alarm.number(Pb.AlarmMember.ALARM))).append(' ');
       }
     } catch (ToolException e) {
       member.log(e);
@@ -197,7 +199,7 @@ final class EndpointCommands {
     String failure = "";
     for (String endpoint : chosen(call, cluster)) {
       ProtoWriter request = new ProtoWriter(16);
-      request.number(1, number);
+      request.number(Pb.HashKVRequest.REVISION, number);
       try (Session member = cluster.to(endpoint)) {
         to.add(new Answer(endpoint, member.ask(method, request)));
       } catch (ToolException e) {
@@ -237,27 +239,27 @@ final class EndpointCommands {
 
   private static String[] statusRow(Answer answer) throws IOException {
     Message status = answer.message();
-    long member = status.message(1).number(2);
-    long size = status.number(3);
-    long inUse = status.number(9);
-    Message downgrade = status.message(13);
+    long member = status.header().number(Pb.ResponseHeader.MEMBER_ID);
+    long size = status.number(Pb.StatusResponse.DB_SIZE);
+    long inUse = status.number(Pb.StatusResponse.DB_SIZE_IN_USE);
+    Message downgrade = status.message(Pb.StatusResponse.DOWNGRADE_INFO);
     return new String[] {
       answer.endpoint(),
       Long.toHexString(member),
-      status.text(2),
-      status.text(11),
+      status.text(Pb.StatusResponse.VERSION),
+      status.text(Pb.StatusResponse.STORAGE_VERSION),
       ByteSize.text(size),
       ByteSize.text(inUse),
       (size == 0 ? 0 : 100 - inUse * 100 / size) + "%",
-      ByteSize.text(status.number(12)),
-      Boolean.toString(status.number(4) == member),
-      Boolean.toString(status.truth(10)),
-      Long.toUnsignedString(status.number(6)),
-      Long.toUnsignedString(status.number(5)),
-      Long.toUnsignedString(status.number(7)),
-      String.join(", ", status.texts(8)),
-      downgrade.text(2),
-      Boolean.toString(downgrade.truth(1))
+      ByteSize.text(status.number(Pb.StatusResponse.DB_SIZE_QUOTA)),
+      Boolean.toString(status.number(Pb.StatusResponse.LEADER) == member),
+      Boolean.toString(status.truth(Pb.StatusResponse.IS_LEARNER)),
+      Long.toUnsignedString(status.number(Pb.StatusResponse.RAFT_TERM)),
+      Long.toUnsignedString(status.number(Pb.StatusResponse.RAFT_INDEX)),
+      Long.toUnsignedString(status.number(Pb.StatusResponse.RAFT_APPLIED_INDEX)),
+      String.join(", ", status.texts(Pb.StatusResponse.ERRORS)),
+      downgrade.text(Pb.DowngradeInfo.TARGET_VERSION),
+      Boolean.toString(downgrade.truth(Pb.DowngradeInfo.ENABLED))
     };
   }
 
@@ -265,19 +267,21 @@ final class EndpointCommands {
     Message status = answer.message();
     Fields fields = display.fields();
     fields.header(status);
-    fields.quoted("Version", status.text(2));
-    fields.quoted("StorageVersion", status.text(11));
-    fields.number("DBSize", status.number(3));
-    fields.number("DBSizeInUse", status.number(9));
-    fields.number("DBSizeQuota", status.number(12));
-    fields.unsigned("Leader", status.number(4));
-    fields.bare("IsLearner", Boolean.toString(status.truth(10)));
-    fields.unsigned("RaftIndex", status.number(5));
-    fields.unsigned("RaftAppliedIndex", status.number(7));
-    fields.bare("Errors", "[" + String.join(" ", status.texts(8)) + "]");
+    fields.quoted("Version", status.text(Pb.StatusResponse.VERSION));
+    fields.quoted("StorageVersion", status.text(Pb.StatusResponse.STORAGE_VERSION));
+    fields.number("DBSize", status.number(Pb.StatusResponse.DB_SIZE));
+    fields.number("DBSizeInUse", status.number(Pb.StatusResponse.DB_SIZE_IN_USE));
+    fields.number("DBSizeQuota", status.number(Pb.StatusResponse.DB_SIZE_QUOTA));
+    fields.unsigned("Leader", status.number(Pb.StatusResponse.LEADER));
+    fields.bare("IsLearner", Boolean.toString(status.truth(Pb.StatusResponse.IS_LEARNER)));
+    fields.unsigned("RaftIndex", status.number(Pb.StatusResponse.RAFT_INDEX));
+    fields.unsigned("RaftAppliedIndex", status.number(Pb.StatusResponse.RAFT_APPLIED_INDEX));
+    fields.bare("Errors", "[" + String.join(" ", status.texts(Pb.StatusResponse.ERRORS)) + "]");
     fields.quoted("Endpoint", answer.endpoint());
-    fields.quoted("DowngradeTargetVersion", status.message(13).text(2));
-    fields.bare("DowngradeEnabled", Boolean.toString(status.message(13).truth(1)));
+    fields.quoted("DowngradeTargetVersion",
+        status.message(Pb.StatusResponse.DOWNGRADE_INFO).text(Pb.DowngradeInfo.TARGET_VERSION));
+    fields.bare("DowngradeEnabled",
+        Boolean.toString(status.message(Pb.StatusResponse.DOWNGRADE_INFO).truth(Pb.DowngradeInfo.ENABLED)));
     display.out().line("");
   }
 
@@ -304,8 +308,8 @@ final class EndpointCommands {
             Fields fields = display.fields();
             fields.header(answer.message());
             fields.quoted("Endpoint", answer.endpoint());
-            fields.unsigned("Hash", answer.message().number(2));
-            fields.number("HashRevision", answer.message().number(4));
+            fields.unsigned("Hash", answer.message().number(Pb.HashKVResponse.HASH));
+            fields.number("HashRevision", answer.message().number(Pb.HashKVResponse.HASH_REVISION));
             display.out().line("");
           }
         }
@@ -321,7 +325,8 @@ final class EndpointCommands {
   private static String[] hashRow(Answer answer) throws IOException {
     Message hash = answer.message();
     return new String[] {
-      answer.endpoint(), Long.toUnsignedString(hash.number(2)), Long.toString(hash.number(4))
+      answer.endpoint(), Long.toUnsignedString(hash.number(Pb.HashKVResponse.HASH)),
+      Long.toString(hash.number(Pb.HashKVResponse.HASH_REVISION))
     };
   }
 }

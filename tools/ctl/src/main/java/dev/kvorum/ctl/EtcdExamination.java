@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.api.doctor.ClusterFacts;
 import dev.kvorum.api.doctor.Doctor;
@@ -54,11 +55,12 @@ final class EtcdExamination {
   DoctorReport run(long historyBytes) throws ToolException, IOException, InterruptedException {
     record(given);
     List<Message> listed =
-        EndpointAnswers.ask(cluster, endpoints.values(), "etcdserverpb.Cluster/MemberList").first().messages(2);
+        EndpointAnswers.ask(cluster, endpoints.values(), "etcdserverpb.Cluster/MemberList").first()
+            .messages(Pb.MemberListResponse.MEMBERS);
     List<String> urls = new ArrayList<>();
     for (Message member : listed) {
-      if (!statuses.containsKey(member.number(1))) {
-        urls.addAll(member.texts(4));
+      if (!statuses.containsKey(member.number(Pb.Member.ID))) {
+        urls.addAll(member.texts(Pb.Member.CLIENT_URLS));
       }
     }
     urls.removeIf(url -> given.failed().keySet().stream().anyMatch(failed -> DoctorReport.isSame(url, failed)));
@@ -98,13 +100,13 @@ final class EtcdExamination {
   private long awaitCatchUp() throws WireFormatException, InterruptedException {
     long committed = 0;
     for (Message status : statuses.values()) {
-      committed = Math.max(committed, status.number(5));
+      committed = Math.max(committed, status.number(Pb.StatusResponse.RAFT_INDEX));
     }
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(MemberFacts.Raft.SETTLE_SECONDS);
     while (true) {
       List<String> behind = new ArrayList<>();
       for (Map.Entry<Long, Message> status : statuses.entrySet()) {
-        if (status.getValue().number(7) < committed) {
+        if (status.getValue().number(Pb.StatusResponse.RAFT_APPLIED_INDEX) < committed) {
           behind.add(endpoints.get(status.getKey()));
         }
       }
@@ -137,14 +139,15 @@ final class EtcdExamination {
   }
 
   private ExaminedMember examine(Message listed) throws WireFormatException {
-    long id = listed.number(1);
+    long id = listed.number(Pb.Member.ID);
     EtcdFacts own = facts.get(id);
     boolean isUp = own != null;
     for (EtcdFacts other : facts.values()) {
       isUp |= other.isConnectedTo(id);
     }
     ExaminedMember member =
-        new ExaminedMember(id, listed.text(2), listed.texts(4), listed.truth(5), isUp, own == null ? null : own.read());
+        new ExaminedMember(id, listed.text(Pb.Member.NAME), listed.texts(Pb.Member.CLIENT_URLS),
+            listed.truth(Pb.Member.IS_LEARNER), isUp, own == null ? null : own.read());
     if (own == null && isUp) {
       unchecked.add("Member " + member.label() + " is connected to its peers, but does not answer from here.");
     } else if (own != null && !own.hasMetrics()) {
@@ -158,7 +161,7 @@ final class EtcdExamination {
   private Set<Long> raisers(String alarm) throws WireFormatException {
     Set<Long> ids = new HashSet<>();
     for (Message status : statuses.values()) {
-      for (String error : status.texts(8)) {
+      for (String error : status.texts(Pb.StatusResponse.ERRORS)) {
         if (error.contains(alarm)) {
           Matcher id = ALARM_MEMBER.matcher(error);
           ids.add(id.find() ? new BigInteger(id.group(1)).longValue() : 0);

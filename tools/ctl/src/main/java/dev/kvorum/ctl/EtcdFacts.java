@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.api.doctor.Certificate;
 import dev.kvorum.api.doctor.MemberFacts;
@@ -45,22 +46,26 @@ final class EtcdFacts {
   }
 
   MemberFacts read() throws WireFormatException {
-    long quotaBytes = status.number(12) != 0 ? status.number(12) : value("etcd_server_quota_backend_bytes");
+    long quotaBytes = status.number(Pb.StatusResponse.DB_SIZE_QUOTA) != 0
+        ? status.number(Pb.StatusResponse.DB_SIZE_QUOTA) : value("etcd_server_quota_backend_bytes");
     boolean isEtcd = series.keySet().stream().noneMatch(name -> name.startsWith("kvorum_"));
     List<X509Certificate> chain = page.certificates();
     return new MemberFacts(
-        new MemberFacts.Raft(status.number(6), status.number(4), status.number(5), status.number(7), settledIndex),
-        new MemberFacts.Space(status.number(3), status.number(9), quotaBytes, isEtcd, MemberFacts.Growth.NONE),
+        new MemberFacts.Raft(status.number(Pb.StatusResponse.RAFT_TERM), status.number(Pb.StatusResponse.LEADER),
+            status.number(Pb.StatusResponse.RAFT_INDEX), status.number(Pb.StatusResponse.RAFT_APPLIED_INDEX),
+            settledIndex),
+        new MemberFacts.Space(status.number(Pb.StatusResponse.DB_SIZE), status.number(Pb.StatusResponse.DB_SIZE_IN_USE),
+            quotaBytes, isEtcd, MemberFacts.Growth.NONE),
         hasMetrics() ? history() : null,
         hasMetrics() ? syncs() : Syncs.NONE,
         hasMetrics() ? backup() : Backup.UNKNOWN,
         chain.isEmpty() ? List.of() : List.of(Certificate.ofChain(Certificate.SERVER, "", chain)),
-        status.texts(8).stream().anyMatch(error -> error.contains("is damaged")));
+        status.texts(Pb.StatusResponse.ERRORS).stream().anyMatch(error -> error.contains("is damaged")));
   }
 
   private History history() throws WireFormatException {
     return new History(
-        status.message(1).number(3),
+        status.header().number(Pb.ResponseHeader.REVISION),
         Math.max(0, value("etcd_debugging_mvcc_compact_revision")),
         value("etcd_debugging_mvcc_keys_total"),
         Math.min(uptimeSeconds(), nowSeconds - value("etcd_debugging_mvcc_db_compaction_last")),

@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.cli.GoText;
 import dev.kvorum.cli.Output;
@@ -9,25 +10,25 @@ import java.util.HexFormat;
 ///
 /// @param isHex whether ids are hexadecimal
 record Fields(Output out, boolean isHex) {
-  /// The header of an answer, its field 1. A revision stands there only if it says something.
+  /// The header of an answer. A revision stands there only if it says something.
   void header(Message answer) throws WireFormatException {
-    Message header = answer.message(1);
-    member("ClusterID", header.number(1));
-    member("MemberID", header.number(2));
-    if (header.number(3) > 0) {
-      number("Revision", header.number(3));
+    Message header = answer.header();
+    member("ClusterID", header.number(Pb.ResponseHeader.CLUSTER_ID));
+    member("MemberID", header.number(Pb.ResponseHeader.MEMBER_ID));
+    if (header.number(Pb.ResponseHeader.REVISION) > 0) {
+      number("Revision", header.number(Pb.ResponseHeader.REVISION));
     }
-    unsigned("RaftTerm", header.number(4));
+    unsigned("RaftTerm", header.number(Pb.ResponseHeader.RAFT_TERM));
   }
 
   /// @param prefix `Prev` for what a key was before
   void pair(String prefix, Message pair) throws WireFormatException {
-    quoted(prefix + "Key", pair.text(1));
-    number(prefix + "CreateRevision", pair.number(2));
-    number(prefix + "ModRevision", pair.number(3));
-    number(prefix + "Version", pair.number(4));
-    quoted(prefix + "Value", pair.text(5));
-    lease(prefix + "Lease", pair.number(6));
+    quoted(prefix + "Key", pair.text(Pb.KeyValue.KEY));
+    number(prefix + "CreateRevision", pair.number(Pb.KeyValue.CREATE_REVISION));
+    number(prefix + "ModRevision", pair.number(Pb.KeyValue.MOD_REVISION));
+    number(prefix + "Version", pair.number(Pb.KeyValue.VERSION));
+    quoted(prefix + "Value", pair.text(Pb.KeyValue.VALUE));
+    lease(prefix + "Lease", pair.number(Pb.KeyValue.LEASE));
   }
 
   /// An id of a member or cluster.

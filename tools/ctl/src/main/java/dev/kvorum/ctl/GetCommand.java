@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.cli.ExitStatus;
@@ -55,20 +56,20 @@ final class GetCommand {
     checkOrder(call, "min-create-rev", "max-create-rev", "CreateRev");
     checkOrder(call, "min-mod-rev", "max-mod-rev", "ModRev");
     ProtoWriter request = new ProtoWriter(64);
-    request.bytes(1, range.key());
-    request.bytes(2, range.end());
-    request.number(3, call.number("limit"));
-    request.number(4, Math.max(0, call.number("rev")));
+    request.bytes(Pb.RangeRequest.KEY, range.key());
+    request.bytes(Pb.RangeRequest.RANGE_END, range.end());
+    request.number(Pb.RangeRequest.LIMIT, call.number("limit"));
+    request.number(Pb.RangeRequest.REVISION, Math.max(0, call.number("rev")));
     // keys come in order anyhow, and a server that is to sort reads all of them first
-    request.number(5, target == 0 && order == 1 ? 0 : order);
-    request.number(6, target);
-    request.flag(7, isSerializable);
-    request.flag(8, call.truth("keys-only"));
-    request.flag(9, call.truth("count-only"));
-    request.number(10, Math.max(0, call.number("min-mod-rev")));
-    request.number(11, Math.max(0, call.number("max-mod-rev")));
-    request.number(12, Math.max(0, call.number("min-create-rev")));
-    request.number(13, Math.max(0, call.number("max-create-rev")));
+    request.number(Pb.RangeRequest.SORT_ORDER, target == 0 && order == 1 ? 0 : order);
+    request.number(Pb.RangeRequest.SORT_TARGET, target);
+    request.flag(Pb.RangeRequest.SERIALIZABLE, isSerializable);
+    request.flag(Pb.RangeRequest.KEYS_ONLY, call.truth("keys-only"));
+    request.flag(Pb.RangeRequest.COUNT_ONLY, call.truth("count-only"));
+    request.number(Pb.RangeRequest.MIN_MOD_REVISION, Math.max(0, call.number("min-mod-rev")));
+    request.number(Pb.RangeRequest.MAX_MOD_REVISION, Math.max(0, call.number("max-mod-rev")));
+    request.number(Pb.RangeRequest.MIN_CREATE_REVISION, Math.max(0, call.number("min-create-rev")));
+    request.number(Pb.RangeRequest.MAX_CREATE_REVISION, Math.max(0, call.number("max-create-rev")));
     return request;
   }
 
@@ -135,22 +136,22 @@ final class GetCommand {
     ProtoWriter pairs = new ProtoWriter(1 << 12);
     try (CallStream stream = session.stream("KV/RangeStream", request, session.patience())) {
       for (byte[] next = stream.next(); next != null; next = stream.next()) {
-        Message piece = new Message(next).message(1);
-        header = piece.messageOrNull(1) == null ? header : piece.message(1);
-        more |= piece.truth(3);
-        count = Math.max(count, piece.number(4));
-        for (Message pair : piece.messages(2)) {
-          pairs.splice(2, pair.content());
+        Message piece = new Message(next).message(Pb.RangeStreamResponse.RANGE_RESPONSE);
+        header = piece.messageOrNull(Pb.RangeResponse.HEADER) == null ? header : piece.header();
+        more |= piece.truth(Pb.RangeResponse.MORE);
+        count = Math.max(count, piece.number(Pb.RangeResponse.COUNT));
+        for (Message pair : piece.messages(Pb.RangeResponse.KVS)) {
+          pairs.splice(Pb.RangeResponse.KVS, pair.content());
         }
       }
     }
     ProtoWriter whole = new ProtoWriter(64);
     if (header != null) {
-      whole.splice(1, header.content());
+      whole.splice(Pb.RangeResponse.HEADER, header.content());
     }
     whole.append(pairs.finish());
-    whole.flag(3, more);
-    whole.number(4, count);
+    whole.flag(Pb.RangeResponse.MORE, more);
+    whole.number(Pb.RangeResponse.COUNT, count);
     return new Message(whole.toByteArray());
   }
 
@@ -160,18 +161,18 @@ final class GetCommand {
       case FIELDS -> {
         Fields fields = display.fields();
         fields.header(answer);
-        for (Message pair : answer.messages(2)) {
+        for (Message pair : answer.messages(Pb.RangeResponse.KVS)) {
           fields.pair("", pair);
         }
-        fields.bare("More", Boolean.toString(answer.truth(3)));
-        fields.number("Count", answer.number(4));
+        fields.bare("More", Boolean.toString(answer.truth(Pb.RangeResponse.MORE)));
+        fields.number("Count", answer.number(Pb.RangeResponse.COUNT));
       }
       default -> display.whole(Shape.RANGE, answer);
     }
   }
 
   private static void pairs(Pairs pairs, Message answer) throws WireFormatException {
-    for (Message pair : answer.messages(2)) {
+    for (Message pair : answer.messages(Pb.RangeResponse.KVS)) {
       pairs.show(pair);
     }
   }

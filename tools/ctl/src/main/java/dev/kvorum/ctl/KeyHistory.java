@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.GoText;
@@ -87,8 +88,8 @@ final class KeyHistory {
   private void connect(boolean needsServer) throws ToolException, IOException, InterruptedException {
     List<BackupHistory> histories = reader == null ? List.of() : reader.histories();
     Message header = responseHeader(needsServer);
-    long clusterId = header.number(1);
-    lastRevision = header.number(3);
+    long clusterId = header.number(Pb.ResponseHeader.CLUSTER_ID);
+    lastRevision = header.number(Pb.ResponseHeader.REVISION);
     if (reader == null) {
       return;
     }
@@ -112,10 +113,10 @@ final class KeyHistory {
   /// Reads the first key of the range, because the user may have no other permission.
   private Message responseHeader(boolean needsServer) throws ToolException, IOException, InterruptedException {
     ProtoWriter request = new ProtoWriter(64);
-    request.bytes(1, range.key().toByteArray());
-    request.flag(9, true); // count_only
+    request.bytes(Pb.RangeRequest.KEY, range.key().toByteArray());
+    request.flag(Pb.RangeRequest.COUNT_ONLY, true);
     try {
-      return session.ask("KV/Range", request).message(1);
+      return session.ask("KV/Range", request).header();
     } catch (ToolException e) {
       if (needsServer) {
         throw e;

@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.client.Bytes;
 import dev.kvorum.client.KeyValue;
@@ -12,8 +13,9 @@ final class KeyValues {
   /// @param message an `mvccpb.KeyValue`
   static KeyValue decode(Message message) throws WireFormatException {
     return new KeyValue(
-        Bytes.of(message.bytes(1)), Bytes.of(message.bytes(5)), message.number(2), message.number(3),
-        message.number(4), message.number(6));
+        Bytes.of(message.bytes(Pb.KeyValue.KEY)), Bytes.of(message.bytes(Pb.KeyValue.VALUE)),
+        message.number(Pb.KeyValue.CREATE_REVISION), message.number(Pb.KeyValue.MOD_REVISION),
+        message.number(Pb.KeyValue.VERSION), message.number(Pb.KeyValue.LEASE));
   }
 
   /// Compares the value and the lease, but not the revisions. Null stands for an absent key.

@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.cli.BadValueException;
@@ -24,7 +25,7 @@ final class LeaseCommands {
     }
     ProtoWriter request = new ProtoWriter(16);
     try {
-      request.number(1, GoText.number(call.words().getFirst(), 10));
+      request.number(Pb.LeaseGrantRequest.TTL, GoText.number(call.words().getFirst(), 10));
     } catch (BadValueException e) {
       throw new ToolException(ExitStatus.BAD_ARGUMENTS, "bad TTL (" + e.getMessage() + ")");
     }
@@ -33,13 +34,14 @@ final class LeaseCommands {
       Display display = session.display();
       switch (display.format()) {
         case SIMPLE ->
-            call.out().line("lease " + hex(answer.number(2)) + " granted with TTL(" + answer.number(3) + "s)");
+            call.out().line("lease " + hex(answer.number(Pb.LeaseGrantResponse.ID)) + " granted with TTL("
+                + answer.number(Pb.LeaseGrantResponse.TTL) + "s)");
         case FIELDS -> showFields(display.fields(), answer);
         case JSON ->
             begin(display, answer)
-                .number("ID", answer.number(2))
-                .number("TTL", answer.number(3))
-                .text("Error", answer.text(4))
+                .number("ID", answer.number(Pb.LeaseGrantResponse.ID))
+                .number("TTL", answer.number(Pb.LeaseGrantResponse.TTL))
+                .text("Error", answer.text(Pb.LeaseGrantResponse.ERROR))
                 .end('}')
                 .line();
         default -> showHeader(display, answer);
@@ -84,7 +86,7 @@ final class LeaseCommands {
     }
     boolean hasKeys = call.truth("keys");
     ProtoWriter request = request(id(call));
-    request.flag(2, hasKeys);
+    request.flag(Pb.LeaseTimeToLiveRequest.KEYS, hasKeys);
     try (Session session = Session.open(call)) {
       Message answer = askPatiently(session, "Lease/LeaseTimeToLive", request);
       Display display = session.display();
@@ -92,17 +94,17 @@ final class LeaseCommands {
         case SIMPLE -> call.out().line(remaining(answer, hasKeys));
         case FIELDS -> {
           showFields(display.fields(), answer);
-          display.fields().number("GrantedTTL", answer.number(4));
-          answer.texts(5).forEach(key -> display.fields().quoted("Key", key));
+          display.fields().number("GrantedTTL", answer.number(Pb.LeaseTimeToLiveResponse.GRANTED_TTL));
+          answer.texts(Pb.LeaseTimeToLiveResponse.KEYS).forEach(key -> display.fields().quoted("Key", key));
         }
         case JSON -> {
           Json json =
               begin(display, answer)
-                  .number("id", answer.number(2))
-                  .number("ttl", answer.number(3))
-                  .number("granted-ttl", answer.number(4))
+                  .number("id", answer.number(Pb.LeaseTimeToLiveResponse.ID))
+                  .number("ttl", answer.number(Pb.LeaseTimeToLiveResponse.TTL))
+                  .number("granted-ttl", answer.number(Pb.LeaseTimeToLiveResponse.GRANTED_TTL))
                   .name("keys");
-          keys(json, answer.messages(5)).end('}').line();
+          keys(json, answer.messages(Pb.LeaseTimeToLiveResponse.KEYS)).end('}').line();
         }
         default -> showHeader(display, answer);
       }
@@ -110,12 +112,15 @@ final class LeaseCommands {
   }
 
   private static String remaining(Message answer, boolean hasKeys) throws WireFormatException {
-    String lease = "lease " + hex(answer.number(2));
-    if (answer.number(4) == 0 && answer.number(3) == -1) {
+    String lease = "lease " + hex(answer.number(Pb.LeaseTimeToLiveResponse.ID));
+    long granted = answer.number(Pb.LeaseTimeToLiveResponse.GRANTED_TTL);
+    long left = answer.number(Pb.LeaseTimeToLiveResponse.TTL);
+    if (granted == 0 && left == -1) {
       return lease + " already expired";
     }
-    String keys = hasKeys ? ", attached keys([" + String.join(" ", answer.texts(5)) + "])" : "";
-    return lease + " granted with TTL(" + answer.number(4) + "s), remaining(" + answer.number(3) + "s)" + keys;
+    String keys =
+        hasKeys ? ", attached keys([" + String.join(" ", answer.texts(Pb.LeaseTimeToLiveResponse.KEYS)) + "])" : "";
+    return lease + " granted with TTL(" + granted + "s), remaining(" + left + "s)" + keys;
   }
 
   private static Json keys(Json json, List<Message> keys) {
@@ -131,24 +136,24 @@ final class LeaseCommands {
     try (Session session = Session.open(call)) {
       Message answer = askPatiently(session, "Lease/LeaseLeases", new ProtoWriter(0));
       Display display = session.display();
-      List<Message> leases = answer.messages(2);
+      List<Message> leases = answer.messages(Pb.LeaseLeasesResponse.LEASES);
       switch (display.format()) {
         case SIMPLE -> {
           call.out().line("found " + leases.size() + " leases");
           for (Message lease : leases) {
-            call.out().line(hex(lease.number(1)));
+            call.out().line(hex(lease.number(Pb.LeaseStatus.ID)));
           }
         }
         case FIELDS -> {
           display.fields().header(answer);
           for (Message lease : leases) {
-            display.fields().lease("ID", lease.number(1));
+            display.fields().lease("ID", lease.number(Pb.LeaseStatus.ID));
           }
         }
         case JSON -> {
           Json json = begin(display, answer).name("leases").begin('[');
           for (Message lease : leases) {
-            json.begin('{').number("id", lease.number(1)).end('}');
+            json.begin('{').number("id", lease.number(Pb.LeaseStatus.ID)).end('}');
           }
           json.end(']').end('}').line();
         }
@@ -177,9 +182,10 @@ final class LeaseCommands {
     }
   }
 
+  /// The requests to revoke, renew and look up a lease have its ID in the same field.
   static ProtoWriter request(long id) {
     ProtoWriter request = new ProtoWriter(16);
-    request.number(1, id);
+    request.number(Pb.LeaseRevokeRequest.ID, id);
     return request;
   }
 
@@ -188,19 +194,19 @@ final class LeaseCommands {
   }
 
   static Json begin(Display display, Message answer) throws WireFormatException {
-    return display.json().begin('{').fields(Shape.HEADER, answer.message(1));
+    return display.json().begin('{').fields(Shape.HEADER, answer.header());
   }
 
   static void showFields(Fields fields, Message answer) throws WireFormatException {
     fields.header(answer);
-    fields.lease("ID", answer.number(2));
-    fields.number("TTL", answer.number(3));
+    fields.lease("ID", answer.number(Pb.LeaseGrantResponse.ID));
+    fields.number("TTL", answer.number(Pb.LeaseGrantResponse.TTL));
   }
 
   static void showHeader(Display display, Message answer) throws ToolException, WireFormatException {
     if (display.format() != Display.Format.PROTOBUF) {
       throw display.unsupported();
     }
-    answer.message(1).writeTo(display.out());
+    answer.header().writeTo(display.out());
   }
 }

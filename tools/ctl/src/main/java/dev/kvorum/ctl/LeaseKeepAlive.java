@@ -1,6 +1,7 @@
 package dev.kvorum.ctl;
 
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.Invocation;
@@ -94,25 +95,24 @@ final class LeaseKeepAlive {
       throw new CallException(GrpcCode.UNAVAILABLE, "the server ended the stream without a response", true);
     }
     Message answer = new Message(next);
-    long seconds = answer.number(3);
+    long seconds = answer.number(Pb.LeaseKeepAliveResponse.TTL);
     if (seconds <= 0) {
       return false;
     }
     deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-    show(answer);
+    show(answer, seconds);
     return true;
   }
 
-  private void show(Message answer) throws ToolException, WireFormatException {
+  private void show(Message answer, long seconds) throws ToolException, WireFormatException {
     Display display = session.display();
     switch (display.format()) {
-      case SIMPLE ->
-          display.out().line("lease " + LeaseCommands.hex(id) + " keepalived with TTL(" + answer.number(3) + ")");
+      case SIMPLE -> display.out().line("lease " + LeaseCommands.hex(id) + " keepalived with TTL(" + seconds + ")");
       case FIELDS -> LeaseCommands.showFields(display.fields(), answer);
       case JSON ->
           LeaseCommands.begin(display, answer)
-              .number("ID", answer.number(2))
-              .number("TTL", answer.number(3))
+              .number("ID", answer.number(Pb.LeaseKeepAliveResponse.ID))
+              .number("TTL", seconds)
               .end('}')
               .line();
       default -> LeaseCommands.showHeader(display, answer);

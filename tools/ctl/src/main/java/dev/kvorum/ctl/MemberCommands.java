@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.cli.BadValueException;
 import dev.kvorum.cli.ExitStatus;
@@ -29,13 +30,13 @@ final class MemberCommands {
       throw new ArgumentsException("too many arguments" + guessedUrls(words));
     }
     ProtoWriter request = new ProtoWriter(64);
-    String urls = peerUrls(call, 1, request);
-    request.flag(2, call.truth("learner"));
+    String urls = peerUrls(call, Pb.MemberAddRequest.PEER_URLS, request);
+    request.flag(Pb.MemberAddRequest.IS_LEARNER, call.truth("learner"));
     try (Session cluster = Session.open(call)) {
       Message answer = cluster.ask("Cluster/MemberAdd", request);
-      Message member = answer.message(2);
-      String done = member.truth(5) ? "added as learner to" : "added to";
-      show(cluster, answer, Shape.MEMBER_ADD, member.number(1), done);
+      Message member = answer.message(Pb.MemberAddResponse.MEMBER);
+      String done = member.truth(Pb.Member.IS_LEARNER) ? "added as learner to" : "added to";
+      show(cluster, answer, Shape.MEMBER_ADD, member.number(Pb.Member.ID), done);
       if (cluster.display().format() == Display.Format.SIMPLE) {
         tellHowToStart(call.out(), words.getFirst(), urls, answer);
       }
@@ -68,11 +69,11 @@ final class MemberCommands {
 
   /// The variables that the new member's process is to be started with.
   private static void tellHowToStart(Output out, String name, String urls, Message answer) throws IOException {
-    long id = answer.message(2).number(1);
+    long id = answer.message(Pb.MemberAddResponse.MEMBER).number(Pb.Member.ID);
     List<String> cluster = new ArrayList<>();
-    for (Message member : answer.messages(3)) {
-      for (String url : member.texts(3)) {
-        cluster.add((member.number(1) == id ? name : member.text(2)) + "=" + url);
+    for (Message member : answer.messages(Pb.MemberAddResponse.MEMBERS)) {
+      for (String url : member.texts(Pb.Member.PEER_URLS)) {
+        cluster.add((member.number(Pb.Member.ID) == id ? name : member.text(Pb.Member.NAME)) + "=" + url);
       }
     }
     out.text("\nETCD_NAME=").line(GoText.quote(name));
@@ -92,7 +93,7 @@ final class MemberCommands {
   static void update(Invocation call) throws ToolException, IOException, InterruptedException {
     long id = id(call);
     ProtoWriter urls = new ProtoWriter(64);
-    peerUrls(call, 2, urls);
+    peerUrls(call, Pb.MemberUpdateRequest.PEER_URLS, urls);
     change(call, id, urls, "Cluster/MemberUpdate", "updated in");
   }
 
@@ -100,7 +101,7 @@ final class MemberCommands {
   private static void change(Invocation call, long id, ProtoWriter more, String method, String done)
       throws ToolException, IOException, InterruptedException {
     ProtoWriter request = new ProtoWriter(64);
-    request.number(1, id);
+    request.number(Pb.MemberUpdateRequest.ID, id);
     request.append(more.finish());
     try (Session cluster = Session.open(call)) {
       show(cluster, cluster.ask(method, request), Shape.MEMBERS, id, done);
@@ -124,7 +125,7 @@ final class MemberCommands {
     Display display = cluster.display();
     if (display.format() == Display.Format.SIMPLE) {
       display.out().text("Member ").text(padded(id)).text(" ").text(done).text(" cluster ");
-      display.out().line(padded(answer.message(1).number(1)));
+      display.out().line(padded(answer.header().number(Pb.ResponseHeader.CLUSTER_ID)));
     } else if (display.format() == Display.Format.JSON && display.isHex()) {
       showInHex(display, answer, shape);
     } else {
@@ -152,13 +153,13 @@ final class MemberCommands {
       Display display = cluster.display();
       switch (display.format()) {
         case SIMPLE -> {
-          for (Message member : answer.messages(2)) {
+          for (Message member : answer.messages(Pb.MemberListResponse.MEMBERS)) {
             display.out().line(String.join(", ", row(member)));
           }
         }
         case TABLE -> {
           Table table = new Table("ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner");
-          for (Message member : answer.messages(2)) {
+          for (Message member : answer.messages(Pb.MemberListResponse.MEMBERS)) {
             table.row(row(member));
           }
           display.out().text(table.text());
@@ -177,34 +178,34 @@ final class MemberCommands {
 
   static ProtoWriter listRequest(boolean isLinearizable) {
     ProtoWriter request = new ProtoWriter(2);
-    request.flag(1, isLinearizable);
+    request.flag(Pb.MemberListRequest.LINEARIZABLE, isLinearizable);
     return request;
   }
 
   private static String[] row(Message member) throws IOException {
     return new String[] {
-      Long.toHexString(member.number(1)),
-      member.bytes(2).length == 0 ? "unstarted" : "started",
-      member.text(2),
-      String.join(",", member.texts(3)),
-      String.join(",", member.texts(4)),
-      Boolean.toString(member.truth(5))
+      Long.toHexString(member.number(Pb.Member.ID)),
+      member.bytes(Pb.Member.NAME).length == 0 ? "unstarted" : "started",
+      member.text(Pb.Member.NAME),
+      String.join(",", member.texts(Pb.Member.PEER_URLS)),
+      String.join(",", member.texts(Pb.Member.CLIENT_URLS)),
+      Boolean.toString(member.truth(Pb.Member.IS_LEARNER))
     };
   }
 
   private static void showFields(Display display, Message answer) throws IOException {
     Fields fields = display.fields();
     fields.header(answer);
-    for (Message member : answer.messages(2)) {
-      fields.member("ID", member.number(1));
-      fields.quoted("Name", member.text(2));
-      for (String url : member.texts(3)) {
+    for (Message member : answer.messages(Pb.MemberListResponse.MEMBERS)) {
+      fields.member("ID", member.number(Pb.Member.ID));
+      fields.quoted("Name", member.text(Pb.Member.NAME));
+      for (String url : member.texts(Pb.Member.PEER_URLS)) {
         fields.quoted("PeerURL", url);
       }
-      for (String url : member.texts(4)) {
+      for (String url : member.texts(Pb.Member.CLIENT_URLS)) {
         fields.quoted("ClientURL", url);
       }
-      fields.bare("IsLearner", Boolean.toString(member.truth(5)));
+      fields.bare("IsLearner", Boolean.toString(member.truth(Pb.Member.IS_LEARNER)));
       display.out().line("");
     }
   }
@@ -212,20 +213,21 @@ final class MemberCommands {
   /// `-w json --hex`: ids as texts, which are there even when they are zero.
   private static void showInHex(Display display, Message answer, Shape shape) throws IOException {
     Json json = display.json().begin('{');
-    Message header = answer.message(1);
+    Message header = answer.header();
     json.name("header").begin('{');
-    json.text("cluster_id", Long.toHexString(header.number(1))).text("member_id", Long.toHexString(header.number(2)));
-    if (header.number(3) != 0) {
-      json.number("revision", header.number(3));
+    json.text("cluster_id", Long.toHexString(header.number(Pb.ResponseHeader.CLUSTER_ID)))
+        .text("member_id", Long.toHexString(header.number(Pb.ResponseHeader.MEMBER_ID)));
+    if (header.number(Pb.ResponseHeader.REVISION) != 0) {
+      json.number("revision", header.number(Pb.ResponseHeader.REVISION));
     }
-    if (header.number(4) != 0) {
-      json.unsigned("raft_term", header.number(4));
+    if (header.number(Pb.ResponseHeader.RAFT_TERM) != 0) {
+      json.unsigned("raft_term", header.number(Pb.ResponseHeader.RAFT_TERM));
     }
     json.end('}');
-    int list = 2;
+    int list = Pb.MemberListResponse.MEMBERS;
     if (shape == Shape.MEMBER_ADD) {
-      memberInHex(json.name("member"), answer.message(2));
-      list = 3;
+      memberInHex(json.name("member"), answer.message(Pb.MemberAddResponse.MEMBER));
+      list = Pb.MemberAddResponse.MEMBERS;
     }
     json.name("members").begin('[');
     for (Message member : answer.messages(list)) {
@@ -235,7 +237,7 @@ final class MemberCommands {
   }
 
   private static void memberInHex(Json json, Message member) throws IOException {
-    json.begin('{').text("ID", Long.toHexString(member.number(1)));
+    json.begin('{').text("ID", Long.toHexString(member.number(Pb.Member.ID)));
     json.fields(Shape.MEMBER_WITHOUT_ID, member).end('}');
   }
 }

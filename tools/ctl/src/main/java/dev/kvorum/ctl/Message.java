@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.cli.Output;
@@ -11,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An encoded protobuf message, whose fields are looked up where they lie.
 ///
-/// Field numbers are those of etcd's `rpc.proto`, `kv.proto` and `auth.proto`. Each look runs through the message; what
-/// is long and repeated is taken at once by [#messages].
+/// Each look runs through the message; what is long and repeated is taken at once by [#messages].
 final class Message {
   static final Message EMPTY = new Message(new byte[0]);
 
@@ -32,28 +32,15 @@ final class Message {
 
   /// A number, unsigned ones and enums by their bits; 0 when it is absent.
   long number(int field) throws WireFormatException {
-    long number = 0;
-    ProtoReader in = reader();
-    for (int next = in.next(); next != 0; next = in.next()) {
-      if (next == field) {
-        number = in.number();
-      } else {
-        in.skip();
-      }
-    }
-    return number;
+    return reader().findNumber(field);
   }
 
   /// The numbers of a packed repeated field.
   List<Long> numbers(int field) throws WireFormatException {
     List<Long> all = new ArrayList<>();
     ProtoReader in = reader();
-    for (int next = in.next(); next != 0; next = in.next()) {
-      if (next == field) {
-        in.numbers(all::add);
-      } else {
-        in.skip();
-      }
+    while (in.find(field)) {
+      in.numbers(all::add);
     }
     return all;
   }
@@ -66,12 +53,8 @@ final class Message {
   @Nullable Message messageOrNull(int field) throws WireFormatException {
     Message found = null;
     ProtoReader in = reader();
-    for (int next = in.next(); next != 0; next = in.next()) {
-      if (next == field) {
-        found = entered(in);
-      } else {
-        in.skip();
-      }
+    while (in.find(field)) {
+      found = entered(in);
     }
     return found;
   }
@@ -82,25 +65,24 @@ final class Message {
     return found == null ? EMPTY : found;
   }
 
+  /// The `ResponseHeader`, which has the same field number in every response.
+  Message header() throws WireFormatException {
+    return message(Pb.RangeResponse.HEADER);
+  }
+
   /// All messages of a repeated field, or its texts and byte strings: see [#content].
   List<Message> messages(int field) throws WireFormatException {
     List<Message> all = new ArrayList<>();
     ProtoReader in = reader();
-    for (int next = in.next(); next != 0; next = in.next()) {
-      if (next == field) {
-        all.add(entered(in));
-      } else {
-        in.skip();
-      }
+    while (in.find(field)) {
+      all.add(entered(in));
     }
     return all;
   }
 
   private Message entered(ProtoReader in) throws WireFormatException {
-    int outer = in.enter();
-    Message inner = new Message(array, in.position(), in.limit());
-    in.leave(outer);
-    return inner;
+    ProtoReader inner = in.message();
+    return new Message(array, inner.position(), inner.limit());
   }
 
   byte[] bytes(int field) throws WireFormatException {

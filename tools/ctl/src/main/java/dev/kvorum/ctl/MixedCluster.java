@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.doctor.Doctor;
 import dev.kvorum.api.doctor.ExaminedMember;
 import dev.kvorum.api.doctor.Finding;
@@ -19,9 +20,9 @@ final class MixedCluster {
       throws ToolException, IOException, InterruptedException {
     DoctorReport report = DoctorReport.of(reports);
     Set<Long> ids = new HashSet<>();
-    for (Message member : DoctorReport.best(reports).messages(2)) {
-      if (member.truth(5) && !member.truth(15)) { // reachable, without details
-        ids.add(member.number(1));
+    for (Message member : DoctorReport.best(reports).messages(Pb.ReportResponse.MEMBERS)) {
+      if (member.truth(Pb.MemberReport.IS_REACHABLE) && !member.truth(Pb.MemberReport.HAS_DETAILS)) {
+        ids.add(member.number(Pb.MemberReport.ID));
       }
     }
     if (ids.isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.cli.BadValueException;
 import dev.kvorum.cli.GoText;
@@ -25,8 +26,8 @@ final class MoveLeaderCommand {
       for (String endpoint : cluster.endpoints()) {
         try (Session member = cluster.to(endpoint)) {
           Message status = member.ask("Maintenance/Status", new ProtoWriter(0));
-          long leader = status.number(4);
-          if (status.message(1).number(2) == leader) {
+          long leader = status.number(Pb.StatusResponse.LEADER);
+          if (status.header().number(Pb.ResponseHeader.MEMBER_ID) == leader) {
             handOver(member, leader, to);
             return;
           }
@@ -39,7 +40,7 @@ final class MoveLeaderCommand {
   private static void handOver(Session leader, long from, long to)
       throws ToolException, IOException, InterruptedException {
     ProtoWriter request = new ProtoWriter(16);
-    request.number(1, to);
+    request.number(Pb.MoveLeaderRequest.TARGET_ID, to);
     Message answer = leader.ask("Maintenance/MoveLeader", request);
     Display display = leader.display();
     if (display.format() == Display.Format.SIMPLE) {

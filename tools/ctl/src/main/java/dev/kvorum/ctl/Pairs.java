@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.cli.Output;
 import java.util.HexFormat;
@@ -16,9 +17,9 @@ record Pairs(Output out, boolean isHex, boolean hasKeys) {
   /// @param pair a `KeyValue`
   void show(Message pair) throws WireFormatException {
     if (hasKeys) {
-      line(pair.message(1));
+      line(pair.message(Pb.KeyValue.KEY));
     }
-    line(pair.message(5));
+    line(pair.message(Pb.KeyValue.VALUE));
   }
 
   private void line(Message bytes) {

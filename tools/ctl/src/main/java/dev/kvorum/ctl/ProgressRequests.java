@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.client.rpc.CallException;
 import dev.kvorum.client.rpc.CallStream;
@@ -70,7 +71,7 @@ final class ProgressRequests implements AutoCloseable {
     CallStream current = stream;
     if (current != null) {
       ProtoWriter request = new ProtoWriter(8);
-      request.close(request.open(3));
+      request.close(request.open(Pb.WatchRequest.PROGRESS_REQUEST));
       try {
         current.send(request.toByteArray());
       } catch (CallException lost) {

@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.cli.BadValueException;
@@ -41,12 +42,12 @@ final class PutCommand {
           ExitStatus.BAD_ARGUMENTS, "put command needs 1 argument and input from stdin or 2 arguments");
     }
     ProtoWriter request = new ProtoWriter(value.length + 64);
-    request.bytes(1, NativeText.encode(call.words().getFirst()));
-    request.bytes(2, value);
-    request.number(3, lease(call.text("lease")));
-    request.flag(4, call.truth("prev-kv"));
-    request.flag(5, keepsValue);
-    request.flag(6, call.truth("ignore-lease"));
+    request.bytes(Pb.PutRequest.KEY, NativeText.encode(call.words().getFirst()));
+    request.bytes(Pb.PutRequest.VALUE, value);
+    request.number(Pb.PutRequest.LEASE, lease(call.text("lease")));
+    request.flag(Pb.PutRequest.PREV_KV, call.truth("prev-kv"));
+    request.flag(Pb.PutRequest.IGNORE_VALUE, keepsValue);
+    request.flag(Pb.PutRequest.IGNORE_LEASE, call.truth("ignore-lease"));
     return request;
   }
 
@@ -60,7 +61,7 @@ final class PutCommand {
   }
 
   static void show(Display display, Message answer) throws ToolException, WireFormatException {
-    Message before = answer.messageOrNull(2);
+    Message before = answer.messageOrNull(Pb.PutResponse.PREV_KV);
     switch (display.format()) {
       case SIMPLE -> {
         display.out().line("OK");

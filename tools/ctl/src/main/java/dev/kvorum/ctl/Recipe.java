@@ -1,6 +1,7 @@
 package dev.kvorum.ctl;
 
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.ToolException;
@@ -56,9 +57,9 @@ interface Recipe {
   /// Shows a key that was written for what this process holds.
   static void showKey(Session session, Bytes key) throws ToolException, IOException, InterruptedException {
     ProtoWriter request = new ProtoWriter(64);
-    request.bytes(1, key.toByteArray());
+    request.bytes(Pb.RangeRequest.KEY, key.toByteArray());
     Message answer = session.ask("KV/Range", request);
-    if (answer.messages(2).isEmpty()) {
+    if (answer.messages(Pb.RangeResponse.KVS).isEmpty()) {
       throw new ToolException(ExitStatus.ERROR, "lock lost on init");
     }
     GetCommand.show(session.display(), answer);

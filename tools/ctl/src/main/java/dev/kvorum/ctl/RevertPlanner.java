@@ -1,6 +1,7 @@
 package dev.kvorum.ctl;
 
 import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.Output;
@@ -142,9 +143,8 @@ final class RevertPlanner {
     }
     Boolean exists = leaseExists.get(lease);
     if (exists == null) {
-      ProtoWriter request = new ProtoWriter(16);
-      request.number(1, lease);
-      exists = history.session().ask("Lease/LeaseTimeToLive", request).number(3) >= 0;
+      ProtoWriter request = LeaseCommands.request(lease);
+      exists = history.session().ask("Lease/LeaseTimeToLive", request).number(Pb.LeaseTimeToLiveResponse.TTL) >= 0;
       if (leaseExists.size() == CACHED_LEASES_MAX) {
         leaseExists.clear();
       }

@@ -4,6 +4,7 @@ import static dev.kvorum.ctl.UserCommands.of;
 import static dev.kvorum.ctl.UserCommands.tell;
 import static dev.kvorum.ctl.UserCommands.word;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.cli.GoText;
 import dev.kvorum.cli.Invocation;
@@ -21,10 +22,6 @@ final class RoleCommands {
   private static final byte[] OPEN = {0};
 
   private static final byte[] NONE = {};
-
-  private static final int READ = 0;
-  private static final int WRITE = 1;
-  private static final int READWRITE = 2;
 
   private RoleCommands() {}
 
@@ -44,11 +41,11 @@ final class RoleCommands {
       Message answer = cluster.askPatiently("Auth/RoleList", new ProtoWriter(0));
       Display display = cluster.display();
       switch (display.format()) {
-        case SIMPLE -> answer.texts(2).forEach(display.out()::line);
+        case SIMPLE -> answer.texts(Pb.AuthRoleListResponse.ROLES).forEach(display.out()::line);
         case FIELDS -> {
           display.fields().header(answer);
           display.out().text("\"Roles\" :");
-          for (String role : answer.texts(2)) {
+          for (String role : answer.texts(Pb.AuthRoleListResponse.ROLES)) {
             display.out().text(" ").text(GoText.quote(role));
           }
           display.out().line("");
@@ -67,14 +64,14 @@ final class RoleCommands {
 
   static void show(Display display, String role, Message answer) throws ToolException, IOException {
     switch (display.format()) {
-      case SIMPLE -> showSimply(display.out(), role, answer.messages(2));
+      case SIMPLE -> showSimply(display.out(), role, answer.messages(Pb.AuthRoleGetResponse.PERM));
       case FIELDS -> {
         Fields fields = display.fields();
         fields.header(answer);
-        for (Message permission : answer.messages(2)) {
-          fields.bare("PermType", " " + typeName(permission.number(1)));
-          fields.quoted("Key", permission.text(2));
-          fields.quoted("RangeEnd", permission.text(3));
+        for (Message permission : answer.messages(Pb.AuthRoleGetResponse.PERM)) {
+          fields.bare("PermType", " " + typeName(permission.number(Pb.Permission.PERM_TYPE)));
+          fields.quoted("Key", permission.text(Pb.Permission.KEY));
+          fields.quoted("RangeEnd", permission.text(Pb.Permission.RANGE_END));
         }
       }
       default -> display.whole(Shape.ROLE, answer);
@@ -83,9 +80,9 @@ final class RoleCommands {
 
   private static String typeName(long type) {
     return switch ((int) type) {
-      case READ -> "READ";
-      case WRITE -> "WRITE";
-      case READWRITE -> "READWRITE";
+      case Pb.Permission.Type.READ -> "READ";
+      case Pb.Permission.Type.WRITE -> "WRITE";
+      case Pb.Permission.Type.READWRITE -> "READWRITE";
       default -> Long.toString(type);
     };
   }
@@ -93,14 +90,15 @@ final class RoleCommands {
   private static void showSimply(Output out, String role, List<Message> permissions) throws IOException {
     out.line("Role " + role);
     boolean isAlmighty = role.equals("root") && permissions.isEmpty();
-    for (int type = READ; type <= WRITE; type++) {
-      out.line(type == READ ? "KV Read:" : "KV Write:");
+    for (int type = Pb.Permission.Type.READ; type <= Pb.Permission.Type.WRITE; type++) {
+      out.line(type == Pb.Permission.Type.READ ? "KV Read:" : "KV Write:");
       if (isAlmighty) {
         out.line("\t[, <open ended>");
       }
       for (Message permission : permissions) {
-        if (permission.number(1) == type || permission.number(1) == READWRITE) {
-          out.text("\t").line(range(permission.bytes(2), permission.bytes(3)));
+        if (permission.number(Pb.Permission.PERM_TYPE) == type
+            || permission.number(Pb.Permission.PERM_TYPE) == Pb.Permission.Type.READWRITE) {
+          out.text("\t").line(range(permission.bytes(Pb.Permission.KEY), permission.bytes(Pb.Permission.RANGE_END)));
         }
       }
     }
@@ -127,16 +125,16 @@ final class RoleCommands {
     }
     int type =
         switch (words.get(1).toUpperCase(Locale.ROOT)) {
-          case "READ" -> READ;
-          case "WRITE" -> WRITE;
-          case "READWRITE" -> READWRITE;
+          case "READ" -> Pb.Permission.Type.READ;
+          case "WRITE" -> Pb.Permission.Type.WRITE;
+          case "READWRITE" -> Pb.Permission.Type.READWRITE;
           default -> throw new ArgumentsException("invalid permission type: " + words.get(1));
         };
     ProtoWriter request = of(words.get(0));
-    int permission = request.open(2);
-    request.number(1, type);
-    request.bytes(2, key(words.get(2)));
-    request.bytes(3, end(call, words.subList(2, words.size())));
+    int permission = request.open(Pb.AuthRoleGrantPermissionRequest.PERM);
+    request.number(Pb.Permission.PERM_TYPE, type);
+    request.bytes(Pb.Permission.KEY, key(words.get(2)));
+    request.bytes(Pb.Permission.RANGE_END, end(call, words.subList(2, words.size())));
     request.close(permission);
     tell(call, "Auth/RoleGrantPermission", request, "Role " + words.get(0) + " updated");
   }
@@ -149,8 +147,8 @@ final class RoleCommands {
     }
     byte[] end = end(call, words.subList(1, words.size()));
     ProtoWriter request = of(words.get(0));
-    request.bytes(2, key(words.get(1)));
-    request.bytes(3, end);
+    request.bytes(Pb.AuthRoleRevokePermissionRequest.KEY, key(words.get(1)));
+    request.bytes(Pb.AuthRoleRevokePermissionRequest.RANGE_END, end);
     String what = end.length == 0 ? "key " + words.get(1) : "range " + interval(words.get(1), end);
     tell(
         call, "Auth/RoleRevokePermission", request, "Permission of " + what + " is revoked from role " + words.get(0));

@@ -1,6 +1,7 @@
 package dev.kvorum.ctl;
 
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.cli.ExitStatus;
@@ -21,13 +22,6 @@ import java.util.function.Predicate;
 /// request is repeated until a response shows the end.
 final class ServerChanges {
   private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(50);
-  private static final int HEADER = 1;
-  private static final int CREATED = 3;
-  private static final int CANCELED = 4;
-  private static final int COMPACT_REVISION = 5;
-  private static final int CANCEL_REASON = 6;
-  private static final int FRAGMENT = 7;
-  private static final int EVENTS = 11;
 
   private final Session session;
   private final Etcd etcd;
@@ -59,11 +53,11 @@ final class ServerChanges {
 
   private byte[] createRequest() {
     ProtoWriter request = new ProtoWriter(64);
-    int create = request.open(1);
-    request.bytes(1, range.key().toByteArray());
-    request.bytes(2, range.end().toByteArray());
-    request.number(3, nextRevision);
-    request.flag(8, true); // fragments, because etcd puts up to 1,000 revisions of any size into one response
+    int create = request.open(Pb.WatchRequest.CREATE_REQUEST);
+    request.bytes(Pb.WatchCreateRequest.KEY, range.key().toByteArray());
+    request.bytes(Pb.WatchCreateRequest.RANGE_END, range.end().toByteArray());
+    request.number(Pb.WatchCreateRequest.START_REVISION, nextRevision);
+    request.flag(Pb.WatchCreateRequest.FRAGMENT, true); // etcd puts up to 1,000 revisions of any size into a response
     request.close(create);
     return request.toByteArray();
   }
@@ -72,17 +66,17 @@ final class ServerChanges {
       throws CallException, ToolException, IOException, InterruptedException {
     while (!isStopped && nextRevision <= to) {
       Message response = nextResponse(stream);
-      if (response.number(COMPACT_REVISION) != 0) {
-        visitGap(response.number(COMPACT_REVISION), to);
+      if (response.number(Pb.WatchResponse.COMPACT_REVISION) != 0) {
+        visitGap(response.number(Pb.WatchResponse.COMPACT_REVISION), to);
         return;
       }
-      if (response.truth(CANCELED)) {
-        if (session.calls().renewToken(response.text(CANCEL_REASON))) {
+      if (response.truth(Pb.WatchResponse.CANCELED)) {
+        if (session.calls().renewToken(response.text(Pb.WatchResponse.CANCEL_REASON))) {
           return;
         }
-        throw new ToolException(ExitStatus.ERROR, response.text(CANCEL_REASON));
+        throw new ToolException(ExitStatus.ERROR, response.text(Pb.WatchResponse.CANCEL_REASON));
       }
-      if (!response.truth(CREATED)) {
+      if (!response.truth(Pb.WatchResponse.CREATED)) {
         visitEvents(response, to);
       }
     }
@@ -102,7 +96,7 @@ final class ServerChanges {
         }
         session.display().out().flush();
         ProtoWriter progress = new ProtoWriter(8);
-        progress.close(progress.open(3));
+        progress.close(progress.open(Pb.WatchRequest.PROGRESS_REQUEST));
         stream.send(progress.toByteArray());
       }
     }
@@ -113,15 +107,15 @@ final class ServerChanges {
   }
 
   private void visitEvents(Message response, long to) throws WireFormatException {
-    long reached = response.message(HEADER).number(3);
-    for (Message event : response.messages(EVENTS)) {
-      KeyValue keyValue = KeyValues.decode(event.message(2));
+    long reached = response.header().number(Pb.ResponseHeader.REVISION);
+    for (Message event : response.messages(Pb.WatchResponse.EVENTS)) {
+      KeyValue keyValue = KeyValues.decode(event.message(Pb.Event.KV));
       reached = keyValue.modRevision();
       if (reached <= to) {
-        visit(new HistoryEntry.Change(event.truth(1), keyValue, 0));
+        visit(new HistoryEntry.Change(event.truth(Pb.Event.TYPE), keyValue, 0));
       }
     }
-    nextRevision = Math.max(nextRevision, response.truth(FRAGMENT) ? reached : reached + 1);
+    nextRevision = Math.max(nextRevision, response.truth(Pb.WatchResponse.FRAGMENT) ? reached : reached + 1);
   }
 
   /// For a single key, the put that has survived the compaction follows the gap.

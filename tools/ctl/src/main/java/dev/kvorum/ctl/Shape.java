@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import java.util.List;
 
 /// The fields of one kind of message, under the names that `-w json` gives them: one table for all answers of etcd.
@@ -25,94 +26,113 @@ record Shape(String wrapper, List<Field> fields) {
 
   static final Shape NOTHING = of();
 
-  /// `ResponseHeader`.
-  static final Shape HEADER =
-      of(unsigned(1, "cluster_id"), unsigned(2, "member_id"), signed(3, "revision"), unsigned(4, "raft_term"));
+  static final Shape HEADER = of(
+      unsigned(Pb.ResponseHeader.CLUSTER_ID, "cluster_id"), unsigned(Pb.ResponseHeader.MEMBER_ID, "member_id"),
+      signed(Pb.ResponseHeader.REVISION, "revision"), unsigned(Pb.ResponseHeader.RAFT_TERM, "raft_term"));
+
+  private static final Field HEADER_FIELD = one(Pb.RangeResponse.HEADER, "header", HEADER);
 
   /// An answer that has a header and nothing else.
-  static final Shape BARE = of(one(1, "header", HEADER));
+  static final Shape BARE = of(HEADER_FIELD);
 
-  static final Shape KEY_VALUE =
-      of(
-          bytes(1, "key"), signed(2, "create_revision"), signed(3, "mod_revision"), signed(4, "version"),
-          bytes(5, "value"), signed(6, "lease"));
+  static final Shape KEY_VALUE = of(
+      bytes(Pb.KeyValue.KEY, "key"), signed(Pb.KeyValue.CREATE_REVISION, "create_revision"),
+      signed(Pb.KeyValue.MOD_REVISION, "mod_revision"), signed(Pb.KeyValue.VERSION, "version"),
+      bytes(Pb.KeyValue.VALUE, "value"), signed(Pb.KeyValue.LEASE, "lease"));
 
-  static final Shape EVENT = of(signed(1, "type"), one(2, "kv", KEY_VALUE), one(3, "prev_kv", KEY_VALUE));
+  static final Shape EVENT = of(
+      signed(Pb.Event.TYPE, "type"), one(Pb.Event.KV, "kv", KEY_VALUE), one(Pb.Event.PREV_KV, "prev_kv", KEY_VALUE));
 
-  static final Shape RANGE =
-      of(one(1, "header", HEADER), many(2, "kvs", KEY_VALUE), truth(3, "more"), signed(4, "count"));
+  static final Shape RANGE = of(
+      HEADER_FIELD, many(Pb.RangeResponse.KVS, "kvs", KEY_VALUE), truth(Pb.RangeResponse.MORE, "more"),
+      signed(Pb.RangeResponse.COUNT, "count"));
 
-  static final Shape PUT = of(one(1, "header", HEADER), one(2, "prev_kv", KEY_VALUE));
+  static final Shape PUT = of(HEADER_FIELD, one(Pb.PutResponse.PREV_KV, "prev_kv", KEY_VALUE));
 
-  static final Shape DELETE = of(one(1, "header", HEADER), signed(2, "deleted"), many(3, "prev_kvs", KEY_VALUE));
+  static final Shape DELETE = of(
+      HEADER_FIELD, signed(Pb.DeleteRangeResponse.DELETED, "deleted"),
+      many(Pb.DeleteRangeResponse.PREV_KVS, "prev_kvs", KEY_VALUE));
 
-  private static final Shape OPERATION =
-      new Shape(
-          "Response",
-          List.of(
-              one(1, "response_range", RANGE), one(2, "response_put", PUT), one(3, "response_delete_range", DELETE)));
+  private static final Shape OPERATION = new Shape("Response", List.of(
+      one(Pb.ResponseOp.RESPONSE_RANGE, "response_range", RANGE), one(Pb.ResponseOp.RESPONSE_PUT, "response_put", PUT),
+      one(Pb.ResponseOp.RESPONSE_DELETE_RANGE, "response_delete_range", DELETE)));
 
   /// Of the transactions that this tool sends: these hold no others.
-  static final Shape TXN = of(one(1, "header", HEADER), truth(2, "succeeded"), many(3, "responses", OPERATION));
+  static final Shape TXN = of(
+      HEADER_FIELD, truth(Pb.TxnResponse.SUCCEEDED, "succeeded"),
+      many(Pb.TxnResponse.RESPONSES, "responses", OPERATION));
 
-  static final Shape MEMBER =
-      of(unsigned(1, "ID"), text(2, "name"), texts(3, "peerURLs"), texts(4, "clientURLs"), truth(5, "isLearner"));
+  static final Shape MEMBER = of(
+      unsigned(Pb.Member.ID, "ID"), text(Pb.Member.NAME, "name"), texts(Pb.Member.PEER_URLS, "peerURLs"),
+      texts(Pb.Member.CLIENT_URLS, "clientURLs"), truth(Pb.Member.IS_LEARNER, "isLearner"));
 
   /// What follows an id that is written in another way.
   static final Shape MEMBER_WITHOUT_ID = new Shape("", MEMBER.fields().subList(1, MEMBER.fields().size()));
 
-  static final Shape MEMBER_ADD = of(one(1, "header", HEADER), one(2, "member", MEMBER), many(3, "members", MEMBER));
+  static final Shape MEMBER_ADD = of(
+      HEADER_FIELD, one(Pb.MemberAddResponse.MEMBER, "member", MEMBER),
+      many(Pb.MemberAddResponse.MEMBERS, "members", MEMBER));
 
   /// Of a removal, an update, a promotion, and of the list.
-  static final Shape MEMBERS = of(one(1, "header", HEADER), many(2, "members", MEMBER));
+  static final Shape MEMBERS = of(HEADER_FIELD, many(Pb.MemberListResponse.MEMBERS, "members", MEMBER));
 
-  static final Shape ALARMS =
-      of(one(1, "header", HEADER), many(2, "alarms", of(unsigned(1, "memberID"), signed(2, "alarm"))));
+  static final Shape ALARMS = of(
+      HEADER_FIELD, many(Pb.AlarmResponse.ALARMS, "alarms",
+          of(unsigned(Pb.AlarmMember.MEMBER_ID, "memberID"), signed(Pb.AlarmMember.ALARM, "alarm"))));
 
-  static final Shape STATUS =
-      of(
-          one(1, "header", HEADER), text(2, "version"), signed(3, "dbSize"), unsigned(4, "leader"),
-          unsigned(5, "raftIndex"), unsigned(6, "raftTerm"), unsigned(7, "raftAppliedIndex"), texts(8, "errors"),
-          signed(9, "dbSizeInUse"), truth(10, "isLearner"), text(11, "storageVersion"), signed(12, "dbSizeQuota"),
-          one(13, "downgradeInfo", of(truth(1, "enabled"), text(2, "targetVersion"))));
+  static final Shape STATUS = of(
+      HEADER_FIELD, text(Pb.StatusResponse.VERSION, "version"), signed(Pb.StatusResponse.DB_SIZE, "dbSize"),
+      unsigned(Pb.StatusResponse.LEADER, "leader"), unsigned(Pb.StatusResponse.RAFT_INDEX, "raftIndex"),
+      unsigned(Pb.StatusResponse.RAFT_TERM, "raftTerm"),
+      unsigned(Pb.StatusResponse.RAFT_APPLIED_INDEX, "raftAppliedIndex"), texts(Pb.StatusResponse.ERRORS, "errors"),
+      signed(Pb.StatusResponse.DB_SIZE_IN_USE, "dbSizeInUse"), truth(Pb.StatusResponse.IS_LEARNER, "isLearner"),
+      text(Pb.StatusResponse.STORAGE_VERSION, "storageVersion"), signed(Pb.StatusResponse.DB_SIZE_QUOTA, "dbSizeQuota"),
+      one(Pb.StatusResponse.DOWNGRADE_INFO, "downgradeInfo",
+          of(truth(Pb.DowngradeInfo.ENABLED, "enabled"), text(Pb.DowngradeInfo.TARGET_VERSION, "targetVersion"))));
 
-  static final Shape HASH_KV =
-      of(
-          one(1, "header", HEADER), unsigned(2, "hash"), signed(3, "compact_revision"), signed(4, "hash_revision"));
+  static final Shape HASH_KV = of(
+      HEADER_FIELD, unsigned(Pb.HashKVResponse.HASH, "hash"),
+      signed(Pb.HashKVResponse.COMPACT_REVISION, "compact_revision"),
+      signed(Pb.HashKVResponse.HASH_REVISION, "hash_revision"));
 
-  static final Shape DOWNGRADE = of(one(1, "header", HEADER), text(2, "version"));
+  static final Shape DOWNGRADE = of(HEADER_FIELD, text(Pb.DowngradeResponse.VERSION, "version"));
 
-  static final Shape AUTH_STATUS = of(one(1, "header", HEADER), truth(2, "enabled"), unsigned(3, "authRevision"));
+  static final Shape AUTH_STATUS = of(
+      HEADER_FIELD, truth(Pb.AuthStatusResponse.ENABLED, "enabled"),
+      unsigned(Pb.AuthStatusResponse.AUTH_REVISION, "authRevision"));
 
   /// Of a user, and of the list of roles.
-  static final Shape ROLES = of(one(1, "header", HEADER), texts(2, "roles"));
+  static final Shape ROLES = of(HEADER_FIELD, texts(Pb.AuthRoleListResponse.ROLES, "roles"));
 
-  static final Shape USERS = of(one(1, "header", HEADER), texts(2, "users"));
+  static final Shape USERS = of(HEADER_FIELD, texts(Pb.AuthUserListResponse.USERS, "users"));
 
-  static final Shape ROLE =
-      of(
-          one(1, "header", HEADER),
-          many(2, "perm", of(signed(1, "permType"), bytes(2, "key"), bytes(3, "range_end"))));
+  static final Shape ROLE = of(
+      HEADER_FIELD, many(Pb.AuthRoleGetResponse.PERM, "perm", of(signed(Pb.Permission.PERM_TYPE, "permType"),
+          bytes(Pb.Permission.KEY, "key"), bytes(Pb.Permission.RANGE_END, "range_end"))));
 
-  private static final Shape TRAFFIC =
-      of(
-          bytes(1, "name"), text(2, "user"), signed(3, "reads"), signed(4, "writes"), signed(5, "errors"),
-          signed(6, "received_bytes"), signed(7, "sent_bytes"), signed(8, "nanos"));
+  private static final Shape TRAFFIC = of(
+      bytes(Pb.Traffic.NAME, "name"), text(Pb.Traffic.USER, "user"), signed(Pb.Traffic.READS, "reads"),
+      signed(Pb.Traffic.WRITES, "writes"), signed(Pb.Traffic.ERRORS, "errors"),
+      signed(Pb.Traffic.RECEIVED_BYTES, "received_bytes"), signed(Pb.Traffic.SENT_BYTES, "sent_bytes"),
+      signed(Pb.Traffic.NANOS, "nanos"));
   /// Of a client or a method, whose name is text.
-  private static final Shape NAMED_TRAFFIC =
-      of(
-          text(1, "name"), text(2, "user"), signed(3, "reads"), signed(4, "writes"), signed(5, "errors"),
-          signed(6, "received_bytes"), signed(7, "sent_bytes"), signed(8, "nanos"));
-  private static final Shape SLOW_REQUEST =
-      of(
-          unsigned(1, "member_id"), signed(2, "start_millis"), text(3, "method"), bytes(4, "key"), text(5, "client"),
-          text(6, "user"), text(7, "error"), signed(8, "sent_bytes"), signed(9, "nanos"), signed(10, "queue_nanos"),
-          signed(11, "log_nanos"), signed(12, "replication_nanos"), signed(13, "apply_nanos"));
+  private static final Shape NAMED_TRAFFIC = of(
+      text(Pb.Traffic.NAME, "name"), text(Pb.Traffic.USER, "user"), signed(Pb.Traffic.READS, "reads"),
+      signed(Pb.Traffic.WRITES, "writes"), signed(Pb.Traffic.ERRORS, "errors"),
+      signed(Pb.Traffic.RECEIVED_BYTES, "received_bytes"), signed(Pb.Traffic.SENT_BYTES, "sent_bytes"),
+      signed(Pb.Traffic.NANOS, "nanos"));
+  private static final Shape SLOW_REQUEST = of(
+      unsigned(Pb.SlowRequest.MEMBER_ID, "member_id"), signed(Pb.SlowRequest.START_MILLIS, "start_millis"),
+      text(Pb.SlowRequest.METHOD, "method"), bytes(Pb.SlowRequest.KEY, "key"), text(Pb.SlowRequest.CLIENT, "client"),
+      text(Pb.SlowRequest.USER, "user"), text(Pb.SlowRequest.ERROR, "error"),
+      signed(Pb.SlowRequest.SENT_BYTES, "sent_bytes"), signed(Pb.SlowRequest.NANOS, "nanos"),
+      signed(Pb.SlowRequest.QUEUE_NANOS, "queue_nanos"), signed(Pb.SlowRequest.LOG_NANOS, "log_nanos"),
+      signed(Pb.SlowRequest.REPLICATION_NANOS, "replication_nanos"), signed(Pb.SlowRequest.APPLY_NANOS, "apply_nanos"));
   /// Without `missing_member_ids`, which is a packed list.
-  static final Shape TOP =
-      of(
-          one(1, "header", HEADER), signed(2, "window_millis"), one(3, "total", TRAFFIC), many(4, "prefixes", TRAFFIC),
-          many(5, "clients", NAMED_TRAFFIC), many(6, "methods", NAMED_TRAFFIC), many(7, "slowest", SLOW_REQUEST));
+  static final Shape TOP = of(
+      HEADER_FIELD, signed(Pb.TopResponse.WINDOW_MILLIS, "window_millis"), one(Pb.TopResponse.TOTAL, "total", TRAFFIC),
+      many(Pb.TopResponse.PREFIXES, "prefixes", TRAFFIC), many(Pb.TopResponse.CLIENTS, "clients", NAMED_TRAFFIC),
+      many(Pb.TopResponse.METHODS, "methods", NAMED_TRAFFIC), many(Pb.TopResponse.SLOWEST, "slowest", SLOW_REQUEST));
 
   private static Shape of(Field... fields) {
     return new Shape("", List.of(fields));

@@ -1,6 +1,7 @@
 package dev.kvorum.ctl;
 
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.Pb;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.Progress;
@@ -115,14 +116,14 @@ final class SnapshotSaveCommand {
       for (byte[] next = stream.next(); next != null; next = stream.next()) {
         Message piece = new Message(next);
         if (size == 0) {
-          version = piece.text(4);
+          version = piece.text(Pb.SnapshotResponse.VERSION);
         }
-        byte[] blob = piece.bytes(3);
+        byte[] blob = piece.bytes(Pb.SnapshotResponse.BLOB);
         to.write(ByteBuffer.wrap(blob), size);
         checksum.add(blob);
         size += blob.length;
         saved.set(size);
-        left.set(piece.number(2));
+        left.set(piece.number(Pb.SnapshotResponse.REMAINING_BYTES));
       }
       checksum.require(size);
       to.sync();

@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.cli.BadValueException;
 import dev.kvorum.cli.GoText;
@@ -66,14 +67,15 @@ final class TopCommand {
       throw new ArgumentsException("--window must be between 1s and 5m");
     }
     ProtoWriter request = new ProtoWriter(32);
-    request.number(1, window.toSeconds());
-    request.number(2, InspectionCommands.number(call, "limit", 1, 100));
+    request.number(Pb.TopRequest.SECONDS, window.toSeconds());
+    request.number(Pb.TopRequest.LIMIT, InspectionCommands.number(call, "limit", 1, 100));
     try {
-      request.number(3, call.text("member").isEmpty() ? 0 : GoText.unsigned(call.text("member"), 16));
+      request.number(Pb.TopRequest.MEMBER_ID,
+          call.text("member").isEmpty() ? 0 : GoText.unsigned(call.text("member"), 16));
     } catch (BadValueException e) {
       throw new ArgumentsException("--member must be a member's ID in hexadecimal");
     }
-    request.number(4, InspectionCommands.order(call, "requests", "bytes", "time"));
+    request.number(Pb.TopRequest.ORDER, InspectionCommands.order(call, "requests", "bytes", "time"));
     return request;
   }
 }

@@ -1,19 +1,14 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.env.ByteSize;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// The output of `top` for one answer. Field numbers are those of `activity.proto`.
+/// The output of `top` for one answer.
 final class TopDisplay {
-  private static final int PREFIXES = 4;
-  private static final int CLIENTS = 5;
-  private static final int METHODS = 6;
-  private static final int SLOWEST = 7;
-  private static final int MISSING_MEMBERS = 8;
-
   private final Message answer;
   private final Display display;
   private final double seconds;
@@ -21,12 +16,12 @@ final class TopDisplay {
   TopDisplay(Message answer, Display display) throws WireFormatException {
     this.answer = answer;
     this.display = display;
-    this.seconds = Math.max(1, answer.number(2)) / 1000.0;
+    this.seconds = Math.max(1, answer.number(Pb.TopResponse.WINDOW_MILLIS)) / 1000.0;
   }
 
   void printJson() throws WireFormatException {
     Json json = display.json().begin('{').fields(Shape.TOP, answer).name("missing_member_ids").begin('[');
-    for (long id : answer.numbers(MISSING_MEMBERS)) {
+    for (long id : answer.numbers(Pb.TopResponse.MISSING_MEMBER_IDS)) {
       json.bare(Long.toUnsignedString(id));
     }
     json.end(']').end('}').line();
@@ -35,9 +30,10 @@ final class TopDisplay {
   /// Shortens the longest lists until the text has at most this many lines, or each list has one row.
   String textWithin(int lines) throws WireFormatException {
     int excess = summary().size() - lines;
-    int[] sizes = new int[SLOWEST - PREFIXES + 1];
+    int[] lists = {Pb.TopResponse.PREFIXES, Pb.TopResponse.CLIENTS, Pb.TopResponse.METHODS, Pb.TopResponse.SLOWEST};
+    int[] sizes = new int[lists.length];
     for (int i = 0; i < sizes.length; i++) {
-      sizes[i] = answer.messages(PREFIXES + i).size();
+      sizes[i] = answer.messages(lists[i]).size();
       excess += 2 + sizes[i];
     }
     int rows = Arrays.stream(sizes).max().orElseThrow();
@@ -57,19 +53,19 @@ final class TopDisplay {
     return String.join(
         "\n",
         String.join("\n", summary()) + "\n",
-        traffic(PREFIXES, "PREFIX", rows),
-        traffic(CLIENTS, "CLIENT", rows),
-        traffic(METHODS, "METHOD", rows),
+        traffic(Pb.TopResponse.PREFIXES, "PREFIX", rows),
+        traffic(Pb.TopResponse.CLIENTS, "CLIENT", rows),
+        traffic(Pb.TopResponse.METHODS, "METHOD", rows),
         slowest(rows));
   }
 
   private List<String> summary() throws WireFormatException {
-    Message total = answer.message(3);
+    Message total = answer.message(Pb.TopResponse.TOTAL);
     List<String> lines = new ArrayList<>();
-    lines.add(
-        "Last " + Math.round(seconds) + " s: " + rate(total, 3) + " reads/s, " + rate(total, 4) + " writes/s, "
-            + rate(total, 5) + " errors/s, " + byteRate(total, 6) + "/s in, " + byteRate(total, 7) + "/s out");
-    for (long id : answer.numbers(MISSING_MEMBERS)) {
+    lines.add("Last " + Math.round(seconds) + " s: " + rate(total, Pb.Traffic.READS) + " reads/s, "
+        + rate(total, Pb.Traffic.WRITES) + " writes/s, " + rate(total, Pb.Traffic.ERRORS) + " errors/s, "
+        + byteRate(total, Pb.Traffic.RECEIVED_BYTES) + "/s in, " + byteRate(total, Pb.Traffic.SENT_BYTES) + "/s out");
+    for (long id : answer.numbers(Pb.TopResponse.MISSING_MEMBER_IDS)) {
       lines.add("Member " + Long.toHexString(id) + " has not answered, so its requests are missing.");
     }
     return lines;
@@ -78,24 +74,28 @@ final class TopDisplay {
   private String traffic(int list, String heading, int rows) throws WireFormatException {
     Columns table = new Columns(6, "READS/S", "WRITES/S", "ERRORS/S", "  IN/S", " OUT/S", "     MEAN", heading);
     for (Message each : first(list, rows)) {
-      String name =
-          list == PREFIXES ? InspectionText.key(each.bytes(1), display) : withUser(each.text(1), each.text(2));
+      String name = list == Pb.TopResponse.PREFIXES
+          ? InspectionText.key(each.bytes(Pb.Traffic.NAME), display)
+          : withUser(each.text(Pb.Traffic.NAME), each.text(Pb.Traffic.USER));
+      long requests = each.number(Pb.Traffic.READS) + each.number(Pb.Traffic.WRITES);
       table.row(
-          rate(each, 3), rate(each, 4), rate(each, 5), byteRate(each, 6), byteRate(each, 7),
-          time(each.number(8) / Math.max(1, each.number(3) + each.number(4))),
-          name.isEmpty() ? "(all others)" : name);
+          rate(each, Pb.Traffic.READS), rate(each, Pb.Traffic.WRITES), rate(each, Pb.Traffic.ERRORS),
+          byteRate(each, Pb.Traffic.RECEIVED_BYTES), byteRate(each, Pb.Traffic.SENT_BYTES),
+          time(each.number(Pb.Traffic.NANOS) / Math.max(1, requests)), name.isEmpty() ? "(all others)" : name);
     }
     return table.text();
   }
 
   private String slowest(int rows) throws WireFormatException {
     Columns table = new Columns(5, "SLOWEST", "QUEUE", "LOG", "REPLICATION", "APPLY", "METHOD", "CLIENT", "KEY");
-    for (Message each : first(SLOWEST, rows)) {
-      String error = each.text(7).isEmpty() ? "" : " failed: " + InspectionText.safe(each.text(7));
+    for (Message each : first(Pb.TopResponse.SLOWEST, rows)) {
+      String error = InspectionText.safe(each.text(Pb.SlowRequest.ERROR));
       table.row(
-          time(each.number(9)), time(each.number(10)), time(each.number(11)), time(each.number(12)),
-          time(each.number(13)), InspectionText.safe(each.text(3)), withUser(each.text(5), each.text(6)),
-          InspectionText.key(each.bytes(4), display) + error);
+          time(each.number(Pb.SlowRequest.NANOS)), time(each.number(Pb.SlowRequest.QUEUE_NANOS)),
+          time(each.number(Pb.SlowRequest.LOG_NANOS)), time(each.number(Pb.SlowRequest.REPLICATION_NANOS)),
+          time(each.number(Pb.SlowRequest.APPLY_NANOS)), InspectionText.safe(each.text(Pb.SlowRequest.METHOD)),
+          withUser(each.text(Pb.SlowRequest.CLIENT), each.text(Pb.SlowRequest.USER)),
+          InspectionText.key(each.bytes(Pb.SlowRequest.KEY), display) + (error.isEmpty() ? "" : " failed: " + error));
     }
     return table.text();
   }

@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.GoText;
@@ -33,8 +34,8 @@ final class TrialKeys {
   /// @param quote what stands around the advice
   void requireNone(String quote) throws ToolException, IOException, InterruptedException {
     ProtoWriter request = request();
-    request.number(3, 1);
-    if (!session.askWithin(PATIENCE, "KV/Range", request).messages(2).isEmpty()) {
+    request.number(Pb.RangeRequest.LIMIT, 1);
+    if (!session.askWithin(PATIENCE, "KV/Range", request).messages(Pb.RangeResponse.KVS).isEmpty()) {
       String advice = quote + "etcdctl del --prefix " + prefix + quote;
       throw new ToolException(
           ExitStatus.INVALID_INPUT, "prefix " + GoText.quote(prefix) + " has keys. Delete with " + advice + " first");
@@ -43,20 +44,21 @@ final class TrialKeys {
 
   private ProtoWriter request() {
     ProtoWriter request = new ProtoWriter(64);
-    request.bytes(1, range.key());
-    request.bytes(2, range.end());
+    request.bytes(Pb.RangeRequest.KEY, range.key());
+    request.bytes(Pb.RangeRequest.RANGE_END, range.end());
     return request;
   }
 
   /// Deletes them and, if the flags want that, gives their space back.
   void remove() throws ToolException, IOException, InterruptedException {
-    long revision = session.askWithin(PATIENCE, "KV/DeleteRange", request()).message(1).number(3);
+    long revision =
+        session.askWithin(PATIENCE, "KV/DeleteRange", request()).header().number(Pb.ResponseHeader.REVISION);
     Output out = call.out();
     if (call.truth("auto-compact")) {
       out.line("Compacting with revision " + revision).flush();
       ProtoWriter compaction = new ProtoWriter(16);
-      compaction.number(1, revision);
-      compaction.flag(2, true);
+      compaction.number(Pb.CompactionRequest.REVISION, revision);
+      compaction.flag(Pb.CompactionRequest.PHYSICAL, true);
       session.askWithin(PATIENCE, "KV/Compact", compaction);
       out.line("Compacted with revision " + revision).flush();
     }

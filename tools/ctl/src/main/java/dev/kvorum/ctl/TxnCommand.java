@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.cli.Command;
@@ -44,12 +45,12 @@ final class TxnCommand {
     ProtoWriter request = new ProtoWriter(256);
     prompt("compares:");
     for (String line = line(); !line.isEmpty(); line = line()) {
-      request.splice(1, Comparison.parse(line));
+      request.splice(Pb.TxnRequest.COMPARE, Comparison.parse(line));
     }
     prompt("success requests (get, put, del):");
-    readRequests(request, 2);
+    readRequests(request, Pb.TxnRequest.SUCCESS);
     prompt("failure requests (get, put, del):");
-    readRequests(request, 3);
+    readRequests(request, Pb.TxnRequest.FAILURE);
     return request;
   }
 
@@ -77,9 +78,9 @@ final class TxnCommand {
       int operation = to.open(branch);
       Invocation request = parse(line, words);
       switch (request.path()) {
-        case "get" -> to.splice(1, GetCommand.request(request).toByteArray());
-        case "put" -> to.splice(2, PutCommand.request(request).toByteArray());
-        default -> to.splice(3, DelCommand.request(request).toByteArray());
+        case "get" -> to.splice(Pb.RequestOp.REQUEST_RANGE, GetCommand.request(request).toByteArray());
+        case "put" -> to.splice(Pb.RequestOp.REQUEST_PUT, PutCommand.request(request).toByteArray());
+        default -> to.splice(Pb.RequestOp.REQUEST_DELETE_RANGE, DelCommand.request(request).toByteArray());
       }
       to.close(operation);
     }
@@ -99,26 +100,26 @@ final class TxnCommand {
 
   private static void show(Display display, Message answer) throws ToolException, WireFormatException {
     switch (display.format()) {
-      case SIMPLE -> display.out().line(answer.truth(2) ? "SUCCESS" : "FAILURE");
+      case SIMPLE -> display.out().line(answer.truth(Pb.TxnResponse.SUCCEEDED) ? "SUCCESS" : "FAILURE");
       case FIELDS -> {
         display.fields().header(answer);
-        display.fields().bare("Succeeded", Boolean.toString(answer.truth(2)));
+        display.fields().bare("Succeeded", Boolean.toString(answer.truth(Pb.TxnResponse.SUCCEEDED)));
       }
       default -> {
         display.whole(Shape.TXN, answer);
         return;
       }
     }
-    for (Message response : answer.messages(3)) {
+    for (Message response : answer.messages(Pb.TxnResponse.RESPONSES)) {
       if (display.format() == Display.Format.SIMPLE) {
         display.out().line("");
       }
-      if (response.messageOrNull(1) != null) {
-        GetCommand.show(display, response.message(1));
-      } else if (response.messageOrNull(2) != null) {
-        PutCommand.show(display, response.message(2));
+      if (response.messageOrNull(Pb.ResponseOp.RESPONSE_RANGE) != null) {
+        GetCommand.show(display, response.message(Pb.ResponseOp.RESPONSE_RANGE));
+      } else if (response.messageOrNull(Pb.ResponseOp.RESPONSE_PUT) != null) {
+        PutCommand.show(display, response.message(Pb.ResponseOp.RESPONSE_PUT));
       } else {
-        DelCommand.show(display, response.message(3));
+        DelCommand.show(display, response.message(Pb.ResponseOp.RESPONSE_DELETE_RANGE));
       }
     }
   }

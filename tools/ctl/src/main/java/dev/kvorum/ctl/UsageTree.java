@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.cli.Invocation;
@@ -11,10 +12,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Reads the sums under a prefix, level by level. Field numbers are those of `keyspace.proto`.
+/// Reads the sums under a prefix, level by level.
 final class UsageTree {
-  private static final int BY_NAME = 0;
-  private static final int BY_KEYS = 2;
   private static final int LEVELS_MAX = 32;
 
   private final int depth;
@@ -26,7 +25,7 @@ final class UsageTree {
     static final Sums ZERO = new Sums(0, 0, 0);
 
     static Sums of(Message sums) throws WireFormatException {
-      return new Sums(sums.number(1), sums.number(2), sums.number(3));
+      return new Sums(sums.number(Pb.Sums.KEYS), sums.number(Pb.Sums.LIVE_BYTES), sums.number(Pb.Sums.HISTORY_BYTES));
     }
 
     /// Never negative, although two pages can be of different revisions.
@@ -58,7 +57,7 @@ final class UsageTree {
   /// Skips the first levels while they have only one prefix, as `/` and `/registry/` in a cluster of Kubernetes.
   Node read(Session session, Bytes prefix) throws ToolException, IOException, InterruptedException {
     if (depth == 0) {
-      return new Node(prefix, true, Sums.of(page(session, prefix, new byte[0]).message(2)));
+      return new Node(prefix, true, Sums.of(page(session, prefix, new byte[0]).message(Pb.UsageResponse.TOTAL)));
     }
     Node top = level(session, prefix);
     for (int skipped = 0; skipped < LEVELS_MAX && hasOnlyOnePrefix(top); skipped++) {
@@ -87,16 +86,18 @@ final class UsageTree {
     List<Node> children = new ArrayList<>();
     Message page = Message.EMPTY;
     do {
-      page = page(session, prefix, page.bytes(4));
-      for (Message child : page.messages(3)) {
-        children.add(new Node(Bytes.wrap(child.bytes(1)), child.truth(2), Sums.of(child.message(3))));
+      page = page(session, prefix, page.bytes(Pb.UsageResponse.NEXT));
+      for (Message child : page.messages(Pb.UsageResponse.CHILDREN)) {
+        children.add(new Node(Bytes.wrap(child.bytes(Pb.Child.KEY)), child.truth(Pb.Child.IS_PREFIX),
+            Sums.of(child.message(Pb.Child.SUMS))));
       }
-      if (order != BY_NAME) {
+      if (order != Pb.UsageRequest.Order.NAME) {
         children.sort(Comparator.comparingLong(this::size).reversed());
       }
       children.subList(Math.min(limit, children.size()), children.size()).clear();
-    } while (page.bytes(4).length > 0 && (order != BY_NAME || children.size() < limit));
-    Sums total = Sums.of(page.message(2));
+    } while (page.bytes(Pb.UsageResponse.NEXT).length > 0
+        && (order != Pb.UsageRequest.Order.NAME || children.size() < limit));
+    Sums total = Sums.of(page.message(Pb.UsageResponse.TOTAL));
     Sums rest = total;
     for (Node child : children) {
       rest = rest.minus(child.sums());
@@ -105,17 +106,18 @@ final class UsageTree {
   }
 
   private long size(Node node) {
-    return order == BY_KEYS ? node.sums().keys() : node.sums().liveBytes() + node.sums().historyBytes();
+    return order == Pb.UsageRequest.Order.KEYS
+        ? node.sums().keys() : node.sums().liveBytes() + node.sums().historyBytes();
   }
 
   private Message page(Session session, Bytes prefix, byte[] start) throws ToolException, InterruptedException {
     ProtoWriter request = new ProtoWriter(64);
-    request.bytes(1, prefix.array());
-    request.bytes(2, delimiter);
-    request.number(3, depth == 0 ? BY_NAME : order);
-    request.number(4, limit);
-    request.bytes(5, start);
-    request.flag(6, true); // deleted keys take space, too
+    request.bytes(Pb.UsageRequest.PREFIX, prefix.array());
+    request.bytes(Pb.UsageRequest.DELIMITER, delimiter);
+    request.number(Pb.UsageRequest.ORDER, depth == 0 ? Pb.UsageRequest.Order.NAME : order);
+    request.number(Pb.UsageRequest.LIMIT, limit);
+    request.bytes(Pb.UsageRequest.START, start);
+    request.flag(Pb.UsageRequest.INCLUDE_DELETED, true); // deleted keys take space, too
     return session.inspect("Keyspace/Usage", request);
   }
 }

@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.Output;
@@ -17,7 +18,7 @@ final class UserCommands {
     String password = "";
     ProtoWriter options = new ProtoWriter(2);
     if (call.truth("no-password")) {
-      options.flag(1, true);
+      options.flag(Pb.UserAddOptions.NO_PASSWORD, true);
     } else if (!call.text("new-user-password").isEmpty()) {
       password = call.text("new-user-password");
     } else if (user.indexOf(':') < 0) {
@@ -30,7 +31,7 @@ final class UserCommands {
       }
     }
     ProtoWriter request = of(user, password);
-    request.splice(3, options.toByteArray());
+    request.splice(Pb.AuthUserAddRequest.OPTIONS, options.toByteArray());
     tell(call, "Auth/UserAdd", request, "User " + user + " created");
   }
 
@@ -89,13 +90,13 @@ final class UserCommands {
       Output out = display.out();
       if (call.truth("detail")) {
         out.line("User: " + user);
-        for (String role : answer.texts(2)) {
+        for (String role : answer.texts(Pb.AuthUserGetResponse.ROLES)) {
           out.line("");
           RoleCommands.show(display, role, cluster.askPatiently("Auth/RoleGet", of(role)));
         }
       } else if (display.format() == Display.Format.SIMPLE) {
         out.line("User: " + user).text("Roles:");
-        for (String role : answer.texts(2)) {
+        for (String role : answer.texts(Pb.AuthUserGetResponse.ROLES)) {
           out.text(" ").text(role);
         }
         out.line("");
@@ -111,7 +112,7 @@ final class UserCommands {
       Message answer = cluster.askPatiently("Auth/UserList", new ProtoWriter(0));
       Display display = cluster.display();
       if (display.format() == Display.Format.SIMPLE) {
-        answer.texts(2).forEach(display.out()::line);
+        answer.texts(Pb.AuthUserListResponse.USERS).forEach(display.out()::line);
       } else {
         display.whole(Shape.USERS, answer);
       }

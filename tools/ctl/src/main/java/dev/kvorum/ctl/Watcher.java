@@ -1,6 +1,7 @@
 package dev.kvorum.ctl;
 
 import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.cli.ExitStatus;
@@ -22,15 +23,6 @@ final class Watcher {
   /// With several endpoints, the watch ends if members have answered only `no leader` for this long.
   private static final long NO_LEADER_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
   private static final long WATCH_ID = 1;
-
-  /// Fields of a `WatchResponse`.
-  private static final int HEADER = 1;
-  private static final int ID = 2;
-  private static final int CREATED = 3;
-  private static final int CANCELED = 4;
-  private static final int COMPACT_REVISION = 5;
-  private static final int CANCEL_REASON = 6;
-  private static final int EVENTS = 11;
 
   private final Session session;
   private final Invocation options;
@@ -67,7 +59,8 @@ final class Watcher {
         progress.sendOn(opened);
         for (byte[] next = opened.next(); next != null; next = opened.next()) {
           Message response = new Message(next);
-          if (response.truth(CANCELED) && session.calls().renewToken(response.text(CANCEL_REASON))) {
+          if (response.truth(Pb.WatchResponse.CANCELED)
+              && session.calls().renewToken(response.text(Pb.WatchResponse.CANCEL_REASON))) {
             break;
           }
           if (!take(response)) {
@@ -96,13 +89,13 @@ final class Watcher {
 
   private byte[] creation() {
     ProtoWriter request = new ProtoWriter(64);
-    int create = request.open(1);
-    request.bytes(1, range.key());
-    request.bytes(2, range.end());
-    request.number(3, nextRevision);
-    request.flag(4, options.truth("progress-notify"));
-    request.flag(6, options.truth("prev-kv"));
-    request.number(7, WATCH_ID);
+    int create = request.open(Pb.WatchRequest.CREATE_REQUEST);
+    request.bytes(Pb.WatchCreateRequest.KEY, range.key());
+    request.bytes(Pb.WatchCreateRequest.RANGE_END, range.end());
+    request.number(Pb.WatchCreateRequest.START_REVISION, nextRevision);
+    request.flag(Pb.WatchCreateRequest.PROGRESS_NOTIFY, options.truth("progress-notify"));
+    request.flag(Pb.WatchCreateRequest.PREV_KV, options.truth("prev-kv"));
+    request.number(Pb.WatchCreateRequest.WATCH_ID, WATCH_ID);
     request.close(create);
     return request.toByteArray();
   }
@@ -114,19 +107,19 @@ final class Watcher {
 
   /// @return false when nothing more comes
   private boolean take(Message response) throws ToolException, IOException, InterruptedException {
-    long revision = response.message(HEADER).number(3);
-    if (response.truth(CANCELED)) {
-      boolean isCompacted = response.number(COMPACT_REVISION) != 0;
+    long revision = response.header().number(Pb.ResponseHeader.REVISION);
+    if (response.truth(Pb.WatchResponse.CANCELED)) {
+      boolean isCompacted = response.number(Pb.WatchResponse.COMPACT_REVISION) != 0;
       canceled(
-          isCompacted ? EtcdError.COMPACTED.message() : reason(response.text(CANCEL_REASON)),
+          isCompacted ? EtcdError.COMPACTED.message() : reason(response.text(Pb.WatchResponse.CANCEL_REASON)),
           isCompacted ? response : null);
       return false;
     }
-    if (response.truth(CREATED)) {
+    if (response.truth(Pb.WatchResponse.CREATED)) {
       return created(response);
     }
-    List<Message> events = response.messages(EVENTS);
-    long reached = events.isEmpty() ? revision : events.getLast().message(2).number(3);
+    List<Message> events = response.messages(Pb.WatchResponse.EVENTS);
+    long reached = events.isEmpty() ? revision : events.getLast().message(Pb.Event.KV).number(Pb.KeyValue.MOD_REVISION);
     nextRevision = Math.max(nextRevision, reached + 1);
     restoreCheck.reached(reached);
     if (events.isEmpty() && !progress.takeUserRequest() && !options.truth("progress-notify")) {
@@ -150,19 +143,20 @@ final class Watcher {
 
   /// @return false when the watch cannot continue in this cluster
   private boolean created(Message response) throws ToolException, IOException, InterruptedException {
-    Message header = response.message(HEADER);
+    Message header = response.header();
     if (restoreCheck.isRestored(header)) {
       canceled("the cluster was restored from a backup or replaced", null);
       return false;
     }
     if (nextRevision == 0) {
-      nextRevision = header.number(3) + 1;
-      restoreCheck.reached(header.number(3));
+      nextRevision = header.number(Pb.ResponseHeader.REVISION) + 1;
+      restoreCheck.reached(header.number(Pb.ResponseHeader.REVISION));
     }
     noLeaderSinceNanos = null;
     // With --progress-notify the server reports progress by itself. etcd's grpc-proxy, which assigns its own watch
     // IDs, only logs an error for a progress request.
-    progress.requestPeriodically(!options.truth("progress-notify") && response.number(ID) == WATCH_ID);
+    progress.requestPeriodically(!options.truth("progress-notify")
+        && response.number(Pb.WatchResponse.WATCH_ID) == WATCH_ID);
     return true;
   }
 
@@ -186,10 +180,10 @@ final class Watcher {
         Pairs pairs = Pairs.of(display);
         for (Message event : events) {
           display.out().line(type(event));
-          if (event.messageOrNull(3) != null) {
-            pairs.show(event.message(3));
+          if (event.messageOrNull(Pb.Event.PREV_KV) != null) {
+            pairs.show(event.message(Pb.Event.PREV_KV));
           }
-          pairs.show(event.message(2));
+          pairs.show(event.message(Pb.Event.KV));
         }
       }
       case FIELDS -> {
@@ -197,10 +191,10 @@ final class Watcher {
         fields.header(response);
         for (Message event : events) {
           fields.bare("Type", type(event));
-          if (event.messageOrNull(3) != null) {
-            fields.pair("Prev", event.message(3));
+          if (event.messageOrNull(Pb.Event.PREV_KV) != null) {
+            fields.pair("Prev", event.message(Pb.Event.PREV_KV));
           }
-          fields.pair("", event.message(2));
+          fields.pair("", event.message(Pb.Event.KV));
         }
       }
       case JSON -> showJson(display.json(), response, events);
@@ -210,12 +204,12 @@ final class Watcher {
   }
 
   private static String type(Message event) throws WireFormatException {
-    return event.number(1) == 0 ? "PUT" : "DELETE";
+    return event.number(Pb.Event.TYPE) == 0 ? "PUT" : "DELETE";
   }
 
   /// Under the names that the fields have in Go's client, which are not those of the message.
   private static void showJson(Json json, Message response, List<Message> events) throws WireFormatException {
-    json.begin('{').name("Header").message(Shape.HEADER, response.message(HEADER)).name("Events");
+    json.begin('{').name("Header").message(Shape.HEADER, response.header()).name("Events");
     if (events.isEmpty()) {
       json.bare("null");
     } else {
@@ -225,10 +219,10 @@ final class Watcher {
       }
       json.end(']');
     }
-    json.number("CompactRevision", response.number(COMPACT_REVISION))
-        .truth("Canceled", response.truth(CANCELED))
-        .truth("Created", response.truth(CREATED))
-        .text("CancelReason", response.text(CANCEL_REASON))
+    json.number("CompactRevision", response.number(Pb.WatchResponse.COMPACT_REVISION))
+        .truth("Canceled", response.truth(Pb.WatchResponse.CANCELED))
+        .truth("Created", response.truth(Pb.WatchResponse.CREATED))
+        .text("CancelReason", response.text(Pb.WatchResponse.CANCEL_REASON))
         .end('}')
         .line();
   }
@@ -236,12 +230,12 @@ final class Watcher {
   /// Go's client does not keep the watch's id.
   private static byte[] withoutId(Message response) throws WireFormatException {
     ProtoWriter copy = new ProtoWriter(256);
-    copy.splice(HEADER, response.message(HEADER).content());
-    copy.flag(CREATED, response.truth(CREATED));
-    copy.flag(CANCELED, response.truth(CANCELED));
-    copy.number(COMPACT_REVISION, response.number(COMPACT_REVISION));
-    for (Message event : response.messages(EVENTS)) {
-      copy.splice(EVENTS, event.content());
+    copy.splice(Pb.WatchResponse.HEADER, response.header().content());
+    copy.flag(Pb.WatchResponse.CREATED, response.truth(Pb.WatchResponse.CREATED));
+    copy.flag(Pb.WatchResponse.CANCELED, response.truth(Pb.WatchResponse.CANCELED));
+    copy.number(Pb.WatchResponse.COMPACT_REVISION, response.number(Pb.WatchResponse.COMPACT_REVISION));
+    for (Message event : response.messages(Pb.WatchResponse.EVENTS)) {
+      copy.splice(Pb.WatchResponse.EVENTS, event.content());
     }
     return copy.toByteArray();
   }
@@ -253,8 +247,8 @@ final class Watcher {
             Map.of(
                 "ETCD_WATCH_REVISION", Long.toString(revision),
                 "ETCD_WATCH_EVENT_TYPE", GoText.quote(type(event)),
-                "ETCD_WATCH_KEY", GoText.quote(event.message(2).text(1)),
-                "ETCD_WATCH_VALUE", GoText.quote(event.message(2).text(5))));
+                "ETCD_WATCH_KEY", GoText.quote(event.message(Pb.Event.KV).text(Pb.KeyValue.KEY)),
+                "ETCD_WATCH_VALUE", GoText.quote(event.message(Pb.Event.KV).text(Pb.KeyValue.VALUE))));
     if (!ending.failure().isEmpty()) {
       options.err().line("command " + ChildCommand.quote(child) + " error (" + ending.failure() + ")");
       throw new ToolException(ExitStatus.ERROR, "");

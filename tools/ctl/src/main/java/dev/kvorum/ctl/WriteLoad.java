@@ -1,5 +1,6 @@
 package dev.kvorum.ctl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.cli.Output;
 import dev.kvorum.cli.Progress;
@@ -105,8 +106,8 @@ final class WriteLoad {
       key[prefix.length + i] = (byte) (random >>> 8 * i);
     }
     ProtoWriter request = new ProtoWriter(key.length + valueBytes + 16);
-    request.bytes(1, key);
-    request.bytes(2, new byte[valueBytes]);
+    request.bytes(Pb.PutRequest.KEY, key);
+    request.bytes(Pb.PutRequest.VALUE, new byte[valueBytes]);
     long startNanos = System.nanoTime();
     try {
       connection.askWithin(PATIENCE, "KV/Put", request);

@@ -1,5 +1,6 @@
 package dev.kvorum.utl;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.bolt.Bolt;
@@ -73,8 +74,6 @@ record SnapshotStatus(int hash, long revision, int keys, long bytes, String vers
 
   /// Counts along.
   private static final class Keys implements WholeHash.Witness {
-    private static final int KEY_FIELD = 1;
-
     private final Path file;
     private final Set<Bytes> present = new HashSet<>();
     private long revision;
@@ -100,13 +99,7 @@ record SnapshotStatus(int hash, long revision, int keys, long bytes, String vers
     private Bytes keyOf(byte[] record) throws CorruptionException {
       try {
         ProtoReader in = new ProtoReader(record);
-        for (int field = in.next(); field != 0; field = in.next()) {
-          if (field == KEY_FIELD) {
-            return Bytes.wrap(in.bytes());
-          }
-          in.skip();
-        }
-        return Bytes.EMPTY;
+        return in.find(Pb.KeyValue.KEY) ? Bytes.wrap(in.bytes()) : Bytes.EMPTY;
       } catch (WireFormatException e) {
         throw new CorruptionException(file, 0, "the record of revision " + revision + " is none: " + e.getMessage());
       }

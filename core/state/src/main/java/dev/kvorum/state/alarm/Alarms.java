@@ -1,6 +1,7 @@
 package dev.kvorum.state.alarm;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.state.backend.Backend;
@@ -78,8 +79,8 @@ public final class Alarms {
 
   static Bytes encode(AlarmMember alarm) {
     ProtoWriter out = new ProtoWriter(16);
-    out.number(1, alarm.memberId());
-    out.number(2, alarm.type().number());
+    out.number(Pb.AlarmMember.MEMBER_ID, alarm.memberId());
+    out.number(Pb.AlarmMember.ALARM, alarm.type().number());
     return Bytes.wrap(out.toByteArray());
   }
 

@@ -1,5 +1,6 @@
 package dev.kvorum.state.backend;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.bolt.Bucket;
@@ -13,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /// What the checksums need to know about etcd's schema.
 final class BackendContent implements ChecksumOptions.Content {
-  private static final int KEY_FIELD = 1;
-  private static final int CREATE_REVISION_FIELD = 2;
   private static final int KEY_BYTES_MAX = 128;
 
   /// The consistent index.
@@ -33,9 +32,9 @@ final class BackendContent implements ChecksumOptions.Content {
     String revision = "revision " + RevisionKey.main(key);
     try {
       ProtoReader in = new ProtoReader(value);
-      byte[] name = in.next() == KEY_FIELD ? in.bytes() : null;
+      byte[] name = in.next() == Pb.KeyValue.KEY ? in.bytes() : null;
       // With a damaged length, the key would include a part of the value.
-      if (name == null || in.next() != CREATE_REVISION_FIELD) {
+      if (name == null || in.next() != Pb.KeyValue.CREATE_REVISION) {
         return revision;
       }
       String text = new String(name, 0, Math.min(name.length, KEY_BYTES_MAX), StandardCharsets.UTF_8);

@@ -3,6 +3,7 @@ package dev.kvorum.state.keys;
 import static dev.kvorum.api.ProtoWriter.bytesSize;
 import static dev.kvorum.api.ProtoWriter.numberSize;
 
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
@@ -14,20 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A key value as it is stored and sent: protobuf `mvccpb.KeyValue`.
 ///
-/// ```
-///  1 key bytes | 2 create_revision | 3 mod_revision | 4 version | 5 value bytes | 6 lease      (2, 3, 4, 6: int64)
-/// ```
-/// Fields are written in that order and left out when zero or empty, as Go's protobuf does: HashKV covers these very
-/// bytes on every member. The record of a deletion holds its key alone.
+/// Fields are written in ascending order and left out when zero or empty, as Go's protobuf does: HashKV covers these
+/// very bytes on every member. The record of a deletion holds its key alone.
 ///
 /// Decoding looks at the numbers and leaves the value where it is, inside [#record].
 public final class StoredKv {
-  private static final int KEY = 1 << 3 | 2;
-  private static final int CREATE = 2 << 3;
-  private static final int MOD = 3 << 3;
-  private static final int VERSION = 4 << 3;
-  private static final int VALUE = 5 << 3 | 2;
-  private static final int LEASE = 6 << 3;
   private static final byte[] NONE = new byte[0];
 
   private final byte[] record;
@@ -65,22 +57,22 @@ public final class StoredKv {
 
   private void read(int field, ProtoReader in) throws WireFormatException {
     switch (field) {
-      case 1 -> {
+      case Pb.KeyValue.KEY -> {
         int outer = in.enter();
         keyAt = in.position();
         keyLength = in.limit() - keyAt;
         in.leave(outer);
       }
-      case 2 -> createRevision = in.number();
-      case 3 -> modRevision = in.number();
-      case 4 -> version = in.number();
-      case 5 -> {
+      case Pb.KeyValue.CREATE_REVISION -> createRevision = in.number();
+      case Pb.KeyValue.MOD_REVISION -> modRevision = in.number();
+      case Pb.KeyValue.VERSION -> version = in.number();
+      case Pb.KeyValue.VALUE -> {
         int outer = in.enter();
         valueAt = in.position();
         valueLength = in.limit() - valueAt;
         in.leave(outer);
       }
-      case 6 -> lease = in.number();
+      case Pb.KeyValue.LEASE -> lease = in.number();
       default -> in.skip();
     }
   }
@@ -153,16 +145,16 @@ public final class StoredKv {
   /// The record of a put.
   public static byte[] encode(
       byte[] key, long createRevision, long modRevision, long version, byte[] value, long lease) {
-    int size =
-        bytesSize(1, key.length) + numberSize(2, createRevision) + numberSize(3, modRevision) + numberSize(4, version)
-            + bytesSize(5, value.length) + numberSize(6, lease);
+    int size = bytesSize(Pb.KeyValue.KEY, key.length) + numberSize(Pb.KeyValue.CREATE_REVISION, createRevision)
+        + numberSize(Pb.KeyValue.MOD_REVISION, modRevision) + numberSize(Pb.KeyValue.VERSION, version)
+        + bytesSize(Pb.KeyValue.VALUE, value.length) + numberSize(Pb.KeyValue.LEASE, lease);
     byte[] record = new byte[size];
-    int at = writeBytes(record, 0, KEY, key);
-    at = writeInt64(record, at, CREATE, createRevision);
-    at = writeInt64(record, at, MOD, modRevision);
-    at = writeInt64(record, at, VERSION, version);
-    at = writeBytes(record, at, VALUE, value);
-    at = writeInt64(record, at, LEASE, lease);
+    int at = writeBytes(record, 0, Pb.KeyValue.KEY, key);
+    at = writeInt64(record, at, Pb.KeyValue.CREATE_REVISION, createRevision);
+    at = writeInt64(record, at, Pb.KeyValue.MOD_REVISION, modRevision);
+    at = writeInt64(record, at, Pb.KeyValue.VERSION, version);
+    at = writeBytes(record, at, Pb.KeyValue.VALUE, value);
+    at = writeInt64(record, at, Pb.KeyValue.LEASE, lease);
     Invariant.check(at == size, "a key value's size was computed wrong");
     return record;
   }
@@ -187,12 +179,8 @@ public final class StoredKv {
     ProtoReader in = new ProtoReader(record);
     byte[] key = NONE;
     try {
-      for (int field = in.next(); field != 0; field = in.next()) {
-        if (field == 1) {
-          key = in.bytes();
-        } else {
-          in.skip();
-        }
+      while (in.find(Pb.KeyValue.KEY)) {
+        key = in.bytes();
       }
       return key;
     } catch (WireFormatException e) {
@@ -200,21 +188,21 @@ public final class StoredKv {
     }
   }
 
-  private static int writeBytes(byte[] target, int at, int tag, byte[] value) {
+  private static int writeBytes(byte[] target, int at, int field, byte[] value) {
     if (value.length == 0) {
       return at;
     }
-    target[at] = (byte) tag;
+    target[at] = (byte) (field << 3 | ProtoReader.LENGTH_DELIMITED);
     int next = ProtoWriter.putVarint(target, at + 1, value.length);
     System.arraycopy(value, 0, target, next, value.length);
     return next + value.length;
   }
 
-  private static int writeInt64(byte[] target, int at, int tag, long value) {
+  private static int writeInt64(byte[] target, int at, int field, long value) {
     if (value == 0) {
       return at;
     }
-    target[at] = (byte) tag;
+    target[at] = (byte) (field << 3);
     return ProtoWriter.putVarint(target, at + 1, value);
   }
 

@@ -1,6 +1,7 @@
 package dev.kvorum.state.membership;
 
 import dev.kvorum.api.JsonReader;
+import dev.kvorum.api.JsonWriter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

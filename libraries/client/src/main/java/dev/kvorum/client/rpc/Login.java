@@ -2,6 +2,7 @@ package dev.kvorum.client.rpc;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
@@ -15,10 +16,6 @@ final class Login {
   /// All calls wait for a login, so a member that does not answer must not keep it. The limit doubles after a timeout.
   private static final long TIMEOUT_SECONDS_MIN = 3;
   private static final long TIMEOUT_SECONDS_MAX = 48;
-
-  private static final int REQUEST_NAME = 1;
-  private static final int REQUEST_PASSWORD = 2;
-  private static final int RESPONSE_TOKEN = 2;
 
   private final Cluster cluster;
   /// Null when there is nothing to log in with.
@@ -70,8 +67,8 @@ final class Login {
     }
     asking = true;
     ProtoWriter request = new ProtoWriter(64);
-    request.text(REQUEST_NAME, password.user());
-    request.text(REQUEST_PASSWORD, password.password());
+    request.text(Pb.AuthenticateRequest.NAME, password.user());
+    request.text(Pb.AuthenticateRequest.PASSWORD, password.password());
     CallOptions options = CallOptions.within(Duration.ofSeconds(timeoutSeconds));
     cluster.ask(METHOD, request.toByteArray(), options).whenComplete(this::end);
   }
@@ -107,12 +104,8 @@ final class Login {
   private static String tokenIn(byte[] response) throws WireFormatException {
     ProtoReader in = new ProtoReader(response);
     String token = "";
-    for (int field = in.next(); field != 0; field = in.next()) {
-      if (field == RESPONSE_TOKEN) {
-        token = in.text();
-      } else {
-        in.skip();
-      }
+    while (in.find(Pb.AuthenticateResponse.TOKEN)) {
+      token = in.text();
     }
     return token;
   }

@@ -4,6 +4,7 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EncodedFields;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.Pb;
 import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
 import dev.kvorum.env.log.JsonText;
 import dev.kvorum.member.call.Caller;
@@ -38,10 +39,6 @@ import org.jspecify.annotations.Nullable;
 /// be missing.
 public final class AuditLog implements Witness {
   private static final long END_MILLIS_MAX = 500;
-
-  /// Where several answers have what is worth telling: a number of keys, whether a transaction's guards held, the id
-  /// of a lease.
-  private static final int TELLING_FIELD = 2;
 
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSSX", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -112,10 +109,11 @@ public final class AuditLog implements Witness {
 
   private static Map<String, Object> result(Object request, Encoded answer) {
     return switch (request) {
-      case Request.Txn ignored -> Map.of("succeeded", EncodedFields.number(answer, TELLING_FIELD) != 0);
-      case Request.DeleteRange ignored -> Map.of("deleted", EncodedFields.number(answer, TELLING_FIELD));
+      case Request.Txn ignored -> Map.of("succeeded", EncodedFields.number(answer, Pb.TxnResponse.SUCCEEDED) != 0);
+      case Request.DeleteRange ignored ->
+          Map.of("deleted", EncodedFields.number(answer, Pb.DeleteRangeResponse.DELETED));
       case LeaseGrantRequest ignored ->
-          Map.of("lease", Long.toHexString(EncodedFields.number(answer, TELLING_FIELD)));
+          Map.of("lease", Long.toHexString(EncodedFields.number(answer, Pb.LeaseGrantResponse.ID)));
       default -> Map.of();
     };
   }

@@ -1,32 +1,31 @@
-package dev.kvorum.state.membership;
+package dev.kvorum.api;
 
-import dev.kvorum.api.GoJson;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Writes one JSON object as Go's `encoding/json` would, to the byte: no spaces, fields in the order given, strings as
 /// [GoJson] quotes them.
-final class JsonWriter {
+public final class JsonWriter {
   private final StringBuilder out = new StringBuilder(128).append('{');
 
   /// An unsigned 64-bit number, in decimal.
-  JsonWriter unsigned(String name, long value) {
+  public JsonWriter unsigned(String name, long value) {
     name(name).append(Long.toUnsignedString(value));
     return this;
   }
 
-  JsonWriter flag(String name, boolean value) {
+  public JsonWriter flag(String name, boolean value) {
     name(name).append(value);
     return this;
   }
 
-  JsonWriter text(String name, String value) {
+  public JsonWriter text(String name, String value) {
     name(name);
     GoJson.quote(value, out);
     return this;
   }
 
-  JsonWriter texts(String name, @Nullable List<String> values) {
+  public JsonWriter texts(String name, @Nullable List<String> values) {
     name(name);
     if (values == null) {
       out.append("null");
@@ -43,7 +42,7 @@ final class JsonWriter {
     return this;
   }
 
-  JsonWriter unsigneds(String name, List<Long> values) {
+  public JsonWriter unsigneds(String name, List<Long> values) {
     name(name).append('[');
     for (int i = 0; i < values.size(); i++) {
       out.append(i > 0 ? "," : "").append(Long.toUnsignedString(values.get(i)));
@@ -52,13 +51,7 @@ final class JsonWriter {
     return this;
   }
 
-  /// A value that is JSON already.
-  JsonWriter raw(String name, String json) {
-    name(name).append(json);
-    return this;
-  }
-
-  String finish() {
+  public String finish() {
     return out.append('}').toString();
   }
 
