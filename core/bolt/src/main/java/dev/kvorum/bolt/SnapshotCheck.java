@@ -52,20 +52,16 @@ public final class SnapshotCheck {
     checksums.requireUndamaged();
   }
 
+  /// @return what [Checksums#identity] will be when `copy` is opened
   /// @throws CorruptionException unless `copy` holds the snapshot that has this [#digest]
-  public static void verifyCopy(Disk disk, Path copy, String digest) throws IOException {
+  public static String verifyCopy(Disk disk, Path copy, String digest, ChecksumOptions.Content content)
+      throws IOException {
     try (Bolt bolt = Bolt.open(disk, copy, BoltOptions.reading()); ReadTx tx = bolt.beginRead()) {
       PageSet used = PageWalk.used(tx.pages(), tx.meta());
       if (MetaPages.read(bolt.file()).older() == null
           || !ChecksumTable.read(bolt.file(), bolt.pageSize(), used).digest().text().equals(digest)) {
         throw new CorruptionException(copy, 0, MISMATCH);
       }
-    }
-  }
-
-  /// What [Checksums#identity] will be when `copy` is opened.
-  public static String identify(Disk disk, Path copy, ChecksumOptions.Content content) throws IOException {
-    try (Bolt bolt = Bolt.open(disk, copy, BoltOptions.reading()); ReadTx tx = bolt.beginRead()) {
       return identity(bolt.versionOf(tx.meta(), content), tx.meta().txid(), tx.meta().root());
     }
   }

@@ -73,7 +73,7 @@ public record ObjectName(Kind kind, long sequence, long afterIndex, Position end
     return kind == Kind.SNAPSHOT ? SNAPSHOT_DIRECTORY : logDirectory(sequence);
   }
 
-  static String logDirectory(long sequence) {
+  public static String logDirectory(long sequence) {
     return String.format(Locale.ROOT, "%s%09d/", LOG_DIRECTORY, sequence / SEGMENTS_PER_DIRECTORY);
   }
 

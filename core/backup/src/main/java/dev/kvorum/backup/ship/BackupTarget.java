@@ -9,4 +9,10 @@ import java.util.random.RandomGenerator;
 /// @param url of the store, without secrets
 /// @param random for names and salts. It must be thread-safe and, outside a simulation, secure
 public record BackupTarget(
-    String url, ObjectStore store, BackupKeys keys, BackupOptions options, RandomGenerator random) {}
+    String url, ObjectStore store, BackupKeys keys, BackupOptions options, RandomGenerator random) {
+
+  /// A positive random ID, for an object or a history.
+  int newId() {
+    return random.nextInt(1, Integer.MAX_VALUE);
+  }
+}

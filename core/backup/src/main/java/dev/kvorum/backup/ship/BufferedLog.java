@@ -42,7 +42,11 @@ record BufferedLog(List<ByteBuffer> chunks, long afterIndex, long lastIndex, Pos
   Cut cut(long index, long bytesMax) throws IOException {
     List<ByteBuffer> records = new ArrayList<>();
     long bytes = 0;
-    for (ByteBuffer chunk : chunks) {
+    int first = 0;
+    while (first + 1 < chunks.size() && beginsAtOrBefore(chunks.get(first + 1), index)) {
+      first++;
+    }
+    for (ByteBuffer chunk : chunks.subList(first, chunks.size())) {
       int from = 0;
       for (ByteBuffer rest = chunk.duplicate(); rest.hasRemaining(); ) {
         LogRecord record = LogRecord.next(rest);
@@ -60,5 +64,9 @@ record BufferedLog(List<ByteBuffer> chunks, long afterIndex, long lastIndex, Pos
       records.add(chunk.slice(from, chunk.limit() - from));
     }
     throw Invariant.unreachable("the buffer lacks its last request");
+  }
+
+  private static boolean beginsAtOrBefore(ByteBuffer chunk, long index) throws IOException {
+    return chunk.hasRemaining() && LogRecord.next(chunk.duplicate()).index() <= index;
   }
 }

@@ -74,7 +74,7 @@ final class LogShipper {
     if (own != null && log.relationTo(own.segment().end()) == BufferedLog.Relation.UNKNOWN) {
       return open(own.history(), own.segment(), log);
     }
-    int id = own == null && marker.read() != 0 ? marker.read() : target.random().nextInt(1, Integer.MAX_VALUE);
+    int id = own == null && marker.read() != 0 ? marker.read() : target.newId();
     History history = new History(target.store(), target.keys(), local.clusterId(), id);
     SegmentWriter first = open(history, null, log);
     if (own == null && writer != null) {

@@ -25,7 +25,7 @@ final class MissingSegments {
     Set<String> listed = new HashSet<>();
     ObjectName segment = tail;
     for (int i = 0; i < CHECKED_MAX && segment.afterIndex() > index; i++) {
-      String directory = new ObjectName(tail.kind(), segment.sequence() - 1, 0, tail.end(), 0, 0).directory();
+      String directory = ObjectName.logDirectory(segment.sequence() - 1);
       if (listed.add(directory)) {
         history.objectsIn(directory).keySet().forEach(each -> byId.put(each.id(), each));
       }

@@ -128,7 +128,7 @@ final class SegmentWriter {
             before == null ? 1 : before.sequence() + 1,
             kind == ObjectName.Kind.GAP ? end.index() : tail().index(),
             end,
-            target.random().nextInt(1, Integer.MAX_VALUE),
+            target.newId(),
             tail == null ? 0 : tail.id());
     SegmentHeader head = header.setName(name.toString()).setPrevious(Objects.toString(tail, "")).build();
     ObjectStore.Content content =

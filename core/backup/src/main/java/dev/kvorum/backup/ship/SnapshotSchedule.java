@@ -71,7 +71,7 @@ final class SnapshotSchedule {
   private void save(Shipment shipment, Position now) {
     ObjectName tail = shipment.tail();
     Position end = now.index() > tail.index() ? now : tail.end().at(now.timeMillis());
-    int id = target.random().nextInt(1, Integer.MAX_VALUE);
+    int id = target.newId();
     ObjectName name = new ObjectName(ObjectName.Kind.SNAPSHOT, tail.sequence(), end.index(), end, id, tail.id());
     SnapshotUpload upload =
         new SnapshotUpload(local, target, shipment.history(), () -> !isStopped && !local.isDamaged());

@@ -24,9 +24,9 @@ public final class ReceivedDigests {
   /// @param digest see [BackendSnapshot#digest]
   /// @throws CorruptionException unless `copy` has that digest
   public static void verifyAndRecord(Disk disk, Path copy, String digest) throws IOException {
-    SnapshotCheck.verifyCopy(disk, copy, digest);
+    String identity = SnapshotCheck.verifyCopy(disk, copy, digest, new BackendContent());
     Path directory = new ReceivedDigests(disk, copy).directory;
-    Path marker = directory.resolve(SnapshotCheck.identify(disk, copy, new BackendContent()) + digest);
+    Path marker = directory.resolve(identity + digest);
     disk.createDirectories(directory);
     disk.open(marker, Disk.OpenMode.CREATE).close();
     disk.syncNames(marker);

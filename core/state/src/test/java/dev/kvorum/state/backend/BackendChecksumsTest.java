@@ -337,7 +337,7 @@ class BackendChecksumsTest {
       backend.batch().put(BucketName.LEASE, Bytes.utf8("longer than the buffer"), Bytes.utf8("y".repeat(5 << 20)));
       scrub(backend, 10);
       copy(snapshot);
-      SnapshotCheck.verifyCopy(disk, COPY, Objects.requireNonNull(snapshot.digest()));
+      SnapshotCheck.verifyCopy(disk, COPY, Objects.requireNonNull(snapshot.digest()), new BackendContent());
     }
 
     assertThat(findings).isEmpty();
@@ -350,7 +350,8 @@ class BackendChecksumsTest {
       copy(snapshot);
       damage(COPY, 100);
 
-      assertThatThrownBy(() -> SnapshotCheck.verifyCopy(disk, COPY, Objects.requireNonNull(snapshot.digest())))
+      String digest = Objects.requireNonNull(snapshot.digest());
+      assertThatThrownBy(() -> SnapshotCheck.verifyCopy(disk, COPY, digest, new BackendContent()))
           .hasMessageContaining("checksum of its sender");
     }
   }

@@ -27,11 +27,14 @@ final class ClientTasks {
 
     /// Unlike `get`, this keeps the interrupt status, so that an interrupted task never looks idle.
     void park(long timeoutNanos) {
-      future.whenComplete((result, failure) -> LockSupport.unpark(thread));
+      // a callback on `future` itself would stay there after a timeout
+      CompletableFuture<Void> left = new CompletableFuture<>();
+      CompletableFuture.anyOf(future, left).whenComplete((result, failure) -> LockSupport.unpark(thread));
       long startNanos = System.nanoTime();
       for (long waited = 0; waited < timeoutNanos && !isOver(); waited = System.nanoTime() - startNanos) {
         LockSupport.parkNanos(future, timeoutNanos - waited);
       }
+      left.complete(null);
     }
   }
 
