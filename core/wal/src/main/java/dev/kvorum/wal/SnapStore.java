@@ -15,12 +15,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /// The `.snap` files of one member, and the databases received beside them. Owned by no loop: it keeps no state, and
-/// purging beside a save takes but older files. Only loading must have the directory for itself.
+/// purging beside a save takes but older files.
 ///
 /// A `.snap` file holds what etcd 3.6 needs to start: the configuration, and membership as [V2MembershipJson]. It is
 /// written before the log's mark ([Wal#saveSnapshot]), so that no mark lacks its file.
@@ -33,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 public final class SnapStore {
   private static final String SNAP = ".snap";
   private static final String DATABASE = ".snap.db";
-  private static final String BROKEN = ".broken";
 
   /// Gigabytes that are synced at once keep every log on that disk waiting for seconds, and a leader who waits so long
   /// resigns.
@@ -96,32 +93,6 @@ public final class SnapStore {
     CRC32C crc = new CRC32C();
     crc.update(data, 0, data.length);
     return (int) crc.getValue();
-  }
-
-  /// The newest readable snapshot, or null. Unreadable files on the way are renamed to `<name>.broken`.
-  public @Nullable Snapshot loadNewest() throws IOException {
-    return loadNewest(any -> true);
-  }
-
-  /// The newest readable snapshot that the log (as [Wal#validSnapshots] told) knows of, or null.
-  public @Nullable Snapshot loadNewest(List<WalSnapshot> marks) throws IOException {
-    return loadNewest(snapshot -> marks.stream()
-        .anyMatch(mark -> mark.index() == snapshot.index() && mark.term() == snapshot.term()));
-  }
-
-  private @Nullable Snapshot loadNewest(Predicate<Snapshot> wanted) throws IOException {
-    for (String name : withSuffix(SNAP).reversed()) {
-      Path path = directory.resolve(name);
-      try {
-        Snapshot snapshot = read(disk, path);
-        if (wanted.test(snapshot)) {
-          return snapshot;
-        }
-      } catch (CorruptionException unreadable) {
-        disk.rename(path, directory.resolve(name + BROKEN));
-      }
-    }
-    return null;
   }
 
   /// Reads one `.snap` file. @throws CorruptionException when it is not one

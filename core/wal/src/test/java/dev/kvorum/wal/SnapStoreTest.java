@@ -35,7 +35,7 @@ class SnapStoreTest {
   }
 
   @Test
-  void theNewestIsLoaded() throws Exception {
+  void filesAreNamedByTermAndIndex() throws Exception {
     store.save(snapshot(2, 0x33));
     store.save(snapshot(3, 0x20));
     store.save(snapshot(2, 0x34));
@@ -44,34 +44,19 @@ class SnapStoreTest {
         "0000000000000002-0000000000000033.snap",
         "0000000000000002-0000000000000034.snap",
         "0000000000000003-0000000000000020.snap");
-    assertThat(store.loadNewest()).isEqualTo(snapshot(3, 0x20));
+    assertThat(SnapStore.read(disk, directory.resolve(SnapStore.fileName(3, 0x20)))).isEqualTo(snapshot(3, 0x20));
   }
 
   @Test
-  void onlySnapshotsTheLogKnowsAreLoadedWhenAsked() throws Exception {
-    store.save(snapshot(2, 10));
+  void aChangedFileIsRefused() throws Exception {
     store.save(snapshot(2, 20));
-    assertThat(store.loadNewest(List.of(WalSnapshot.EMPTY, WalSnapshot.at(10, 2)))).isEqualTo(snapshot(2, 10));
-    assertThat(store.loadNewest(List.of(WalSnapshot.EMPTY))).isNull();
-  }
-
-  @Test
-  void unreadableFilesAreSetAside() throws Exception {
-    store.save(snapshot(2, 10));
-    store.save(snapshot(2, 20));
-    Path newest = directory.resolve(SnapStore.fileName(2, 20));
-    byte[] bytes = Files.readAllBytes(newest);
+    Path file = directory.resolve(SnapStore.fileName(2, 20));
+    byte[] bytes = Files.readAllBytes(file);
     bytes[bytes.length - 1] ^= 1;
-    Files.write(newest, bytes);
-    Files.write(directory.resolve(SnapStore.fileName(2, 30)), new byte[0]);
+    Files.write(file, bytes);
     assertThatExceptionOfType(CorruptionException.class)
-        .isThrownBy(() -> SnapStore.read(disk, newest))
+        .isThrownBy(() -> SnapStore.read(disk, file))
         .withMessageContaining("snap: crc mismatch");
-    assertThat(store.loadNewest()).isEqualTo(snapshot(2, 10));
-    assertThat(disk.list(directory)).containsExactly(
-        "0000000000000002-000000000000000a.snap",
-        "0000000000000002-0000000000000014.snap.broken",
-        "0000000000000002-000000000000001e.snap.broken");
   }
 
   @Test

@@ -236,8 +236,6 @@ class WalRotTest {
       assertThatExceptionOfType(CorruptionException.class)
           .isThrownBy(() -> SnapStore.read(cut, path))
           .satisfies(e -> assertThat(e.file()).isEqualTo(path));
-      assertThat(new SnapStore(cut, LogLife.SNAPSHOTS).loadNewest()).isNull();
-      assertThat(cut.list(LogLife.SNAPSHOTS)).containsExactly(path.getFileName() + ".broken");
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.kvorum.fuzz;
 
 import dev.kvorum.env.Bytes;
+import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.MemoryDisk;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Snapshot;
@@ -58,26 +59,24 @@ final class SnapTarget implements Target {
     disk.createDirectories(DIRECTORY);
     Path file = DIRECTORY.resolve(NAME);
     FuzzDisk.write(disk, file, input[0] % 2 == 0 ? rest : sealed(rest));
-    SnapStore store = new SnapStore(disk, DIRECTORY);
-    Snapshot newest = store.loadNewest();
-    if (newest == null) {
-      if (disk.exists(file) || disk.list(DIRECTORY).size() != 1) {
-        throw new AssertionError("an unreadable snapshot was not set aside");
-      }
+    Snapshot snapshot;
+    try {
+      snapshot = SnapStore.read(disk, file);
+    } catch (CorruptionException refused) {
       return;
     }
-    if (!SnapStore.read(disk, file).equals(newest)) {
+    if (!SnapStore.read(disk, file).equals(snapshot)) {
       throw new AssertionError("a file that reads differently the second time");
     }
-    again(newest);
+    again(snapshot);
   }
 
   private static void again(Snapshot snapshot) throws IOException {
     MemoryDisk disk = FuzzDisk.create();
     disk.createDirectories(DIRECTORY);
-    SnapStore store = new SnapStore(disk, DIRECTORY);
-    store.save(snapshot);
-    if (!snapshot.isEmpty() && !snapshot.equals(store.loadNewest())) {
+    new SnapStore(disk, DIRECTORY).save(snapshot);
+    if (!snapshot.isEmpty()
+        && !snapshot.equals(SnapStore.read(disk, DIRECTORY.resolve(disk.list(DIRECTORY).getFirst())))) {
       throw new AssertionError("what was saved loads as something else");
     }
   }
