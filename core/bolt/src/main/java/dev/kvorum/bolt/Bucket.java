@@ -73,24 +73,7 @@ public final class Bucket {
   /// A copy of the value of `key`. @return null when absent, or when a bucket has that name
   public byte @Nullable [] get(byte[] key) throws CorruptionException {
     checkOpen();
-    long id = rootId;
-    Node node = rootNode;
-    while (node instanceof BranchNode branch) {
-      int i = branch.childIndex(key);
-      id = branch.childId(i);
-      node = branch.childNode(i);
-    }
-    if (node != null) {
-      int i = node.search(key);
-      return i < 0 || node.flags(i) != 0
-          ? null
-          : node.value(i, pages);
-    }
-    long element = findOnPages(id, key);
-    if (element < 0 || pages.leafFlags(element) != 0) {
-      return null;
-    }
-    return copyValue(element);
+    return valueWithFlags(key, 0);
   }
 
   private byte[] copyValue(long element) {
@@ -367,7 +350,7 @@ public final class Bucket {
   }
 
   private @Nullable Bucket writableChild(byte[] name) throws CorruptionException {
-    byte[] header = bucketEntry(name);
+    byte[] header = valueWithFlags(name, Page.BUCKET);
     if (header == null) {
       return null;
     }
@@ -385,23 +368,23 @@ public final class Bucket {
     return child;
   }
 
-  /// A copy of the value of `name` if that is a bucket.
-  private byte @Nullable [] bucketEntry(byte[] name) throws CorruptionException {
+  /// A copy of the value of `key`, if its element has exactly these flags.
+  private byte @Nullable [] valueWithFlags(byte[] key, int flags) throws CorruptionException {
     long id = rootId;
     Node node = rootNode;
     while (node instanceof BranchNode branch) {
-      int i = branch.childIndex(name);
+      int i = branch.childIndex(key);
       id = branch.childId(i);
       node = branch.childNode(i);
     }
     if (node != null) {
-      int i = node.search(name);
-      return i < 0 || node.flags(i) != Page.BUCKET
+      int i = node.search(key);
+      return i < 0 || node.flags(i) != flags
           ? null
           : node.value(i, pages);
     }
-    long element = findOnPages(id, name);
-    return element < 0 || pages.leafFlags(element) != Page.BUCKET ? null : copyValue(element);
+    long element = findOnPages(id, key);
+    return element < 0 || pages.leafFlags(element) != flags ? null : copyValue(element);
   }
 
   /// There must be nothing of that name yet.

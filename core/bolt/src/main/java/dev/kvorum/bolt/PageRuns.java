@@ -7,15 +7,9 @@ final class PageRuns {
   private long[] ids = new long[64];
   private int[] spans = new int[64];
   private int count;
-  private long pages;
 
   int count() {
     return count;
-  }
-
-  /// Pages in all.
-  long pages() {
-    return pages;
   }
 
   long id(int i) {
@@ -33,6 +27,5 @@ final class PageRuns {
     }
     ids[count] = id;
     spans[count++] = span;
-    pages += span;
   }
 }

@@ -1,9 +1,7 @@
 package dev.kvorum.state;
 
 import com.google.protobuf.ByteString;
-import dev.kvorum.api.WireFormatException;
 import dev.kvorum.api.authpb.Permission;
-import dev.kvorum.api.etcdserverpb.AlarmRequest;
 import dev.kvorum.api.etcdserverpb.AuthRoleAddRequest;
 import dev.kvorum.api.etcdserverpb.AuthRoleDeleteRequest;
 import dev.kvorum.api.etcdserverpb.AuthRoleGetRequest;
@@ -15,57 +13,12 @@ import dev.kvorum.api.etcdserverpb.AuthUserDeleteRequest;
 import dev.kvorum.api.etcdserverpb.AuthUserGetRequest;
 import dev.kvorum.api.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.kvorum.api.etcdserverpb.AuthUserRevokeRoleRequest;
-import dev.kvorum.api.etcdserverpb.CompactionRequest;
-import dev.kvorum.api.etcdserverpb.DeleteRangeRequest;
-import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
-import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
-import dev.kvorum.api.etcdserverpb.PutRequest;
-import dev.kvorum.api.etcdserverpb.RangeRequest;
-import dev.kvorum.api.etcdserverpb.TxnRequest;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.Invariant;
 import dev.kvorum.state.request.AuthRequest;
-import dev.kvorum.state.request.Request;
 
-/// A client's messages as requests, for callers that hold generated classes (the JSON gateway). Those that hold bytes
-/// use [RequestCodec], which is faster.
+/// Converts the generated messages about users and roles to requests.
 public final class RpcRequests {
   private RpcRequests() {}
-
-  public static Request.Range of(RangeRequest message) {
-    return reading(() -> RequestCodec.decodeRange(message.toByteArray()));
-  }
-
-  public static Request.Put of(PutRequest message) {
-    return reading(() -> RequestCodec.decodePut(message.toByteArray()));
-  }
-
-  public static Request.DeleteRange of(DeleteRangeRequest message) {
-    return reading(() -> RequestCodec.decodeDeleteRange(message.toByteArray()));
-  }
-
-  public static Request.Txn of(TxnRequest message) {
-    return reading(() -> RequestCodec.decodeTxn(message.toByteArray()));
-  }
-
-  public static Request.Compact of(CompactionRequest message) {
-    return new Request.Compact(message.getRevision(), message.getPhysical());
-  }
-
-  /// @param id the id to grant: the client's, or one drawn for it when that is 0
-  public static Request.LeaseGrant of(LeaseGrantRequest message, long id) {
-    return new Request.LeaseGrant(message.getTTL(), id);
-  }
-
-  public static Request.LeaseRevoke of(LeaseRevokeRequest message) {
-    return new Request.LeaseRevoke(message.getID());
-  }
-
-  public static Request.Alarm of(AlarmRequest message) {
-    return GeneratedRequests.alarm(message);
-  }
-
-  // ---- Users and roles ----
 
   public static AuthRequest.UserAdd of(AuthUserAddRequest in) {
     var options = in.hasOptions() ? new AuthRequest.UserAdd.Options(in.getOptions().getNoPassword()) : null;
@@ -118,19 +71,5 @@ public final class RpcRequests {
 
   private static Bytes bytes(ByteString in) {
     return Bytes.wrap(in.toByteArray());
-  }
-
-  @FunctionalInterface
-  private interface Reading<T> {
-    T read() throws WireFormatException;
-  }
-
-  private static <T> T reading(Reading<T> reading) {
-    try {
-      return reading.read();
-    } catch (WireFormatException e) {
-      // Generated classes refuse nesting far below our own bound.
-      throw Invariant.unreachable("what protobuf wrote cannot be read: " + e.getMessage());
-    }
   }
 }

@@ -141,7 +141,7 @@ class MembershipApplyTest {
     ClusterMember update =
         new ClusterMember(0x11, List.of("http://new:1"), true, "ignored", List.of("http://ignored:1"));
     rig.apply(MembershipChange.update(1, update));
-    assertThat(rig.state.membership().member(0x11))
+    assertThat(rig.state.membership().view().member(0x11))
         .isEqualTo(new ClusterMember(0x11, List.of("http://new:1"), false, "a2", List.of("http://client:1")));
   }
 

@@ -4,6 +4,7 @@ import dev.kvorum.env.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +21,7 @@ record SegmentName(long sequence, long index) {
   }
 
   static String hex(long value) {
-    String digits = Long.toHexString(value);
-    return "0".repeat(16 - digits.length()) + digits;
+    return HexFormat.of().toHexDigits(value);
   }
 
   /// Null when `file` is no segment's name; directories hold spares (`.tmp`) and repair copies (`.broken`) too.

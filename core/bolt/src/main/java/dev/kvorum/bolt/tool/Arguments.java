@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /// The words after a command: what stands by itself, and what follows a flag.
 ///
@@ -48,10 +47,6 @@ final class Arguments {
       throw new UsageException("accepts " + wanted + ", received " + words.size());
     }
     return words;
-  }
-
-  @Nullable String value(String flag) {
-    return values.get(flag);
   }
 
   String required(String flag) throws UsageException {

@@ -52,10 +52,6 @@ public final class Histogram implements Metric {
     observe(nanos / 1_000_000.0);
   }
 
-  public int bucketCount() {
-    return counts.length;
-  }
-
   /// The upper bound of a bucket; infinite for the last.
   public double bound(int bucket) {
     return bucket == bounds.length ? Double.POSITIVE_INFINITY : bounds[bucket];

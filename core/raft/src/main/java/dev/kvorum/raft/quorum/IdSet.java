@@ -14,14 +14,6 @@ public final class IdSet {
   }
 
   /// The distinct ids among `ids`, in any order.
-  public static IdSet of(long... ids) {
-    IdSet set = EMPTY;
-    for (long id : ids) {
-      set = set.with(id);
-    }
-    return set;
-  }
-
   public static IdSet of(List<Long> ids) {
     IdSet set = EMPTY;
     for (long id : ids) {

@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 class QuorumTest {
   @Test
   void idsAreOrderedUnsigned() {
-    IdSet set = IdSet.of(-1, 5, Long.MIN_VALUE, 5, 1);
+    IdSet set = IdSet.of(List.of(-1L, 5L, Long.MIN_VALUE, 5L, 1L));
     assertThat(set.toList()).isEqualTo(List.of(1L, 5L, Long.MIN_VALUE, -1L));
     assertThat(set).hasToString("(1 5 8000000000000000 ffffffffffffffff)");
     assertThat(set.without(5).contains(5)).isFalse();
     assertThat(set.without(7)).isSameAs(set);
-    assertThat(set.symmetricDifference(IdSet.of(1, 2))).isEqualTo(4);
+    assertThat(set.symmetricDifference(IdSet.of(List.of(1L, 2L)))).isEqualTo(4);
   }
 
   @Test

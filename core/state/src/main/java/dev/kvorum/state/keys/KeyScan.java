@@ -108,11 +108,6 @@ public final class KeyScan {
     records += lengths.length;
   }
 
-  /// The revision it reads at.
-  public long revision() {
-    return revision;
-  }
-
   /// What the records take as fields of a message, each with a tag of one byte and its length. Once measured.
   public long bytes() {
     return bytes;

@@ -71,10 +71,6 @@ public final class Leases implements LeaseBinding, Judgement.Attached {
     return leases;
   }
 
-  public int size() {
-    return leases.size();
-  }
-
   public @Nullable Lease get(long id) {
     return leases.get(id);
   }

@@ -77,10 +77,6 @@ public final class Membership {
     return current;
   }
 
-  public @Nullable ClusterMember member(long id) {
-    return members.get(id);
-  }
-
   public boolean isRemoved(long id) {
     return removed.contains(id);
   }

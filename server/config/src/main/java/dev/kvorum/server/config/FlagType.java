@@ -67,13 +67,6 @@ enum FlagType {
     return this == BOOL || this == IGNORED;
   }
 
-  boolean isNumber() {
-    return switch (this) {
-      case INT, INT64, UINT, UINT32, UINT64 -> true;
-      default -> false;
-    };
-  }
-
   /// The smallest value of a number type.
   BigInteger min() {
     return this == INT || this == INT64 ? INT64_MIN : BigInteger.ZERO;
