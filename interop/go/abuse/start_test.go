@@ -131,8 +131,8 @@ func TestUnusablePlacesAreRefused(t *testing.T) {
 	}
 }
 
-// TestAStartThatCannotGoOnEnds spoils a class that is needed late. A process
-// that ran on would keep its ports and its directory, and serve nobody.
+// TestAStartThatCannotGoOnEnds spoils a class that is needed late. A process that ran on would keep its ports and its
+// directory, and serve no client.
 func TestAStartThatCannotGoOnEnds(t *testing.T) {
 	if harness.SubjectIsReal() {
 		t.Skip("needs Kvorum as the server under test: etcd has no classes")

@@ -13,8 +13,8 @@ import (
 	"kvorum.dev/interop/harness"
 )
 
-// origin is whose data directories a folder holds. Their ids follow from the
-// peer URL, which nobody has to listen on.
+// origin describes the member whose data directories a folder holds. The IDs follow from the peer URL, which need not
+// be served.
 type origin struct{ pattern, name, peerURL string }
 
 var origins = []origin{

@@ -156,7 +156,7 @@ func changeMembers(t *testing.T, binaries ...string) {
 		members = append(members, m)
 		m.Flags = append(m.Flags, initialCluster(members), "--initial-cluster-state=existing")
 		change(t, first, append([]string{"member", "add", m.Name, "--peer-urls=" + peerURL(m)}, words...)...)
-		if i > 0 { // it may ask the second who the members are: behind a read, that one knows
+		if i > 0 { // the joining member may ask the second member for the membership, which a read brings up to date
 			etcdctl(t, members[1], "get", "before")
 		}
 		m.Start(t)

@@ -11,8 +11,8 @@ import (
 	"kvorum.dev/interop/harness"
 )
 
-// takes asks without etcd's client, which looks first. The new member also has
-// the URL of the one that is there: so nobody is added, and nobody is called.
+// takes sends the request without etcd's client, which validates URLs first. The new member also has the existing
+// member's URL, so no member is added or called.
 func takes(t *testing.T, cluster pb.ClusterClient, url string) bool {
 	t.Helper()
 	_, err := cluster.MemberAdd(t.Context(), &pb.MemberAddRequest{PeerURLs: []string{url, "http://127.0.0.1:2380"}, IsLearner: true})

@@ -9,9 +9,8 @@ import (
 	"kvorum.dev/interop/harness"
 )
 
-// startThree starts a cluster of three. The commands go to m0; $IDn, $EPn and
-// $PEERn are a member's id, client endpoint and peer URL, and $PEER3 to $PEER5
-// are URLs that nobody has.
+// startThree starts a cluster of three. The commands go to m0; $IDn, $EPn and $PEERn are a member's id, client endpoint
+// and peer URL, and $PEER3 to $PEER5 are unused URLs.
 func startThree(t *testing.T, name, binary, etcdctl string) *target {
 	var members []*harness.Member
 	var all []string
@@ -28,7 +27,7 @@ func startThree(t *testing.T, name, binary, etcdctl string) *target {
 			"--advertise-client-urls=http://" + m.Endpoint(),
 			"--initial-advertise-peer-urls=" + values[fmt.Sprintf("PEER%d", i)],
 			"--initial-cluster=" + strings.Join(all, ","),
-			"--election-timeout=5000", // who leads is compared: no slow moment may change that
+			"--election-timeout=5000", // the leader is compared, so a slow moment must not change it
 		}
 		m.Launch(t)
 	}
@@ -78,7 +77,7 @@ func TestThreeMembers(t *testing.T) {
 	}
 	cluster := func(line string) step { return ctl(line).masking(masks...).inAnyOrder() }
 	leadBy := func(i int) step { return cluster(fmt.Sprintf("move-leader $ID%d --endpoints $EP1,$EP2", i)) }
-	for _, side := range b.all { // whoever leads now
+	for _, side := range b.all { // the current leader
 		side.run(leadBy(0))
 	}
 	b.run(cluster("put a 1"))

@@ -14,8 +14,7 @@ import (
 	"kvorum.dev/interop/harness"
 )
 
-// typed is what somebody at a terminal types once he has read something; a
-// secret, once the terminal no longer shows what is typed.
+// typed is the input that a user types after some output. A secret is typed once the terminal's echo is off.
 type typed struct {
 	after, keys string
 	secret      bool
@@ -51,7 +50,7 @@ func onTerminal(t *testing.T, name string, cmd *exec.Cmd, script ...typed) harne
 	read := make(chan struct{})
 	go func() {
 		defer close(read)
-		_, _ = io.Copy(screen, master) // ends with EIO once nobody has the other end
+		_, _ = io.Copy(screen, master) // ends with EIO once the other end is closed
 	}()
 	seen := 0
 	for _, next := range script {

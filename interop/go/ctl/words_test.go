@@ -90,7 +90,7 @@ func TestOptionsFromTheEnvironment(t *testing.T) {
 	)
 }
 
-// TestNobodyAnswers shows what a tool says of endpoints where nobody listens.
+// TestNobodyAnswers compares the tools' messages for endpoints without a server.
 func TestNobodyAnswers(t *testing.T) {
 	b := startTools(t)
 	dead := " --endpoints $NOBODY --command-timeout 500ms --dial-timeout 200ms"

@@ -32,8 +32,8 @@ type pressure struct {
 	defrags      int
 }
 
-// startPressure begins to write with several Go clients. A writer ends at its
-// first error: what became of that write is unknown, and nobody repeats it.
+// startPressure begins to write with several Go clients. A writer ends at its first error: the outcome of that write is
+// unknown, and it is not retried.
 func startPressure(t *testing.T, m *harness.Member, life int, random *rand.Rand) *pressure {
 	ctx, cancel := context.WithCancel(context.Background())
 	t.Cleanup(cancel)
@@ -51,8 +51,7 @@ func startPressure(t *testing.T, m *harness.Member, life int, random *rand.Rand)
 	return p
 }
 
-// writer is one client. Only it writes below its prefix; keys below shared/ are
-// everybody's.
+// writer is one client. Only it writes below its prefix; keys below shared/ are written by all clients.
 type writer struct {
 	*pressure
 	client *clientv3.Client

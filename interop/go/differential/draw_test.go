@@ -65,7 +65,7 @@ func (d draw) keyOrNone() []byte {
 	return d.key()
 }
 
-// span draws a key and a range end of every kind api.md §2.7 knows.
+// span draws a key and a range end of every kind: one key, an interval, or all keys from one on.
 func (d draw) span() (key, end []byte) {
 	key = d.keyOrNone()
 	switch n := d.IntN(100); {
@@ -99,7 +99,7 @@ func prefixEnd(prefix []byte) []byte {
 	return []byte{0}
 }
 
-// inSpan tells whether a key lies in an interval as api.md §2.7 defines it.
+// inSpan tells whether a key lies in an interval, by etcd's rules for range_end.
 func inSpan(k, key, end []byte) bool {
 	switch {
 	case len(end) == 0:

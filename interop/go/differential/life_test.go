@@ -83,7 +83,7 @@ func (l *life) start() {
 	l.must(l.first.Process().AwaitLog(fmt.Sprintf("raft.node: %x elected leader %[1]x at term ", l.id), stepTimeout))
 }
 
-// write goes on until the log has lost its beginning: who joins needs a snapshot then.
+// write continues until the start of the log is compacted, so that a joining member needs a snapshot.
 func (l *life) write() {
 	for range 350 {
 		l.must(errorOf(l.client.Put(l.ctx, "key", secret)))
@@ -160,7 +160,7 @@ func (l *life) shrink(id uint64) {
 	l.insist(func() error { return errorOf(l.client.MemberRemove(l.ctx, id)) }, rpctypes.ErrMemberNotFound)
 	l.logs(l.first, "updated member", "removed member")
 	l.second.Kill()
-	l.insist(func() error { return errorOf(l.client.Put(l.ctx, "key", secret)) }) // whoever led, the first does now
+	l.insist(func() error { return errorOf(l.client.Put(l.ctx, "key", secret)) }) // the first member now leads
 	l.refused(rpctypes.ErrMemberNotEnoughStarted, errorOf(l.client.MemberRemove(l.ctx, l.id)))
 	l.logs(l.first, "rejecting member remove request; not enough healthy members")
 }

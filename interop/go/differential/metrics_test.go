@@ -67,7 +67,7 @@ func scrapeShared(t *testing.T, s *side) page {
 	return p
 }
 
-// own are names that nobody else has to show.
+// own matches the metric names that only Kvorum has.
 var own = regexp.MustCompile(`^kvorum_`)
 
 // free are values that two servers need not share: what depends on time, on

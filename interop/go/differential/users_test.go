@@ -120,7 +120,7 @@ func (s *society) signIn(user string) {
 	}
 }
 
-// as performs a call for somebody.
+// as performs a call as the given user.
 func (s *society) as(user string, c call) answer {
 	return s.do(call{c.request, func(ctx context.Context, at *side) answer {
 		if token := s.tokens[user][at]; token != "" {
@@ -130,7 +130,7 @@ func (s *society) as(user string, c call) answer {
 	}})
 }
 
-// somebody is root now and then, and nobody rarely.
+// somebody picks a user: sometimes root, and rarely the anonymous one.
 func (s *society) somebody() string {
 	switch n := s.world.IntN(100); {
 	case n < 5:
@@ -142,7 +142,7 @@ func (s *society) somebody() string {
 	}
 }
 
-// ruler is mostly root, for who else asks to change users is refused.
+// ruler is mostly root, because other users may not change users.
 func (s *society) ruler() string {
 	if s.world.chance(85) {
 		return root
@@ -214,7 +214,7 @@ func (s *society) revokePermission(role string) {
 	s.as(s.ruler(), authCall(request, pb.AuthClient.RoleRevokePermission))
 }
 
-// deeds are what somebody may do, by weight.
+// deeds are the possible actions, by weight.
 var deeds = []weighted[func(s *society)]{
 	{2500, func(s *society) { s.as(s.somebody(), rangeCall(forward(s.world.rangeRequest()))) }},
 	{300, func(s *society) { s.as(s.somebody(), streamCall(forward(s.world.streamRequest()))) }},
@@ -291,9 +291,8 @@ type spanned interface {
 	GetRangeEnd() []byte
 }
 
-// forward turns a range around that ends before it begins. Whether somebody may
-// read such a one depends, with the real server, on the order in which he was
-// given his rights.
+// forward reverses a range that ends before it begins. In etcd, the permission to read such a range depends on the
+// order of the grants.
 func forward[Q spanned](request Q) Q {
 	key, end := request.GetKey(), request.GetRangeEnd()
 	if len(end) == 0 || len(end) == 1 && end[0] == 0 || bytes.Compare(key, end) < 0 {

@@ -35,7 +35,7 @@ type Member struct {
 	Binary     string   // the server's executable; may change between starts
 	Dir        string   // --data-dir
 	ClientPort int      // also serves /health and /metrics
-	PeerPort   int      // nobody connects to it
+	PeerPort   int      // never connected to
 	Flags      []string // appended to the common ones
 	Env        []string // the whole environment, or nil for this process's own
 	LogPath    string   // stdout and stderr of every start

@@ -177,7 +177,7 @@ func TestNothingOfABuildOutlivesItsStart(t *testing.T) {
 		}
 		await(t, fmt.Sprintf("Maven has ended after %v", signal), func() bool {
 			for _, pid := range c.processes() {
-				// empty once it has ended, though nobody may have waited for it yet
+				// empty once it has ended, even before it is reaped
 				if line, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid)); err == nil && len(line) > 0 {
 					return false
 				}

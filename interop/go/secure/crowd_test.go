@@ -37,8 +37,8 @@ func TestTenThousandUnfinishedHandshakesAreInNobodysWay(t *testing.T) {
 		_, _ = conn.Write(hello[:len(hello)*(i%3)/2])
 		if i%(count/10) == count/20 {
 			asked := time.Now()
-			converse(t, client)                                // who was there before
-			converse(t, dial(t, m, tls.VersionTLS13, ca, nil)) // and who comes now
+			converse(t, client)                                // an existing client
+			converse(t, dial(t, m, tls.VersionTLS13, ca, nil)) // and a new client
 			slowest = max(slowest, time.Since(asked))
 		}
 	}

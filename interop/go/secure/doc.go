@@ -1,4 +1,3 @@
-// Package secure holds the server under test against the real etcd where TLS is
-// spoken: whom each lets in, certificates that one makes and the other takes
-// over, and clusters of both whose members trust each other by certificate.
+// Package secure compares TLS with the real etcd: which clients each accepts, certificates that one creates and the
+// other reuses, and mixed clusters whose members trust each other by certificate.
 package secure

@@ -8,7 +8,7 @@ import (
 	"kvorum.dev/interop/harness"
 )
 
-// admit has a member make a user who may read the key of his name, and no other.
+// admit creates a user that may read only the key with the user's name.
 func admit(t *testing.T, m *harness.Member, user string) {
 	for _, line := range []string{"put U v", "user add U:pw-U", "role add U", "role grant-permission U read U", "user grant-role U U"} {
 		run(t, m, strings.Fields("--user=root:pw "+strings.ReplaceAll(line, "U", user))...)

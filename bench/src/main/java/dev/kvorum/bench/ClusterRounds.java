@@ -5,8 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Measures one new cluster after the other, our members and another etcd's taking turns in who goes first, and prints
-/// one table.
+/// Measures one new cluster after another, alternating whether Kvorum or etcd goes first, and prints one table.
 final class ClusterRounds {
   private final Sides sides;
   private final int members;

@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `bench/run cold`: what a server that has just started costs, and how it fares in its first seconds.
+/// `bench/run cold`: measures a server's start and its first seconds.
 ///
-/// Each round starts both servers anew, taking turns in who goes first. [ColdRound] has what is done to each. The
-/// clients are warm by then: they are a JVM, too, and would otherwise be what is measured.
+/// Each round restarts both servers, in alternating order. [ColdRound] has the steps. The clients are warmed up first,
+/// because they also run on a JVM and would otherwise dominate the result.
 final class Cold {
   static final String COMMAND = "cold";
 

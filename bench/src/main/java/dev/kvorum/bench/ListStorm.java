@@ -18,7 +18,7 @@ final class ListStorm {
   /// The command line, checked.
   ///
   /// @param memoryBytes the server's ceiling
-  /// @param clients who list, on a connection each
+  /// @param clients that list, with one connection each
   /// @param putters connections that put
   /// @param rate puts per second, of all putters together
   /// @param backoffMillis a refused client waits before it asks again

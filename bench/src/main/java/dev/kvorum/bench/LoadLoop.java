@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 
 /// All clients of one run: the connections to one server, and the one thread that serves them.
 ///
-/// Whoever calls [#run] is that thread; nothing here happens outside of it.
+/// That thread is the caller of [#run].
 final class LoadLoop implements AutoCloseable {
   private static final long CALL_NANOS_MAX = 30_000_000_000L;
   private static final long SELECT_NANOS_MIN = 1_500_000;
@@ -68,7 +68,7 @@ final class LoadLoop implements AutoCloseable {
   }
 
   /// Sends what is waiting, serves what has arrived, and returns after at most `nanos`, a few hundred microseconds
-  /// included: for callers who keep time, which a selector's milliseconds cannot.
+  /// included: a selector's milliseconds are too coarse for paced callers.
   void turn(long nanos) throws IOException {
     for (int i = 0; i < connections.size(); i++) {
       flush(connections.get(i));

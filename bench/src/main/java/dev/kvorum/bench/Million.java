@@ -8,8 +8,8 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// `bench/run million`: a store with a million keys, one server after the other, taking turns in who goes first.
-/// [MillionRound] has what is done to each.
+/// `bench/run million`: a store with a million keys, one server after the other, in alternating order. [MillionRound]
+/// has the steps.
 final class Million {
   static final String COMMAND = "million";
 

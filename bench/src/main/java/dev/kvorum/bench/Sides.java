@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Who is measured.
+/// The servers to measure.
 ///
 /// @param ours our `bin/etcd`; null when not measured
 /// @param other the etcd to compare with; null when not measured
@@ -19,7 +19,7 @@ record Sides(@Nullable Path ours, @Nullable Path other, Site site) {
     void take(int round, String label, Path binary) throws InterruptedException;
   }
 
-  /// Has both sides take turns: whoever goes first in one round goes second in the next.
+  /// Runs both sides in each round, in alternating order.
   void takeTurns(int rounds, Turn ourTurn, Turn otherTurn) throws InterruptedException {
     for (int round = 1; round <= rounds; round++) {
       for (int turn = 1; turn <= 2; turn++) {

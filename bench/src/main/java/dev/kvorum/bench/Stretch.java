@@ -3,7 +3,7 @@ package dev.kvorum.bench;
 import dev.kvorum.rig.ProcStat;
 import java.io.IOException;
 
-/// A measured stretch of a run, from its making to [#end]: what the clients got, and who used the processors meanwhile.
+/// A measured period of a run, from its construction to [#end]: the clients' results and the processor use.
 final class Stretch {
   private final Server server;
   private final Meter meter;
@@ -25,7 +25,7 @@ final class Stretch {
     return ProcStat.cpuSeconds(ProcessHandle.current().pid());
   }
 
-  /// The meter goes on; who wants it still must stop it.
+  /// The meter keeps running; the caller must stop it.
   Sample end() throws IOException {
     double seconds = (System.nanoTime() - begun) / 1e9;
     double serverSeconds = server.cpuSeconds() - serverCpu;

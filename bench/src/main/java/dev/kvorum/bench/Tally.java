@@ -4,8 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 
-/// What became of the requests that were due during one stretch of time. Written by the loop that sends them, read by
-/// whoever asked for it.
+/// The outcomes of the requests that were due in one period. Written by the sending loop, and read by the requester.
 final class Tally {
   private static final long NANOS_MAX = 600_000_000_000L;
 

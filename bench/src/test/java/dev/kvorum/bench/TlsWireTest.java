@@ -43,7 +43,7 @@ class TlsWireTest {
     }
   }
 
-  /// Notes as whom each call comes.
+  /// Records the identity of each call.
   private final class Doorman implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(

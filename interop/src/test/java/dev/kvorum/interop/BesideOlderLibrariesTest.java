@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Our Java client in the program of a user who has Java 17, jetcd, and gRPC, Netty and protobuf of his own.
+/// Our Java client in an application on Java 17 that has jetcd and its own gRPC, Netty and protobuf.
 @CiTier
 class BesideOlderLibrariesTest {
   @TempDir Path directory;

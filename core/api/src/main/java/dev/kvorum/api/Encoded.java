@@ -9,8 +9,7 @@ import java.util.Objects;
 ///
 /// Stored values and watch events are protobuf on disk and protobuf on the wire, so an answer is mostly bytes that
 /// exist already. [ProtoWriter] threads them into one of these without copying, and [#stream] pours them straight into
-/// a network buffer. The arrays stay referenced, not copied: whoever hands one in must never write to
-/// it again.
+/// a network buffer. The arrays stay referenced, not copied: the caller must not modify an array after passing it in.
 public final class Encoded {
   public static final Encoded EMPTY = wrap(new byte[0]);
 

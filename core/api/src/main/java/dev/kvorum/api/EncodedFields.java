@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/// What some fields of an answer say, for logs. The answer is read through, not copied.
+/// Reads some fields of an encoded response for the logs, without copying it.
 public final class EncodedFields {
   private EncodedFields() {}
 

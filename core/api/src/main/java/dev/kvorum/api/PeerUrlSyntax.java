@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
-/// What may be a member's peer URL. None must get into a cluster's log that Go cannot read: every member of etcd would
-/// end at that entry, and again at each start. So this names what is allowed, and leaves out what nobody needs.
+/// The allowed syntax of a peer URL. A URL that Go cannot parse must never enter the log, because etcd members would
+/// crash on that entry at every start. The pattern is therefore an allow list of the usual forms.
 public final class PeerUrlSyntax {
   private static final String USER = "([\\w.~!$&'()*+,;=:%-]*@)?";
   private static final String NAME = "[^:@%\\[\\]]*";

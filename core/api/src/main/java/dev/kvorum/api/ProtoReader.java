@@ -150,7 +150,7 @@ public final class ProtoReader {
     return outer;
   }
 
-  /// Goes on behind what was entered last, read to its end or not.
+  /// Continues after the field that was entered last, whether or not it was read to its end.
   public void leave(int outer) {
     position = limit;
     limit = outer;

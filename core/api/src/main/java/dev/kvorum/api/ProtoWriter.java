@@ -275,7 +275,7 @@ public final class ProtoWriter {
     return Math.addExact(varintSize((long) field << 3) + varintSize(length), length);
   }
 
-  /// Puts `value` as a varint into an array, for those who need no more. @return the position behind it
+  /// Writes `value` into an array as a varint, and returns the position after it.
   public static int putVarint(byte[] target, int at, long value) {
     int next = at;
     long rest = value;

@@ -1,6 +1,6 @@
 package dev.kvorum.bolt;
 
-/// Hears how far a commit has come, for who measures: a database knows no time.
+/// Callbacks for the phases of a commit, so that the caller can time them. This module has no clock.
 public interface CommitSteps {
   CommitSteps UNHEARD = new CommitSteps() {};
 

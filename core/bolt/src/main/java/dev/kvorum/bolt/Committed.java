@@ -4,12 +4,11 @@ import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.Invariant;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// One committed state, immutable, shared by the readers that began while it was the newest.
+/// One immutable committed state, shared by the readers that began while it was the newest.
 ///
-/// It counts its holders: the [Bolt], while it is the newest, and each reader. A reader begins by raising the count,
-/// which fails once it has been zero, and then looks for the newest state again; so the writer, which finds a zero,
-/// knows that nobody will ever read that state and that its pages may go. That is all the synchronisation between
-/// readers and writer.
+/// It counts references: one for the [Bolt] while it is the newest, and one for each reader. Once the count has been
+/// zero, an increment fails, and the reader retries with the newest state. A writer that sees zero can therefore reuse
+/// the state's pages. Readers and the writer need no other synchronisation.
 final class Committed {
   final Meta meta;
   final Pages pages;
@@ -32,7 +31,7 @@ final class Committed {
     return meta.pageCount() * meta.pageSize();
   }
 
-  /// @return false when it is gone for good
+  /// @return false when the state has already been released
   boolean retain() {
     for (int n = holders.get(); n > 0; n = holders.get()) {
       if (holders.compareAndSet(n, n + 1)) {

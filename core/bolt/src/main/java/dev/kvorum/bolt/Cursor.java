@@ -9,18 +9,18 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A place in a [Bucket], moved in key order. Moves return whether it now stands on an element; only then may the
-/// element be asked for. One thread's at a time; moves allocate nothing, but for one buffer.
+/// A position in a [Bucket], moved in key order. Each move returns whether the cursor is on an element; only then may
+/// the element be read. Not thread-safe. Moves allocate nothing, except for one buffer.
 ///
-/// A new one stands nowhere: [#next] takes it to the first element, [#previous] to the last. Past the end, [#next]
-/// stays there and [#previous] comes back to the last; likewise before the start.
+/// A new cursor has no position: [#next] moves it to the first element, and [#previous] to the last. Past the end,
+/// [#next] stays there and [#previous] returns to the last element; likewise before the start.
 ///
 /// In a [WriteTx] it sees the transaction's own changes. After a change to its bucket other than by [#delete], it must
-/// be placed anew with [#first], [#last] or [#seek].
+/// be positioned again with [#first], [#last] or [#seek].
 ///
-/// A leaf through which it steps is copied out of the map first, in one sweep: memory hands over a page read from end
-/// to end several times faster than the same bytes asked for here and there, and an array's elements are cheaper to
-/// check than a map's. A leaf it is only placed in is not copied, nor one of several pages.
+/// It copies a leaf out of the mapping before it iterates over it. A sequential copy is several times faster than
+/// scattered reads, and an array has cheaper bounds checks. It does not copy a leaf for a seek, or a leaf that spans
+/// several pages.
 public final class Cursor {
   private enum State {
     NEW,
@@ -272,7 +272,7 @@ public final class Cursor {
     }
   }
 
-  /// Stands on an element reached from its neighbour: more are likely to follow.
+  /// Whether the cursor is on an element that it reached from a neighbour, so that further steps are likely.
   private boolean step() throws CorruptionException {
     if (!copied && leafNode == null) {
       copyLeaf();

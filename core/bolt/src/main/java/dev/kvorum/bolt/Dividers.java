@@ -9,7 +9,7 @@ import java.util.List;
 ///
 /// They come from the upper branch pages alone, and depend on nothing but the file.
 public final class Dividers {
-  /// Pages looked for to every run wanted: the more, the more even the runs.
+  /// The number of pages sought for each requested run. More pages give more even runs.
   private static final int PAGES_PER_RUN = 8;
 
   private final Pages pages;

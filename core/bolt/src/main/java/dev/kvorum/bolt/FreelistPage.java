@@ -4,7 +4,7 @@ import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.DiskFile;
 import java.nio.ByteBuffer;
 
-/// The page that lists free pages, for those who keep one: sorted ids, a count beyond 65,534 in the first of them.
+/// The optional freelist page: sorted page IDs. If there are more than 65,534, the first slot holds the count.
 final class FreelistPage {
   private FreelistPage() {}
 

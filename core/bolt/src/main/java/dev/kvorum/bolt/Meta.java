@@ -29,7 +29,7 @@ record Meta(int pageSize, long root, long sequence, long freelist, long pageCoun
   /// Beyond all that could ever be counted up to, and far enough from the end that counting on is safe.
   private static final long TXID_MAX = 1L << 62;
 
-  /// What a look at a would-be meta page found: a meta, or in `flaw` why there is none, in bbolt's words.
+  /// The result of parsing a meta page: a meta, or bbolt's error text in `flaw`.
   record Reading(@Nullable Meta meta, String flaw) {
     static Reading flawed(String flaw) {
       return new Reading(null, flaw);

@@ -20,7 +20,7 @@ final class MetaPages {
   /// Writes the four pages of an empty database: two metas, an empty list of free pages, an empty leaf.
   static void initialise(DiskFile file, int pageSize) throws IOException {
     if (file.size() > 0) {
-      file.resize(0); // what a failed sync left, its length included, is to be done again in whole
+      file.resize(0); // after a failed sync, the content and the length must both be written again
     }
     file.write(initialPages(pageSize), 0);
     file.sync();
@@ -36,9 +36,9 @@ final class MetaPages {
     return pages;
   }
 
-  /// Whether `file` is one that [#initialise] may have been cut short on, by a loss of power, a full disk or a failed
-  /// sync: no longer than its four pages, and each byte as they have it or never written. Nothing can have been stored
-  /// in such a file, for the first commit makes it longer; so it may be begun anew.
+  /// Whether [#initialise] may have been interrupted on `file` by a power loss, a full disk or a failed sync: the file
+  /// has at most four pages, and each byte is correct or unwritten. Such a file holds no data, because the first commit
+  /// makes it longer, so it can be initialised again.
   static boolean isUnfinished(DiskFile file, int pageSize) throws IOException {
     ByteBuffer whole = initialPages(pageSize);
     if (file.size() > whole.capacity()) {

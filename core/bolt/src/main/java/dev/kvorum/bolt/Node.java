@@ -125,7 +125,7 @@ abstract sealed class Node permits LeafNode, BranchNode {
     return KeyOrder.compare(data, keyAt(i), keyLength(i), key, 0, key.length);
   }
 
-  /// Whether keys ascend: asked of what comes from the file, since all we do relies on it.
+  /// Whether the keys ascend. Checked for nodes from the file, because all operations rely on it.
   final boolean isOrdered() {
     for (int i = 1; i < count; i++) {
       if (KeyOrder.compare(data, keyAt(i - 1), keyLength(i - 1), data, keyAt(i), keyLength(i)) >= 0) {

@@ -2,8 +2,8 @@ package dev.kvorum.bolt;
 
 import java.util.Arrays;
 
-/// A set of page ids as a bitmap, with a second bitmap of the words that are not empty: 32 MB tell the pages of a
-/// terabyte, and finding the next member skips 4,096 absent ones at a glance.
+/// A set of page IDs as a bitmap, with a second bitmap of the non-empty words. 32 MB cover the pages of a terabyte, and
+/// a search skips 4,096 absent pages in one step.
 final class PageSet {
   private long[] words = new long[64];
   private long[] filled = new long[1];

@@ -4,7 +4,7 @@ import dev.kvorum.env.CorruptionException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What each page of a state is used for, for people to look at.
+/// What each page of a state is used for, for inspection.
 ///
 /// Source: bbolt's command `pages`.
 public final class PageTable {

@@ -6,7 +6,7 @@ import dev.kvorum.env.CorruptionException;
 ///
 /// Within it, a key is a number: where it lies in the file, and its length in the lowest 16 bits.
 final class PageWalk {
-  /// Told of each page, once, before those below it.
+  /// Called once for each page, before its children.
   interface Visitor {
     void page(long id, int span) throws CorruptionException;
   }
@@ -29,8 +29,8 @@ final class PageWalk {
 
   /// The pages reachable from `root`, as a set.
   ///
-  /// @throws CorruptionException when a page is reached twice, or a key is not where it would be looked for: whoever
-  ///     read the tree would miss it, or all that follows
+  /// @throws CorruptionException when a page is reached twice, or a key is out of order, so that a search would miss it
+  ///     or the keys after it
   static PageSet reachable(Pages pages, long root) throws CorruptionException {
     PageSet reached = new PageSet();
     Visitor visitor = (id, span) -> {

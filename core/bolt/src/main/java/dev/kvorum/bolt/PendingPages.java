@@ -7,17 +7,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Pages that a committed state no longer has but older ones, which someone may be reading, do.
+/// Freed pages that readers of older states may still use.
 ///
-/// A page that transaction A allocated and F freed is seen by exactly the states from A to F-1. So it may be used
-/// again when the newest state below F that is still being read, its *blocker*, is older than A, or there is none. A
-/// is remembered only for pages allocated while an older state was being read: for others no such state can come to
-/// be. So a reader pins what its own state has, and nothing that came and went after it; bbolt's rule says the same by
-/// another reckoning, older ones pinned all that was freed since.
+/// A page that transaction A allocated and F freed belongs to exactly the states from A to F-1. Its *blocker* is the
+/// newest state below F that is still being read. The page can be reused if there is no blocker, or the blocker is
+/// older than A. A is recorded only for pages that were allocated while an older state was being read. So a reader pins
+/// only the pages of its own state, as in current bbolt. Older versions of bbolt pinned all pages freed since.
 ///
-/// Pages wait in one group per blocker. Readers of older states do not come back, so nothing changes for a group until
-/// its blocker is gone; then it is looked at once, and goes on to the next older state being read. A release therefore
-/// costs what it frees or moves, however much is pinned and however many commits ago.
+/// Pages wait in one group per blocker. Older states get no new readers, so a group is examined only when its blocker
+/// ends, and its remaining pages then move to the next older blocker. A release therefore costs only the pages that it
+/// frees or moves.
 ///
 /// Source: bbolt `internal/freelist/shared.go`.
 final class PendingPages {

@@ -6,15 +6,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A committed state, unchanging until closed. Usable by many threads at once, as are its buckets; cursors are not.
 ///
-/// While it is open, pages of its state are not used again, so one held for long makes the file grow.
-/// Whoever closes it makes sure that nobody is still reading through it.
+/// While it is open, pages of its state are not used again, so one held for long makes the file grow. Close it only
+/// after all reads have ended.
 public final class ReadTx implements Tx {
   private final Bolt bolt;
   private final Committed state;
   private final Bucket root;
   private final AtomicBoolean released = new AtomicBoolean();
 
-  /// Plain, for the check on each use: a late view of it only delays the complaint.
+  /// Not volatile, because it is checked on each use. A stale value only delays the error.
   private boolean closed;
 
   /// Takes over the caller's hold on `state`.

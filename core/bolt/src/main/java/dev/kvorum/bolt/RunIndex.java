@@ -2,15 +2,15 @@ package dev.kvorum.bolt;
 
 import java.util.Arrays;
 
-/// Where in a [PageSet] there are so many members in a row, found without walking the set.
+/// Finds a run of consecutive pages in a [PageSet] without walking the set.
 ///
 /// A tree over the set's words, 64 children to a node. A node knows three numbers of its part: how many members it
 /// begins with, how many it ends with, and the longest run within. A search steps over whole nodes and goes down only
 /// where the run lies. Ten million pages are 2,442 leaves under 39 nodes under one.
 ///
 /// A change to the set only marks the nodes above the page; a search works marked nodes out again when it meets them.
-/// So changes cost next to nothing when nobody asks for runs, and a search costs the path it takes and what has
-/// changed along it, not the size of the set.
+/// So changes cost almost nothing without searches, and a search costs the path it takes and what has changed along it,
+/// not the size of the set.
 final class RunIndex {
   private static final int FANOUT_BITS = 6;
   private static final int FANOUT = 1 << FANOUT_BITS;
@@ -59,7 +59,7 @@ final class RunIndex {
     return nodesVisited;
   }
 
-  /// Page `id` has come to be a member, or to be none.
+  /// Page `id` was added to or removed from the set.
   void changed(long id) {
     long node = id >>> LEAF_BITS;
     if (node >= layers[0].prefix.length) {

@@ -43,11 +43,11 @@ public final class Surgery {
     return new MetaFinding(page, reading.flaw(), meta == null ? -1 : meta.txid());
   }
 
-  /// Goes back by one transaction: the older meta page takes the place of the newest one. The pages of that state are
-  /// all there still, for none is used again before the transaction after.
+  /// Reverts the last transaction by replacing the newest meta page with the older one. The older state's pages are
+  /// intact, because they are not reused before the next transaction.
   ///
-  /// @return the transaction the copy now stands at
-  /// @throws CorruptionException when there are not two valid meta pages: then the newest state is the only one
+  /// @return the transaction ID of the copy
+  /// @throws CorruptionException when there are not two valid meta pages
   public static long revertMeta(Disk disk, Path source, Path target) throws IOException {
     try (DiskFile from = lockedSource(disk, source)) {
       MetaPages.Both both = MetaPages.read(from);
@@ -65,8 +65,8 @@ public final class Surgery {
     }
   }
 
-  /// Has both meta pages name no list of free pages: whoever opens the copy finds them by walking all that is used.
-  /// For a list that contradicts the pages in use, or cannot be read.
+  /// Removes the freelist from both meta pages of a copy, so that the next open rebuilds it from the tree. This repairs
+  /// a freelist that is unreadable or lists pages in use.
   public static void abandonFreelist(Disk disk, Path source, Path target) throws IOException {
     try (DiskFile from = lockedSource(disk, source)) {
       MetaPages.Both both = MetaPages.read(from);
@@ -110,7 +110,7 @@ public final class Surgery {
     }
   }
 
-  /// The source, which nobody writes to while it is open.
+  /// Opens the source with a shared lock, which excludes writers.
   static DiskFile lockedSource(Disk disk, Path source) throws IOException {
     DiskFile file = disk.open(source, Disk.OpenMode.READ);
     if (!file.tryFlock(false)) {

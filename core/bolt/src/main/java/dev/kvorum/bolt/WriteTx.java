@@ -64,7 +64,7 @@ public final class WriteTx implements Tx {
     return commit(CommitSteps.UNHEARD);
   }
 
-  /// As [#commit()], with somebody who hears of its steps.
+  /// As [#commit()], and reports each phase to `steps`.
   public CommitStats commit(CommitSteps steps) throws IOException {
     checkOpen();
     try {

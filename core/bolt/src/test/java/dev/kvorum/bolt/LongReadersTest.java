@@ -74,7 +74,7 @@ class LongReadersTest {
 
   /// To the page: what waits is what some reader's state has and the newest has not.
   private static void assertPinnedIsWhatReadersSee(Bolt bolt, List<ReadTx> held, List<ReadTx> crowd) throws Exception {
-    bolt.beginWrite().rollback(); // lets go of what nobody sees
+    bolt.beginWrite().rollback(); // releases the pages that no reader sees
     PageSet seen = new PageSet();
     for (ReadTx tx : held) {
       addPagesOf(tx, seen);

@@ -6,8 +6,8 @@ import java.util.HexFormat;
 
 /// An immutable string of bytes, ordered bytewise as unsigned (etcd's key order).
 ///
-/// It wraps one whole array. Whoever hands an array to [#wrap] gives it away, and whoever takes one from [#array]
-/// must not write to it: immutability is by that promise, so that keys and values cross modules without copies.
+/// It wraps one whole array. Callers must not modify an array that they passed to [#wrap] or got from [#array]. This
+/// lets keys and values cross modules without copies.
 public final class Bytes implements Comparable<Bytes> {
   public static final Bytes EMPTY = new Bytes(new byte[0]);
 

@@ -3,7 +3,7 @@ package dev.kvorum.env;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// Bytes on disk that cannot be what we wrote: the world failed, not we. Names the file and the offset in bytes.
+/// The bytes on disk differ from what was written. Names the file and the offset in bytes.
 public final class CorruptionException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -11,8 +11,8 @@ import java.util.Optional;
 /// Durability follows POSIX: what a file holds survives power loss only after [DiskFile#sync], and names (creation,
 /// rename, removal) only after [#syncDirectory] of their directory.
 public interface Disk {
-  /// How [#open] treats the file. All files are created with mode 0600. On a real disk, what root
-  /// creates in somebody else's directory belongs to them.
+  /// How [#open] treats the file. All files are created with mode 0600. On a real disk, a file that root creates gets
+  /// the owner of its directory.
   enum OpenMode {
     /// Must exist; writes are refused.
     READ,
@@ -66,7 +66,7 @@ public interface Disk {
   /// Creates `directory` and missing parents with mode 0700; existing ones are left as they are.
   void createDirectories(Path directory) throws IOException;
 
-  /// Lets those use `to` who may use `from`, where a disk knows of rights.
+  /// Copies the permissions of `from` to `to`, if the disk has permissions.
   default void copyMode(Path from, Path to) throws IOException {}
 
   /// If the directory that holds `path` is a shared directory of a group, lets that group read and change `path`,
@@ -107,8 +107,8 @@ public interface Disk {
     }
   }
 
-  /// [#syncName] for `path` and the directories it lies in: what was created a moment ago, or by a process that was
-  /// killed before it came to this, is gone with any of them after a power failure.
+  /// [#syncName] for `path` and its parent directories. A power failure can lose any directory that was just created,
+  /// or whose creator was killed before the sync.
   default void syncNames(Path path) throws IOException {
     Path named = path.toAbsolutePath();
     while (named != null && syncName(named)) {

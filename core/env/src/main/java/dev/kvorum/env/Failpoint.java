@@ -1,7 +1,7 @@
 package dev.kvorum.env;
 
-/// The places at which a test can make a member stop, wait or fail, under etcd's names and where etcd has them
-/// (`process-contract.md`), so that harnesses written for etcd find what they look for.
+/// The points at which a test can make a member stop, wait or fail. They have the names and positions of etcd's gofail
+/// points, so that test harnesses for etcd work.
 public enum Failpoint {
   // Around the log and snapshots: the log loop, and the raft loop for what it sends.
   RAFT_BEFORE_SAVE("raftBeforeSave"),

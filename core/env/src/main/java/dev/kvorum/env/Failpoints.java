@@ -9,9 +9,9 @@ public interface Failpoints {
   /// Production: a call that does nothing.
   Failpoints NONE = point -> null;
 
-  /// Execution has come to `point`. May wait, or never return.
+  /// Called when execution reaches `point`. May block, or never return.
   ///
-  /// @return what `point` is to fail with, null when it is to go on; places that cannot fail do not heed it
+  /// @return the error that `point` must fail with, or null to continue; points that cannot fail ignore it
   @Nullable String reach(Failpoint point);
 
   /// The same, at a place where the disk may fail.

@@ -24,7 +24,7 @@ public final class FailureReason {
     };
   }
 
-  /// What happened, and to which file: of some the JDK says no more than the name.
+  /// The cause and the file of a failure. For some failures, the JDK's message is only the file name.
   public static String sentence(IOException failure) {
     return failure instanceof FileSystemException e && e.getFile() != null
         ? e.getFile() + ": " + of(e)

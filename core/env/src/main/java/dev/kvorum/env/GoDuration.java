@@ -81,7 +81,7 @@ public final class GoDuration {
     if (nanos < 0) {
       text.append('-');
     }
-    // of the most negative one the size is right as an unsigned number
+    // for Long.MIN_VALUE, the result is right as an unsigned number
     long size = Math.abs(nanos);
     if (size > 0 && size < MICRO) {
       return text.append(size).append("ns").toString();

@@ -205,7 +205,7 @@ public abstract class LocalDisk implements Disk {
             }
           });
     } catch (NoSuchFileException absent) {
-      // what was to be gone is gone
+      // the file is already gone
     }
   }
 }

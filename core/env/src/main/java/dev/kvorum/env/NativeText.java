@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// They need not be UTF-8. A directory may have been named in Latin-1, and the JVM puts U+FFFD for what it cannot read:
 /// a path made of such text leads elsewhere. Here each byte that is no UTF-8 becomes a character of its own, U+DC80 to
 /// U+DCFF, which no text in UTF-8 can hold, and that byte again in a [#path]. (PEP 383 does so for Python.) What is not
-/// a path goes through [#printable] before anybody keeps or sends it.
+/// a path goes through [#printable] before it is stored or sent.
 ///
 /// A [Path] keeps the bytes that it was made of, and hands them on to paths below it. Its text does not: no path may be
 /// made of the `toString` of another.
@@ -120,7 +120,7 @@ public final class NativeText {
     }
   }
 
-  /// `text` for people and protocols: U+FFFD stands for each byte that is none.
+  /// `text` for logs and protocols, with U+FFFD for each byte that is not UTF-8.
   public static String printable(String text) {
     StringBuilder printable = null;
     for (int i = 0; i < text.length(); i++) {

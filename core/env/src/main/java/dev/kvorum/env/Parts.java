@@ -7,11 +7,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// Work in numbered parts that the caller does itself, together with as many helpers as find time.
+/// Splits work into numbered parts, which the calling thread and any free helper threads execute.
 ///
-/// Each takes the next part nobody has taken, and the caller returns when all are done. It never waits for a helper to
-/// begin: where nobody helps, as in a simulator that runs one task at a time, the caller does everything. Which thread
-/// does a part is not determined; so a part touches nothing but its own results.
+/// Each thread takes the next free part, and the caller returns when all are done. The caller never waits for a helper
+/// to start, so in the simulator it executes every part. Any thread may get any part, so a part must write only its own
+/// results.
 public final class Parts {
   /// One part's work.
   @FunctionalInterface

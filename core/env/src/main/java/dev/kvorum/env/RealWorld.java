@@ -13,7 +13,7 @@ public final class RealWorld {
 
   /// For one of several members that share their workers.
   ///
-  /// @param failpoints what a test has planted
+  /// @param failpoints set by tests
   public static World create(Disk disk, Loops loops, Failpoints failpoints) {
     return new World(new SystemClock(), disk, loops, RandomGenerator.getDefault(), failpoints);
   }

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Where the DNS says that a service is (RFC 2782).
+/// Looks up SRV records in the DNS (RFC 2782).
 public final class SrvRecords {
   /// The name servers that the system has been told of.
   public static final String SYSTEM = "dns:";
@@ -14,9 +14,9 @@ public final class SrvRecords {
 
   /// Asks for `_service._tcp.domain`, also below the search domains of `resolv.conf`.
   ///
-  /// @param server whom to ask, as `dns://host:port`, or [#SYSTEM]
+  /// @param server the DNS server, as `dns://host:port`, or [#SYSTEM]
   /// @return each record as `host:port`, by priority and then by name; empty when there is none
-  /// @throws IOException when nobody answers, or the name does not exist
+  /// @throws IOException when no server responds, or the name does not exist
   public static List<String> find(String server, String service, String domain) throws IOException {
     return find(server, "_" + service + "._tcp." + domain, SearchDomains.ofSystem());
   }

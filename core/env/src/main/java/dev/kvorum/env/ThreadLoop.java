@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// One thread that runs tasks from an inbox and timers from a heap.
 ///
 /// A turn takes what was waiting when it began (so that a steady stream of tasks cannot starve `afterBatch`), then the
-/// timers that are due, then `afterBatch`, and sleeps only when nothing came meanwhile. Whoever adds a task wakes the
-/// thread only if it sleeps: under load nobody pays for a wake-up.
+/// timers that are due, then `afterBatch`, and sleeps only when nothing came meanwhile. A sender wakes the thread only
+/// if it sleeps, so a busy loop needs no wake-ups.
 ///
 /// A turn belongs to the thread that has set `owner`: the loop's own thread, or a [Borrower]. No task is left behind,
 /// because each side writes first and reads second. A sender adds its task and then reads `asleep`. The loop's thread
@@ -156,7 +156,7 @@ final class ThreadLoop implements Loop, Runnable {
       stopping = true;
       onFailure.accept(failure);
     } finally {
-      stopping = true; // and this thread stays the owner, so nobody borrows an ended loop
+      stopping = true; // this thread stays the owner, so an ended loop cannot be borrowed
       borrower.wakePending();
       ended.countDown();
     }
@@ -205,7 +205,7 @@ final class ThreadLoop implements Loop, Runnable {
     }
   }
 
-  /// What becomes due meanwhile comes after whatever waits: a task that is always due again keeps nobody out.
+  /// A timer that becomes due meanwhile waits for the next turn, so a repeating timer cannot starve other tasks.
   private void runDueTimers() {
     long now = System.nanoTime();
     for (Timer timer = timers.peek(); timer != null && timer.dueNanos - now <= 0; timer = timers.peek()) {

@@ -2,10 +2,10 @@ package dev.kvorum.env;
 
 import java.util.random.RandomGenerator;
 
-/// All that a member may know of the outside. `random` is for whoever owns it at the time: it is not thread-safe, so
-/// each loop that needs randomness splits its own at construction.
+/// A member's only access to the operating system. `random` is not thread-safe, so each loop that needs randomness
+/// splits off its own generator at construction.
 ///
-/// @param failpoints what tests have planted; [Failpoints#NONE] otherwise
+/// @param failpoints set by tests; [Failpoints#NONE] otherwise
 public record World(Clock clock, Disk disk, Loops loops, RandomGenerator random, Failpoints failpoints) {
   /// A failpoint can make any task wait, so no loop is borrowed where failpoints can be set.
   public World {

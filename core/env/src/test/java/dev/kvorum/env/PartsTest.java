@@ -38,7 +38,7 @@ class PartsTest {
 
   @Test
   void helpersWorkAtTheSameTime() throws IOException {
-    CyclicBarrier together = new CyclicBarrier(2); // nobody gets past it alone
+    CyclicBarrier together = new CyclicBarrier(2); // passes only with two threads at once
     Parts.run(
         new ThreadLoops(1).workers(),
         1,

@@ -45,10 +45,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One running member: its [Replica], and the services that the front and the other members call.
+/// One running member: its [Replica], and the services that the transports and the other members call.
 ///
 /// ```java
-/// Member member = Member.start(surroundings, config, firstStart);   // Lifecycle.ready follows once it serves
+/// Member member = Member.start(context, config, firstStart);   // Lifecycle.ready follows once it serves
 /// member.kv().put(…);
 /// member.stop(timeoutNanos);
 /// ```
@@ -118,7 +118,7 @@ public final class Member {
 
   /// Starts a member as etcd does, without extensions.
   ///
-  /// @param firstStart says how this member comes to its cluster, if it has never started
+  /// @param firstStart determines how this member enters its cluster, if it has never started
   public static Member start(Surroundings around, MemberConfig config, FirstStart firstStart) throws IOException {
     return start(around, config, Startup.of(firstStart), Extension.Factory.NONE);
   }
@@ -154,12 +154,12 @@ public final class Member {
 
   // ---- Services ----
 
-  /// Hears what they are asked through [dev.kvorum.member.RpcTable].
+  /// Receives the outcome of each call through [dev.kvorum.member.RpcTable].
   Witness witness() {
     return witness;
   }
 
-  /// Who may call them: what others are served by comes through [dev.kvorum.member.RpcTable].
+  /// The access checks. Clients reach them through [dev.kvorum.member.RpcTable].
   public Admission admission() {
     return admission;
   }
@@ -193,7 +193,7 @@ public final class Member {
     return cluster;
   }
 
-  /// What other members may ask of this one.
+  /// The service that peers call.
   public PeerService peers() {
     return peers;
   }
@@ -206,14 +206,14 @@ public final class Member {
     return downgrades;
   }
 
-  /// What requests in flight hold of memory. The front books them there, too.
+  /// The memory budget for requests in flight. The transports charge it, too.
   public MemoryBudget memory() {
     return memory;
   }
 
-  // ---- How it does ----
+  // ---- Status ----
 
-  /// As in force: some limits follow from the memory there is.
+  /// The effective configuration, in which some limits depend on the available memory.
   public MemberConfig config() {
     return config;
   }
@@ -256,7 +256,7 @@ public final class Member {
     return replica.state.alarms();
   }
 
-  /// The newest published view, held for the caller, who closes it.
+  /// The newest published view. The caller must close it.
   public KvView view() {
     return replica.state.view();
   }
@@ -307,7 +307,7 @@ public final class Member {
     return replica.waiters.count();
   }
 
-  /// Reads as a health check does. `done` hears null when that works, else why not.
+  /// Reads as a health check does. `done` gets null on success, and otherwise the reason.
   public void probe(boolean linearizable, Caller caller, Consumer<@Nullable String> done) {
     if (linearizable && replica.damage.isFound()) {
       done.accept(Damage.refusal().text());
@@ -355,18 +355,18 @@ public final class Member {
     replica.raftLoop.endStandby();
   }
 
-  // ---- The end ----
+  // ---- Stopping ----
 
-  /// Before a planned stop: hands leadership, if this member has it, to another, so that nobody waits for an election.
-  /// `done` runs on some loop, at once or within the time a request may take.
+  /// Transfers leadership before a planned stop, if this member leads, to avoid an election timeout. `done` runs on any
+  /// loop, at once or within the request timeout.
   public void handOver(Runnable done) {
     replica.raftLoop.handOver(done);
   }
 
-  /// Ends the loops and closes the files. Whatever was acknowledged is durable already. Again is fine and does nothing.
+  /// Stops the loops and closes the files. Acknowledged writes are already durable. A second call does nothing.
   ///
-  /// @param timeoutNanos for each loop: one that does not end in time keeps its files, and nobody else touches them
-  /// @throws IOException when a loop did not end in time, or closing the files failed
+  /// @param timeoutNanos for each loop. If a loop does not stop in time, its files stay open.
+  /// @throws IOException when a loop did not stop in time, or closing the files failed
   public void stop(long timeoutNanos) throws IOException, InterruptedException {
     if (stopped.compareAndSet(false, true)) {
       try {

@@ -19,7 +19,7 @@ import dev.kvorum.wal.SnapStore;
 import java.io.IOException;
 import java.util.List;
 
-/// What the others may do with this member. Any thread.
+/// The service that peers call. Any thread.
 final class Peers implements PeerService {
   private final MemberConfig config;
   private final Replica replica;
@@ -90,7 +90,7 @@ final class Peers implements PeerService {
     replica.snapshotSending.ended(id, success, () -> replica.raftLoop.snapshotSent(id, success));
   }
 
-  // ---- Questions ----
+  // ---- Peer requests ----
 
   @Override
   public void members(Caller caller, Reply<RemoteCluster> reply) {
@@ -135,7 +135,7 @@ final class Peers implements PeerService {
     replica.peerMethods.call(method, request, reply);
   }
 
-  /// Who has yet to find out whether its own keys are right speaks against nobody else's.
+  /// A damaged member with self-healing refuses, so that its hash cannot make another member look corrupt.
   @Override
   public void hashKv(Caller caller, long revision, Reply<KeyHash> reply) {
     if (replica.damage.isFound() && config.healing().selfHeal()) {

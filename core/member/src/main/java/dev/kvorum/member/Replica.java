@@ -64,10 +64,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This member's copy of the log and of the state that follows from it, with the loops that keep both: all that goes on
-/// whether or not anybody asks. [Member] puts the services on top.
+/// This member's log and state machine, and the loops that maintain them. [Member] adds the services for requests.
 ///
-/// The one place that knows all loops: what one of them brings about for others passes through here.
+/// Only this class knows all loops. It passes the events of one loop to the others.
 final class Replica {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
@@ -178,9 +177,9 @@ final class Replica {
             failure -> halt("watch loop", failure));
   }
 
-  /// @param log as the last stop has left it
-  /// @param service what the others may do with this member
-  /// @param fresh whether it has never started before
+  /// @param log as recovered from the WAL
+  /// @param service handles the calls of peers
+  /// @param fresh whether this is the member's first start
   void start(LogStorage log, PeerService service, boolean fresh) {
     backendLoop.listen(new ChecksumReports(config.checksumFile(), damage));
     membershipLog.recovered(state.membership());
@@ -197,7 +196,7 @@ final class Replica {
     }
   }
 
-  /// From here on it is one of the cluster.
+  /// Starts to take part in Raft.
   private void takePart() {
     applyLoop.loop().execute(() -> extensions.forEach(Extension::start));
     upkeep.start();
@@ -232,7 +231,7 @@ final class Replica {
         world.clock().nanos());
   }
 
-  /// The others have removed this member, and it has not heard of it in its log. Any thread.
+  /// A peer reports that this member was removed, before its own log shows the removal. Any thread.
   void removedByOthers() {
     applyLoop.loop().execute(roster::retire);
   }
@@ -247,7 +246,7 @@ final class Replica {
     // A member on an old volume learns at its next start whether it has a successor.
     boolean mayBeOutdated = startCheck.isUnconfirmed() && !ready && !state.isRemoved();
     Lifecycle lifecycle = around.lifecycle();
-    // what the others still need of it, its acknowledgement of this very change above all, goes out meanwhile
+    // the delay lets pending messages leave, above all the acknowledgement of this removal
     applyLoop.loop().schedule(REMOVED_NANOS, mayBeOutdated ? lifecycle::restartRequired : lifecycle::removed);
   }
 
@@ -269,7 +268,7 @@ final class Replica {
           .addKeyValue("error", String.valueOf(cause))
           .setCause(cause)
           .log("{} failed; the member stops", what);
-      raftLoop.stop(); // what comes now is refused, and who waits need not wait out his time
+      raftLoop.stop(); // refuses new and waiting requests at once
       waiters.refuseAll(EtcdError.STOPPED);
       if (recordDamage() && startCheck.replacesData(config)) {
         around.lifecycle().restartRequired();
@@ -296,7 +295,7 @@ final class Replica {
     }
   }
 
-  // ---- What one loop brings about for others ----
+  // ---- Events between the loops ----
 
   /// Raft's log in memory, as [Upkeep] sees it.
   private final class LogInMemory implements Upkeep.RaftLog {
@@ -311,7 +310,7 @@ final class Replica {
     }
   }
 
-  /// What applied entries mean to the rest of the member. On the apply loop.
+  /// Passes the effects of applied entries to the rest of the member. On the apply loop.
   private final class Effects implements ApplyLoop.EffectHandler {
     @Override
     public void handle(Effect effect) {
@@ -403,7 +402,7 @@ final class Replica {
     public void installed(Snapshot snapshot) {
       upkeep.replaced(snapshot.index());
       leaseKeeper.replaced(leaseExpiry(around.world()));
-      tokens.clear(); // whoever lost his meanwhile has not been signed out here
+      tokens.clear(); // the snapshot may hide changes that invalidated tokens
       rightsChanged(state.rights());
       state.publishAlarms();
       roster.changed(machine.membership().view());
@@ -444,13 +443,13 @@ final class Replica {
     }
   }
 
-  // ---- The end ----
+  // ---- Stopping ----
 
-  /// Ends the loops in the order work flows, waits for what is under way, and closes the files. Whatever was
-  /// acknowledged is durable already.
+  /// Stops the loops in the order of the write path, waits for work in progress, and closes the files. Acknowledged
+  /// writes are already durable.
   ///
-  /// @param timeoutNanos for each loop: one that does not end in time keeps its files, and nobody else touches them
-  /// @throws IOException when a loop did not end in time, or closing the files failed
+  /// @param timeoutNanos for each loop. If a loop does not stop in time, its files stay open.
+  /// @throws IOException when a loop did not stop in time, or closing the files failed
   void stop(long timeoutNanos) throws IOException, InterruptedException {
     raftLoop.stop();
     boolean ended = raftLoop.awaitStopped(timeoutNanos);
@@ -474,7 +473,7 @@ final class Replica {
       ended &= logLoop.close(timeoutNanos);
     } catch (IOException e) {
       if (!halted.get()) {
-        throw e; // of a halted member nothing better was to be expected
+        throw e; // a halted member is expected to fail here
       }
     } finally {
       if (applied && written) {
@@ -487,7 +486,8 @@ final class Replica {
     }
   }
 
-  /// The apply loop has ended, so its state is ours: what is pending goes to disk, and a restart replays nothing.
+  /// The apply loop has ended, so this thread owns its state. Commits the pending batch, so that a restart replays
+  /// nothing.
   private void flushBackend() {
     if (!machine.backend().batch().isEmpty()) {
       backendLoop.write(machine.backend(), machine.backend().take(), commit -> commit.discard());

@@ -173,7 +173,7 @@ public final class RpcTable {
         auth::ask);
   }
 
-  /// What they read and write is judged as if their callers did so themselves.
+  /// Their reads and writes are checked with the caller's permissions.
   private void locks(Member member) {
     var locks = new LockService(member.kv(), member.leases(), member.watches());
     unary("v3lockpb.Lock/Lock", SIGNED_IN, LockRequest::parseFrom, locks::lock);
@@ -189,7 +189,7 @@ public final class RpcTable {
     unary("v3electionpb.Election/Resign", BY_CONTENT, ResignRequest::parseFrom, elections::resign);
   }
 
-  /// Most methods are of one package.
+  /// Adds the package that most methods share.
   private static String full(String name) {
     return name.indexOf('.') < 0 ? "etcdserverpb." + name : name;
   }

@@ -252,7 +252,7 @@ class ClusterTest {
     }
   }
 
-  /// It is still there, at whoever leads next.
+  /// The lease still exists on the next leader.
   @Test
   void aLeaseIsRenewedThoughTheLeaderThatWasAskedStops() throws Exception {
     try (LiveCluster cluster = LiveCluster.found(root, 3, config -> config)) {

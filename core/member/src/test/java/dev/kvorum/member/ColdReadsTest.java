@@ -59,7 +59,7 @@ class ColdReadsTest {
             }));
   }
 
-  /// Who answered.
+  /// The thread that answered.
   private static Thread answering(Consumer<Reply<Encoded>> call) throws Exception {
     CompletableFuture<Thread> thread = new CompletableFuture<>();
     call.accept(

@@ -124,7 +124,7 @@ class CorruptionTest {
       awaitAlarm(cluster, accused);
       assertCorrupt(() -> cluster.members.get(at).put("k", "w"));
 
-      // it ends when somebody ends it, and comes back while there is reason
+      // the alarm stays until it is disarmed, and returns while the cause remains
       leader.alarm(disarm(accused));
       awaitAlarm(cluster, accused);
     }
@@ -154,7 +154,7 @@ class CorruptionTest {
     }
   }
 
-  /// Of two, nobody can say who is wrong.
+  /// With two members, there is no majority to identify the wrong one.
   @Test
   void withoutAMajorityTheAlarmIsAboutTheCluster() throws Exception {
     try (LiveCluster cluster = compared(2)) {

@@ -109,7 +109,7 @@ class GuardedClusterTest {
     return user;
   }
 
-  /// Whom the member that is behind takes the owner of `token` for.
+  /// The user of `token` according to the lagging member.
   private String userOf(String token) throws Exception {
     CompletableFuture<byte[]> user = new CompletableFuture<>();
     behind.member.admission().recognize(
@@ -119,7 +119,7 @@ class GuardedClusterTest {
     return Bytes.wrap(LiveMember.await(user)).toUtf8();
   }
 
-  /// Else everybody who reaches a member could fill the disks of all.
+  /// Otherwise any client that reaches a member could fill all members' disks.
   @Test
   void whatNobodyAsksForIsWrittenIntoNoLog() throws Exception {
     long before = leader.member.committedIndex();

@@ -49,7 +49,7 @@ class GuardedMemberTest {
     live.close();
   }
 
-  /// The member ends them, for whom nobody has signed in.
+  /// The member revokes them itself, without a login.
   @Test
   void leasesEndWithTheirKeysStill() throws Exception {
     WatchSession session = live.member.watches().open(heard::release);
@@ -75,7 +75,7 @@ class GuardedMemberTest {
     return WatchResponse.parseFrom(response.toByteArray());
   }
 
-  /// Whoever calls in the same process is nobody, too, unless he says who he is.
+  /// A caller in the same process is also anonymous, unless it presents credentials.
   @Test
   void thereIsNoWayInBesideTheDoor() {
     Request.Range range = Request.Range.of(Bytes.utf8("leased"), Bytes.EMPTY);

@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a member answers that knows no leader, and who may become one.
+/// The responses of a member without a leader, and which members may become leader.
 class LeaderlessTest {
   @TempDir Path root;
 
@@ -88,7 +88,7 @@ class LeaderlessTest {
     }
   }
 
-  /// A link drops what is too long for it, and with it the requests of all who waited.
+  /// A link drops an oversized message, which would lose all waiting requests.
   @Test
   void whatWaitedForALeaderIsHandedToItInSeveralMessages() throws Exception {
     try (LiveCluster cluster = LiveCluster.found(root, 3, UnaryOperator.identity())) {

@@ -143,13 +143,13 @@ public final class LiveCluster implements AutoCloseable {
     return new RemoteCluster(any.clusterId(), any.membership().members());
   }
 
-  /// Whoever leads, as soon as somebody does.
+  /// Waits for a leader and returns it.
   public LiveMember leader() {
     await("a leader", () -> members.stream().anyMatch(live -> live.member.isLeader()));
     return members.stream().filter(live -> live.member.isLeader()).findFirst().orElseThrow();
   }
 
-  /// Someone who follows.
+  /// Any follower.
   public LiveMember follower() {
     LiveMember leader = leader();
     return members.stream().filter(live -> live != leader).findFirst().orElseThrow();

@@ -30,7 +30,7 @@ class VersionsTest {
     }
   }
 
-  /// It stays until somebody cancels it, over any number of starts.
+  /// The downgrade stays enabled across restarts, until it is cancelled.
   @ParameterizedTest
   @ValueSource(strings = {"3.5.0", "3.8.0", "4.0.0"})
   void aDowngradeThatCannotBeMetKeepsNobodyFromServing(String target) throws Exception {

@@ -263,7 +263,7 @@ class WatchStreamTest {
     }
     long first = live.put("a", "0");
     for (int i = 1; i < puts; i++) {
-      live.put("a", "" + i); // nobody reads meanwhile
+      live.put("a", "" + i); // the stream is not read meanwhile
     }
     Map<Long, Long> next = new HashMap<>();
     int done = 0;

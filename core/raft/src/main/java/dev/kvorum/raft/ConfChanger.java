@@ -31,7 +31,7 @@ public final class ConfChanger {
   private IdSet learnersNext;
   private boolean autoLeave;
 
-  /// @param lastIndex where replication to newcomers starts looking
+  /// @param lastIndex where probing of new members starts
   public ConfChanger(ProgressTracker tracker, long lastIndex) {
     this.tracker = tracker;
     this.lastIndex = lastIndex;
@@ -80,7 +80,7 @@ public final class ConfChanger {
     checkInvariants();
   }
 
-  /// Drops the outgoing half, and with it whoever is neither voter nor learner of the incoming one.
+  /// Drops the outgoing voters, and the progress of each member that is neither an incoming voter nor a learner.
   public void leaveJoint() throws ConfChangeRefusedException {
     if (!isJoint()) {
       throw new ConfChangeRefusedException("can't leave a non-joint config");

@@ -3,7 +3,7 @@ package dev.kvorum.raft;
 import dev.kvorum.raft.tracker.Configuration;
 import java.util.List;
 
-/// Who votes and who learns, as a snapshot stores it. Lists are ascending by unsigned id.
+/// The voters and learners, as a snapshot stores them. Lists are ascending by unsigned id.
 ///
 /// @param votersOutgoing voters of the configuration being left; empty unless joint
 /// @param learnersNext voters that become learners when the joint configuration is left

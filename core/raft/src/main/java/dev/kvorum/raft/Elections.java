@@ -12,10 +12,10 @@ import dev.kvorum.raft.quorum.Votes;
 final class Elections {
   /// What a campaign is for.
   enum Campaign {
-    /// A rehearsal: would I win? Changes nobody's term.
+    /// Asks whether the election could be won, without changing any term.
     PRE_ELECTION,
     ELECTION,
-    /// An election the present leader asked for: leases do not stand against it.
+    /// An election that the current leader requested. It overrides leader leases.
     TRANSFER
   }
 
@@ -68,7 +68,7 @@ final class Elections {
     for (int i = 0; i < voters.size(); i++) {
       long voter = voters.at(i);
       if (voter == raft.id) {
-        // Our own vote counts once it is on our disk, like anybody's.
+        // The candidate's own vote counts only when it is durable, like every other vote.
         raft.sendAfterAppend(
             rehearsal
                 ? new Message.PreVoteResponse(voter, voter, term, false)

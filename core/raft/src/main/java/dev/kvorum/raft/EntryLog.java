@@ -6,7 +6,7 @@ import java.util.List;
 /// The whole log as raft sees it: storage, with the unstable end laid over it, and how far it is committed and applied.
 ///
 /// `applied ≤ applying ≤ committed ≤ lastIndex`. What lies between applied and applying was handed out for application
-/// and not reported yet; its size is bounded, so that a slow application is not buried.
+/// and not reported yet; its size is bounded, so that a slow application is not overloaded.
 final class EntryLog {
   /// Stands for the term of an index that is compacted away or not there.
   static final long NO_TERM = -1;
@@ -85,8 +85,8 @@ final class EntryLog {
     return otherLastTerm > ours || (otherLastTerm == ours && otherLastIndex >= lastIndex());
   }
 
-  /// The largest index up to `index` whose term is at most `term`: where logs may still meet. If that lies in what is
-  /// compacted away or not there, the place where knowledge ends.
+  /// The largest index up to `index` whose term is at most `term`, where the logs may still match. The search stops at
+  /// an index whose term is unknown.
   long findConflictByTerm(long index, long term) {
     long at = index;
     while (at > 0) {
@@ -241,7 +241,7 @@ final class EntryLog {
     Invariant.check(index <= committed, "applying what is not committed");
     applying = index;
     applyingBytes += bytes;
-    // Having stopped short of what may be applied means that the room is used up, as far as entries go.
+    // Stopping before the last appliable entry means that the next entry does not fit.
     applyingPaused = applyingBytes >= applyingBytesMax || index < appliableIndex(allowUnstable);
   }
 

@@ -2,16 +2,16 @@ package dev.kvorum.raft;
 
 import java.util.List;
 
-/// What the log of each founder begins with: an entry for every founder, by which it joins. All write the same, so
-/// there is nothing yet that they would have to agree on.
+/// The first entries of a new cluster's log: one configuration change for each founder. All founders write the same
+/// entries, so no consensus is needed.
 public final class Founding {
-  /// The term of these entries, in which nobody was elected.
+  /// The term of these entries. It has no leader.
   public static final long TERM = 1;
 
   private Founding() {}
 
-  /// @param peers in the order of their ids
-  /// @return committed by being there
+  /// @param peers ordered by ID
+  /// @return entries that count as committed
   public static List<Entry> entries(List<Peer> peers) {
     Entry[] entries = new Entry[peers.size()];
     for (int i = 0; i < entries.length; i++) {

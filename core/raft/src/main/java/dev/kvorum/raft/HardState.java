@@ -1,6 +1,6 @@
 package dev.kvorum.raft;
 
-/// What a member must not forget: its term, whom it voted for in it (0: nobody), and how far it knew the log committed.
+/// The state that must survive a restart: the term, the vote in that term (0 for none), and the commit index.
 public record HardState(long term, long vote, long commit) {
   public static final HardState EMPTY = new HardState(0, 0, 0);
 

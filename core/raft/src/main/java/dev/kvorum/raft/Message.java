@@ -4,10 +4,10 @@ import dev.kvorum.env.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What members say to each other, and (the `Storage…` family) what a node says to its own storage.
+/// The messages between members, and between a node and its own storage (the `Storage…` family).
 ///
-/// One record for each meaning, so that no field changes sense with a type. Ids are unsigned; id 0 is nobody. `term` 0
-/// means the message carries none. The number in each comment is etcd's `raftpb.MessageType`.
+/// One record for each meaning, so that no field changes sense with a type. Ids are unsigned; id 0 means no member.
+/// `term` 0 means the message carries none. The number in each comment is etcd's `raftpb.MessageType`.
 public sealed interface Message {
   long to();
 
@@ -20,7 +20,7 @@ public sealed interface Message {
     return MessageType.of(this);
   }
 
-  /// A candidate asking for a vote, or rehearsing it. `context` is etcd's `CampaignTransfer` when a leadership transfer
+  /// A candidate asking for a vote or a pre-vote. `context` is etcd's `CampaignTransfer` when a leadership transfer
   /// overrides leases.
   sealed interface VoteRequest extends Message {
     long lastTerm();

@@ -8,8 +8,8 @@ import dev.kvorum.raft.tracker.Configuration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Taking proposals: appended by a leader, forwarded by a follower, refused where they have no chance. A refusal is
-/// cheap and leaves no trace; whoever proposed may try again.
+/// Handles proposals: a leader appends them, and a follower forwards them. A proposal that cannot succeed is dropped
+/// without side effects, and may be retried.
 final class Proposals {
   private final Raft raft;
   private final EntryLog log;
@@ -39,7 +39,7 @@ final class Proposals {
     return pendingConfIndex;
   }
 
-  /// The short way for this node's own application: entries are built once, in place.
+  /// The fast path for this node's own proposals, which builds each entry only once.
   StepResult propose(List<Bytes> data) {
     int n = data.size();
     Invariant.check(n > 0, "an empty proposal");
@@ -96,11 +96,11 @@ final class Proposals {
 
   private boolean mayPropose() {
     if (raft.tracker.find(raft.id) == null) {
-      // Removed, and leading only until the others elect somebody.
+      // This leader has been removed, and leads only until the next election.
       return false;
     }
     if (raft.transfers.transferee() != 0) {
-      // Its log could never become as long as ours (Raft thesis §3.10).
+      // The transferee could never catch up with new entries (Raft thesis §3.10).
       raft.debug(
           () ->
               hex(raft.id) + " [term " + raft.term() + "] transfer leadership to "
@@ -131,14 +131,14 @@ final class Proposals {
     return appendAndSend(Entries.wrap(entries), bytes);
   }
 
-  /// Checks a conf change against what this leader knows. It is a courtesy: what is applied in the end is decided by
-  /// the log, and a change that was legal here may meet another configuration there.
+  /// Checks a conf change against this leader's configuration. This is best effort: the change may meet a different
+  /// configuration when it is applied.
   private boolean admitConfChange(Entry entry, long index) {
     ConfChange.V2 change;
     try {
       change = Reconfiguration.asV2(ConfChangeCodec.decode(entry));
     } catch (IllegalArgumentException malformed) {
-      // It came from another member: its mistake must not stop this one, still less everybody who would apply it.
+      // A malformed change from another member must not stop this one, or the members that would apply it.
       raft.error(() -> hex(raft.id) + " ignoring conf change: " + malformed.getMessage());
       return false;
     }

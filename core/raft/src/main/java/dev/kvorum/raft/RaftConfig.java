@@ -3,7 +3,7 @@ package dev.kvorum.raft;
 import dev.kvorum.env.Invariant;
 import java.util.random.RandomGenerator;
 
-/// All that a node is told at birth; checked once, here.
+/// A node's configuration, validated on construction.
 ///
 /// @param id this node's id, not 0
 /// @param electionTicks ticks without word from a leader after which a follower campaigns, at the earliest (it draws
@@ -22,7 +22,7 @@ public record RaftConfig(
     Rules rules,
     RandomGenerator random,
     RaftLog log) {
-  /// A limit that never bites.
+  /// No limit.
   public static final long UNLIMITED = Long.MAX_VALUE;
 
   public RaftConfig {
@@ -94,11 +94,11 @@ public record RaftConfig(
   ///
   /// @param checkQuorum a leader that hears from no quorum for an election timeout steps down, and a follower that
   ///     hears from a leader ignores candidates (Raft thesis §6.2, §4.2.3)
-  /// @param preVote campaigns are rehearsed without raising the term (§9.6)
+  /// @param preVote a candidate first checks that it could win, without raising the term (§9.6)
   /// @param asyncStorageWrites storage work leaves as [Message.StorageAppend] and [Message.StorageApply], and
   ///     [RawNode#advance] is not called (§10.2.1)
   /// @param disableProposalForwarding followers refuse proposals instead of sending them to the leader
-  /// @param disableConfChangeValidation conf changes enter the log unchecked; the proposer then answers for them
+  /// @param disableConfChangeValidation conf changes enter the log unchecked; the proposer must then validate them
   /// @param stepDownOnRemoval a leader that applies its own removal or demotion stops leading at once
   public record Rules(
       boolean checkQuorum,

@@ -2,14 +2,14 @@ package dev.kvorum.raft;
 
 import java.util.function.Supplier;
 
-/// Where raft tells its story. The texts are etcd raft's own, so that an operator's greps and the transcript tests
-/// both work; a message is built only if somebody listens at its level.
+/// Raft's diagnostic log. The texts are those of etcd raft, so that operators' searches and the transcript tests work.
+/// A message is built only if its level is enabled.
 public interface RaftLog {
   /// Ascending severity.
   enum Level {
     DEBUG,
-    /// What etcd says at info, of something that never happens in its server, and all the time in ours: its storage
-    /// writes are synchronous.
+    /// Logged at info by etcd raft, but never in etcd's server, whose storage writes are synchronous. Frequent in
+    /// Kvorum.
     ROUTINE,
     INFO,
     WARN,

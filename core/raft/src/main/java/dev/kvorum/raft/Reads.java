@@ -31,7 +31,7 @@ final class Reads {
     this.raft = raft;
   }
 
-  /// Whoever asked must ask again: after a change of term or role nothing here can be answered.
+  /// Drops the pending reads after a change of term or role. The readers must retry.
   void reset() {
     confirmedBy.clear();
     open.clear();
@@ -44,7 +44,7 @@ final class Reads {
       case LEADER -> lead(request);
       case FOLLOWER -> forward(request);
       case CANDIDATE, PRE_CANDIDATE -> {
-        // Nobody to ask; the reader asks again.
+        // There is no leader; the reader retries.
       }
     }
   }
@@ -106,7 +106,7 @@ final class Reads {
     return Bytes.wrap(littleEndian);
   }
 
-  /// `from` heard us say `round`. A context of another shape is no round of ours.
+  /// `from` has acknowledged the read round `round`. A context of another length is ignored.
   void onAck(long from, Bytes round) {
     if (raft.rules.readOnlyOption() != ReadOnlyOption.SAFE || round.size() != Long.BYTES) {
       return;

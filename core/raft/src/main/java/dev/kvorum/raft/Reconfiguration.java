@@ -57,7 +57,7 @@ final class Reconfiguration {
         changer.simple(change.changes());
       }
     } catch (ConfChangeRefusedException refused) {
-      // It is committed: every member fails here alike, and going on would let them part ways.
+      // The change is committed, so every member fails here. Continuing could make their configurations diverge.
       throw new InvariantViolation("a committed conf change cannot be applied: " + refused.getMessage(), refused);
     }
     return switchTo(changer);
@@ -107,8 +107,8 @@ final class Reconfiguration {
     }
     Progress self = raft.tracker.find(raft.id);
     if (self == null || self.isLearner()) {
-      // A leader that is no voter goes on until its successors have the change, without counting itself (Raft thesis
-      // §4.2.2); or stops at once, which costs an election but surprises nobody.
+      // A leader that is no longer a voter continues, without counting itself, until the others have the change (Raft
+      // thesis §4.2.2). With this option it steps down at once, which costs an election.
       if (raft.rules.stepDownOnRemoval()) {
         raft.becomeFollower(raft.term(), 0);
       }

@@ -37,7 +37,7 @@ final class Replication {
     }
   }
 
-  /// Sends each member what it lacks, and nothing to those who lack nothing.
+  /// Sends each member its missing entries. Sends no empty appends.
   void broadcastMissing() {
     for (int i = 0; i < tracker.size(); i++) {
       long to = tracker.id(i);
@@ -106,7 +106,7 @@ final class Replication {
 
   // ---- heartbeats
 
-  /// Tells everybody, learners too, that we lead, with the read round that is open, if any (Raft thesis §6.4).
+  /// Sends a heartbeat to all voters and learners, with the open read round, if any (Raft thesis §6.4).
   void broadcastHeartbeat() {
     Bytes context = raft.reads.openRound();
     for (int i = 0; i < tracker.size(); i++) {
@@ -223,9 +223,10 @@ final class Replication {
     raft.transfers.onCaughtUp(from, member);
   }
 
-  /// Commits what a quorum holds (Raft paper §5.3, §5.4.2), and lets go the reads that waited for this term's first.
+  /// Commits what a quorum holds (Raft paper §5.3, §5.4.2), and releases the reads that waited for this term's first
+  /// commit.
   ///
-  /// @return whether that was anything new, which all members should hear of
+  /// @return whether the commit index advanced
   boolean maybeCommit() {
     boolean news = log.maybeCommit(tracker.committed(), raft.term());
     if (news) {
@@ -253,7 +254,7 @@ final class Replication {
         () ->
             hex(raft.id) + " snapshot " + (message.reject() ? "failed" : "succeeded")
                 + ", resumed sending replication messages to " + hex(message.from()) + " [" + member + "]");
-    // If it succeeded, the member's own answer is on its way; if it failed, there is no hurry to fail again.
+    // After a success, the member's response is on its way. After a failure, the retry waits for the next heartbeat.
     member.pauseFlow();
   }
 

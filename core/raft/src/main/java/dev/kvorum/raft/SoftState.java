@@ -1,4 +1,4 @@
 package dev.kvorum.raft;
 
-/// What changes without being written down: who leads (0: nobody known) and what this node is.
+/// The state that is not persisted: the leader's ID (0 if unknown) and this node's role.
 public record SoftState(long lead, RaftState state) {}

@@ -4,7 +4,7 @@ import dev.kvorum.raft.tracker.Configuration;
 import dev.kvorum.raft.tracker.Progress;
 import java.util.SortedMap;
 
-/// A picture of a node, immutable.
+/// An immutable copy of a node's status.
 ///
 /// @param leadTransferee the node leadership is being handed to, 0 when none
 /// @param progress what a leader knows of each member, itself included, ascending by unsigned id; empty elsewhere

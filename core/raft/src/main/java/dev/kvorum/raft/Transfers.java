@@ -15,7 +15,7 @@ final class Transfers {
     this.raft = raft;
   }
 
-  /// Whom leadership is being handed to, 0 when nobody. Meanwhile proposals are refused.
+  /// The target of the leadership transfer, or 0. Proposals are refused during a transfer.
   long transferee() {
     return transferee;
   }
@@ -29,7 +29,7 @@ final class Transfers {
       case LEADER -> start(message.from());
       case FOLLOWER -> forward(message);
       case CANDIDATE, PRE_CANDIDATE -> {
-        // Nobody leads.
+        // There is no leader.
       }
     }
   }
@@ -103,7 +103,7 @@ final class Transfers {
             () ->
                 atTerm() + " received MsgTimeoutNow from " + hex(message.from())
                     + " and starts an election to get leadership.");
-        // No rehearsal: we know that the leader wants it.
+        // No pre-vote, because the leader requested this election.
         raft.elections.hup(Elections.Campaign.TRANSFER);
       }
       case CANDIDATE, PRE_CANDIDATE ->
@@ -111,7 +111,7 @@ final class Transfers {
               () ->
                   hex(raft.id) + " [term " + raft.term() + " state " + raft.state().etcdName()
                       + "] ignored MsgTimeoutNow from " + hex(message.from()));
-      // Late. If from a stranger, that is worth a word to the log.
+      // A late message. The look-up logs an unknown sender.
       case LEADER -> raft.replication.progressOf(message.from());
     }
   }

@@ -89,8 +89,8 @@ class ElectionRulesTest {
     assertThat(solo.node.state()).isEqualTo(RaftState.LEADER);
   }
 
-  /// Raft paper §5.1: a higher term is adopted from any message, without a vote in it yet; whoever led or campaigned
-  /// follows.
+  /// Raft paper §5.1: a higher term is adopted from any message, without a vote in it yet; a leader or candidate
+  /// becomes a follower.
   @ParameterizedTest
   @EnumSource(RaftState.class)
   void aHigherTermIsAdoptedAndMakesAFollower(RaftState state) {
@@ -114,8 +114,8 @@ class ElectionRulesTest {
         new HeartbeatResponse(1, 2, 9, Bytes.EMPTY));
   }
 
-  /// Raft paper §5.1: a higher term is adopted from any message, without a vote in it yet; whoever led or campaigned
-  /// follows.
+  /// Raft paper §5.1: a higher term is adopted from any message, without a vote in it yet; a leader or candidate
+  /// becomes a follower.
   @ParameterizedTest
   @MethodSource("messagesOfTermNine")
   void anyMessageOfAHigherTermMakesAFollower(Message message) {
@@ -294,7 +294,7 @@ class ElectionRulesTest {
     assertThat(solo.node.state()).isEqualTo(state);
   }
 
-  /// etcd raft: a follower that knows the leader of its term votes for nobody else in it.
+  /// etcd raft: a follower that knows the leader of its term votes for no other candidate in it.
   @Test
   void aFollowerOfALeaderVotesForNobodyElseInItsTerm() {
     Solo solo = Solo.among(3).take(new Heartbeat(1, 2, 1, 0, Bytes.EMPTY));

@@ -325,7 +325,7 @@ class MembershipRulesTest {
     assertThat(leading(in(leavingUs, c -> c)).node.committed()).isEqualTo(9);
   }
 
-  /// etcd raft: an implicit joint configuration is left by whoever leads, once it is applied.
+  /// etcd raft: an implicit joint configuration is left by the current leader, once it is applied.
   @Test
   void aNewLeaderLeavesTheJointConfigurationItFound() {
     Solo solo = leading(in(joint(true), c -> c));
@@ -346,7 +346,7 @@ class MembershipRulesTest {
     assertThat(solo.node.confState()).isEqualTo(ConfState.of(List.of(1L, 2L), List.of()));
   }
 
-  /// etcd raft: an implicit joint configuration is left by whoever leads, once it is applied.
+  /// etcd raft: an implicit joint configuration is left by the current leader, once it is applied.
   @Test
   void anImplicitJointConfigurationIsLeftByItself() {
     Solo solo = Solo.among(3).leadAndCommit();

@@ -56,7 +56,8 @@ class PreVoteAndLeaseTest {
     assertThat(solo.node.term()).isZero();
   }
 
-  /// etcd raft: a pre-vote for an earlier term is refused in the present one, and that term is adopted by who asked.
+  /// etcd raft: a pre-vote for an earlier term is refused in the present one, and that term is adopted by the
+  /// candidate.
   @Test
   void aRefusalFromALaterTermIsHeeded() {
     Solo solo = preVoting(3).tick(20);
@@ -114,7 +115,8 @@ class PreVoteAndLeaseTest {
     assertThat(solo.takeSent()).containsExactly(new PreVoteResponse(3, 1, 2, true));
   }
 
-  /// etcd raft: a pre-vote for an earlier term is refused in the present one, and that term is adopted by who asked.
+  /// etcd raft: a pre-vote for an earlier term is refused in the present one, and that term is adopted by the
+  /// candidate.
   @Test
   void aRehearsalForAnOldTermIsAnsweredWithOurs() {
     Solo solo = Solo.withLog(8);
@@ -134,8 +136,9 @@ class PreVoteAndLeaseTest {
             new AppendResponse(3, 1, 7, 0, false, 0, 0), new AppendResponse(3, 1, 7, 0, false, 0, 0));
   }
 
-  /// Raft thesis §4.2.3: who heard from a leader within the minimum election timeout neither votes nor takes over a
-  /// candidate's term. Raft paper §6: a removed server disturbs nobody: who hears from a leader ignores it.
+  /// Raft thesis §4.2.3: a node that heard from a leader within the minimum election timeout neither votes nor takes
+  /// over a candidate's term. Raft paper §6: a removed server cannot disrupt the cluster, because nodes with a leader
+  /// ignore it.
   @Test
   void aFollowerWithALeaderIgnoresCandidates() {
     Solo solo = checking(3).take(new Heartbeat(1, 2, 1, 0, Bytes.EMPTY)).tick(9);
@@ -145,8 +148,8 @@ class PreVoteAndLeaseTest {
     assertThat(solo.node.term()).isEqualTo(1);
   }
 
-  /// Raft thesis §4.2.3: who heard from a leader within the minimum election timeout neither votes nor takes over a
-  /// candidate's term.
+  /// Raft thesis §4.2.3: a node that heard from a leader within the minimum election timeout neither votes nor takes
+  /// over a candidate's term.
   @Test
   void aLeaderIgnoresCandidatesToo() {
     Solo solo = checking(3).leadAndCommit();
@@ -165,8 +168,8 @@ class PreVoteAndLeaseTest {
     assertThat(solo.takeSent()).containsExactly(new VoteResponse(3, 1, 5, false));
   }
 
-  /// Raft thesis §4.2.3: who heard from a leader within the minimum election timeout neither votes nor takes over a
-  /// candidate's term.
+  /// Raft thesis §4.2.3: a node that heard from a leader within the minimum election timeout neither votes nor takes
+  /// over a candidate's term.
   @Test
   void aLeaseRunsOut() {
     Solo solo = checking(3).take(new Heartbeat(1, 2, 1, 0, Bytes.EMPTY));

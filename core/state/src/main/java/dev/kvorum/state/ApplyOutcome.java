@@ -7,31 +7,31 @@ import dev.kvorum.state.keys.Event;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What applying one entry came to.
+/// The outcome of applying one entry.
 ///
-/// @param result what its proposer hears
+/// @param result for the proposer
 /// @param revision the key store's revision afterwards
 /// @param changes of keys, all of one revision
 /// @param effects what the member must do, in order
-/// @param use of the key store, for who counts
+/// @param use of the key store, for the metrics
 public record ApplyOutcome(Result result, long revision, Changes changes, List<Effect> effects, KvUse use) {
-  /// Of a request that has nothing to do with keys.
+  /// For a request that does not use the key store.
   public ApplyOutcome(Result result, long revision, Changes changes, List<Effect> effects) {
     this(result, revision, changes, effects, KvUse.NONE);
   }
 
-  /// What the proposer hears, if it waits here.
+  /// The result for the proposer, if it waits on this member.
   public sealed interface Result {
     record Answered(Response response) implements Result {}
 
-    /// Nothing changed, except with `NO_SPACE` beside an effect [Effect.RaiseNoSpace]: then it was done all the same.
+    /// Nothing changed. The exception is `NO_SPACE` with the effect [Effect.RaiseNoSpace]: that request was applied.
     record Refused(EtcdException cause) implements Result {
       public Refused(EtcdError error) {
         this(error.exception());
       }
     }
 
-    /// The entry was in the db already when the member started, and nobody waits.
+    /// The db already contained the entry when the member started. No request waits for it.
     enum Skipped implements Result {
       REPLAYED
     }
@@ -57,7 +57,7 @@ public record ApplyOutcome(Result result, long revision, Changes changes, List<E
     return new ApplyOutcome(new Result.Refused(cause), revision, Changes.NONE, List.of());
   }
 
-  /// The changes of keys, in order; empty when no key changed. Made anew at each call where they are many.
+  /// The key changes in order; empty when no key changed. A large list is rebuilt on each call.
   public List<Event> events() {
     return changes.events();
   }

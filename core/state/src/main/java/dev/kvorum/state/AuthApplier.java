@@ -11,7 +11,7 @@ import dev.kvorum.state.keys.Changes;
 import dev.kvorum.state.request.AuthRequest;
 import java.util.List;
 
-/// The part of [Applier] that is about users and roles. Whether the proposer may has been settled.
+/// Applies requests about users and roles for [Applier], after the permission check.
 final class AuthApplier {
   private final Backend backend;
   private final AuthStore store;
@@ -61,8 +61,8 @@ final class AuthApplier {
     };
   }
 
-  /// The proposer has checked the password. Every member makes the same token of what that one drew and, as etcd does,
-  /// of the index before the entry's.
+  /// The proposer has checked the password. Every member builds the same token from the proposer's random part and, as
+  /// etcd does, the index before the entry's.
   private ApplyOutcome signIn(AuthRequest.Authenticate request, long revision) {
     AuthView view = store.view();
     if (!view.isEnabled()) {

@@ -6,8 +6,8 @@ import dev.kvorum.state.membership.MembershipView;
 import dev.kvorum.state.request.AuthRequest;
 import dev.kvorum.state.schema.Version;
 
-/// What the member must do because of an applied entry: state decides, it acts. All are local; none changes what
-/// members agree on before it comes back through the log.
+/// An action that the member must take because of an applied entry. Effects are local: they change the replicated state
+/// only through new proposals.
 public sealed interface Effect {
   /// The quota is reached and no alarm says so: propose `Alarm{ACTIVATE, NOSPACE}` for this member, and hold back the
   /// client's answer until that proposal is done, as etcd does.
@@ -21,20 +21,20 @@ public sealed interface Effect {
   /// Tell [dev.kvorum.state.lease.LeaseExpiry].
   record LeaseGranted(long id, long ttlSeconds) implements Effect {}
 
-  /// Tell [dev.kvorum.state.lease.LeaseExpiry], and whoever waits for the end of the lease.
+  /// Notify [dev.kvorum.state.lease.LeaseExpiry] and the requests that wait for the end of the lease.
   record LeaseRevoked(long id) implements Effect {}
 
   /// Tell [dev.kvorum.state.lease.LeaseExpiry].
   record LeaseCheckpointed(long id, long remainingTtlSeconds) implements Effect {}
 
-  /// Users or roles changed, or whether they count.
+  /// Users or roles have changed, or authentication was switched on or off.
   ///
-  /// @param view what came of it
+  /// @param view the resulting users and roles
   record AuthChanged(AuthRequest.Change change, AuthView view) implements Effect {}
 
   /// From now on `token` stands for `user`.
   record SignedIn(String user, String token) implements Effect {
-    /// Without the token, which must not come into a log.
+    /// Omits the token, which must not be logged.
     @Override
     public String toString() {
       return "SignedIn[user=" + user + "]";
@@ -47,7 +47,7 @@ public sealed interface Effect {
   /// Alarms were raised or cleared.
   record AlarmsChanged() implements Effect {}
 
-  /// Publish the view; connect to, or part from, who is concerned.
+  /// Publish the view, and connect to or disconnect from the changed member.
   record MembershipChanged(MembershipView view, MembershipEffect change) implements Effect {}
 
   /// A member published its name and client URLs, or the downgrade was switched. Publish the view.
@@ -57,8 +57,8 @@ public sealed interface Effect {
   /// entry is replayed.
   record LogNeeds(long index, Version version) implements Effect {}
 
-  /// The cluster speaks another version. Publish the view; look whether the schema must follow.
+  /// The cluster version has changed. Publish the view, and check whether the schema must be migrated.
   ///
-  /// @param lowered the version went down: take a disk snapshot now, so that the log before it can go
+  /// @param lowered the version went down: take a disk snapshot now, so that the older log is no longer needed
   record ClusterVersionChanged(MembershipView view, boolean lowered) implements Effect {}
 }

@@ -26,7 +26,7 @@ public final class KvReader {
     return txn(view, txn, use -> {});
   }
 
-  /// @param used hears what it has asked of the store, before the answer or the refusal
+  /// @param used gets the store operations that the txn ran, before the response or error
   public static Response.Txn txn(KvView view, Request.Txn txn, Consumer<KvUse> used) throws CorruptionException {
     Invariant.check(txn.readOnly(), "a txn that writes must go through the log");
     KvReads reads = KvReads.of(view);

@@ -14,8 +14,8 @@ import dev.kvorum.state.request.Request.Op;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The bytes of the KV requests, which are the same on the client's wire and inside a log entry, by hand: they are what
-/// a member decodes and encodes all day.
+/// The bytes of the KV requests, which are the same on the client's wire and inside a log entry, coded by hand because
+/// they are on the hot path.
 ///
 /// Where a message says a field twice, the last one holds (protobuf would merge repeated sub-messages). That is safe
 /// because a proposer writes entries from the decoded request and never passes a client's bytes on: in the log, each

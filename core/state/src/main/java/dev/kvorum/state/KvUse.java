@@ -2,8 +2,8 @@ package dev.kvorum.state;
 
 /// How much one request asked of the key store, as etcd's metrics count it: by operations, not by keys.
 ///
-/// Guards and previous values count as ranges. A txn that writes counts twice, for what it looked at first and for what
-/// it did then.
+/// Guards and previous values count as ranges. A txn that writes counts twice, once for its checks and once for its
+/// writes.
 ///
 /// @param deletes deletions asked for, of keys that were not there, too
 /// @param putBytes of the keys and values put
@@ -16,7 +16,7 @@ public record KvUse(int ranges, int puts, int deletes, long putBytes, int txns) 
     return new KvUse(ranges, 0, 0, 0, ranges > 1 ? 1 : 0);
   }
 
-  /// The end of a lease with so many keys.
+  /// The revocation of a lease with this many keys.
   static KvUse ofDeletes(int deletes) {
     return new KvUse(0, 0, deletes, 0, deletes > 1 ? 1 : 0);
   }

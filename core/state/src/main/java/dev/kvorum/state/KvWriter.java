@@ -15,13 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The KV operations inside one write transaction: first everything that can be refused is, then everything is done.
+/// Executes the KV operations of one write transaction: first all checks, then all changes.
 ///
-/// A txn is checked whole, on the state before it, and by every member alike, also where nobody waits for its answer
-/// and its ranges are not read: a member that skipped the check of a range at a compacted revision would apply what
-/// the others refuse (etcd issue 18667).
+/// Every member checks the whole txn against the state before it, even if no client waits there and the ranges are not
+/// read. A member that skipped the check of a range at a compacted revision would apply a txn that the others refuse
+/// (etcd issue 18667).
 ///
-/// Source: `apply-semantics.md` §3; etcd `server/etcdserver/txn/`.
+/// Source: etcd `server/etcdserver/txn/`.
 final class KvWriter {
   private static final byte[][] NONE = {};
 
@@ -33,10 +33,10 @@ final class KvWriter {
   private int puts;
   private int deletes;
   private long putBytes;
-  /// What a txn looked at before it did anything.
+  /// The number of reads in a txn's checks, before its first change.
   private int looked;
 
-  /// @param answered whether anybody waits for the answer; if not, nothing is held for it
+  /// @param answered whether a client waits for the response; if not, no data is kept for it
   KvWriter(KvTxn txn, Leases leases, boolean answered) {
     this.txn = txn;
     this.leases = leases;

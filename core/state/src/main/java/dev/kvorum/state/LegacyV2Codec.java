@@ -9,10 +9,10 @@ import dev.kvorum.api.WireFormatException;
 import dev.kvorum.state.request.Request;
 import org.jspecify.annotations.Nullable;
 
-/// Entries that etcd 3.5 and before left in a log for their v2 store: a member's name and URLs, the cluster's version.
+/// Entries that etcd 3.5 and older wrote for the v2 store: a member's name and URLs, and the cluster version.
 ///
-/// They are told from an `InternalRaftRequest` by not being one: a path stands where that has a range, and no message
-/// begins with a slash. Anything else that is none is damage, and must stop the member.
+/// They never parse as an `InternalRaftRequest`: their path is in the field of its range, and no message starts with a
+/// slash. Any other unparsable entry is damage, and must stop the member.
 ///
 /// Source: etcd `server/internal/legacyv2`.
 final class LegacyV2Codec {

@@ -19,11 +19,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Makes a saved db the first state of another cluster. Keys, users, leases and alarms stay; who the members are, and
-/// where the log stands, is new.
+/// Turns a saved db into the initial state of a new cluster. Keys, users, leases and alarms stay. The membership and
+/// the log position are replaced.
 ///
-/// All of it is one transaction: done by [#commit], or not at all. What it leaves as it was, such as the cluster's
-/// version and raft's configuration in `meta`, etcd's tool leaves, too: both make a db of the same hash.
+/// All changes are one transaction, which [#commit] ends. Like etcdutl, it leaves the cluster version and the Raft
+/// configuration in `meta` unchanged, so both tools produce a db with the same hash.
 public final class Refounding implements AutoCloseable {
   private final Bolt bolt;
   private final WriteTx tx;
@@ -45,7 +45,7 @@ public final class Refounding implements AutoCloseable {
     }
   }
 
-  /// Those who found the cluster take the place of all members there were, the removed included.
+  /// Replaces all current and removed members with the founders.
   public void members(List<ClusterMember> founders) throws CorruptionException {
     clear(BucketName.MEMBERS_REMOVED);
     Bucket members = clear(BucketName.MEMBERS);
@@ -62,14 +62,14 @@ public final class Refounding implements AutoCloseable {
     meta.put(MetaKey.TERM.array(), number(term));
   }
 
-  /// The newest there is; 0 when there is none.
+  /// The newest revision; 0 when there is none.
   public long revision() throws CorruptionException {
     Cursor last = bucket(BucketName.KEY).cursor();
     return last.last() ? RevisionKey.main(last.key()) : 0;
   }
 
-  /// Goes on at `revision`, with all that is older compacted: clients that have seen later revisions of the lost
-  /// cluster than were saved must not take new ones for those, and their watches must end.
+  /// Bumps the revision to `revision` and marks all older history as compacted. Clients may have seen revisions newer
+  /// than the snapshot, so those numbers must not be reused, and their watches must end.
   public void skipTo(long revision) throws CorruptionException {
     bucket(BucketName.KEY).put(RevisionKey.encode(revision, 0), new byte[0]);
     bucket(BucketName.META).put(MetaKey.SCHEDULED_COMPACT_REV.array(), RevisionKey.encode(revision, 0));

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// What the API layer refuses before anything is proposed: pure functions of the request, in etcd's order, so that the
 /// first wrong thing gives the same error as there. Null means nothing is wrong.
 ///
-/// Source: etcd `server/etcdserver/api/v3rpc/key.go`, `api.md` §3.
+/// Source: etcd `server/etcdserver/api/v3rpc/key.go`.
 public final class RequestChecks {
   private RequestChecks() {}
 
@@ -24,7 +24,7 @@ public final class RequestChecks {
     return null;
   }
 
-  /// As [#range], and what a stream of chunks cannot do.
+  /// As [#range], and also refuses the options that a stream of chunks does not support.
   public static @Nullable EtcdError rangeStream(Request.Range range) {
     EtcdError error = range(range);
     if (error != null) {

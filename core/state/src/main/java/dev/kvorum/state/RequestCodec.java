@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A log that etcd 3.5 has written to also holds entries of another form: see [LegacyV2Codec].
 ///
-/// Source: etcd `api/etcdserverpb/raft_internal.proto`, `apply-semantics.md` §1.
+/// Source: etcd `api/etcdserverpb/raft_internal.proto`.
 public final class RequestCodec {
   /// What the tags and lengths of a put and its header take at most.
   private static final int PUT_OVERHEAD_BYTES = 96;

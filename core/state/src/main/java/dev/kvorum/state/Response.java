@@ -6,7 +6,7 @@ import dev.kvorum.state.request.AuthRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What applying a request answers. Who answers (cluster, member, term) is added when it is encoded.
+/// The response to an applied request. The cluster ID, member ID and term are added during encoding.
 ///
 /// Key values are the stored bytes of `mvccpb.KeyValue`, read-only, taken over as they are. Records that hold such
 /// arrays compare by identity: compare what they encode to.
@@ -50,7 +50,7 @@ public sealed interface Response {
 
   /// @param token by which members know the user from now on, if they use such tokens
   record SignedIn(long revision, Identity who, String token) implements Response {
-    /// Without the token, which must not come into a log.
+    /// Omits the token, which must not be logged.
     @Override
     public String toString() {
       return "SignedIn[revision=" + revision + ", who=" + who + "]";
@@ -65,6 +65,6 @@ public sealed interface Response {
 
   record Alarm(long revision, List<AlarmMember> alarms) implements Response {}
 
-  /// Done, and nothing to say: what members tell each other through the log.
+  /// An empty response, for the members' internal requests.
   record Done(long revision) implements Response {}
 }

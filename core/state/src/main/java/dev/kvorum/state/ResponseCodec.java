@@ -8,16 +8,16 @@ import dev.kvorum.state.alarm.AlarmMember;
 import dev.kvorum.state.request.AuthRequest;
 import java.util.List;
 
-/// Answers as etcd's response messages, by hand: stored key values go out as the bytes they are.
+/// Encodes etcd's response messages by hand, so that stored key values are sent without being decoded.
 ///
-/// Headers of answers inside a txn hold the revision alone, and a nested txn's holds nothing (`api.md` §2.2).
+/// Headers of answers inside a txn hold the revision alone, and a nested txn's holds nothing, as in etcd.
 public final class ResponseCodec {
   /// An answer without key values fits.
   private static final int SMALL_BYTES = 96;
 
   private ResponseCodec() {}
 
-  /// Who answers: the fields of every answer's header that are not the revision.
+  /// The fields of a response header other than the revision.
   ///
   /// @param raftTerm the answering member's current term
   public record Responder(long clusterId, long memberId, long raftTerm) {}

@@ -11,7 +11,7 @@ import dev.kvorum.env.Failpoints;
 /// @param learnersMax how many learners there may be (`--max-learners`)
 /// @param persistCheckpoints keep lease checkpoints also while the cluster version is below 3.6
 /// @param bolt how the db file is opened
-/// @param failpoints what a test has planted
+/// @param failpoints set by tests
 /// @param changesHeldMax changes of keys by one request beyond which they are not held in memory one by one
 public record StateOptions(
     Quota quota, long leaseTtlMinSeconds, int learnersMax, boolean persistCheckpoints, BoltOptions bolt,

@@ -9,11 +9,10 @@ import dev.kvorum.state.request.Request.Op;
 import java.util.Arrays;
 import java.util.BitSet;
 
-/// Which way a txn goes, and each txn nested in the branches that run: decided once, on the state before it, so that
-/// nothing it does can change its own course.
+/// The branch that a txn takes, and those of the nested txns that run. They are decided once, on the state before the
+/// txn, so its own writes cannot affect them.
 ///
-/// A list of booleans in the order in which a walk down the chosen branches meets the txns. Each walk reads it through
-/// a [Walk] of its own.
+/// The path is a list of booleans in depth-first order. Each traversal reads it through its own [Walk].
 final class TxnPath {
   private final BitSet succeeded = new BitSet();
   private int length;
@@ -76,7 +75,7 @@ final class TxnPath {
         : compare.target() != Compare.Target.VALUE && compare.result().holds(Long.compare(0, compare.number()));
   }
 
-  /// Of a guard, key by key, until one does not satisfy it.
+  /// Evaluates a guard key by key, until a key fails it.
   private static final class Judgement implements KvView.RecordVisitor {
     private final Compare compare;
     private boolean anyKey;

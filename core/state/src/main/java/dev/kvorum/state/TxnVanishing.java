@@ -7,11 +7,11 @@ import dev.kvorum.state.request.Request.Op;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds a put that is to keep the value or the lease of a key which the same txn has deleted before it.
+/// Finds a put with `ignore_value` or `ignore_lease` on a key that the same txn has already deleted.
 ///
-/// etcd's check of overlaps lets some of these through ([TxnOverlaps] says which), then every member of an etcd cluster
-/// panics applying them, and again on each restart. Nobody can rely on that, so they are refused before they are
-/// proposed, with what the put would be told if it came alone: the key is not there.
+/// etcd's overlap check misses some of these (see [TxnOverlaps]). Every etcd member then panics when it applies the
+/// txn, and again at each restart. Kvorum refuses such a txn before the proposal, with "key not found", as for the put
+/// alone.
 final class TxnVanishing {
   private final @Nullable TxnVanishing parent;
   private final KeySpans deleted = new KeySpans();

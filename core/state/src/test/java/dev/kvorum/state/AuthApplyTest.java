@@ -216,7 +216,7 @@ class AuthApplyTest {
     assertThat(refusal("root", put("x"))).isEqualTo(EtcdError.NO_SPACE);
   }
 
-  /// Someone who may write one key could otherwise have others deleted, or keep them from being deleted.
+  /// Otherwise a user with write permission for one key could delete other keys, or prevent their deletion.
   @Test
   void aLeaseBelongsToWhoMayWriteAllItsKeys() throws IOException {
     rig.apply(new AuthRequest.RoleGrantPermission("reader", permission(Permission.WRITE, "mine", "")));

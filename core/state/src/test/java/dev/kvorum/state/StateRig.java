@@ -44,7 +44,7 @@ final class StateRig implements AutoCloseable {
     return apply(request, true);
   }
 
-  /// As `user`, recognized by the newest users and roles; nobody when empty.
+  /// As `user`, at the newest auth revision; anonymous when empty.
   ApplyOutcome applyAs(String user, Request request) throws IOException {
     Identity who = user.isEmpty() ? Identity.NOBODY : state.auth().view().identity(user);
     return applyAs(who, request);

@@ -42,7 +42,7 @@ import java.util.List;
 public final class MessageCodec {
   private MessageCodec() {}
 
-  /// The message that keeps an idle link alive: a heartbeat from nobody to nobody. Receivers drop it.
+  /// Keeps an idle link alive: a heartbeat with sender and receiver 0. Receivers drop it.
   public static final Heartbeat LINK_HEARTBEAT = new Heartbeat(0, 0, 0, 0, Bytes.EMPTY);
 
   /// @throws dev.kvorum.env.InvariantViolation for a message that never leaves its member
@@ -87,7 +87,7 @@ public final class MessageCodec {
     return Invariant.unreachable("a message that never leaves its member: " + message.getClass().getSimpleName());
   }
 
-  /// A read's name travels as the data of an entry that is none.
+  /// A read's context is sent as the data of a placeholder entry.
   private static Entry read(Bytes context) {
     return new Entry(EntryType.NORMAL, 0, 0, context);
   }

@@ -47,8 +47,8 @@ final class RecordCodec {
     return new WalMetadata(nodeId, clusterId);
   }
 
-  /// A hard state as logs hold it: always with its three fields and no other. The record's type is not summed; with a
-  /// bit of it rotten an entry would read as a state otherwise.
+  /// Decodes a hard state, which must have exactly its three fields. The checksum does not cover the record's type, so
+  /// one flipped bit could otherwise turn an entry into a hard state.
   static HardState decodeHardState(ProtoReader in) throws WireFormatException {
     long term = 0;
     long vote = 0;

@@ -11,7 +11,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 
-/// Reads records one by one through consecutive segments and believes none whose checksum does not continue the chain.
+/// Reads records one by one through consecutive segments and rejects a record whose checksum does not continue the
+/// chain.
 ///
 /// What does not read may be *torn* — the last segment's tail, never acknowledged, written in part when power failed —
 /// or *corrupt*. A disk writes sectors of 512 bytes whole or not at all, and what lies ahead of the tail is zero. So a
@@ -253,9 +254,8 @@ final class RecordReader {
     }
   }
 
-  /// The length that the bytes behind the length field tell of the record they begin; 0 if they begin one and do not
-  /// tell, [#NO_RECORD] if they begin none. Only what lies in the length field's own sector counts: it was written with
-  /// it.
+  /// The record length according to the record's own header; 0 if the header is incomplete, and [#NO_RECORD] if the
+  /// bytes are no header. Only bytes in the length field's sector count, because they were written together with it.
   private long toldLength(long available) throws IOException {
     long sectorLeft = SECTOR_BYTES - HEAD_BYTES - recordOffset % SECTOR_BYTES;
     int headMax = (int) Math.min(Math.min(available, sectorLeft), RECORD_HEAD_BYTES_MAX);

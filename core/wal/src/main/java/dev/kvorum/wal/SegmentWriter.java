@@ -19,7 +19,7 @@ final class SegmentWriter {
   private static final int PAGE_BYTES = 4096;
   private static final int SECTOR_BYTES = 512;
 
-  /// Hears of each write before it happens.
+  /// Called before each write.
   interface BeforeWrite {
     /// The file will be written up to `end`.
     void accept(long end);
@@ -143,8 +143,8 @@ final class SegmentWriter {
   }
 
   /// Hands whole pages to the kernel, ahead of a sync, or whole sectors where those make no room. Were a sector written
-  /// in two parts, the first part might reach the disk alone: a record cut inside a sector does not look torn but
-  /// rotten, and the log would be refused.
+  /// in two parts, the first part might reach the disk alone: a record cut inside a sector looks corrupt, not torn, and
+  /// the log would be refused.
   private void makeRoom() throws IOException {
     long end = offset();
     long pages = end / PAGE_BYTES * PAGE_BYTES - bufferOffset;

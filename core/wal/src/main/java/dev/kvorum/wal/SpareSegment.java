@@ -35,7 +35,7 @@ final class SpareSegment {
   private final WalOptions options;
   private final AtomicReference<Slot> slot = new AtomicReference<>(Mark.EMPTY);
 
-  /// Written by whoever holds `PREPARING`. Names alternate: the file taken last may not have been renamed yet.
+  /// Written only in the state `PREPARING`. Names alternate, because the last spare may not have been renamed yet.
   private int prepared;
 
   SpareSegment(Disk disk, Path directory, WalOptions options) {
@@ -126,8 +126,8 @@ final class SpareSegment {
     }
   }
 
-  /// Removes spares that a crash left behind. Their names are ours alone, and nobody holds them: the caller holds the
-  /// log's last segment.
+  /// Removes the spare files that a crash left behind. They are not in use, because the caller has locked the last
+  /// segment.
   static void removeLeftovers(Disk disk, Path directory) throws IOException {
     for (String name : disk.list(directory)) {
       if (name.endsWith(".tmp")) {

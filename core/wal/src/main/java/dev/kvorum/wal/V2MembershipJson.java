@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The data of a `.snap` file and of a snapshot message: membership, as a dump of etcd's long-gone v2 store.
 ///
-/// Nobody of version 3.7 reads it, but 3.6 and older start from it, so it must stay loadable by them: directories `/0`
-/// (the cluster) and an empty `/1`, and no watcher hub (one of capacity 0 would crash them).
+/// etcd 3.7 does not read it, but 3.6 and older start from it, so it must stay loadable by them: directories `/0` (the
+/// cluster) and an empty `/1`, and no watcher hub (one of capacity 0 would crash them).
 ///
 /// ```text
 /// /0/members/<hex id>/raftAttributes = {"peerURLs":[…],"isLearner":true}

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The log on disk. Owned by the log loop, except where a method says otherwise.
 ///
-/// Whatever was [#append]ed becomes durable by [#sync], all of it with one write and one fdatasync, so a loop that
-/// gathers while the disk is busy shares each sync among all who wait. When a segment is full, the sync that filled it
-/// also starts the next one.
+/// Whatever was [#append]ed becomes durable by [#sync], all of it with one write and one fdatasync, so entries that
+/// arrive while the disk is busy share one sync (group commit). When a segment is full, the sync that filled it also
+/// starts the next one.
 ///
-/// A write or sync that fails is final: the kernel may have dropped the very pages a second sync would call clean.
-/// The log then refuses everything but [#close], and its member must stop.
+/// A write or sync that fails is final: the kernel may have dropped the very pages a second sync would call clean. The
+/// log then refuses everything but [#close], and its member must stop.
 ///
 /// ```text
 /// append(state, entries)*   needsSync()? sync()     every batch
@@ -106,8 +106,8 @@ public final class Wal implements AutoCloseable {
     return WalOpening.create(disk, directory, metadata, options);
   }
 
-  /// Opens the log at `start` (of [WalReading#validSnapshots], or [WalSnapshot#EMPTY]), repairing once a torn tail. Who
-  /// knows something that the log must hold uses [WalOpening], and asks for it before the log is changed.
+  /// Opens the log at `start` (of [WalReading#validSnapshots], or [WalSnapshot#EMPTY]), repairing once a torn tail. Use
+  /// [WalOpening] to check the log's content before the repair.
   ///
   /// @throws dev.kvorum.env.CorruptionException when anything but the tail of the last segment is damaged
   /// @throws WalException when the log does not fit `start`, or another process holds it
@@ -160,8 +160,8 @@ public final class Wal implements AutoCloseable {
     saved = state;
   }
 
-  /// Whether it is this commit index that makes the newest mark count ([#validSnapshots]): the state behind a received
-  /// snapshot may be in use as soon as anyone is told, and then a restart must find its mark.
+  /// Whether this commit index makes the newest snapshot record valid ([#validSnapshots]). A received snapshot may be
+  /// in use as soon as the append is reported, and a restart must then find its record.
   private boolean coversMark(HardState state) {
     return Long.compareUnsigned(saved.commit(), markedIndex) < 0
         && Long.compareUnsigned(state.commit(), markedIndex) >= 0;
@@ -198,7 +198,7 @@ public final class Wal implements AutoCloseable {
 
   /// Records a snapshot, durable on return, with all that was appended before.
   ///
-  /// @throws dev.kvorum.env.InvariantViolation when the index is above 0 and nobody votes
+  /// @throws dev.kvorum.env.InvariantViolation when the index is above 0 and there are no voters
   public void saveSnapshot(WalSnapshot snapshot) throws IOException {
     requireUsable();
     Invariant.check(
@@ -285,8 +285,8 @@ public final class Wal implements AutoCloseable {
     return iterator.next();
   }
 
-  /// Whether [#prepareNext] has work to do: the spare segment has been used up, and a quarter of the current one. A
-  /// member that starts has better things to do than to write zeros that it may not need for days.
+  /// Whether [#prepareNext] has work to do: the spare segment has been used up, and a quarter of the current one. This
+  /// keeps the zero-writing out of the start, where the spare may not be needed for days.
   public boolean wantsNext() {
     return writer.offset() >= options.segmentBytes() / 4 && spare.isWanted();
   }
@@ -340,7 +340,7 @@ public final class Wal implements AutoCloseable {
     }
   }
 
-  /// @param listener hears, on the writer's thread, of each segment that follows a full one
+  /// @param listener called on the writer's thread for each segment that follows a full one
   public void onNewSegment(Consumer<Path> listener) {
     onNewSegment = listener;
   }
@@ -364,7 +364,7 @@ public final class Wal implements AutoCloseable {
     return lastIndex;
   }
 
-  /// Syncs what was appended, and lets go of all files. After a failure it only lets go.
+  /// Syncs what was appended, and closes all files. After a failure it only closes them.
   @Override
   public void close() throws IOException {
     if (closed) {
@@ -394,7 +394,7 @@ public final class Wal implements AutoCloseable {
     }
   }
 
-  /// Remembers that the file can no longer be known.
+  /// Records the failure. The content of the file is unknown from now on.
   private void failed(Throwable e) {
     if (failure == null) {
       failure = e;

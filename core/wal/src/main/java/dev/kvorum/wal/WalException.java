@@ -2,7 +2,7 @@ package dev.kvorum.wal;
 
 import java.io.IOException;
 
-/// A log that is well-formed but does not fit what was asked of it. Messages are etcd's.
+/// A log that is well-formed but does not match the request. Messages are etcd's.
 public final class WalException extends IOException {
   private static final long serialVersionUID = 1L;
 

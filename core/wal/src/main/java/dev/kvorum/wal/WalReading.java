@@ -11,8 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A log looked at from outside: what it holds, and which of its segments can go. Takes no part in writing it, so all
-/// of this may happen beside a running member, on any thread.
+/// Reads a log and purges its old segments. It never appends, so any thread may use it beside a running member.
 public final class WalReading {
   private WalReading() {}
 
@@ -44,7 +43,7 @@ public final class WalReading {
     }
   }
 
-  /// Reads all that follows `start` and believes none of it unchecked. @return the last hard state
+  /// Verifies all records after `start`, and returns the last hard state.
   ///
   /// @throws IOException as [#read]
   public static HardState verify(Disk disk, Path directory, WalSnapshot start) throws IOException {
@@ -97,7 +96,7 @@ public final class WalReading {
     }
   }
 
-  /// Removes the oldest segments while more than `walsMax` (0: keeps all) exist, up to the first that somebody holds.
+  /// Removes the oldest segments while more than `walsMax` (0: keeps all) exist, up to the first locked one.
   ///
   /// @return the names removed
   public static List<String> purge(Disk disk, Path directory, int walsMax) throws IOException {

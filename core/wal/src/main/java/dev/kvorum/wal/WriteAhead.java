@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /// One step of writing zeros ahead of the log's tail, run by a worker.
 ///
-/// It opens the file for itself: the kernel reports a failed write once to each opening, and the log must not have its
-/// report taken away. The log loop asks [#yieldTo] before it writes into the step's range, so zeros never land on
-/// records.
+/// It opens the file for itself: the kernel reports a failed write once to each opening, and the log's own descriptor
+/// must still get that report. The log loop asks [#yieldTo] before it writes into the step's range, so zeros never land
+/// on records.
 final class WriteAhead implements Runnable {
   private enum State {
     WAITING,
@@ -69,14 +69,13 @@ final class WriteAhead implements Runnable {
     }
   }
 
-  /// Whether another step may follow. A failed one must first be heard of.
+  /// Whether another step may follow. A failure must be reported first.
   boolean isSpent() {
     State now = state.get();
     return now == State.DONE || now == State.CALLED_OFF;
   }
 
-  /// On the log loop, which is about to write up to `end`: calls the step off if it would be in the way, or waits out
-  /// its write if that goes on just now.
+  /// On the log loop, before it writes up to `end`: cancels an overlapping step, or waits for its write to finish.
   void yieldTo(long end) {
     if (end <= start || state.compareAndSet(State.WAITING, State.CALLED_OFF)) {
       return;

@@ -104,7 +104,7 @@ final class LogHistory {
           && reads(start, hardState, entries);
     }
 
-    /// As `holds`, for one who reads from elsewhere than where a member would.
+    /// As `holds`, but reads from another start than a member would.
     boolean reads(WalSnapshot start, HardState hardState, List<Entry> entries) {
       return this.hardState.equals(hardState)
           && List.copyOf(entriesAfter(start).values()).equals(entries);

@@ -55,7 +55,7 @@ final class ClientHistory {
     return bytes(dev.kvorum.client.Bytes.of(text));
   }
 
-  /// A value that nobody else writes, which tells a write from all others.
+  /// A unique value, which identifies a write.
   private String freshValue(int user) {
     return "u" + user + "-" + values.incrementAndGet();
   }

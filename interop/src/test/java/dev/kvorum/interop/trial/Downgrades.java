@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /// A cluster of ours, with one etcd 3.7 in it, is downgraded, becomes one of etcd 3.6 member by member, and comes back.
-/// On the way back a new member of 3.6 joins ours: while a downgrade is under way, etcd refuses to join anybody.
+/// On the way back a new member of 3.6 joins ours: while a downgrade is under way, etcd refuses to join a cluster.
 final class Downgrades implements Trial {
   private static final String OLDER = "3.6.0";
   private static final String NEWER = "3.7.0";

@@ -15,8 +15,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// A cluster grows from one member to as many as is said, shrinks to three, replaces a dead one, and takes in a
-/// learner; what must not be is refused in etcd's words, and who was removed stays out.
+/// A cluster grows from one member to the given size, shrinks to three, replaces a dead member, and adds a learner.
+/// Invalid changes are refused with etcd's errors, and a removed member cannot return.
 final class Growth implements Trial {
   @Override
   public String run(Stage stage) {

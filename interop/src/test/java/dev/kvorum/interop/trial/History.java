@@ -42,7 +42,7 @@ final class History {
     return System.nanoTime() - begunNanos;
   }
 
-  /// A value that nobody else writes, which tells a write from all others.
+  /// A unique value, which identifies a write.
   ByteString freshValue(int client) {
     return ByteString.copyFromUtf8("c" + client + "-" + values.incrementAndGet());
   }

@@ -44,7 +44,7 @@ final class Load implements AutoCloseable {
   private final ExecutorService threads = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
   private final List<Future<?>> askers = new ArrayList<>();
   private final List<Future<?>> probes = new ArrayList<>();
-  /// Watchers and holders of leases, who go on until the last keys have been read, however long that takes.
+  /// Watchers and lease holders, which run until the last keys have been read.
   private final List<Future<?>> stayers = new ArrayList<>();
   private volatile boolean asking = true;
   private volatile boolean staying = true;

@@ -163,7 +163,7 @@ record Options(
     throw new IllegalArgumentException(option + " takes a number from " + min + " to " + max + ", not " + text);
   }
 
-  /// Who is to be tried, one after the other.
+  /// The programs to test, in order.
   List<Program> sides() {
     List<Program> sides = new ArrayList<>(List.of(server));
     boolean needsKvorum = kind == Kind.HEALING || kind == Kind.PRESSURE || kind.trial instanceof Backups;

@@ -7,8 +7,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// All members stand still for longer than leases live, as when their machine is suspended. Nobody could renew one
-/// meanwhile: who held a lease still does.
+/// All members pause for longer than the leases' TTL, as when their machine is suspended. No lease could be renewed
+/// meanwhile, so none may expire.
 final class Stalls implements Trial {
   private static final int TTL_SECONDS = 4;
   private static final long STALL_NANOS = TTL_SECONDS * 1_500_000_000L;

@@ -39,7 +39,7 @@ class VerdictTest {
     return new Kv(KEY, Bytes.utf8(value), 2, version + 1, version, 0);
   }
 
-  /// A watcher who is told that the key got these values, from revision 2 on.
+  /// A watcher that saw these values of the key, from revision 2 on.
   private static List<Watching> told(String... values) {
     Watching watching = new Watching("w", ALL, ALL, false, false, false, false, 2);
     Watching.Stream stream = new Watching.Stream("m", 2);

@@ -27,7 +27,7 @@ record Walk(Way way) implements Trial {
   /// What a member says that has got a database.
   private static final String TAKEN_IN = "\"applied snapshot\"";
 
-  /// More than the log keeps for those who lag.
+  /// More than the log keeps for lagging followers.
   private static final int WRITES_MISSED = 150;
 
   private static final class Steps {
@@ -35,7 +35,7 @@ record Walk(Way way) implements Trial {
     final Cluster cluster;
     final Load load;
     final List<String> mixes = new ArrayList<>();
-    /// How many databases were sent, by who sent them to whom.
+    /// The number of snapshots sent, by sender and receiver.
     final Map<String, Long> databases = new TreeMap<>();
 
     Steps(Stage stage, Cluster cluster, Load load) {

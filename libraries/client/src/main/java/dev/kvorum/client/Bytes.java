@@ -24,12 +24,12 @@ public final class Bytes implements Comparable<Bytes> {
     return wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /// Without a copy: nobody writes to `array` any more.
+  /// Does not copy `array`, which must not be modified afterwards.
   static Bytes wrap(byte[] array) {
     return array.length == 0 ? EMPTY : new Bytes(array);
   }
 
-  /// What must not be written to.
+  /// The backing array, which must not be modified.
   byte[] array() {
     return array;
   }
@@ -47,7 +47,7 @@ public final class Bytes implements Comparable<Bytes> {
         && Arrays.equals(array, 0, prefix.array.length, prefix.array, 0, prefix.array.length);
   }
 
-  /// Read as UTF-8; what is none shows as U+FFFD.
+  /// Decoded as UTF-8, with U+FFFD for invalid bytes.
   public String text() {
     return new String(array, StandardCharsets.UTF_8);
   }

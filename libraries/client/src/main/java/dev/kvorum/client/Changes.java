@@ -2,10 +2,9 @@ package dev.kvorum.client;
 
 import java.util.List;
 
-/// All that changed at one revision, of the keys that are watched: never a part of it.
+/// All changes of the watched keys at one revision, never only a part.
 ///
-/// @param events in the order of the transaction that made them; none if this only says that nothing was missed up to
-///     here ([WatchRequest#withProgress])
+/// @param events in the order of their transaction; empty for a progress notification ([WatchRequest#withProgress])
 public record Changes(long revision, List<Event> events) {
   public Changes {
     events = List.copyOf(events);

@@ -2,8 +2,8 @@ package dev.kvorum.client;
 
 import dev.kvorum.api.EtcdError;
 
-/// A watch cannot go on: the history it had still to tell has been compacted. Its user has missed changes, reads the
-/// keys anew and watches from there.
+/// A watch has ended because the history that it still needed was compacted. Changes were missed: read the keys again,
+/// and watch from that revision.
 public sealed class CompactedException extends NotDoneException permits RestoredException {
   private static final long serialVersionUID = 1L;
 
@@ -20,7 +20,7 @@ public sealed class CompactedException extends NotDoneException permits Restored
     this.compactRevision = compactRevision;
   }
 
-  /// The first revision that was not told any more.
+  /// The first revision that was not delivered.
   public long wantedRevision() {
     return wantedRevision;
   }

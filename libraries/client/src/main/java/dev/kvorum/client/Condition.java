@@ -4,7 +4,7 @@ package dev.kvorum.client;
 ///
 /// @param operand what `subject` is compared with: a [Bytes] for the value, else a [Long]
 public record Condition(KeyRange range, Subject subject, Relation relation, Object operand) {
-  /// What of a key is looked at.
+  /// The field of a key that is compared.
   public enum Subject {
     VERSION,
     CREATE_REVISION,
@@ -13,7 +13,7 @@ public record Condition(KeyRange range, Subject subject, Relation relation, Obje
     LEASE
   }
 
-  /// How it must stand to the operand.
+  /// The required relation to the operand.
   public enum Relation {
     EQUAL,
     GREATER,
@@ -39,12 +39,12 @@ public record Condition(KeyRange range, Subject subject, Relation relation, Obje
     return new Condition(KeyRange.of(key), Subject.CREATE_REVISION, Relation.GREATER, 0L);
   }
 
-  /// The key is still the one that came to be at `createRevision`.
+  /// True if the key is still the one that was created at `createRevision`.
   public static Condition createdAt(Bytes key, long createRevision) {
     return new Condition(KeyRange.of(key), Subject.CREATE_REVISION, Relation.EQUAL, createRevision);
   }
 
-  /// Nobody has written the key since it was read.
+  /// True if the key has not been modified since it was read.
   public static Condition unchanged(KeyValue seen) {
     return new Condition(KeyRange.of(seen.key()), Subject.MOD_REVISION, Relation.EQUAL, seen.modRevision());
   }

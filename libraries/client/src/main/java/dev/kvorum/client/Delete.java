@@ -2,7 +2,7 @@ package dev.kvorum.client;
 
 /// Deletes all keys of a range.
 ///
-/// @param tellsPrevious whether the answer says what was there before
+/// @param tellsPrevious whether the result includes the deleted key values
 public record Delete(KeyRange range, boolean tellsPrevious) implements Operation<DeleteResult> {
   public static Delete of(KeyRange range) {
     return new Delete(range, false);

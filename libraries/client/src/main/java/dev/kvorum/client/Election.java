@@ -3,7 +3,7 @@ package dev.kvorum.client;
 import java.time.Duration;
 import java.util.Optional;
 
-/// An election by name: one leads, the other candidates wait, and anybody can see who it is.
+/// A named election. One candidate leads, the others wait, and any client can observe the leader.
 public final class Election {
   private static final Duration LONG = Duration.ofDays(1_000);
 
@@ -36,7 +36,7 @@ public final class Election {
     return Optional.ofNullable(Place.await(keys, watches, lease, request, timeout)).map(Leadership::new);
   }
 
-  /// Who leads, as key and value; nobody at times.
+  /// The leader's key and value; empty if there is no leader.
   public Optional<KeyValue> leader() {
     return look().first();
   }
@@ -45,7 +45,7 @@ public final class Election {
     return keys.run(new LockQueue(name).first());
   }
 
-  /// Follows who leads from now on.
+  /// Observes the leader from now on.
   public Leaders observe() {
     WatchRequest queue = WatchRequest.of(new LockQueue(name).range());
     return new Leaders(this, watches.open(keys.namespace(), queue, keys.patience()));

@@ -34,7 +34,7 @@ public final class Etcd implements AutoCloseable {
     return connect(Settings.of(endpoints));
   }
 
-  /// Connects in the background: that nobody is there shows when something is asked.
+  /// Connects in the background. An unreachable cluster is reported by the first request.
   public static Etcd connect(Settings settings) {
     return connect(settings, ClientOptions.defaults());
   }
@@ -51,9 +51,9 @@ public final class Etcd implements AutoCloseable {
     return new Etcd(requests, new Watches(requests), false);
   }
 
-  /// Over calls that exist, for those who make some themselves, too. Closing it closes them.
+  /// Creates a client on existing calls, which the application may also use directly. Closing the client closes them.
   ///
-  /// @param patience for each request with all its repeats
+  /// @param patience the timeout of each request, including its retries
   public static Etcd over(Calls calls, Duration patience) {
     return over(calls, Scheduler.REAL, patience);
   }
@@ -141,7 +141,7 @@ public final class Etcd implements AutoCloseable {
     return lock.get();
   }
 
-  /// Waits for the lock as long as `patience` lasts; with zero, takes it only if it is free.
+  /// Waits for the lock for at most `patience`. With zero, takes the lock only if it is free.
   public Optional<Lock> tryLock(String name, Lease lease, Duration patience) throws InterruptedException {
     return tryLock(LockRequest.exclusive(name), lease, patience);
   }
@@ -167,7 +167,7 @@ public final class Etcd implements AutoCloseable {
     return new Users(requests);
   }
 
-  /// Ends all watches and whatever is under way. Leases that are still open are left to their time.
+  /// Ends all watches and running requests. Open leases are not revoked; they expire.
   @Override
   public void close() {
     if (isView) {

@@ -23,7 +23,7 @@ public record Get(
     VALUE
   }
 
-  /// How much of the keys is told.
+  /// Which parts of the keys are returned.
   public enum Detail {
     ALL,
     /// All but the values.

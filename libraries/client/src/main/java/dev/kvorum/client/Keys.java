@@ -10,11 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and writes keys. Any thread may use it; calls wait for their answer, [#submit] does not.
+/// Reads and writes keys. Thread-safe. All methods except [#submit] block.
 ///
-/// Reads are repeated until [Settings#patience] ends. A write is sent a second time only if the first was surely
-/// not done, so that it may end with an [UnknownOutcomeException]: a repeated put could undo what somebody else has
-/// written in between. Where that cannot be, or does not matter, use [#repeating].
+/// Reads are retried until [Settings#patience] ends. A write is retried only if the first attempt certainly had no
+/// effect, because a repeated put could overwrite another client's write. A write can therefore end with an
+/// [UnknownOutcomeException]. If a repeated write is harmless, use [#repeating].
 public final class Keys {
   private final Requests requests;
 
@@ -29,13 +29,13 @@ public final class Keys {
     return within(Settings.checkedTimeout(timeout));
   }
 
-  /// The same with another patience.
+  /// The same with another timeout.
   public Keys within(Duration patience) {
     return new Keys(requests.within(patience));
   }
 
-  /// The same with writes that are repeated until an answer comes, and so may be done twice: for keys that only this
-  /// client writes, and for transactions whose conditions let them change something only once.
+  /// The same, but writes are retried until a response arrives, and so may be applied twice. Use it for keys that only
+  /// this client writes, and for transactions whose conditions can hold only once.
   public Keys repeating() {
     return new Keys(requests.repeatingWrites());
   }
@@ -149,15 +149,15 @@ public final class Keys {
     return run(Delete.of(range));
   }
 
-  /// Does what is asked, and waits for it.
+  /// Runs the operation and waits for its result.
   ///
-  /// @throws RequestException when that was not done, or nobody can say
+  /// @throws RequestException when the operation was not done, or its outcome is unknown
   public <R extends Result> R run(Operation<R> operation) {
     return requests.await(request(operation));
   }
 
-  /// Does what is asked. The answer fails with a [RequestException], as [#run] does; its callbacks run on a
-  /// small pool of the client, which does no other work.
+  /// Starts the operation. The future fails with a [RequestException], as [#run] does; its callbacks run on a small
+  /// pool of the client, which does no other work.
   public <R extends Result> CompletableFuture<R> submit(Operation<R> operation) {
     return ask(operation).whenCompleteAsync((answer, failure) -> {}, scheduler().results());
   }
@@ -167,7 +167,7 @@ public final class Keys {
     return requests.ask(request(operation));
   }
 
-  /// Forgets all revisions before this one: what was deleted or written over by then.
+  /// Compacts the history: removes the values that were deleted or overwritten before this revision.
   ///
   /// @param isPhysical whether to wait until the space is free
   public void compact(long revision, boolean isPhysical) {

@@ -2,8 +2,8 @@ package dev.kvorum.client;
 
 import org.jspecify.annotations.Nullable;
 
-/// The leaders of an [Election], one after the other, and what each proclaims. Who asks seldom hears of the present
-/// one, not of all who led meanwhile. Neither a compaction nor a restore ends the observation.
+/// The successive leaders of an [Election], and the values that they proclaim. A slow reader gets the current leader
+/// and misses those in between. The observation survives a compaction and a restore.
 public final class Leaders implements AutoCloseable {
   private final Election election;
   private volatile Watch changes;
@@ -15,7 +15,7 @@ public final class Leaders implements AutoCloseable {
     this.changes = changes;
   }
 
-  /// Waits until somebody leads, or proclaims, who was not told before.
+  /// Waits for a leader or a proclaimed value that has not been returned before.
   public KeyValue next() throws InterruptedException {
     while (true) {
       GetResult now = look();

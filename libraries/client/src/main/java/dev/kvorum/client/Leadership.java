@@ -20,7 +20,7 @@ public final class Leadership implements AutoCloseable {
     return place.lost();
   }
 
-  /// Tells all who observe the election something else.
+  /// Publishes a new value to the observers of the election.
   ///
   /// @throws LeaseLostException when the lead is lost
   public void proclaim(String value) {

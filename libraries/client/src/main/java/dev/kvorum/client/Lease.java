@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Renewals and listeners run on the client's own threads. A busy common pool or a listener that blocks delays neither.
 public final class Lease implements AutoCloseable {
-  /// How sure it is that the lease still stands.
+  /// How certain it is that the lease still exists.
   public enum Hold {
     /// It does.
     SURE,
@@ -95,8 +95,8 @@ public final class Lease implements AutoCloseable {
     return ttlNanos - ttlNanos / MARGIN_DIVISOR - (requests.scheduler().nanos() - renewedNanos);
   }
 
-  /// Tells `listener` how sure the lease is: now, and whenever that changes. From [Hold#LOST] it does not come back.
-  /// The calls of one listener are made in order, and do not wait for other listeners.
+  /// Reports the state of the lease to `listener`, now and at each change. [Hold#LOST] is final. The calls of one
+  /// listener are made in order, and do not wait for other listeners.
   public void onChange(Consumer<Hold> listener) {
     Runnable observer =
         new Runnable() {
@@ -136,7 +136,7 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /// What a listener throws is shown as any thread's would be, and the next one is told all the same.
+  /// A listener's exception is reported as an uncaught exception. The other listeners are still called.
   private static @Nullable Void report(Throwable thrown) {
     Thread thread = Thread.currentThread();
     thread.getUncaughtExceptionHandler().uncaughtException(thread, thrown);
@@ -192,8 +192,8 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /// Revokes it, which deletes what hangs on it. If the cluster cannot be reached, that happens by itself when its time
-  /// is over. An interrupt that is pending does not prevent the revocation, and stays pending.
+  /// Revokes the lease, which deletes its keys. If the cluster cannot be reached, the lease expires later. An interrupt
+  /// that is pending does not prevent the revocation, and stays pending.
   @Override
   public void close() {
     if (abandon()) {
@@ -212,7 +212,7 @@ public final class Lease implements AutoCloseable {
     return change(Hold.LOST);
   }
 
-  /// Sets out to renew the lease in time, and to doubt it if that comes to nothing.
+  /// Schedules the next renewal, and the change to doubt if no renewal succeeds.
   private void plan() {
     synchronized (lock) {
       long sinceNanos = requests.scheduler().nanos() - renewedNanos;

@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Leases: what hangs on one ends with it, when nobody has renewed it for its time to live. [#keep] gives one that is
-/// renewed until it is closed; the others take care of themselves.
+/// Leases. A lease expires, and its keys are deleted, if it is not renewed within its time to live. [#keep] returns a
+/// lease that is renewed until it is closed. The caller must renew other leases.
 public final class Leases {
   static final String RENEWAL = "etcdserverpb.Lease/LeaseKeepAlive";
 
@@ -38,9 +38,9 @@ public final class Leases {
     return new Lease(requests, id, renew(id).toNanos(), askedNanos);
   }
 
-  /// Grants a lease that nobody renews yet.
+  /// Grants a lease without automatic renewal.
   ///
-  /// The client draws its id, so that one whose answer was lost is not granted twice.
+  /// The client chooses a random ID, so a retry after a lost response cannot grant a second lease.
   public Granted grant(Duration ttl) {
     return grant(ttl, 1 + requests.scheduler().random().nextLong(Long.MAX_VALUE - 1));
   }
@@ -119,10 +119,10 @@ public final class Leases {
   /// @param ttl which may be more than was asked for
   public record Granted(long id, Duration ttl) {}
 
-  /// How a lease stands.
+  /// The state of a lease.
   ///
   /// @param left negative when there is no such lease
-  /// @param granted what it has after each renewal
+  /// @param granted the TTL after each renewal
   /// @param keys that end with it; in a namespace, only the keys inside
   public record State(long id, Duration left, Duration granted, List<Bytes> keys) {}
 

@@ -15,8 +15,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What operators do. Alarms concern the cluster; all else here is about the one member that is asked, so ask it
-/// through a client that knows its endpoint alone.
+/// Operations for administrators. Alarms concern the whole cluster. All other methods concern only the member that gets
+/// the request, so use a client with that one endpoint.
 public final class Maintenance {
   private static final String SERVICE = "etcdserverpb.Maintenance/";
   private static final long ANY_MEMBER = 0;
@@ -27,7 +27,7 @@ public final class Maintenance {
     this.requests = requests;
   }
 
-  /// The same with another patience: defragmenting takes as long as the database is large.
+  /// The same with another timeout. The duration of a defragmentation grows with the database.
   public Maintenance within(Duration patience) {
     return new Maintenance(requests.within(patience));
   }
@@ -114,7 +114,7 @@ public final class Maintenance {
   ///
   /// @return how many bytes it is
   /// @throws IOException as `out` does
-  /// @throws NotDoneException when the member stops telling, or is silent for longer than the patience
+  /// @throws NotDoneException when the stream ends early, or is silent for longer than the timeout
   public long snapshot(OutputStream out) throws IOException, InterruptedException {
     long bytes = 0;
     try (CallStream stream = requests.calls().open(SERVICE + "Snapshot", CallOptions.NONE)) {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// Finds out now and then who belongs to the cluster, and lets the client use them all. The endpoints it was given
-/// stay: they are the way back when all others are replaced at once.
+/// Periodically lists the cluster's members and adds them to the client's endpoints. The configured endpoints stay, in
+/// case all other members are replaced at once.
 record MemberLearner(Requests requests, Cluster cluster, List<String> given) {
   private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 

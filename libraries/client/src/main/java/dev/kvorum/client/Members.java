@@ -9,7 +9,7 @@ import dev.kvorum.client.Request.Effect;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Who belongs to the cluster.
+/// Lists and changes the cluster's members.
 public final class Members {
   private final Requests requests;
 

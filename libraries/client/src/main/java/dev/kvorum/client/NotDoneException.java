@@ -3,8 +3,8 @@ package dev.kvorum.client;
 import dev.kvorum.api.GrpcCode;
 import org.jspecify.annotations.Nullable;
 
-/// Nothing was changed: the cluster has refused, or the request never reached it, or it was only to read. It can be
-/// made again without harm.
+/// Nothing was changed: the cluster refused the request, the request never reached it, or it was a read. A retry is
+/// safe.
 public non-sealed class NotDoneException extends RequestException {
   private static final long serialVersionUID = 1L;
 

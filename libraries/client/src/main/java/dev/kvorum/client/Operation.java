@@ -1,6 +1,6 @@
 package dev.kvorum.client;
 
-/// What can be asked of keys, by itself ([Keys#submit]) or as part of a [Txn].
+/// An operation on keys, alone ([Keys#submit]) or as part of a [Txn].
 ///
-/// @param <R> what comes of it
+/// @param <R> its result
 public sealed interface Operation<R extends Result> permits Get, Put, Delete, Txn {}

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The key of one lease in a [LockQueue], from its creation to its deletion.
 ///
-/// Whether a question without an answer was done is settled by the key itself: it is written only where there is none,
-/// and changed or deleted only as the one that it was.
+/// Requests with an unknown outcome are safe to retry: the key is created only if it is absent, and changed or deleted
+/// only if it is still the same key.
 ///
-/// One thing that cannot settle: a question to join that a member sleeps over, and passes on when the place has long
-/// been left. Its key would be nobody's, and block the queue for as long as the lease lives. So whoever has lost the
-/// answer to such a question looks for that key after he has left, again and again, but ever more seldom.
+/// One case remains: a stalled member can forward a join request long after the place was left. That orphaned key would
+/// block the queue until the lease ends. So after a lost response to a join, the client keeps checking for the key
+/// after leaving, at growing intervals.
 final class Place {
   private static final Duration RELEASE_RETRY = Duration.ofSeconds(1);
   private static final Duration FIRST_LOOK_BACK = Duration.ofSeconds(10);
@@ -25,7 +25,7 @@ final class Place {
   private final Lease lease;
   private final LockQueue queue;
   private final Bytes key;
-  /// At which the key came to be; 0 while that is not known.
+  /// The key's create revision; 0 while it is unknown.
   private volatile long revision;
   /// Null until the place is a holder's.
   private volatile @Nullable Ownership ownership;
@@ -92,7 +92,7 @@ final class Place {
         writtenRevision = revision;
         return;
       }
-      // by a question whose answer was lost, or by an earlier process with this lease
+      // created by a request whose response was lost, or by an earlier process with this lease
       KeyValue found = joined.got(0).first().orElseThrow();
       revision = found.createRevision();
       writtenRevision = found.modRevision();
@@ -216,7 +216,7 @@ final class Place {
     sweep();
   }
 
-  /// Removes the lease's key from the queue, unless somebody wants it by now.
+  /// Removes the lease's key from the queue, unless it is in use again.
   private void sweep() {
     Place nobodys = new Place(keys, watches, lease, queue);
     nobodys.isLeft = true;

@@ -4,9 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes one key.
 ///
-/// @param value null to leave the one it has, which it must have then
-/// @param lease with which it ends; 0 for none, [#SAME_LEASE] for the one it has
-/// @param tellsPrevious whether the answer says what was there before
+/// @param value null to keep the current value; the key must then exist
+/// @param lease to attach the key to; 0 for none, [#SAME_LEASE] to keep the current one
+/// @param tellsPrevious whether the result includes the previous key value
 public record Put(Bytes key, @Nullable Bytes value, long lease, boolean tellsPrevious)
     implements Operation<PutResult> {
   public static final long SAME_LEASE = -1;

@@ -6,20 +6,20 @@ import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
 import org.jspecify.annotations.Nullable;
 
-/// One question to the cluster.
+/// One request to the cluster.
 ///
 /// @param method its path, such as `etcdserverpb.KV/Range`
-/// @param effect what it does when asked twice
-/// @param settled how a repeated question is refused whose first was done, though no answer came: then it is `done`
+/// @param effect of sending it twice
+/// @param settled the error that a retry gets if the first attempt succeeded; the result is then `done`
 record Request<R>(
     String method, byte[] message, Decoder<R> decoder, Effect effect, @Nullable EtcdError settled, @Nullable R done) {
-  /// What asking twice does.
+  /// The effect of sending a request twice.
   enum Effect {
     /// Nothing: it only reads.
     READ,
     /// No more than asking once.
     REPEATABLE,
-    /// Another write, maybe over one that somebody else has made in between.
+    /// A retry would be a second write, which could overwrite another client's write.
     ONCE
   }
 
@@ -32,7 +32,7 @@ record Request<R>(
     return new Request<>(method, message, decoder, effect, null, null);
   }
 
-  /// One that may be repeated, since a refusal with `settled` tells that it has been done before.
+  /// A request that may be retried, because the error `settled` shows that an earlier attempt succeeded.
   static <R> Request<R> settledBy(
       EtcdError settled, R done, String method, byte[] message, Decoder<R> decoder) {
     return new Request<>(method, message, decoder, Effect.REPEATABLE, settled, done);

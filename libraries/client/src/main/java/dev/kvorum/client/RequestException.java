@@ -4,8 +4,7 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.GrpcCode;
 import org.jspecify.annotations.Nullable;
 
-/// A request that brought no answer. Its two kinds say what became of it: [NotDoneException] and
-/// [UnknownOutcomeException]; the third outcome, done, is a result.
+/// A failed request. Its two subclasses give the outcome: [NotDoneException] and [UnknownOutcomeException].
 public abstract sealed class RequestException extends RuntimeException
     permits NotDoneException, UnknownOutcomeException {
   private static final long serialVersionUID = 1L;
@@ -23,7 +22,7 @@ public abstract sealed class RequestException extends RuntimeException
     return code;
   }
 
-  /// What the server said, or whoever ended the request.
+  /// The error text, from the server or from the client itself.
   public String text() {
     return text;
   }

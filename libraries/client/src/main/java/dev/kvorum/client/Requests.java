@@ -124,7 +124,7 @@ record Requests(
     return calls.ask(method, message, options);
   }
 
-  /// The same failure with the trace of whoever waited.
+  /// The same failure, with the stack trace of the waiting thread.
   private static RuntimeException asOfHere(@Nullable Throwable thrown) {
     if (!(thrown instanceof RequestException)) {
       return new IllegalStateException(thrown);
@@ -135,7 +135,7 @@ record Requests(
         : new UnknownOutcomeException(failure.code(), failure.text(), failure);
   }
 
-  /// One request on its way, from try to try; no two at a time.
+  /// One request across its attempts, which run one at a time.
   private final class Asking<R> {
     private final Request<R> request;
     private final CompletableFuture<R> answer = new CompletableFuture<>();
@@ -166,7 +166,7 @@ record Requests(
           .whenComplete(this::heard);
     }
 
-    /// Whatever goes wrong here, somebody waits to hear of it.
+    /// Every failure here must complete the request, because a caller waits for it.
     private void heard(byte @Nullable [] message, @Nullable Throwable thrown) {
       try {
         judge(message, thrown);

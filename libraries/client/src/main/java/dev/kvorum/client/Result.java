@@ -1,7 +1,7 @@
 package dev.kvorum.client;
 
-/// What came of an [Operation].
+/// The result of an [Operation].
 public sealed interface Result permits GetResult, PutResult, DeleteResult, TxnResult {
-  /// Of the whole store at that moment: the one of the write, if it was one.
+  /// The store's revision at that moment. For a write, it is the write's revision.
   long revision();
 }

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// Settings.of("https://a:2379", "https://b:2379").user("app", password).timeout(Duration.ofSeconds(5))
 /// ```
 ///
-/// @param endpoints each `host:port` or a URL, or several of these separated by commas. White space and quotes
-///     around them are ignored. If the first endpoint has the scheme `https` or `unixs`, all connections use TLS
-/// @param tls whom it believes, and what it shows, where endpoints are encrypted; null for what is usual
+/// @param endpoints each `host:port` or a URL, or several of these separated by commas. White space and quotes around
+///     them are ignored. If the first endpoint has the scheme `https` or `unixs`, all connections use TLS
+/// @param tls the trusted CAs and the client certificate for TLS endpoints; null for the defaults
 /// @param credentials null for none
-/// @param patience for each request with all its repeats
-/// @param learnsMembers whether members that are not among the endpoints are found out from the cluster, and used
+/// @param patience the timeout of each request, including its retries
+/// @param learnsMembers whether the client also discovers and uses the cluster's other members
 public record Settings(
     List<String> endpoints,
     @Nullable Tls tls,

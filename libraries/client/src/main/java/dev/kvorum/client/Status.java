@@ -6,7 +6,7 @@ import dev.kvorum.api.WireFormatException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// How one member does.
+/// The status of one member.
 ///
 /// @param member its id
 /// @param leader the id of the leader that it follows; 0 for none

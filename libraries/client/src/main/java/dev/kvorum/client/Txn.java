@@ -3,7 +3,7 @@ package dev.kvorum.client;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Does one thing or another, as a whole and at one revision, by what holds at that moment.
+/// Checks conditions and runs one of two lists of operations, atomically and at one revision.
 ///
 /// ```java
 /// Txn.when(Condition.absent("owner")).then(Put.of("owner", "me")).otherwise(Get.of("owner"))

@@ -3,8 +3,8 @@ package dev.kvorum.client;
 import dev.kvorum.api.GrpcCode;
 import org.jspecify.annotations.Nullable;
 
-/// A write may have been done, or may be done yet, and nobody could say so: the answer was lost, or did not come in
-/// time. Who must know looks at the keys; who makes it again may do it twice.
+/// The outcome of a write is unknown, because the response was lost or late. The write may have been applied, or may
+/// still be applied. Read the keys to find out. A retry may apply the write twice.
 public final class UnknownOutcomeException extends RequestException {
   private static final long serialVersionUID = 1L;
 

@@ -8,7 +8,7 @@ import dev.kvorum.client.Request.Effect;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Users, roles, and whether anybody is asked who he is. Once that is enabled, only root may use any of this.
+/// Manages users, roles and authentication. Once authentication is enabled, these methods need the role root.
 public final class Users {
   private static final String SERVICE = "etcdserverpb.Auth/";
 
@@ -18,7 +18,7 @@ public final class Users {
     this.requests = requests;
   }
 
-  /// Lets nobody do anything any more without a user who may. There must be a user root with the role root.
+  /// Enables authentication. A user root with the role root must exist.
   public void enableAuth() {
     write("AuthEnable");
   }
@@ -37,7 +37,7 @@ public final class Users {
     write("UserAdd", user, password);
   }
 
-  /// One who is known by the name in his certificate.
+  /// Adds a user that authenticates with the common name of a client certificate.
   public void addWithoutPassword(String user) {
     ProtoWriter out = new ProtoWriter(32);
     out.text(Pb.AuthUserAddRequest.NAME, user);

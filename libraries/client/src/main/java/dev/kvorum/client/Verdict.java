@@ -8,7 +8,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What a failed call says of what was asked.
+/// Classifies a failed call by whether the request may have taken effect.
 enum Verdict {
   /// Not done, and it would be refused again.
   REFUSED,
@@ -56,13 +56,13 @@ enum Verdict {
     return error == null ? failure.code() : error.code();
   }
 
-  /// The server would not read the request. The same text about another size speaks of an answer that this client would
-  /// not read: then it was done.
+  /// Whether the server refused the request as too large. The same text with another size means that this client
+  /// refused the response, and then the request was done.
   private static boolean isTooLarge(CallException failure, int requestBytes) {
     return failure.code() == GrpcCode.RESOURCE_EXHAUSTED && failure.text().contains("(" + requestBytes + " vs. ");
   }
 
-  /// The failure of a call whose answer is none.
+  /// The failure of a call whose response is malformed.
   static CallException unreadable(WireFormatException why) {
     return new CallException(GrpcCode.INTERNAL, "an answer cannot be read: " + why.getMessage(), true, why);
   }
@@ -72,7 +72,7 @@ enum Verdict {
   /// @param isRead whether nothing was to be changed
   static RequestException exception(CallException failure, boolean isRead, boolean mayBeDone) {
     Throwable cause = failure.reached() && failure.code() != GrpcCode.DEADLINE_EXCEEDED ? null : failure.getCause();
-    // a client that reaches nobody runs out of patience, and knows more than that; who is not let in has been told why
+    // a timeout gets its cause appended, such as a failed connection; a refusal already states its reason
     String text =
         cause == null || cause instanceof CallException ? failure.text() : failure.text() + ": " + cause.getMessage();
     return isRead || !mayBeDone

@@ -13,15 +13,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Tells of changes to some keys, each once, in order, and each revision as a whole, whatever happens to connections,
-/// members and leaders meanwhile. It ends only by [#close], or by an exception that says why.
+/// Delivers the changes to some keys exactly once, in order and in whole revisions, across lost connections, members
+/// and leaders. It ends only with [#close] or an exception.
 ///
-/// Who reads slowly holds up nobody: what waits for him is bounded, and past that bound the server keeps his place and
-/// is asked again from there. He can fall behind until the history is compacted under him, and is told so.
+/// A slow reader blocks no other watch. Its buffer is bounded, and when the buffer is full, the watch later resumes
+/// from the server's history. If that history has been compacted, the reader gets an exception.
 ///
-/// One thread may read it at a time; any may close it.
+/// One thread may read it at a time; any thread may close it.
 public final class Watch implements AutoCloseable {
-  /// What may wait for its reader, roughly; at least one revision always may.
+  /// The approximate limit of the reader's buffer. One revision always fits.
   static final long WAITING_BYTES_MAX = 4 << 20;
 
   private final Watches watches;

@@ -2,9 +2,9 @@ package dev.kvorum.client;
 
 /// What to watch.
 ///
-/// @param revision the first to tell of; 0 for the next that comes
-/// @param tellsPrevious whether events say what was there before
-/// @param tellsProgress whether now and then a change without events tells how far all is known
+/// @param revision the first to deliver; 0 for the next one
+/// @param tellsPrevious whether events include the previous key value
+/// @param tellsProgress whether periodic changes without events report the current revision
 public record WatchRequest(
     KeyRange range, long revision, boolean puts, boolean deletes, boolean tellsPrevious, boolean tellsProgress) {
   public WatchRequest {

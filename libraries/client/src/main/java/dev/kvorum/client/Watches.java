@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// One thread reads the stream. It never waits for the application.
 final class Watches implements AutoCloseable {
   private static final String METHOD = "etcdserverpb.Watch/Watch";
-  /// A member without a leader ends the stream: its watchers would hear nothing, and not know.
+  /// A member without a leader ends the stream. Otherwise its watchers would silently miss events.
   private static final CallOptions OPTIONS = new CallOptions(null, Map.of("hasleader", "true"));
 
   private final Calls calls;

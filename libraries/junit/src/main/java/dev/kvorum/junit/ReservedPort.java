@@ -9,8 +9,8 @@ import java.net.URI;
 
 /// A loopback port for a program that must know its URLs before it starts.
 ///
-/// The reservation is a socket that is bound and does not listen. Linux lets a server with `SO_REUSEADDR` listen on
-/// the same port, and gives the port to nobody else, even while the server is down. Other systems do not let the server
+/// The reservation is a socket that is bound and does not listen. Linux lets a server with `SO_REUSEADDR` listen on the
+/// same port, and gives the port to no other socket, even while the server is down. Other systems do not let the server
 /// listen, so the reservation ends there before the start.
 final class ReservedPort implements AutoCloseable {
   private static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");

@@ -29,7 +29,7 @@ final class InitDaemon {
 
   private InitDaemon() {}
 
-  /// Says so if anyone listens; the log gets etcd's two lines either way.
+  /// Notifies systemd if it listens. etcd's two log lines are written in either case.
   static void notifyReady() {
     LOG.info("notifying init daemon");
     String socket = System.getenv(SOCKET_VARIABLE);

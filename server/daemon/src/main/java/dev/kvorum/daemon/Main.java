@@ -131,7 +131,7 @@ public final class Main {
     } catch (IOException e) {
       return failStart(e);
     } catch (Error e) {
-      // no thread is to be had, or no class: what has begun would keep its ports and directory, and serve nobody
+      // out of threads, or a class is missing: a half-started server would hold its ports and directory without serving
       Logs.fatal(logger(), e).log("cannot go on");
       return new Ending(1);
     }
@@ -218,7 +218,7 @@ public final class Main {
     logger().atInfo().addKeyValue("signal", cause.logName()).log("received signal; shutting down");
   }
 
-  /// Whatever a clean stop waits for, a supervisor does not: what was acknowledged is on disk already.
+  /// Limits the time of a clean stop, as a supervisor would. Acknowledged writes are already on disk.
   private static Thread endInTime(Ending ending, long millis) {
     Thread deadline =
         new Thread(
@@ -238,7 +238,7 @@ public final class Main {
     return deadline;
   }
 
-  /// The running member cannot go on: its disk failed, or we are wrong somewhere.
+  /// Ends the process after a disk failure or a bug in the running member.
   private static void die(String what, Throwable cause) {
     logger().atError().addMarker(LogMarkers.FATAL).setCause(cause).log(what);
     Logs.stop();

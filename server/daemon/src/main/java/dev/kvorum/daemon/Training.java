@@ -21,22 +21,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import sun.misc.Signal;
 
-/// Lives three short lives of a server in a JVM that remembers them for the start-up cache: which classes they take,
-/// which methods are worth compiling, and how those are used. What is not done here costs each member that starts
-/// tenths of a second, and its first clients seconds.
+/// Runs three short server sessions to train the JVM's start-up cache: the loaded classes, the hot methods and their
+/// profiles. Code that is not run here costs each start tenths of a second, and the first clients seconds.
 ///
-/// The server is started as [Main] starts it: alone, on an empty directory and then on what the first life left there;
-/// and as one of three, so that no member runs its first election, or serves its first peer, on code never seen. The
-/// other two live in this process with it. Its clients ([TrainingClients]) are a process of their own: else the
-/// libraries that both use would be remembered as clients use them. Whoever starts this removes the temporary directory
-/// that it leaves its files in.
+/// The server starts as in [Main]: alone on an empty directory, alone on the resulting data, and as one of three
+/// members, which covers elections and peer traffic. The other two members run in this process. The clients
+/// ([TrainingClients]) run in a separate process, so that they do not affect the profiles of shared libraries. The
+/// caller removes the temporary directory.
 final class Training {
   private static final String ANY_PORT = "http://127.0.0.1:0";
   private static final Pattern SERVING =
       Pattern.compile("serving client traffic.*\"address\":\"127\\.0\\.0\\.1:(\\d+)\"");
   private static final Pattern STARTING = Pattern.compile("starting an etcd server");
 
-  /// Clients have nothing to say; their libraries would log every frame.
+  /// Silences the clients, whose libraries would log every frame.
   private static final String SILENT = "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider";
 
   /// Given by name, because loading the class would put the classes of grpc-java that it uses into the cache.
@@ -75,8 +73,8 @@ final class Training {
     live(flags, () -> ask(log, busy));
   }
 
-  /// The others begin as soon as this one can say in its log what becomes of it, and outlive it: what it leads is
-  /// handed over.
+  /// The other members start once this one's logging is set up. They stop last, so that this member transfers its
+  /// leadership.
   private void liveAmongOthers() throws Exception {
     List<String> urls = reservePeerUrls();
     StringJoiner founders = new StringJoiner(",");

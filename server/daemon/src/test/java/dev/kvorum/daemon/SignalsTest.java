@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /// Sends signals to a process of its own.
 class SignalsTest {
-  /// A shell's word for a signal that nobody may hear.
+  /// The shell command that ignores these signals.
   private static final String IGNORING = "trap '' HUP INT TERM; ";
 
   /// What is signalled. Its lines: `here`, then what it hears, and when.
@@ -41,7 +41,7 @@ class SignalsTest {
   private record Running(Process process, BufferedReader output) implements AutoCloseable {
     static Running of(String shellBefore, String phase) throws IOException {
       Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-      // whoever runs the tests may ignore some, as nohup does
+      // the parent process may ignore some signals, as nohup does
       List<String> words = new ArrayList<>(List.of("env", "--default-signal"));
       words.addAll(List.of("sh", "-c", shellBefore + "exec \"$@\"", "sh", java.toString()));
       words.addAll(

@@ -3,7 +3,7 @@ package dev.kvorum.node;
 import dev.kvorum.member.config.MemberConfig;
 import java.util.Locale;
 
-/// What this program says it is. Operators' tools compare the version with etcd's, so it is etcd's.
+/// The version that this program reports. It is etcd's, because operators' tools compare it with etcd's versions.
 public final class BuildInfo {
   /// The version of etcd whose behaviour this is.
   public static final String ETCD_VERSION = MemberConfig.ETCD_VERSION;

@@ -15,8 +15,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Hears what happens to the member, counts it, and passes on the two things a process must know: that it serves, and
-/// that it cannot go on.
+/// Receives the member's events, updates the metrics, and tells the process when the member is ready or has halted.
 final class MemberObserver implements Lifecycle, Meters, WatchMetrics {
   private static final Logger LOG = LoggerFactory.getLogger(MemberObserver.class);
 
@@ -42,7 +41,7 @@ final class MemberObserver implements Lifecycle, Meters, WatchMetrics {
     return ready;
   }
 
-  /// Completes when the cluster has done without this member for good.
+  /// Completes when the cluster has removed this member.
   CompletableFuture<Void> whenRemoved() {
     return removed;
   }

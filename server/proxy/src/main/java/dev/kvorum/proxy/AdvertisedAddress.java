@@ -12,16 +12,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Answers who asks for the cluster's members with the addresses of proxies: clients go by that answer, and would pass
-/// the proxy by, or not get through at all.
+/// Answers MemberList with the addresses of the proxies. With the members' addresses, clients would bypass the proxy or
+/// fail to connect.
 ///
-/// @param proxies hands on those there are
+/// @param proxies supplies the current proxies
 record AdvertisedAddress(Consumer<Consumer<List<Member>>> proxies) implements ServerCallHandler<byte[], byte[]> {
   static final String METHOD = "etcdserverpb.Cluster/MemberList";
 
   private static final String DEFAULT_NAME = "localhost";
 
-  /// This proxy as a client is told of it.
+  /// This proxy as an entry of a member list.
   ///
   /// @param url by which clients reach it
   static Member self(String url) {

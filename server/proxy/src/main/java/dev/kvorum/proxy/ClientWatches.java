@@ -22,7 +22,7 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
   private final Metadata headers;
   private final Map<Long, Follower> followers = new HashMap<>();
   private long nextId;
-  /// Whether the next request is not read before the client has read what it was told.
+  /// Whether the next request waits until the client has read the pending responses.
   private boolean requestsWait;
   private boolean over;
 
@@ -72,7 +72,7 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
     }
   }
 
-  /// Answers to requests wait in memory: who reads none of them gets no more.
+  /// Responses are buffered in memory, so a client that does not read them can send no more requests.
   private void readOn() {
     requestsWait = !client.isReady();
     if (!requestsWait) {
@@ -120,12 +120,12 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
     }
   }
 
-  /// The member has ended it.
+  /// The member has cancelled the watch.
   void ended(long id) {
     followers.remove(id);
   }
 
-  /// Each watch is told by itself: they come on different streams, and no one revision is true of all.
+  /// Each watch gets its own notification, because the watches use different upstream streams with different revisions.
   private void progress() {
     for (Follower follower : followers.values()) {
       SharedWatch watch = follower.watch();

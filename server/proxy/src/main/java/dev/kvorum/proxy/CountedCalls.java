@@ -27,12 +27,12 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts the calls that go through a proxy, and if it is told to, logs how each has ended: never what it carried,
-/// for passwords pass here.
+/// Counts the proxy's calls, and optionally logs their outcomes. It never logs their content, which may include
+/// passwords.
 record CountedCalls(RpcMetrics counts, boolean logs) implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(CountedCalls.class);
 
-  /// Other names are whatever a client sends.
+  /// Only known methods are counted, because a client can send any name.
   private static final Map<String, RpcMethod> COUNTED =
       Stream.of(
               KVGrpc.getServiceDescriptor(), WatchGrpc.getServiceDescriptor(), LeaseGrpc.getServiceDescriptor(),

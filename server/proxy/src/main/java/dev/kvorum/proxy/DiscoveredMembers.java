@@ -13,19 +13,19 @@ import org.slf4j.LoggerFactory;
 
 /// Finds a cluster's members in the DNS (`--discovery-srv`).
 ///
-/// Whoever can change the DNS could lead clients anywhere: so each member found has to show a certificate for the
-/// domain, and one that speaks no TLS is passed over, unless the operator says that the DNS can be trusted.
+/// Forged DNS records could redirect clients, so each member must present a certificate for the domain. A member
+/// without TLS is skipped, unless the operator declares the DNS trusted.
 public final class DiscoveredMembers {
   private static final Logger LOG = LoggerFactory.getLogger(DiscoveredMembers.class);
 
   private DiscoveredMembers() {}
 
-  /// @throws IOException when the DNS names nobody
+  /// @throws IOException when the DNS lists no member
   public static List<Endpoint> find(SrvDomain domain, EventLoops loops) throws IOException {
     return find(SrvRecords.SYSTEM, domain, loops);
   }
 
-  /// @param server whom to ask, as [SrvRecords#find] takes it
+  /// @param server the DNS server, as [SrvRecords#find] takes it
   static List<Endpoint> find(String server, SrvDomain domain, EventLoops loops) throws IOException {
     String suffix = domain.serviceSuffix().isEmpty() ? "" : "-" + domain.serviceSuffix();
     List<Endpoint> found = new ArrayList<>();

@@ -7,10 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/// The members in turns, without those that could not be reached lately. Any thread.
+/// Picks members round-robin, and skips those that have failed recently. Any thread.
 ///
-/// One that failed is tried again when its time is over, or at once when there is no other: a client had better wait
-/// for it than be sent away.
+/// A failed member is tried again after the retry delay, or at once if there is no other member.
 final class Endpoints {
   private final List<Endpoint> all;
   private final long retryNanos;
@@ -29,7 +28,7 @@ final class Endpoints {
     return all;
   }
 
-  /// Whom to try for the next connection, in this order.
+  /// The endpoints to try for the next connection, in order.
   synchronized List<Endpoint> next() {
     List<Endpoint> order = new ArrayList<>();
     List<Endpoint> failed = new ArrayList<>();
@@ -47,14 +46,14 @@ final class Endpoints {
     return since != null && nanos.getAsLong() - since < retryNanos;
   }
 
-  /// @return whether that is news
+  /// @return whether the endpoint's state has changed
   synchronized boolean failed(Endpoint one) {
     boolean news = !isDown(one);
     failedAt.put(one, nanos.getAsLong());
     return news;
   }
 
-  /// @return whether that is news
+  /// @return whether the endpoint's state has changed
   synchronized boolean reached(Endpoint one) {
     return failedAt.remove(one) != null;
   }

@@ -37,7 +37,8 @@ final class Follower {
     }
   }
 
-  /// Passes on what the member says. That a watch was created, a client is told once, however often it changes places.
+  /// Forwards a response. The client gets only one `created` response, even if its watch moves to another upstream
+  /// watch.
   void tell(WatchResponse response) {
     boolean isNews = !response.getCreated() || !created || response.getCanceled();
     created |= response.getCreated();

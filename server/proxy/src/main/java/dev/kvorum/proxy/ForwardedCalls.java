@@ -17,7 +17,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/// Every method there is, also those to come: members know what they serve. Few are not simply passed on.
+/// Routes every method, including unknown ones, which the members may serve. The proxy handles only a few itself.
 final class ForwardedCalls {
   private final Members members;
   private final Map<String, Rewriting> rewritten;
@@ -26,7 +26,7 @@ final class ForwardedCalls {
   private final boolean hasNamespace;
   private final Map<String, ServerCallHandler<byte[], byte[]>> own = new HashMap<>();
 
-  /// @param home owns what clients share
+  /// @param home the loop that owns the shared watches and leases
   ForwardedCalls(Members members, ProxyConfig config, EtcdMetrics metrics, MemoryBudget memory, EventExecutor home) {
     this.members = members;
     this.hasNamespace = !config.namespace().isEmpty();
@@ -37,7 +37,7 @@ final class ForwardedCalls {
     own.put(SharedLeases.METHOD, new SharedLeases(members, memory, home));
   }
 
-  /// Has `proxies` answer who asks for the members.
+  /// Lets `proxies` answer MemberList.
   void advertise(AdvertisedAddress proxies) {
     own.put(AdvertisedAddress.METHOD, proxies);
   }
@@ -63,7 +63,7 @@ final class ForwardedCalls {
     return new ServerCall.Listener<>() {};
   }
 
-  /// Of which nothing needs to be known.
+  /// A descriptor that works for any kind of method.
   static MethodDescriptor<byte[], byte[]> method(String fullName) {
     return MethodDescriptor.<byte[], byte[]>newBuilder()
         .setFullMethodName(fullName)

@@ -9,15 +9,15 @@ import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
-/// Passes a call on to a member, with all that its client says about it, and the answers back: each side is read only
-/// as fast as the other takes it.
+/// Forwards a call with its metadata to a member, and the responses back. Each side is read only as fast as the other
+/// side accepts.
 ///
-/// @param rewriting of what is said; most methods need none
+/// @param rewriting of the messages; most methods need none
 record Forwarding(Members members, Rewriting rewriting) implements ServerCallHandler<byte[], byte[]> {
   @Override
   public ServerCall.Listener<byte[]> startCall(ServerCall<byte[], byte[]> client, Metadata headers) {
     Deadline deadline = client.getAttributes().get(ServerCallAdapter.DEADLINE);
-    // without a deadline it might wait for ever, and its client never hear why
+    // without a deadline the call could wait for ever without an error
     CallOptions options =
         deadline == null ? CallOptions.DEFAULT : CallOptions.DEFAULT.withDeadline(deadline).withWaitForReady();
     Pair pair = new Pair(client, members.call(client.getMethodDescriptor(), options), rewriting);
@@ -29,7 +29,7 @@ record Forwarding(Members members, Rewriting rewriting) implements ServerCallHan
     return pair.fromClient;
   }
 
-  /// The two halves of a call. Each is heard on its connection's loop, and may ask the other for more.
+  /// The two halves of a call. Each runs on its own connection's loop, and requests messages from the other.
   private static final class Pair {
     private final ServerCall<byte[], byte[]> client;
     private final ClientCall<byte[], byte[]> member;
@@ -81,7 +81,7 @@ record Forwarding(Members members, Rewriting rewriting) implements ServerCallHan
           readOnFromClient();
         } catch (StatusRuntimeException refusal) {
           isRefused = true;
-          member.cancel("the client sends what cannot be read", refusal); // else nobody would end that call
+          member.cancel("the client sends what cannot be read", refusal); // otherwise the upstream call would never end
         }
       }
 

@@ -28,12 +28,12 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves clients what a cluster answers, as one of its members would: with a certificate of its own if need be, and
-/// the keys of one prefix only if it is told so. Whoever a client is, members decide: it passes tokens on.
+/// Forwards gRPC calls to a cluster, optionally with its own certificate and a key prefix. It passes tokens on, and the
+/// members authenticate the clients.
 public final class GrpcProxy {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcProxy.class);
 
-  /// What all requests under way may take, of the memory there is.
+  /// Requests in flight may take one of this many parts of the heap.
   private static final int MEMORY_PARTS = 4;
 
   private static final int HANDSHAKES_MAX = 1_000;
@@ -47,7 +47,7 @@ public final class GrpcProxy {
   private Runnable unregister = () -> {};
   private final List<Listener> listeners = new ArrayList<>();
 
-  /// @throws IOException when an address cannot be had, a file cannot be used, or nobody is there to ask
+  /// @throws IOException when an address cannot be bound, a file is unusable, or no member is found
   public GrpcProxy(ProxyConfig proxy, EventLoops loops, Connections connections) throws IOException {
     this(proxy, loops, connections, new MemoryBudget(Runtime.getRuntime().maxMemory() / MEMORY_PARTS));
   }
@@ -97,7 +97,7 @@ public final class GrpcProxy {
     if (proxy.domain().name().isEmpty()) {
       return proxy.cluster().endpoints();
     }
-    String scheme = proxy.domain().isTrusted() ? "" : "https://"; // who was found has shown a certificate
+    String scheme = proxy.domain().isTrusted() ? "" : "https://"; // discovered members have presented a certificate
     return DiscoveredMembers.find(proxy.domain(), loops).stream().map(member -> scheme + member).toList();
   }
 
@@ -135,7 +135,7 @@ public final class GrpcProxy {
     LOG.atInfo().addKeyValue("address", address).log("started gRPC proxy");
   }
 
-  /// Gives the addresses back and ends all connections.
+  /// Releases the addresses and closes all connections.
   public void stop() {
     listeners.forEach(Listener::refuse);
     connections.drain();

@@ -11,14 +11,13 @@ import io.netty.util.concurrent.EventExecutor;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Has clients that watch the same keys share one watch of a member, however many they are.
+/// Lets all clients that watch the same keys share one upstream watch.
 ///
-/// Those who ask for what comes from now on are joined. Who asks for the past has a watch of his own, and so has, from
-/// where he stands, who reads too slowly for the others. Rights are the members' to judge, and a token may have run
-/// out since it was last shown: so who shows one is on his own, too. When a member is lost, the streams of its watches
-/// end, and clients begin them anew, as on a member.
+/// Only watches from the current revision are shared. A watch from a past revision gets its own upstream watch, and so
+/// does a client that reads too slowly. A client with a token also gets its own, because only the members can check its
+/// permissions and its expiry. When a member is lost, its watch streams end, and the clients reopen them.
 ///
-/// All of it is owned by one loop.
+/// Owned by one loop.
 final class JoinedWatches implements ServerCallHandler<byte[], byte[]> {
   static final String METHOD = "etcdserverpb.Watch/Watch";
 
@@ -28,7 +27,7 @@ final class JoinedWatches implements ServerCallHandler<byte[], byte[]> {
   private final EventExecutor home;
   private final Map<Subject, SharedWatch> shared = new HashMap<>();
 
-  /// What is watched, and as whom.
+  /// The watched keys, and the metadata of the watching client.
   private record Subject(Standing standing, WatchCreateRequest keys) {}
 
   JoinedWatches(Members members, Rewriting rewriting, EtcdMetrics metrics, EventExecutor home) {
@@ -46,7 +45,7 @@ final class JoinedWatches implements ServerCallHandler<byte[], byte[]> {
     return stream;
   }
 
-  /// Has `follower` told of what `asked` names.
+  /// Subscribes `follower` to the keys of `asked`.
   void join(Follower follower, WatchCreateRequest asked) {
     WatchCreateRequest keys = asked.toBuilder().clearWatchId().build();
     Standing standing = Standing.of(follower.stream().headers());

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A proxy's ways to the members of its cluster, taken in turns as long as they lead somewhere.
+/// The proxy's channels to the cluster's members. Connected channels are used round-robin.
 final class Members {
   private static final Logger LOG = LoggerFactory.getLogger(Members.class);
   private static final long PATIENCE_MILLIS = 1_000;
@@ -34,7 +34,7 @@ final class Members {
   private boolean closed;
 
   /// @param endpoints `host:port`, with or without a scheme
-  /// @param config how members are spoken to
+  /// @param config the settings for connections to members
   Members(List<String> endpoints, ProxyConfig config, EventLoops loops) throws IOException {
     this.config = config;
     this.loops = loops;
@@ -42,7 +42,7 @@ final class Members {
     syncLater();
   }
 
-  /// Calls that are under way go on where they are.
+  /// Replaces the endpoints. Running calls keep their channels.
   ///
   /// @param message logged when the endpoints have changed
   private synchronized void use(List<String> wanted, String message) throws IOException {
@@ -92,7 +92,7 @@ final class Members {
     syncLater();
   }
 
-  /// Begins a call of one of them.
+  /// Starts a call to one member.
   ClientCall<byte[], byte[]> call(MethodDescriptor<byte[], byte[]> method, CallOptions options) {
     CallOptions bounded = options.withMaxOutboundMessageSize(config.traffic().requestBytesMax());
     Way way = next();
@@ -105,7 +105,8 @@ final class Members {
     return call;
   }
 
-  /// To a member that is connected; or, where there is no use in waiting, to one whose failure it will tell.
+  /// Routes a waiting call to a connected member. If waiting is pointless, it uses a failed one, so that the call gets
+  /// its error.
   private void lead(WaitingCall call) {
     Way way = next();
     boolean waits = call.isPatient() || !ways.stream().allMatch(Way::hasFailed);
@@ -114,19 +115,19 @@ final class Members {
     }
   }
 
-  /// What becomes of an answer.
+  /// Receives the result of a unary call.
   @FunctionalInterface
   interface Answered {
     void with(byte[] answer) throws IOException;
   }
 
-  /// Asks one of them a single question, and hears the answer, or why there is none.
+  /// Makes a unary call to one member.
   void ask(String method, byte[] question, Answered answered, Consumer<Status> refused) {
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
     ask(call(ForwardedCalls.method(method), options), new Metadata(), question, answered, refused);
   }
 
-  /// The same by a call that is yet to start.
+  /// The same, with a call that has not been started.
   static void ask(
       ClientCall<byte[], byte[]> call, Metadata headers, byte[] question, Answered answered, Consumer<Status> refused) {
     call.start(
@@ -157,7 +158,7 @@ final class Members {
     call.halfClose();
   }
 
-  /// One that is connected, if any is; else one that may be soon.
+  /// A connected channel if there is one, and otherwise one that may connect soon.
   private Way next() {
     List<Way> all = ways;
     int from = Math.floorMod(turn.getAndIncrement(), all.size());
@@ -174,7 +175,7 @@ final class Members {
     return hopeful == null ? all.get(from) : hopeful;
   }
 
-  /// The same for as long as it can be reached: who scrapes a page again and again wants that of one member.
+  /// The same member for as long as it is reachable, so that repeated scrapes come from one member.
   Way first() {
     return ways.stream().filter(Way::isConnected).findFirst().orElseGet(this::next);
   }

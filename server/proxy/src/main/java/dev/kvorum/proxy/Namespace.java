@@ -25,12 +25,12 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// Has clients see the keys that begin with a prefix as if these were all there are, and as if none had it.
+/// Restricts clients to the keys with a prefix, and hides that prefix from them.
 final class Namespace {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   private final ByteString prefix;
-  /// Of all keys with the prefix.
+  /// The exclusive end of the keys with the prefix.
   private final ByteString end;
 
   Namespace(String prefix) {
@@ -50,7 +50,7 @@ final class Namespace {
     return ZERO;
   }
 
-  /// By the methods' names. What is not here names no keys.
+  /// The rewriting of each method, by name. Other methods have no keys.
   Map<String, Rewriting> methods() {
     return Map.of(
         "etcdserverpb.KV/Range",
@@ -76,7 +76,7 @@ final class Namespace {
 
   // ---- On the way to the cluster ----
 
-  /// No key stays none, and is refused there.
+  /// An empty key stays empty, so that the member refuses it.
   private ByteString key(ByteString inner) {
     return inner.isEmpty() ? inner : prefix.concat(inner);
   }
@@ -183,7 +183,7 @@ final class Namespace {
     return inner.build();
   }
 
-  /// Keys elsewhere that hang on the same lease are nobody's business here.
+  /// Hides the lease's keys outside the prefix.
   private LeaseTimeToLiveResponse inner(LeaseTimeToLiveResponse answer) {
     LeaseTimeToLiveResponse.Builder inner = answer.toBuilder().clearKeys();
     answer.getKeysList().stream()

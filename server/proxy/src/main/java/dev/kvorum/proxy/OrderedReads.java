@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/// Has no read show an older revision than one before it, whichever members answer: none is left serializable.
+/// Makes all reads linearizable, so that no read returns an older revision than an earlier one.
 final class OrderedReads {
   private static final UnaryOperator<byte[]> RANGE = Rewriting.of(RangeRequest.parser(), OrderedReads::ordered);
 
-  /// What becomes of requests, by their methods' names.
+  /// The request rewriting of each method, by name.
   static final Map<String, UnaryOperator<byte[]>> METHODS =
       Map.of(
           "etcdserverpb.KV/Range", RANGE,
@@ -24,7 +24,7 @@ final class OrderedReads {
     return range.toBuilder().clearSerializable().build();
   }
 
-  /// One with a txn within goes through the log anyway.
+  /// A txn with a nested txn goes through the log anyway.
   private static TxnRequest ordered(TxnRequest txn) {
     TxnRequest.Builder ordered = txn.toBuilder();
     Stream.concat(ordered.getSuccessBuilderList().stream(), ordered.getFailureBuilderList().stream())

@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What a proxy shows to who watches it: whether the cluster answers through it, a member's figures, and its own.
+/// The proxy's monitoring pages: the health of the cluster behind it, a member's metrics, and its own metrics.
 final class ProxyPages implements HttpHandler {
   private static final int SCRAPES_MAX = 8;
   private static final long SCRAPE_SECONDS = 10;
@@ -113,7 +113,7 @@ final class ProxyPages implements HttpHandler {
     return (authorization == null ? request : request.header("Proxy-Authorization", authorization)).build();
   }
 
-  /// Whoever is not let in hears that from a cluster that works.
+  /// An authentication error also proves that the cluster works.
   private static HttpAnswer health(Status status) {
     String text = String.valueOf(status.getDescription());
     boolean well = status.isOk() || text.contains("permission denied") || text.contains("user name is empty");

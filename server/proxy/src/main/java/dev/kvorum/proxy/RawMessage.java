@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/// Messages as their bytes, for whoever parses them himself or passes them on.
+/// Passes messages as raw bytes, to be parsed or forwarded by the caller.
 enum RawMessage implements MethodDescriptor.Marshaller<byte[]> {
   INSTANCE;
 

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a proxy's address among those of its kind, in the cluster itself, as long as the proxy lives: so each of them
-/// can tell clients of all (`--resolver-prefix`). Keys and values are those of etcd's proxies, and of its Go resolver.
+/// Registers the proxy's address in the cluster under a lease, so that each proxy can list all proxies
+/// (`--resolver-prefix`). The keys and values are those of etcd's proxy and Go resolver.
 final class Registration {
   private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
 
@@ -54,7 +54,7 @@ final class Registration {
 
   /// @param prefix of the keys, without the slash behind it
   /// @param self name and address of the proxy
-  /// @param ttlSeconds how long it is remembered without a sign of life
+  /// @param ttlSeconds of the registration's lease
   Registration(Members members, String prefix, Member self, long ttlSeconds, EventExecutor home) {
     this.members = members;
     this.prefix = prefix + "/";
@@ -63,7 +63,7 @@ final class Registration {
     this.home = home;
   }
 
-  /// The proxy has gone; its lease sees to the rest.
+  /// Stops the renewals. The key is deleted when its lease expires.
   void end() {
     ended = true;
   }
@@ -129,7 +129,7 @@ final class Registration {
     home.schedule(this::begin, RETRY_SECONDS, TimeUnit.SECONDS);
   }
 
-  /// Hands on all proxies there are; this one alone while nobody knows.
+  /// Lists all registered proxies, or only this one if the cluster cannot be read.
   void list(Consumer<List<Member>> told) {
     String behind = prefix.substring(0, prefix.length() - 1) + (char) ('/' + 1);
     RangeRequest range =

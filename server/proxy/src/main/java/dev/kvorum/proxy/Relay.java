@@ -7,7 +7,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
-/// Hands on to another connection what one brings, as fast as that takes it: what one read brought is all that is held.
+/// Copies one connection's input to another, with back-pressure. It buffers at most one read.
 final class Relay extends ChannelInboundHandlerAdapter {
   private final Channel to;
 
@@ -15,13 +15,13 @@ final class Relay extends ChannelInboundHandlerAdapter {
     this.to = to;
   }
 
-  /// Joins two connections that do not read by themselves. When one ends, so does the other, once it has all there was.
+  /// Joins two connections that have auto-read off. When one closes, the other is flushed and closed.
   static void join(Channel one, Channel other) {
     one.pipeline().addLast(new Relay(other));
     other.pipeline().addLast(new Relay(one));
     one.read();
     other.read();
-    if (!one.isActive() || !other.isActive()) { // it ended before anybody looked
+    if (!one.isActive() || !other.isActive()) { // a channel closed before the relay was set up
       Connections.cut(one);
       Connections.cut(other);
     }

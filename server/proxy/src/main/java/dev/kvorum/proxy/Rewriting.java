@@ -7,11 +7,11 @@ import io.grpc.Status;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// What becomes of the messages of a method on their way through a proxy, encoded as they are.
+/// Transforms a method's encoded messages as they pass through the proxy.
 record Rewriting(UnaryOperator<byte[]> requests, UnaryOperator<byte[]> answers) {
   static final Rewriting NONE = new Rewriting(UnaryOperator.identity(), UnaryOperator.identity());
 
-  /// A change of messages as one of their bytes.
+  /// Turns a function on messages into a function on their bytes.
   static <M extends MessageLite> UnaryOperator<byte[]> of(
       Parser<M> parser, Function<M, MessageLite> change) {
     return encoded -> {
@@ -24,7 +24,7 @@ record Rewriting(UnaryOperator<byte[]> requests, UnaryOperator<byte[]> answers) 
     };
   }
 
-  /// This, of requests that `first` has changed.
+  /// Applies `first` to each request before this rewriting.
   Rewriting after(UnaryOperator<byte[]> first) {
     return new Rewriting(encoded -> request(first.apply(encoded)), answers);
   }

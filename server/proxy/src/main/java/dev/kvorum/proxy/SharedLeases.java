@@ -25,7 +25,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Renews leases for clients, so that members hold no stream for each, and hear once of a lease that many keep alive.
+/// Renews leases for clients, so that members hold no stream for each, and get one renewal for a lease that many
+/// clients renew.
 ///
 /// A request that arrives during a renewal of its lease shares the *next* renewal, because its TTL must count from no
 /// earlier than its arrival. Each renewal is a call of its own, because etcd answers one stream's requests one by one.

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// One watch of a member, and who follows it: many clients, or one that is on his own.
+/// One upstream watch and the client watches that share it.
 ///
 /// Owned by the loop of [JoinedWatches].
 final class SharedWatch extends ClientCall.Listener<byte[]> {
@@ -28,7 +28,7 @@ final class SharedWatch extends ClientCall.Listener<byte[]> {
   private final Runnable whenOver;
   private final List<Follower> followers = new ArrayList<>();
   private final Set<Follower> awaitingProgress = new LinkedHashSet<>();
-  /// With the revision up to which all was told; null before the watch is created.
+  /// Has the revision up to which events were delivered; null before the watch is created.
   private @Nullable ResponseHeader header;
   private int joined;
   private boolean waitsForReader;
@@ -47,7 +47,7 @@ final class SharedWatch extends ClientCall.Listener<byte[]> {
     this.whenOver = whenOver;
   }
 
-  /// @param headers of the client for whom it is opened
+  /// @param headers of the client that opens it
   void start(Metadata headers) {
     Metadata passedOn = new Metadata();
     passedOn.merge(headers);
@@ -60,7 +60,7 @@ final class SharedWatch extends ClientCall.Listener<byte[]> {
     member.sendMessage(rewriting.request(request.toByteArray()));
   }
 
-  /// Whoever comes later is told that his watch begins where this one stands.
+  /// A client that joins later is told that its watch starts at the current revision of this one.
   void add(Follower follower) {
     follower.follows(this);
     followers.add(follower);
@@ -69,7 +69,7 @@ final class SharedWatch extends ClientCall.Listener<byte[]> {
       follower.tell(WatchResponse.newBuilder().setHeader(now).setCreated(true).build());
     }
     count();
-    ready(); // one who does not read is waited for no longer
+    ready(); // with a second follower, the watch no longer waits for a slow one
   }
 
   void remove(Follower follower) {
@@ -100,13 +100,13 @@ final class SharedWatch extends ClientCall.Listener<byte[]> {
     return header;
   }
 
-  /// Asks the member how far it is; `follower` hears of it.
+  /// Requests a progress notification for `follower`.
   void askForProgress(Follower follower) {
     awaitingProgress.add(follower);
     ask(WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()).build());
   }
 
-  // ---- What the member says ----
+  // ---- Responses from the member ----
 
   @Override
   public void onMessage(byte[] answer) {
@@ -155,13 +155,13 @@ final class SharedWatch extends ClientCall.Listener<byte[]> {
       follower.tell(response);
       return;
     }
-    // he would have the others wait, or us keep what he does not take
+    // a slow client gets its own watch, so that it neither delays the others nor fills a buffer
     remove(follower);
     long from = response.getEvents(0).getKv().getModRevision();
     watches.open(follower, keys.toBuilder().setStartRevision(from).build());
   }
 
-  /// As fast as a lone follower reads; of many, none is waited for.
+  /// A single follower sets the pace. With several followers, the watch waits for none.
   private void readOn() {
     waitsForReader = followers.size() == 1 && !followers.getFirst().stream().isReady();
     if (!waitsForReader) {

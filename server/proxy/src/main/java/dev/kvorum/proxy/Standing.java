@@ -4,16 +4,16 @@ import dev.kvorum.node.call.RequestHeaders;
 import io.grpc.Metadata;
 import org.jspecify.annotations.Nullable;
 
-/// What a member judges a client by, beside its request: only clients that are equal in it can share an answer.
+/// The metadata that affects a member's response. Only clients with equal values can share a response.
 ///
-/// @param token null when it shows none
+/// @param token null when the client has none
 record Standing(@Nullable String token, boolean requiresLeader) {
   static Standing of(Metadata headers) {
     RequestHeaders request = RequestMetadata.asHeaders(headers);
     return new Standing(request.token(), request.requiresLeader());
   }
 
-  /// Without the token, which must not come into a log.
+  /// Omits the token, which must not be logged.
   @Override
   public String toString() {
     return "Standing[requiresLeader=" + requiresLeader + "]";

@@ -26,8 +26,8 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Listens on one address, and leads each connection to some member of a cluster. It looks at nothing that is said: TLS
-/// and whatever is in it is between client and member.
+/// A TCP proxy that forwards each connection on one address to a member. It does not read the traffic, so TLS is end to
+/// end.
 public final class TcpGateway {
   private static final Logger LOG = LoggerFactory.getLogger(TcpGateway.class);
 
@@ -43,8 +43,8 @@ public final class TcpGateway {
   private final HostNames names;
 
   /// @param listen port 0 for a free one
-  /// @param retry how long a member that could not be reached is left alone
-  /// @throws IOException when the address cannot be had, or a member's leads back to it
+  /// @param retry how long an unreachable member is skipped
+  /// @throws IOException when the address cannot be bound, or an endpoint is this gateway
   public TcpGateway(
       Endpoint listen, List<Endpoint> members, Duration retry, EventLoops loops, Connections connections)
       throws IOException {
@@ -71,7 +71,7 @@ public final class TcpGateway {
     }
   }
 
-  /// Whether `target` is this gateway, which would lead itself to itself until no descriptor is left.
+  /// Whether `target` is this gateway, which would connect to itself until it runs out of descriptors.
   private boolean isHere(InetSocketAddress target) {
     InetSocketAddress own = listener.address();
     InetAddress address = target.getAddress();
@@ -123,7 +123,7 @@ public final class TcpGateway {
                 .addListener(found -> client.eventLoop().execute(() -> dial(client, next, found, order))));
   }
 
-  /// @param found where the name of `next` leads
+  /// @param found the addresses of `next`
   private void dial(Channel client, Endpoint next, Future<? super InetAddress[]> found, Iterator<Endpoint> order) {
     if (!found.isSuccess()) {
       failed(next, found.cause());
@@ -145,7 +145,8 @@ public final class TcpGateway {
           if (!done.isSuccess()) {
             failed(next, done.cause());
             dial(client, order);
-          } else if (isHere((InetSocketAddress) dialled.getNow().remoteAddress())) { // as the name leads by now
+          // the name may have changed its address since the start
+          } else if (isHere((InetSocketAddress) dialled.getNow().remoteAddress())) {
             Connections.cut(dialled.getNow());
             failed(next, new IOException("it leads back here"));
             dial(client, order);
@@ -180,7 +181,7 @@ public final class TcpGateway {
     }
   }
 
-  /// Gives the address back and ends all connections.
+  /// Releases the address and closes all connections.
   public void stop() {
     listener.stop();
     connections.cutAll();

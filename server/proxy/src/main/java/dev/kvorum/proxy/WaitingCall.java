@@ -8,14 +8,14 @@ import io.grpc.internal.DelayedClientCall;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/// A call that is made while no member is connected. It keeps what is said until it is known where it can go: bound to
-/// one that is being dialled, it would fail with that one, though another is there.
+/// A call that starts while no member is connected. It buffers its messages until a channel is ready. Bound to a
+/// channel that is still connecting, it would fail even if another member is reachable.
 final class WaitingCall extends DelayedClientCall<byte[], byte[]> {
   private final MethodDescriptor<byte[], byte[]> method;
   private final CallOptions options;
   private final Consumer<WaitingCall> givenUp;
 
-  /// @param givenUp hears that it was cancelled, or that its time is over
+  /// @param givenUp called when the call is cancelled or times out
   WaitingCall(
       MethodDescriptor<byte[], byte[]> method, CallOptions options, EventLoops loops, Consumer<WaitingCall> givenUp) {
     super("a member", Objects.requireNonNullElse(options.getExecutor(), loops), loops, options.getDeadline());
@@ -24,12 +24,12 @@ final class WaitingCall extends DelayedClientCall<byte[], byte[]> {
     this.givenUp = givenUp;
   }
 
-  /// Whether it waits on when every member has been tried in vain.
+  /// Whether it keeps waiting after all members have failed.
   boolean isPatient() {
     return options.isWaitForReady();
   }
 
-  /// Outside of any context: whichever call this thread is serving, its end is not this one's.
+  /// Starts the call in the root context, so that it is not cancelled with the call that this thread is serving.
   void goBy(Way way) {
     Context.ROOT.run(
         () -> {

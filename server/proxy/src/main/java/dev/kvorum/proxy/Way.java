@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 /// @param place null for a unix socket
 /// @param tls null for plain HTTP
 record Way(@Nullable Endpoint place, @Nullable SslContext tls, ManagedChannel channel) {
-  /// gRPC takes it for never.
+  /// gRPC treats this as infinite.
   private static final long FOREVER_DAYS = 365;
 
-  /// Begins to dial: by the first call it is known who is there.
+  /// Starts to connect at once, so that the first call knows which members are reachable.
   ///
   /// @param endpoint `host:port`, with or without a scheme, or the URL of a unix socket
   static Way to(String endpoint, ProxyConfig config, EventLoops loops) throws IOException {
@@ -45,7 +45,7 @@ record Way(@Nullable Endpoint place, @Nullable SslContext tls, ManagedChannel ch
             .eventLoopGroup(loops)
             .directExecutor()
             .idleTimeout(FOREVER_DAYS, TimeUnit.DAYS)
-            .disableRetry() // the client knows what may be asked twice
+            .disableRetry() // only the client knows whether a retry is safe
             .maxInboundMessageSize(config.traffic().answerBytesMax());
     if (settings.keepaliveTimeNanos() > 0) {
       builder.keepAliveTime(settings.keepaliveTimeNanos(), TimeUnit.NANOSECONDS);
@@ -105,7 +105,7 @@ record Way(@Nullable Endpoint place, @Nullable SslContext tls, ManagedChannel ch
     return context.trustManager(new Verifier(rule)).build();
   }
 
-  /// Members would take every client of the proxy that shows no token for the user of that name.
+  /// Members would treat every proxy client without a token as the user of that name.
   private static void refuseCommonName(Discovery settings) throws IOException {
     if (settings.certFile().isEmpty()) {
       return;

@@ -1,5 +1,5 @@
-/// In front of a cluster: `etcd gateway` leads connections to whatever member is there
-/// ([dev.kvorum.proxy.TcpGateway]), `etcd grpc-proxy` each call ([dev.kvorum.proxy.GrpcProxy]).
+/// The proxies: `etcd gateway` forwards connections ([dev.kvorum.proxy.TcpGateway]), and `etcd grpc-proxy` forwards
+/// calls ([dev.kvorum.proxy.GrpcProxy]).
 @NullMarked
 package dev.kvorum.proxy;
 

@@ -310,7 +310,7 @@ class GrpcProxyTest {
     } while (heard.getEventsList().getLast().getKv().getModRevision() < last);
   }
 
-  /// He is given a watch of his own, from where he stands.
+  /// The slow client gets its own watch, from its current revision.
   @Test
   void whoDoesNotReadHoldsUpNobodyAndMissesNothing() throws Exception {
     Channel channel = through();
@@ -325,7 +325,7 @@ class GrpcProxyTest {
     idle.cancel("heard enough", null);
   }
 
-  /// The proxy reads on when he does, and keeps no more answers until then than fit on the way.
+  /// The proxy resumes reading when the client does, and buffers a bounded number of responses until then.
   @Test
   void whoAsksMuchBeforeHeReadsIsAnsweredInFull() throws Exception {
     Channel channel = through();

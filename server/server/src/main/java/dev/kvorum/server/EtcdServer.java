@@ -43,9 +43,8 @@ import org.slf4j.LoggerFactory;
 
 /// One running member: a [Node] and its sockets.
 ///
-/// [#start] puts it together in the order operators know from the log: directories, sockets, the member. Once the
-/// cluster knows the member ([#whenReady]), [#serveClients] opens the doors. [#stop] goes the other way, from any of
-/// these states.
+/// [#start] sets up the directories, the sockets and the member, in etcd's order. Once the member is ready
+/// ([#whenReady]), [#serveClients] accepts clients. [#stop] works in any of these states.
 public final class EtcdServer {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
 
@@ -65,7 +64,7 @@ public final class EtcdServer {
   private final Member member;
   private final ClientServices clients;
 
-  /// Hears that a running server cannot go on. Called once, on a loop of the member.
+  /// Notified when a running server has to stop. Called once, on a loop of the member.
   @FunctionalInterface
   public interface OnHalt {
     void halted(String what, Throwable cause);
@@ -125,7 +124,7 @@ public final class EtcdServer {
   private static EtcdServer start(
       ServerConfig config, NodeSettings settings, ServerEnvironment environment, OnHalt onHalt, ProcessSetup setup)
       throws IOException {
-    // said before anything else: what follows may read, or wait, for long
+    // logged first, because the following steps can take long
     Listeners listeners = new Listeners(config.listeners(), environment.connections(), environment.peers());
     try {
       prepareDirectory(config, environment.world().disk());
@@ -267,7 +266,7 @@ public final class EtcdServer {
     return node.whenRemoved();
   }
 
-  /// Opens the doors to clients.
+  /// Starts to accept clients.
   ///
   /// @throws IOException if clients cannot be served
   public void serveClients() throws IOException {
@@ -306,13 +305,13 @@ public final class EtcdServer {
     return tls;
   }
 
-  /// The member, for who runs the server in its own process.
+  /// The member, for programs that run the server in their own process.
   public Member member() {
     return member;
   }
 
-  /// Refuses new work, lets what is under way end, closes sockets and files. It waits for a slow disk,
-  /// also on a thread that has been interrupted: half a stop would keep the directory from the next server.
+  /// Refuses new work, finishes running work, and closes sockets and files. It waits for a slow disk even if the thread
+  /// is interrupted, because an incomplete stop would leave the directory locked.
   public void stop() {
     stop(() -> {});
   }

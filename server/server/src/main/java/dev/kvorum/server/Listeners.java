@@ -26,8 +26,8 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// All addresses of a server, taken at once and before anything else is done: a port that is in use is told at once,
-/// and nothing is written then.
+/// All listening sockets of a server. They are bound first, so that a port in use is reported before any file is
+/// written.
 final class Listeners {
   private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
 
@@ -45,7 +45,7 @@ final class Listeners {
     }
   }
 
-  /// The addresses on which one thing is served, in the order in which they were configured.
+  /// The addresses of one service, in the configured order.
   record Port(List<Door> doors, Connections connections) {
     /// @param entrance chosen by the URLs of an address
     void serve(Function<List<GoUrl>, Entrance> entrance, Consumer<ChannelPipeline> service) {
@@ -89,14 +89,14 @@ final class Listeners {
       return doors.stream().map(Door::name).toList();
     }
 
-    /// Accepts no more.
+    /// Stops accepting connections.
     void refuse() {
       doors.forEach(door -> door.listener.refuse());
     }
   }
 
-  /// @param loops of all but other members
-  /// @throws IOException in etcd's words when one cannot be had; none is kept then
+  /// @param loops for all ports except the peer port
+  /// @throws IOException with etcd's message when an address cannot be bound; all addresses are released then
   Listeners(ServerConfig.Listeners config, EventLoops loops, EventLoops ofPeers) throws IOException {
     Connections ofClients = Connections.within(ProcessMetrics.maxFiles());
     try {
@@ -144,7 +144,7 @@ final class Listeners {
     }
   }
 
-  /// The file of a server that was killed is still there, and in the way.
+  /// A killed server leaves its socket file behind, which would prevent the bind.
   private static UnixDomainSocketAddress socketFile(String name) throws IOException {
     try {
       UnixDomainSocketAddress address = UnixDomainSocketAddress.of(GoPath.of(name));
@@ -163,7 +163,7 @@ final class Listeners {
     return clients;
   }
 
-  /// Where HTTP is served, and on [#clients] no more; mostly nowhere.
+  /// The separate HTTP port, usually without addresses. If it has any, [#clients] serves no HTTP.
   Port clientHttp() {
     return clientHttp;
   }
@@ -176,7 +176,7 @@ final class Listeners {
     all.forEach(Listener::stop);
   }
 
-  /// Gives all addresses back, and cuts off whoever has come.
+  /// Releases all addresses and closes all connections.
   void end() {
     stop();
     for (Port port : List.of(peers, clients, clientHttp, metrics)) {

@@ -155,7 +155,7 @@ public final class MemberSettings {
         : new AutoCompaction.ByAge(config.retention());
   }
 
-  /// Values above the `int` range are limits that nobody reaches.
+  /// Clamps a limit to the `int` range. Larger values are never reached.
   private static int toInt(long value) {
     return Math.clamp(value, Integer.MIN_VALUE, Integer.MAX_VALUE);
   }

@@ -21,16 +21,15 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// What belongs to the process: all servers in it share these, however many they are.
+/// The resources that all servers of a process share.
 ///
 /// @param loops threads for long work, one for each of the usable [Processors]
-/// @param connections threads that carry what clients say and are told
-/// @param peers threads that carry what members say to each other: however many clients there are, and however long one
-///     that has just started takes for them, a leader is heard, and stays one
+/// @param connections threads for client connections
+/// @param peers threads for peer connections, separate so that client load cannot delay heartbeats
 /// @param handshakes of TLS, on all connections
-/// @param hashing threads that hash passwords: a flood of log-ins slows log-ins alone
-/// @param failpoints planted through one port
-/// @param budget what all requests of all members may take of it
+/// @param hashing threads that hash passwords, so that a flood of logins slows only logins
+/// @param failpoints set through one HTTP port
+/// @param budget the memory for the requests of all members
 record SharedResources(
     Disk disk,
     Loops loops,
@@ -40,7 +39,7 @@ record SharedResources(
     Executor hashing,
     Failpoints failpoints,
     MemoryBudget budget) {
-  /// What members say is a fraction of what clients do.
+  /// Peer traffic is a fraction of client traffic.
   private static final int PROCESSORS_PER_PEER_THREAD = 4;
 
   /// So many log-ins may wait: with etcd's default cost that is a few seconds.

@@ -158,7 +158,7 @@ public final class ThrowAwayCluster implements AutoCloseable {
     return servers.getFirst().member().currentRevision();
   }
 
-  /// Stops the follower first, so that the leader has nobody to transfer its leadership to.
+  /// Stops the follower first, so that the leader has no member to transfer its leadership to.
   @Override
   public void close() {
     servers.reversed().forEach(EtcdServer::stop);

@@ -112,7 +112,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Every method of etcd's API, called by everybody, against what etcd's documentation says of who may.
+/// Calls every method of etcd's API as every kind of user, and compares with etcd's documented access rules.
 class AccessTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("b");
   private static final long LEASE = 7;
@@ -130,7 +130,7 @@ class AccessTest {
           KeyspaceGrpc.getServiceDescriptor(), ActivityGrpc.getServiceDescriptor(),
           CoordinationGrpc.getServiceDescriptor(), DiagnosisGrpc.getServiceDescriptor());
 
-  /// Who may.
+  /// The users that may call a method.
   private enum Rule {
     EVERYBODY,
     SIGNED_IN,
@@ -302,10 +302,10 @@ class AccessTest {
         new Row("Auth/AuthDisable", Rule.ROOT, AuthDisableRequest.getDefaultInstance()));
   }
 
-  /// How somebody calls a method.
+  /// One way to call a method.
   @FunctionalInterface
   private interface Door {
-    /// @return what he is told
+    /// @return the response or the error
     String answer(String method, Message request, @Nullable String token) throws Exception;
   }
 
@@ -386,7 +386,7 @@ class AccessTest {
     }
   }
 
-  /// etcd asks once: whoever has lost his right goes on watching there.
+  /// etcd checks only at the creation, so a watch there survives the loss of its permission.
   @Test
   void aWatchEndsWithTheRightToIt() throws Exception {
     try (var watch = new Conversation<>(WatchGrpc.getWatchMethod(), tokens.get(Who.READER))) {

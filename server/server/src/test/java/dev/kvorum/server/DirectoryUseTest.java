@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/// Whole servers on directories as operators have them: in use, somebody else's, on a file system of their own.
+/// Whole servers on directories as operators have them: in use, owned by another user, on a file system of their own.
 class DirectoryUseTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
 

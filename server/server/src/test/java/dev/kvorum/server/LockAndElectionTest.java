@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Locks and elections for those who have no client library.
+/// Locks and elections for callers without a client library.
 class LockAndElectionTest {
   private static final ByteString NAME = ByteString.copyFromUtf8("n");
 
@@ -71,7 +71,7 @@ class LockAndElectionTest {
     LockGrpc.newBlockingStub(channel).unlock(UnlockRequest.newBuilder().setKey(held.getKey()).build());
   }
 
-  /// Asks as `lease`, and waits until it has its place: so the order of those who ask is known.
+  /// Requests the lock with `lease`, and waits until its key exists, so that the order of the waiters is known.
   private ListenableFuture<LockResponse> queue(long lease) {
     ListenableFuture<LockResponse> asked = lock(lease);
     awaitWaiting("n/" + lease, 1);
@@ -116,7 +116,7 @@ class LockAndElectionTest {
     assertThat(get(stays).getKey()).isEqualTo(text("n/3"));
   }
 
-  /// etcd's has him wait on, and says so once the lock would be his.
+  /// etcd keeps the caller waiting, and reports the error only when the lock would be granted.
   @Test
   void whoseLeaseEndsWhileHeWaitsIsToldAtOnce() throws Exception {
     get(queue(1));

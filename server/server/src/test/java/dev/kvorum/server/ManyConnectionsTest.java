@@ -93,7 +93,7 @@ class ManyConnectionsTest {
 
   private static final List<Conversation> ORDINARY =
       List.of(
-          saysAndGoes(new byte[0]), // as load balancers look whether somebody listens
+          saysAndGoes(new byte[0]), // like a load balancer's TCP health check
           saysAndIsKilled(ascii("PR")),
           saysAndGoes(ascii("GET /health HTTP/1.1\r\nHost")),
           saysAndIsKilled(GET),

@@ -55,7 +55,7 @@ final class RawConnection implements AutoCloseable {
   static byte[] headers(int stream, String... namesAndValues) {
     ByteArrayOutputStream block = new ByteArrayOutputStream();
     for (int i = 0; i < namesAndValues.length; i += 2) {
-      block.write(0); // a literal that nobody need remember
+      block.write(0); // a literal without indexing
       for (String text : new String[] {namesAndValues[i], namesAndValues[i + 1]}) {
         block.write(text.length());
         block.writeBytes(ascii(text));

@@ -246,7 +246,7 @@ class SeveralMembersTest {
 
   @Test
   void aRemovedMemberEndsAndStaysOut() throws Exception {
-    // who has been within reach for less than five seconds does not count
+    // a member that has been reachable for less than five seconds does not count
     Map<String, String> urls = found(3, "--strict-reconfig-check=false");
     EtcdServer last = server("m2");
     cluster(server("m0"))
@@ -423,7 +423,7 @@ class SeveralMembersTest {
         .hasMessageContaining("etcdserver: Peer URLs already exists");
   }
 
-  /// Whoever signs in at one member is known to all, at once; and whose right was taken, has lost it on all.
+  /// A login at one member is valid on all members at once, and so is the loss of a permission.
   @Test
   void aTokenIsGoodEverywhereAndSoIsItsEnd() throws Exception {
     found(3, "--bcrypt-cost=4");
@@ -446,7 +446,7 @@ class SeveralMembersTest {
     }
   }
 
-  /// The leader looks at the token itself, whoever passes the question on.
+  /// The leader checks the token itself, whichever member forwards the request.
   @Test
   void aPromotionIsPassedOnWithTheTokenOfWhoAsksForIt() throws Exception {
     EtcdServer learner = learner(found(2, "--bcrypt-cost=4", "--strict-reconfig-check=false"));

@@ -65,7 +65,7 @@ class SlownessTest {
   }
 
   private List<ILoggingEvent> lines(String message) {
-    synchronized (lines) { // as whoever appends
+    synchronized (lines) { // the same lock as the appender
       return lines.list.stream().filter(line -> line.getMessage().equals(message)).toList();
     }
   }

@@ -101,7 +101,7 @@ class StopUnderLoadTest {
     assertThat(ends.keySet()).as("how calls ended: %s", ends).doesNotContain("Watch OK", "LeaseKeepAlive OK");
   }
 
-  /// Opens one call after the other, until some have found nobody. The oldest make room for the next.
+  /// Opens calls until some find no server. The oldest calls are closed to make room.
   private <Q, A> void callOn(
       InetSocketAddress address, Kind<Q, A> kind, CountDownLatch busy, Map<String, Integer> ends) {
     ManagedChannel channel = NettyChannelBuilder.forAddress(address).usePlaintext().build();

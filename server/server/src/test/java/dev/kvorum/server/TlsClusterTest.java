@@ -126,7 +126,7 @@ class TlsClusterTest {
     load.end();
   }
 
-  /// Trusts whom the members trust at this moment.
+  /// Trusts the CAs that the members trust at this moment.
   private SslContext clientOf(TestAuthority authority) throws Exception {
     authority.issue("client").write(file("client"), file("client-key"));
     Path trusted = Files.copy(file("ca"), file("known"), StandardCopyOption.REPLACE_EXISTING);

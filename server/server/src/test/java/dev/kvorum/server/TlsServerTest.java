@@ -130,7 +130,7 @@ class TlsServerTest {
     refuses(authority.issue("alice", now.plus(Duration.ofDays(1)), now.plus(Duration.ofDays(2))));
   }
 
-  /// And whoever signs in besides is the user that he signs in as.
+  /// A token takes precedence over the certificate.
   @Test
   void aClientIsTheUserThatItsCertificateNames() throws Exception {
     start("--client-cert-auth", "--trusted-ca-file=" + trusted, "--bcrypt-cost=4");
@@ -157,8 +157,8 @@ class TlsServerTest {
     assertThat(asBob.range(RANGE).getCount()).isEqualTo(1);
   }
 
-  /// The gateway does not know its clients by their certificates: who counts on that is told. (In etcd, all of them
-  /// once were whoever the server's own certificate names: CVE-2018-16886.)
+  /// The gateway does not authenticate by certificate, and says so to a client that relies on it. In etcd, gateway
+  /// clients once got the user of the server's own certificate (CVE-2018-16886).
   @Test
   void theJsonGatewaySignsNobodyInByCertificate() throws Exception {
     start("--client-cert-auth", "--trusted-ca-file=" + trusted, "--bcrypt-cost=4", "--enable-ui");

@@ -90,7 +90,7 @@ class RestartsTest {
       assertThatThrownBy(() -> nobody.watch(KeyRange.all())).hasMessageContaining("user name is empty");
       assertThatThrownBy(() -> root.watch(KeyRange.between("z", "a"))).hasMessageContaining("range is empty");
       Watch watch = root.watch(KeyRange.all());
-      root.users().changePassword("root", "pw"); // which ends his tokens
+      root.users().changePassword("root", "pw"); // which invalidates root's tokens
       Watch later = root.watch(KeyRange.all());
       root.users().changePassword("root", "pw");
       cluster.members().getFirst().restart();
@@ -100,8 +100,8 @@ class RestartsTest {
     }
   }
 
-  /// Writes each value once, though answers are lost: nobody else writes, so that a condition which does not hold says
-  /// that an earlier try has done it.
+  /// Writes each value exactly once, although responses are lost. There is no other writer, so a failed condition shows
+  /// that an earlier attempt succeeded.
   private static void write(Etcd etcd, List<String> written, int count) {
     for (int i = 0; i < count; i++) {
       String key = "k/" + i;

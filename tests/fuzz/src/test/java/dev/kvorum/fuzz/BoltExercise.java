@@ -68,7 +68,7 @@ final class BoltExercise {
     exercise.operate(disk);
   }
 
-  /// Nobody can write such a file, and salvage leaves them out; bbolt's checker has nothing against it.
+  /// No writer produces such a file, and salvage omits these values, but bbolt's checker accepts it.
   private static boolean hasValuesAmongBuckets(ReadTx tx) throws IOException {
     Cursor cursor = tx.cursor();
     for (boolean more = cursor.first(); more; more = cursor.next()) {

@@ -181,7 +181,7 @@ public final class Cluster implements AutoCloseable {
 
   /// Removes a member. What becomes of its process is for the caller to see.
   public void remove(Node node) {
-    nodes.remove(node); // nobody asks it any more
+    nodes.remove(node); // it gets no more requests
     change(
         node + " is removed",
         stub -> stub.memberRemove(MemberRemoveRequest.newBuilder().setID(node.id()).build()),

@@ -65,19 +65,19 @@ public final class Network implements AutoCloseable {
     sh(String.join(" ", host.entry()) + " nft add rule ip trial input " + rule);
   }
 
-  /// Every so many packets that anybody is sent are lost, on average.
+  /// Drops one in `oneIn` of the packets to each member, on average.
   public void lose(int oneIn) {
     hosts.forEach(host -> rule(host, "numgen random mod " + oneIn + " 0 drop"));
   }
 
-  /// Whatever anybody is sent comes about a tenth of a second later.
+  /// Delays all packets by about a tenth of a second.
   public void delay() {
     hosts.forEach(host -> rule(host, "udp dport " + Ballast.PORT + " drop"));
     queueForAll(Ballast.QUEUE);
     hosts.forEach(host -> ballast.add(new Ballast(host)));
   }
 
-  /// Nobody receives more than 512 kbit a second. What is beyond that waits for up to a third of a second, or is lost.
+  /// Limits each member's input to 512 kbit a second. Excess packets wait for up to a third of a second, or are lost.
   public void narrow() {
     queueForAll("tbf rate 512kbit burst 4kb latency 330ms");
   }
@@ -88,7 +88,7 @@ public final class Network implements AutoCloseable {
     }
   }
 
-  /// Everybody reaches everybody again, and in time.
+  /// Removes all partitions and delays.
   public void heal() {
     dropBallast();
     queueForAll("pfifo");

@@ -84,7 +84,7 @@ final class FileNode implements Node {
     reservedTo = content.storedEnd();
   }
 
-  /// Forgets all who opened it.
+  /// Releases the locks of all openings.
   void unlock() {
     mappings.clear();
     holders = 0;

@@ -3,9 +3,9 @@ package dev.kvorum.sim;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 
-/// A judge has found something: the run ends.
+/// A violation that a judge has found. It ends the run.
 ///
-/// @param judge who, by the name of the promise that was broken
+/// @param judge the name of the violated property
 public record Finding(String judge, String message) {
   /// What was thrown and where, for a message.
   public static String stackOf(Throwable thrown) {
@@ -14,7 +14,7 @@ public record Finding(String judge, String message) {
     return text.toString();
   }
 
-  /// Thrown where a strand finds it; the run's top records it.
+  /// Thrown by the strand that detects a violation, and recorded by the run's main loop.
   public static final class Found extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final transient Finding finding;

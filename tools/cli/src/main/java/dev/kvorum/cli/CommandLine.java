@@ -31,14 +31,14 @@ final class CommandLine {
     return new CommandLine(tool, words, terminal).nextWord();
   }
 
-  /// @throws UsageException for an unknown command or flag, and for a value that is none
+  /// @throws UsageException for an unknown command or flag, and for an invalid value
   static Invocation read(Command tool, List<String> words, Terminal terminal) throws UsageException {
     CommandLine line = new CommandLine(tool, words, terminal);
     line.findCommand();
     return line.invocation();
   }
 
-  /// As far as it goes, for help and completion: what is wrong with flags is passed over.
+  /// For help and completion: ignores errors in flags.
   ///
   /// @return null when the words name no command
   static @Nullable Invocation readLeniently(Command tool, List<String> words, Terminal terminal) {

@@ -5,9 +5,9 @@ import java.util.List;
 /// A flag as its users see it. [FlagValues] has what was given.
 ///
 /// @param letter its short form, or 0
-/// @param fallback what it is when it is not given, as one would write it
+/// @param fallback the default, as text
 /// @param choices what completion offers as its value
-/// @param isRequired whether the command refuses to do without
+/// @param isRequired whether the command fails without it
 public record Flag(
     String name, char letter, Kind kind, String fallback, String summary, List<String> choices, boolean isRequired) {
 

@@ -92,7 +92,7 @@ public final class FlagValues {
     return (Boolean) value(name);
   }
 
-  /// Of an unsigned one its bits.
+  /// For an unsigned flag, the number's bits.
   public long number(String name) {
     return (Long) value(name);
   }

@@ -2,7 +2,7 @@ package dev.kvorum.cli;
 
 import java.util.List;
 
-/// One call of a tool, understood.
+/// A parsed command line of a tool.
 ///
 /// @param path the command's names below the tool's, such as `lease grant`; empty for the tool itself
 /// @param words what is neither the command's name nor a flag

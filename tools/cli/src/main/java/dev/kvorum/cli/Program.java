@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
 
-/// Runs a tool: finds the command that its words mean, has it done, and says how it went.
+/// Runs a tool: finds the command, runs it, and reports the outcome.
 ///
 /// `help`, `options`, `completion` and what completion scripts ask are answered here, for tools that list them.
 public final class Program {

@@ -5,8 +5,8 @@ import java.util.TimerTask;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Tells how far long work has come, on one line of stderr that is written anew twice a second and gone in the end.
-/// Only a terminal is told: in pipes and logs it would be noise.
+/// Shows the progress of long work on one line of stderr, which is redrawn twice a second and erased at the end. It
+/// writes only to a terminal, not to pipes or logs.
 public final class Progress implements AutoCloseable {
   private static final long PERIOD_MILLIS = 500;
   private static final String CLEAR_LINE = "\r\u001b[K";
@@ -21,7 +21,7 @@ public final class Progress implements AutoCloseable {
     this.timer = timer;
   }
 
-  /// @param state what there is to tell, asked for by another thread
+  /// @param state the text to show; called on another thread
   public static Progress show(Terminal terminal, Supplier<String> state) {
     if (!terminal.showsErrors()) {
       return new Progress(terminal.err(), null);

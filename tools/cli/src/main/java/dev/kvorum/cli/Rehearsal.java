@@ -3,8 +3,8 @@ package dev.kvorum.cli;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Has a tool do one thing after another in a JVM that remembers them for the start-up cache. What is not among them
-/// takes it three times as long to begin.
+/// Runs a series of commands to train the JVM's start-up cache. A command that is not among them starts three times
+/// slower.
 public final class Rehearsal {
   private static final String END = ";";
 

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Finds what somebody may have meant by a name that does not exist. Only such a name loads this.
+/// Suggests existing names for a misspelled one. The class is loaded only in that case.
 final class Spelling {
   private static final int SLIPS_MAX = 2;
   private static final String UNKNOWN_FLAG = "unknown flag: --";

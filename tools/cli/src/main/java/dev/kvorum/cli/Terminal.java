@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What surrounds a running tool: its three streams and its environment variables, as [NativeText].
+/// The context of a running tool: its three streams and its environment variables, as [NativeText].
 public final class Terminal {
   private static final int SIGPIPE = 13;
 
@@ -21,7 +21,7 @@ public final class Terminal {
   private final boolean isOfProcess;
   private @Nullable Map<String, String> variables;
 
-  /// @param variables null for those of this process, which are read when somebody asks
+  /// @param variables null for this process's environment, which is read on demand
   public Terminal(Input in, Output out, Output err, @Nullable Map<String, String> variables) {
     this(in, out, err, false, variables);
   }
@@ -57,7 +57,7 @@ public final class Terminal {
     return err;
   }
 
-  /// Whether somebody sees what goes to [#err] as it comes: it is a terminal, not a file or a pipe.
+  /// Whether [#err] is a terminal, and not a file or a pipe.
   public boolean showsErrors() {
     return isTerminal("/proc/self/fd/2");
   }
@@ -75,7 +75,7 @@ public final class Terminal {
       String device = Files.readSymbolicLink(Path.of(descriptor)).toString();
       return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty") || device.equals("/dev/console");
     } catch (IOException e) {
-      return false; // whoever can tell us is not there
+      return false; // without /proc, assume that it is no terminal
     }
   }
 

@@ -1,6 +1,6 @@
 package dev.kvorum.cli;
 
-/// Words that are no command, or not what the command takes; the user is shown how it is used.
+/// An unknown command or invalid arguments. The user is shown the usage.
 final class UsageException extends ToolException {
   private static final long serialVersionUID = 1L;
 

@@ -30,7 +30,7 @@ final class AlarmCommands {
     }
   }
 
-  /// Ends each alarm there is. What is shown are those that ended, without a header: it takes several answers.
+  /// Clears all alarms. It prints the cleared alarms without a header, because they come from several responses.
   static void disarm(Invocation call) throws ToolException, IOException, InterruptedException {
     if (!call.words().isEmpty()) {
       throw new ArgumentsException("alarm disarm command accepts no arguments");

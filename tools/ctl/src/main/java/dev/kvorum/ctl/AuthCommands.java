@@ -8,7 +8,7 @@ import dev.kvorum.cli.Output;
 import dev.kvorum.cli.ToolException;
 import java.io.IOException;
 
-/// `auth`: whether the cluster asks who somebody is.
+/// `auth`: enables, disables and shows authentication.
 final class AuthCommands {
   private static final String ROOT = "root";
 

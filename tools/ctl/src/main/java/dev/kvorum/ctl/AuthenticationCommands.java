@@ -3,7 +3,7 @@ package dev.kvorum.ctl;
 import dev.kvorum.cli.Command;
 import dev.kvorum.cli.Flag;
 
-/// How the commands for users and their rights are called.
+/// The definitions of the commands for users and roles.
 final class AuthenticationCommands {
   private AuthenticationCommands() {}
 

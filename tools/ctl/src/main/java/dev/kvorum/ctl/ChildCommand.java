@@ -17,7 +17,7 @@ import java.util.Set;
 
 /// Runs the command of `lock` or `watch` with the environment and the descriptors of the caller of `etcdctl`.
 final class ChildCommand {
-  /// Where `bin/etcdctl` keeps the environment that it was started with, before a shell and a JVM have had their way.
+  /// The variable in which `bin/etcdctl` saves its original environment, before the shell and the JVM change it.
   private static final String GIVEN = "KVORUM_GIVEN_ENVIRONMENT";
 
   /// The descriptors that `bin/etcdctl` was started with, each followed by a comma.

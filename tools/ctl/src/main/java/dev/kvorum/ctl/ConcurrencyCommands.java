@@ -3,7 +3,7 @@ package dev.kvorum.ctl;
 import dev.kvorum.cli.Command;
 import dev.kvorum.cli.Flag;
 
-/// How the commands are called by which processes agree on who does something.
+/// The definitions of the concurrency commands, such as `lock` and `elect`.
 final class ConcurrencyCommands {
   private ConcurrencyCommands() {}
 

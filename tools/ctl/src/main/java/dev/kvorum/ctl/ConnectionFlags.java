@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the global flags say about where the cluster is, how it is reached, and who asks.
+/// Reads the global flags for the endpoints, the transport and the user.
 final class ConnectionFlags {
   private static final int SEND_BYTES_MAX = 2 << 20;
 
@@ -107,9 +107,10 @@ final class ConnectionFlags {
     return token.isEmpty() ? password(call, "", "Password: ") : new Credentials.Token(token);
   }
 
-  /// By `--user` and `--password`, or by who is asked for it.
+  /// The credentials from `--user` and `--password`, or from a prompt.
   ///
-  /// @param prefix of the flags' names; @return null for nobody
+  /// @param prefix of the flags' names
+  /// @return null when no user is given
   private static @Nullable Credentials password(Invocation call, String prefix, String prompt) throws ToolException {
     String user = call.text(prefix + "user");
     String password = call.text(prefix + "password");

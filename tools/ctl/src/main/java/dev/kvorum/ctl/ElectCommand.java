@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 
-/// `elect`: runs for a lead and holds it until interrupted, or tells who leads.
+/// `elect`: campaigns and leads until interrupted, or observes the leader.
 final class ElectCommand {
   private static final Duration TTL = Duration.ofSeconds(60);
 
@@ -60,7 +60,7 @@ final class ElectCommand {
     } catch (ExecutionException e) {
       throw new IllegalStateException(e);
     } finally {
-      Thread.interrupted(); // that has been heeded; the next one may cut this short
+      Thread.interrupted(); // clear the handled interrupt; a second one may end the clean-up
       lease.close();
     }
   }

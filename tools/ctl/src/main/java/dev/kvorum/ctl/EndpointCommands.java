@@ -18,15 +18,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// `endpoint`: how members do, each asked by itself.
+/// `endpoint`: queries each member separately.
 final class EndpointCommands {
   private EndpointCommands() {}
 
   /// What one member answered.
   private record Answer(String endpoint, Message message) {}
 
-  /// @param took how long it took to read a key; empty when nobody let us in
-  /// @param error empty when all is well
+  /// @param took the time to read a key; empty when the login failed
+  /// @param error empty when the endpoint is healthy
   private record Health(String endpoint, boolean isHealthy, String took, String error) {}
 
   /// The members that a command is about: those of `--endpoints`, or with `--cluster` all there are.
@@ -93,7 +93,7 @@ final class EndpointCommands {
         if (e.status() == ExitStatus.BAD_CONNECTION) {
           return new Health(endpoint, false, "", e.text());
         }
-        // who may not read it was told so by the cluster
+        // "permission denied" also proves that the cluster works
         error = e.text().equals(EtcdError.PERMISSION_DENIED.message()) ? "" : e.text();
       }
       String took = GoDuration.format(System.nanoTime() - startNanos);
@@ -188,11 +188,11 @@ final class EndpointCommands {
     }
   }
 
-  /// Asks one member after the other. Whoever does not answer is told on stderr.
+  /// Asks the members one by one, and reports failures on stderr.
   ///
   /// @param number the request's only field, unless it is 0
   /// @param what is asked for
-  /// @return why the last one failed that did; empty when all answered
+  /// @return the last error; empty when all members responded
   private static String askEach(
       Invocation call, Session cluster, String method, long number, String what, List<Answer> to)
       throws ToolException, IOException, InterruptedException {

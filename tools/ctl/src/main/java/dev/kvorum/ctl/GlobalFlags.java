@@ -46,7 +46,7 @@ final class GlobalFlags {
         Flag.text("discovery-srv-name", "", "which service to look for in those records"));
   }
 
-  /// Takes over the variables of the environment. Whoever sets a flag as well is refused: one of them is a mistake.
+  /// Reads flags from environment variables. Setting both a flag and its variable is an error.
   static void readVariables(Invocation call) throws ToolException {
     Map<String, String> variables = call.terminal().variables();
     for (Flag flag : call.tool().flags()) {

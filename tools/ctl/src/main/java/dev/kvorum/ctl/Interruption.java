@@ -16,8 +16,8 @@ final class Interruption implements AutoCloseable {
   private final List<String> names;
   private final List<SignalHandler> before = new ArrayList<>();
 
-  /// Has signals end this process as they end one of Go, at once and visibly: a shell leaves its loop only when it sees
-  /// that the command in it has died of SIGINT, not when this exits with some status.
+  /// Makes signals kill this process at once, as they kill a Go program. A shell leaves its loop only if the command
+  /// has died of SIGINT, not if it exits with a status.
   static void killsThisProcess() {
     Signal.handle(new Signal("HUP"), SignalHandler.SIG_DFL);
     Signal.handle(new Signal("INT"), SignalHandler.SIG_DFL);
@@ -42,14 +42,14 @@ final class Interruption implements AutoCloseable {
     }
   }
 
-  /// Has the thread that calls this interrupted instead of the process ended. A second signal interrupts the giving
-  /// back, too.
+  /// Makes a signal interrupt the calling thread instead of ending the process. A second signal also interrupts the
+  /// clean-up.
   static Interruption reachesThisThread() {
     Thread worker = Thread.currentThread();
     return new Interruption(SIGNALS, signal -> worker.interrupt(), true);
   }
 
-  /// Has `lastWork` done before the process ends, for threads that wait where no interrupt reaches them.
+  /// Runs `lastWork` before the process ends, for threads that block where they cannot be interrupted.
   static Interruption delayedBy(Runnable lastWork) {
     return new Interruption(
         SIGNALS,

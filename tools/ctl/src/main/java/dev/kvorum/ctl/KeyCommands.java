@@ -3,7 +3,7 @@ package dev.kvorum.ctl;
 import dev.kvorum.cli.Command;
 import dev.kvorum.cli.Flag;
 
-/// How the commands for keys and leases are called.
+/// The definitions of the commands for keys and leases.
 final class KeyCommands {
   private KeyCommands() {}
 

@@ -162,7 +162,7 @@ final class LeaseCommands {
     }
   }
 
-  /// These questions have no time limit, and fail with a status of their own.
+  /// These requests have no timeout, and fail with their own exit status.
   private static Message askPatiently(Session session, String method, ProtoWriter request)
       throws ToolException, InterruptedException {
     try {

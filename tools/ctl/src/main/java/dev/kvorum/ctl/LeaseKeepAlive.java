@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaseKeepAlive {
   private static final long AGAIN_MILLIS = 500;
   private static final long ATTEMPT_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
-  /// How long a lease is taken to live while no member has said it.
+  /// The TTL that is assumed until a member has reported one.
   private static final long FIRST_SECONDS = 5;
   private static final String UNRENEWED =
       "no server has answered a renewal within the lease's TTL; the lease may still exist, but is no longer renewed";

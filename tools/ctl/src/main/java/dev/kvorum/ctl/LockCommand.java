@@ -13,7 +13,8 @@ import java.util.concurrent.ExecutionException;
 
 /// `lock`: holds a lock while a command runs, or until it is interrupted.
 ///
-/// The lock hangs on a lease, and is given back by ending that: one request, which leaves nothing behind.
+/// The lock's key is attached to a lease. One request revokes the lease, which releases the lock and leaves nothing
+/// behind.
 final class LockCommand {
   private static final int TTL_SECONDS = 60;
 
@@ -43,7 +44,7 @@ final class LockCommand {
         new CommandUnderLock(etcd, lease, lock).run(child);
       }
     } finally {
-      Thread.interrupted(); // that has been heeded; the next one may cut this short
+      Thread.interrupted(); // clear the handled interrupt; a second one may end the clean-up
       if (lease.hold() != Lease.Hold.DOUBTFUL) { // else the cluster does not answer, and the lease is over anyway
         lease.close();
       }

@@ -4,7 +4,7 @@ import dev.kvorum.cli.Command;
 import dev.kvorum.cli.Flag;
 import java.util.List;
 
-/// How the commands are called that look after a cluster's members.
+/// The definitions of the cluster maintenance commands.
 final class MaintenanceCommands {
   private static final Flag CLUSTER = Flag.truth("cluster", "ask all members that the cluster has");
 

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// `member`: who belongs to the cluster.
+/// `member`: lists and changes the cluster's members.
 final class MemberCommands {
   private static final int ID_WIDTH = 16;
 

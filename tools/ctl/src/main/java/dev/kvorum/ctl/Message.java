@@ -103,7 +103,7 @@ final class Message {
     return all;
   }
 
-  /// The bytes of all fields; of what is no message, but text or bytes, these.
+  /// The encoded bytes of all fields, or the content of a string or bytes field.
   byte[] content() {
     return Arrays.copyOfRange(array, start, end);
   }

@@ -19,10 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Keeps keys of one cluster the same in another, maybe under another prefix.
+/// Mirrors keys from one cluster to another, optionally under another prefix.
 ///
-/// What one transaction changed at the source is changed in one there, as long as that has no more operations than one
-/// may have. A change may be written twice, which changes nothing; nobody else should write there.
+/// One source transaction becomes one transaction at the destination, if it fits the limit on operations. A change may
+/// be written twice, which is harmless. No other client should write to the destination keys.
 final class Mirror {
   private static final int PAGE_KEYS = 1_000;
 

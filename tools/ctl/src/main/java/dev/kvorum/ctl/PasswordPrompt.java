@@ -17,7 +17,7 @@ final class PasswordPrompt {
   /// @throws ToolException also where there is no `stty`
   static String ask(Terminal terminal, String prompt) throws ToolException {
     terminal.out().text(prompt).flush();
-    try (Interruption _ = Interruption.delayedBy(PasswordPrompt::showAgain)) { // should somebody give up
+    try (Interruption _ = Interruption.delayedBy(PasswordPrompt::showAgain)) { // restores the echo after Ctrl-C
       return askHidden(terminal);
     } catch (IOException e) {
       throw new ToolException(ExitStatus.ERROR, String.valueOf(e.getMessage()));

@@ -4,12 +4,11 @@ import dev.kvorum.api.PeerUrlSyntax;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.ToolException;
 
-/// Where members reach each other. etcd takes any text for it, and its members fail by a wrong one when it is too late;
-/// so it is looked at before it is sent.
+/// Validates a peer URL before it is sent. etcd accepts any text, and its members later crash on a malformed URL.
 final class PeerUrl {
   private PeerUrl() {}
 
-  /// @throws ToolException with status 1 when nobody could connect to `text`
+  /// @throws ToolException with status 1 when `text` is not a usable peer URL
   static void check(String text) throws ToolException {
     String url = text.strip();
     int schemeEnd = url.indexOf("://");

@@ -7,8 +7,8 @@ import dev.kvorum.cli.ToolException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Parts a line from stdin into words. Quotes begin a word, not merely a part of one: single ones hold it as it is,
-/// double ones know Go's escapes. A quote that nothing ends is passed over.
+/// Splits a line from stdin into words. A quote starts a new word. Single quotes are literal, and double quotes allow
+/// Go's escapes. An unclosed quote is skipped.
 final class QuotedWords {
   private QuotedWords() {}
 

@@ -15,8 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 
-/// What a command does with more than one question: it stands on the Java client, which knows how to wait for a lock,
-/// to win an election, and to go on when members fail.
+/// A command that needs several requests. It uses the Java client, which implements locks, elections and failover.
 interface Recipe {
   /// For each request with all its repeats.
   Duration PATIENCE = Duration.ofSeconds(15);

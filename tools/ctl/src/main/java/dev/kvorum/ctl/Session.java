@@ -28,7 +28,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster that a command speaks to, as the global flags have it, and the way in which its answers are shown.
+/// A command's connection to the cluster and its output format, as the global flags set them.
 final class Session implements AutoCloseable {
   /// For streams that make sense only with a member that knows a leader.
   static final CallOptions WITH_LEADER = new CallOptions(null, Map.of("hasleader", "true"));
@@ -87,7 +87,7 @@ final class Session implements AutoCloseable {
     return new Session(ConnectionFlags.destination(call, settings), shared);
   }
 
-  /// For what stands on the Java client.
+  /// For commands that use the Java client.
   Calls calls() {
     return calls;
   }
@@ -210,7 +210,7 @@ final class Session implements AutoCloseable {
     }
   }
 
-  /// Whether there was nobody to log in to: that is where etcd's own client fails then.
+  /// Whether no member was reachable for the login. etcd's client fails at that step.
   private boolean neverLoggedIn(CallException failure) {
     return settings.credentials() instanceof Credentials.Password
         && failure.code() == GrpcCode.DEADLINE_EXCEEDED
@@ -271,7 +271,7 @@ final class Session implements AutoCloseable {
     return stream;
   }
 
-  /// What etcd's own client says for the same failure. Who is not let in at all ends with another status.
+  /// The error that etcd's client prints for the same failure. A failed login has a different exit status.
   static ToolException refused(CallException failure) {
     int status = isAtLogin(failure) ? ExitStatus.BAD_CONNECTION : ExitStatus.ERROR;
     if (failure.code() != GrpcCode.DEADLINE_EXCEEDED) {

@@ -38,7 +38,7 @@ final class SnapshotSaveCommand {
             "snapshot must be requested to one selected node, not multiple ["
                 + String.join(" ", member.endpoints()) + "]");
       }
-      // a large one takes long: there is no limit but one that is asked for
+      // a large snapshot takes long, so there is no timeout unless the user sets one
       CallOptions patience =
           call.flags().isGiven("command-timeout")
               ? CallOptions.within(call.flags().duration("command-timeout"))
@@ -80,7 +80,7 @@ final class SnapshotSaveCommand {
 
   private static DiskFile create(Disk disk, Path aside, String name) throws ToolException {
     try {
-      disk.delete(aside); // of one that was killed
+      disk.delete(aside); // left by a killed run
       return disk.open(aside, Disk.OpenMode.CREATE_NEW);
     } catch (IOException e) {
       throw failed("could not open " + name + " (open " + name + ": " + FailureReason.of(e) + ")");
@@ -143,7 +143,7 @@ final class SnapshotSaveCommand {
     }
   }
 
-  /// Of a stream Go's client tells the bare status.
+  /// For a stream, Go's client prints only the status.
   private static String textOf(Session member, CallException failure) {
     return Session.isAtLogin(failure) || failure.code() == GrpcCode.DEADLINE_EXCEEDED
         ? member.logged(Session.refused(failure), ExitStatus.INTERRUPTED).text()

@@ -9,7 +9,7 @@ import dev.kvorum.env.NativeText;
 import java.io.IOException;
 import java.util.List;
 
-/// `user`: who may come in, and in which roles. These take as long as it takes: a password costs the server time.
+/// `user`: manages users and their roles. These commands have no timeout, because hashing a password is slow.
 final class UserCommands {
   private UserCommands() {}
 

@@ -101,7 +101,7 @@ final class WatchCommand {
     }
   }
 
-  /// @return what is wrong with `line`, if it does no harm
+  /// @return the error in `line`, if it is not fatal
   private String obey(String line) throws ToolException {
     List<String> words = QuotedWords.of(line);
     if (words.isEmpty()) {
@@ -146,7 +146,7 @@ final class WatchCommand {
     return "";
   }
 
-  /// The other thread waits for stdin, and nothing can call it back: what ends one watch for good ends the tool here.
+  /// The other thread blocks on stdin and cannot be interrupted, so a fatal watch error ends the process here.
   private void runOrEnd(Watcher watcher) {
     int status = new Program(call.tool(), none -> watcher.run()).run(List.of("watch"), call.terminal());
     if (status != 0) {

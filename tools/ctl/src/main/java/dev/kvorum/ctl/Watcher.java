@@ -100,7 +100,7 @@ final class Watcher {
     return request.toByteArray();
   }
 
-  /// Has the server say up to which revision this watch has been told everything.
+  /// Requests a progress notification for this watch.
   void askForProgress() {
     progress.requestForUser();
   }

@@ -15,9 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/// A member's database as the command line names it, and the wait for whoever has it open.
+/// A member's database as the command line names it, with the wait for its file lock.
 ///
-/// @param file its path
 /// @param patienceNanos how long to wait; 0 for ever
 record Database(Path file, long patienceNanos) {
   /// As bbolt.
@@ -26,7 +25,7 @@ record Database(Path file, long patienceNanos) {
   /// Needs the database for itself.
   @FunctionalInterface
   interface Use<T> {
-    /// @throws FileLockedException when somebody else has it
+    /// @throws FileLockedException when another process has locked it
     T begin() throws IOException;
   }
 
@@ -77,7 +76,7 @@ record Database(Path file, long patienceNanos) {
     return whenFree(() -> Backend.open(disk, file, BoltOptions.defaults(), Failpoints.NONE, existing));
   }
 
-  /// Waits until nobody has it open who is in the way.
+  /// Retries `use` until no other process holds a conflicting lock.
   <T> T whenFree(Use<T> use) throws IOException, InterruptedException {
     long begun = System.nanoTime();
     while (true) {

@@ -142,7 +142,7 @@ final class DirectoryDraft implements AutoCloseable {
       try {
         disk.delete(directory);
       } catch (DirectoryNotEmptyException notOursAlone) {
-        // somebody has put something there meanwhile
+        // another process has added files meanwhile
       }
     }
   }

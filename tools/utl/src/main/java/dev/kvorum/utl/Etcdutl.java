@@ -11,7 +11,7 @@ import dev.kvorum.member.config.MemberConfig;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 
-/// Who does what the [Commands] say, and how it ends when that fails.
+/// Runs the [Commands], and turns their failures into exit statuses.
 final class Etcdutl {
   private Etcdutl() {}
 
@@ -53,7 +53,7 @@ final class Etcdutl {
   /// What went wrong, in the words that operators know.
   static String textOf(IOException failure) {
     return switch (failure) {
-      // the place says nothing where it is the file as such that is none
+      // omit the offset if the whole file is no database
       case CorruptionException corruption when corruption.offset() == 0 -> corruption.what();
       case FileSystemException trouble -> FailureReason.sentence(trouble);
       default -> String.valueOf(failure.getMessage());

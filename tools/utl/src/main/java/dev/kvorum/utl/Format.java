@@ -15,10 +15,10 @@ enum Format {
   TABLE,
   PROTOBUF;
 
-  /// One thing to tell, which goes by another name in each format.
+  /// One item of output, which has a different name in each format.
   ///
-  /// @param text for people
-  /// @param value a number or a text, for programs
+  /// @param text for the readable formats
+  /// @param value a number or a text, for the machine-readable formats
   record Item(String heading, String field, String property, String text, Object value) {
     Item(String heading, String field, String property, long value) {
       this(heading, field, property, Long.toString(value), value);

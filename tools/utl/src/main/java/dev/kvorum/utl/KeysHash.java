@@ -14,10 +14,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ForkJoinPool;
 
-/// `hashkv`: what the HashKV call of a member answers that has this database.
+/// `hashkv`: computes what the HashKV RPC would return for this database.
 ///
-/// It only reads. etcd's opens the file to write, and does: a snapshot that was looked at so is refused by the next
-/// restore, for its checksum is no longer right.
+/// It only reads. etcd's tool writes to the file, which invalidates a snapshot's checksum and makes the next restore
+/// fail.
 final class KeysHash {
   private KeysHash() {}
 

@@ -13,11 +13,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// `recover`: makes a cluster of the one member that is left of one whose majority is lost for good.
+/// `recover`: makes a new cluster from the surviving member of a cluster that has permanently lost its majority.
 ///
-/// It does what a server does that is started with `--force-new-cluster`, and nothing else: the log says then that the
-/// others were removed, and any server goes on from there, etcd's as well. What is added is what operators have to
-/// think of themselves otherwise: whether the others are really gone, and what the survivor holds.
+/// It writes what `--force-new-cluster` writes: log entries that remove the other members. Both Kvorum and etcd can
+/// start from the result. It also checks that the other members are really gone, and shows what the survivor holds.
 final class Recovery {
   private Recovery() {}
 

@@ -25,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// `snapshot restore`: makes a saved database the state of a member that founds a new cluster. Run for each of its
-/// members, with the same database, it gives them all the same beginning.
+/// `snapshot restore`: creates a founding member of a new cluster from a saved database. Run for each member with the
+/// same database, it gives all of them the same initial state.
 ///
-/// Source: `etcdutl.md` §2.3, `wal-snap-format.md` §7.
+/// Source: etcd `etcdutl/snapshot/v3_snapshot.go`.
 final class Restore {
   private static final Logger LOG = LoggerFactory.getLogger(Restore.class);
 
@@ -72,7 +72,7 @@ final class Restore {
     SnapshotFile snapshot = new SnapshotFile(Database.path(source), call.truth("skip-hash-check"));
     try {
       new Restore(disk, call).restore(source, db -> snapshot.copyTo(disk, db, call.terminal()));
-    } catch (CorruptionException e) { // in the copy, which is gone by the time that anybody looks
+    } catch (CorruptionException e) { // the exception names the temporary copy, which is deleted
       throw new CorruptionException(snapshot.path(), e.offset(), e.what());
     }
   }

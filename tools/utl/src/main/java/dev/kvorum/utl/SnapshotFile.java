@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 /// A saved database: its pages, and behind them the SHA-256 of all their bytes. One that was copied out of a data
 /// directory has no checksum.
 ///
-/// @param path where it lies
-/// @param isTrusted whether to do without looking at the checksum
+/// @param path of the file
+/// @param isTrusted whether to skip the checksum
 record SnapshotFile(Path path, boolean isTrusted) {
   private static final int CHECKSUM_BYTES = 32;
 

@@ -18,15 +18,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/// Finds out whether members are alive, by the URLs they were known by: whoever takes a connection there is. Whether it
-/// says anything does not matter, for a member that hangs today may be back tomorrow.
+/// Checks whether members are alive, by connecting to their last known URLs. An accepted connection counts even without
+/// a response, because a hung member may recover.
 final class Survey {
   private static final int PATIENCE_MILLIS = 2_000;
 
   private Survey() {}
 
-  /// @param self whose own URLs say nothing of others, though they may have the same, such as `http://localhost:2379`
-  /// @return those who answer, each with its URL; of each member all that do
+  /// @param self its URLs are skipped, even if others have the same, such as `http://localhost:2379`
+  /// @return the reachable members, once for each URL that accepted a connection
   static List<String> answering(ClusterMember self, List<ClusterMember> others) throws InterruptedException {
     Set<String> own = new HashSet<>(urlsOf(self));
     List<Callable<String>> questions = new ArrayList<>();
@@ -47,7 +47,7 @@ final class Survey {
       }
       return answers;
     } finally {
-      askers.shutdownNow(); // a name that is still being looked up is nobody's
+      askers.shutdownNow(); // a name that is still being resolved counts as unreachable
     }
   }
 

@@ -22,7 +22,7 @@ import java.util.concurrent.ForkJoinPool;
 /// @param members of its cluster, as far as it knows
 /// @param revision of the last change
 record Survivor(long id, MembershipView members, long revision) {
-  /// @param member which nobody else has open
+  /// @param member must not be running
   static Survivor read(Disk disk, MemberConfig member) throws IOException {
     List<WalSnapshot> marks = WalReading.validSnapshots(disk, member.walDir());
     if (marks.isEmpty()) {

@@ -1,7 +1,7 @@
-/// `etcdutl`: looks at, checks, restores and mends data directories and snapshots that no server has open.
+/// `etcdutl`: inspects, checks, restores and repairs data directories and snapshots that no server has open.
 ///
-/// Starting points: [Commands] for what there is, [Etcdutl] for who does it. [Restore], [Recovery], [Migration] and
-/// [Defragmenter] change things, [SnapshotStatus] and [KeysHash] only look.
+/// Start at [Commands] for the definitions, and at [Etcdutl] for their execution. [Restore], [Recovery], [Migration]
+/// and [Defragmenter] write; [SnapshotStatus] and [KeysHash] only read.
 @NullMarked
 package dev.kvorum.utl;
 

@@ -38,8 +38,8 @@ public final class Authorities {
     }
   }
 
-  /// @param file in PEM; anything but certificates is passed over
-  /// @throws IOException when there are none: nobody could be let in
+  /// @param file in PEM; blocks other than certificates are skipped
+  /// @throws IOException when the file has no certificate
   public static Authorities of(byte[] file) throws IOException {
     List<Pem> blocks =
         Pem.blocksOf(file).stream()
@@ -74,13 +74,13 @@ public final class Authorities {
     return advertised.toArray(X509Certificate[]::new);
   }
 
-  /// @throws CertificateException in Go's words when nobody vouches for it, now and for a client
+  /// @throws CertificateException with Go's message, when the chain is not currently trusted for a client
   public void checkClient(List<X509Certificate> chain) throws CertificateException {
     check(chain, ChainSearch.CLIENT, null);
   }
 
   /// @param host that was dialled
-  /// @throws CertificateException in Go's words when nobody vouches for it, now and as a server, or for another host
+  /// @throws CertificateException with Go's message, when the chain is not currently trusted for a server at `host`
   public void checkServer(List<X509Certificate> chain, @Nullable String host) throws CertificateException {
     checkServer(chain, host, null);
   }

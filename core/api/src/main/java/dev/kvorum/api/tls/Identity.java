@@ -11,13 +11,13 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What we show of ourselves: a certificate, those that vouch for it, and its key.
+/// A certificate chain and its private key.
 ///
-/// @param chain our own certificate first
+/// @param chain the own certificate first
 public record Identity(List<X509Certificate> chain, PrivateKey key) {
-  /// @param certificates a PEM file, which may hold other things besides
-  /// @param key another, or the same
-  /// @throws IOException in the words of etcd when they are not what they should be, or do not belong together
+  /// @param certificates a PEM file, which may also hold other blocks
+  /// @param key a PEM file, possibly the same
+  /// @throws IOException with etcd's message when they are invalid or do not match
   public static Identity of(byte[] certificates, byte[] key) throws IOException {
     List<Pem> blocks = Pem.blocksOf(certificates);
     if (blocks.isEmpty()) {
@@ -56,7 +56,7 @@ public record Identity(List<X509Certificate> chain, PrivateKey key) {
     return verifies(open, secret);
   }
 
-  /// The public half that lies beside most keys of elliptic curves.
+  /// The public key that most elliptic-curve key files include.
   private static @Nullable Der pointIn(PrivateKey secret) throws IOException {
     for (Der part : Der.parse(Der.parse(secret.getEncoded()).parts().get(2).content()).parts()) {
       if (part.tag() == KeyReader.POINT) {

@@ -31,7 +31,7 @@ public final class KeyReader {
   private KeyReader() {}
 
   /// @param blocks of a file; the first key counts
-  /// @throws IOException in the words of etcd, and more of them, when there is none that can be used
+  /// @throws IOException with etcd's message and further details, when there is no usable key
   public static PrivateKey read(List<Pem> blocks) throws IOException {
     if (blocks.isEmpty()) {
       throw new IOException("tls: failed to find any PEM data in key input");

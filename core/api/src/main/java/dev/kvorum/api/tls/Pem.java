@@ -19,9 +19,9 @@ public record Pem(String label, boolean encrypted, byte[] content) {
   private static final String DASHES = "-----";
   private static final String BYTE_ORDER_MARK = new String(new char[] {0xef, 0xbb, 0xbf});
 
-  /// All blocks of a file. What stands before and between them is for people.
+  /// All blocks of a file. Text outside the blocks is ignored.
   ///
-  /// @throws IOException when one is damaged, or has no end: a file that is being written
+  /// @throws IOException when a block is damaged or incomplete, as in a file that is being written
   public static List<Pem> blocksOf(byte[] file) throws IOException {
     return blocksOf(file, false);
   }

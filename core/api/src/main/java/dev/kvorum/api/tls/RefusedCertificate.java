@@ -16,7 +16,7 @@ public final class RefusedCertificate extends CertificateException {
     this.certificate = certificate;
   }
 
-  /// By its cause the JDK chooses what the other side is told: this one makes it "bad certificate", as Go says.
+  /// The JDK chooses the TLS alert by the exception's cause. This cause gives "bad certificate", as Go sends.
   private static CertPathValidatorException badCertificate(CertificateException why) {
     return new CertPathValidatorException(why.getMessage(), why, null, -1, BasicReason.INVALID_SIGNATURE);
   }

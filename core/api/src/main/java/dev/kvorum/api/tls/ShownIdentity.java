@@ -9,7 +9,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/// Shows one identity to everybody, whichever authorities they name, as Go does: the JDK's would rather show none.
+/// Presents one certificate whichever CAs the peer names, as Go does. The JDK's key manager would present none.
 public final class ShownIdentity extends X509ExtendedKeyManager {
   private static final String ALIAS = "identity";
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// For which hosts a certificate speaks: its subject alternative names. The common name is no host, as in Go.
+/// The hosts for which a certificate is valid: its subject alternative names. The common name is ignored, as in Go.
 ///
 /// @param addresses as the JDK writes them
 /// @param hosts may begin with `*.`

@@ -24,7 +24,7 @@ public final class TlsFailure {
   /// What the JDK calls alerts, where more than the underscores differ.
   private static final Map<String, String> ALERTS =
       Map.of(
-          // what members of ours say when they refuse a certificate, for whatever reason
+          // Kvorum members send this alert for every rejected certificate
           "certificate_unknown", "bad certificate",
           "unknown_ca", "unknown certificate authority",
           "certificate_expired", "expired certificate",
@@ -34,7 +34,7 @@ public final class TlsFailure {
           "decode_error", "error decoding message",
           "decrypt_error", "error decrypting message");
 
-  /// What the JDK says, and Go.
+  /// Maps the JDK's messages to Go's.
   private static final Map<String, String> WORDS =
       Map.of(
           "Empty client certificate chain", "tls: client didn't provide a certificate",

@@ -17,13 +17,13 @@ public final class Verifier extends X509ExtendedTrustManager {
   /// What a chain must fulfil.
   @FunctionalInterface
   public interface Rule {
-    /// @param chain the other side's own certificate first
-    /// @param host whom we have dialled, null when we were
-    /// @throws CertificateException with what the log is to say
+    /// @param chain the peer's own certificate first
+    /// @param host the dialled host; null for an incoming connection
+    /// @throws CertificateException with the message for the log
     void check(List<X509Certificate> chain, @Nullable String host) throws CertificateException;
   }
 
-  /// @param authorities by which the other side may choose what it shows
+  /// @param authorities sent to the peer, which may use them to choose its certificate
   public Verifier(Rule rule, X509Certificate... authorities) {
     this.rule = rule;
     this.authorities = authorities;

@@ -1,7 +1,7 @@
-/// What lies in files for TLS, read for servers and clients alike: keys, certificates, and who vouches for whom.
+/// Keys, certificates and chain verification, for servers and clients.
 ///
-/// Start at [Identity] for what is shown, at [Authorities] for who is believed, and at [Verifier] for how the JDK is
-/// told. [TlsFailure] has Go's words for what goes wrong.
+/// Start at [Identity] for the own certificate, at [Authorities] for the trusted CAs, and at [Verifier] for the JDK's
+/// trust manager. [TlsFailure] has Go's error messages.
 @NullMarked
 package dev.kvorum.api.tls;
 

@@ -2,8 +2,8 @@ package dev.kvorum.env.linux;
 
 import java.util.concurrent.TimeUnit;
 
-/// Pages that were in memory within the last second: the system does not drop at once what is in use, and asking it
-/// costs more than most reads. Any thread; who loses a race asks again.
+/// Pages that were resident within the last second. The kernel does not evict a page in use at once, and asking the
+/// kernel costs more than most reads. Any thread; a lost race only repeats the query.
 final class SeenPages {
   /// A power of two.
   private static final int SLOTS = 1 << 15;

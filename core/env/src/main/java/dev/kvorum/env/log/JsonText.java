@@ -78,7 +78,7 @@ public final class JsonText {
         default -> {
           if (Character.isSurrogate(c) && !paired(text, i)) {
             to.append("\\ufffd"); // a byte that was no text
-          } else if (c < 0x20 || (c >= 0x7f && c < 0xa0)) { // the latter would speak to a terminal, too
+          } else if (c < 0x20 || (c >= 0x7f && c < 0xa0)) { // DEL and the C1 controls could also control a terminal
             to.append("\\u").append(HEX[c >> 12 & 15]).append(HEX[c >> 8 & 15]).append(HEX[c >> 4 & 15])
                 .append(HEX[c & 15]);
           } else {

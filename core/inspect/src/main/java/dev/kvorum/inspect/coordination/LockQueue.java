@@ -55,7 +55,7 @@ final class LockQueue {
     return KeyRange.prefix(Bytes.wrap(replaced.getBytes(StandardCharsets.ISO_8859_1)));
   }
 
-  /// Whether `readable` has all keys that decide who the holder is.
+  /// Whether `readable` covers all keys that determine the holder.
   boolean isWithin(KeySpans readable) {
     return readable.containsAll(KeyRange.prefix(prefix)) && (otherHalf == null || readable.containsAll(otherHalf));
   }

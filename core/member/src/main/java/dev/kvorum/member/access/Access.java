@@ -4,18 +4,18 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.state.auth.Judgement;
 import org.jspecify.annotations.Nullable;
 
-/// Who may call a method, while authentication is on.
+/// The callers that may use a method while authentication is enabled.
 public enum Access {
-  /// Everybody, and nobody asks who it is.
+  /// Any caller. Credentials are not checked.
   ANYBODY,
-  /// Whoever has signed in.
+  /// Any authenticated user.
   SIGNED_IN,
-  /// Who may do with these keys, users or roles what the request asks: what carries it out has to judge it.
+  /// Depends on the keys, users or roles in the request. The code that executes the request checks the permissions.
   BY_CONTENT,
-  /// Who has the role `root`.
+  /// Users with the role `root`.
   ROOT;
 
-  /// What somebody is refused for; null when nothing.
+  /// Returns null if the caller is allowed.
   @Nullable EtcdError refusal(Judgement who) {
     return switch (this) {
       case ANYBODY, BY_CONTENT -> null;

@@ -22,11 +22,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out who a caller is, and keeps out who may not ask at all. What depends on keys is judged where they are:
-/// with the view they are read from, or when the entry is applied.
+/// Authenticates callers and checks their access to a method. Key permissions are checked later, on the view that is
+/// read or when the entry is applied.
 ///
-/// What speaks against somebody may be old news, for others may be ahead of this member: so nobody is sent away before
-/// this member has caught up. Any thread; nothing blocks.
+/// This member's users and roles may be stale, so it catches up before it refuses a caller. Any thread; never blocks.
 public final class Admission {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
 
@@ -40,7 +39,7 @@ public final class Admission {
   private final BooleanSupplier hasLeader;
   private final News news;
 
-  /// Waits until a member knows everything that was settled when it was asked.
+  /// Waits until this member has applied all entries that were committed before the call.
   @FunctionalInterface
   public interface News {
     /// Runs one of the two, at once or on `home`.
@@ -62,7 +61,7 @@ public final class Admission {
     this.news = news;
   }
 
-  /// What `request` is refused for now; null when nothing, as far as leases do not matter.
+  /// Checks the current permissions for `request`, ignoring the keys of leases. Returns null if it is allowed.
   public @Nullable EtcdError refusal(Request request, Caller caller) {
     return rights.get().isEnabled() ? judge(caller).refusal(request) : null;
   }
@@ -73,20 +72,20 @@ public final class Admission {
     return new Judgement(now, caller.login().in(now), Judgement.Attached.UNKNOWN);
   }
 
-  /// Whether everybody may come in, and nobody needs to be asked who he is.
+  /// Whether authentication is disabled.
   public boolean isOpen() {
     return !rights.get().isEnabled();
   }
 
-  /// Whether [#admit] would hand `caller` on at once and as he is, whatever he asks for.
+  /// Whether [#admit] would pass `caller` on at once and unchanged, for every method.
   public boolean needsNoLookAt(Caller caller) {
     return caller.token() == null && isOpen();
   }
 
-  /// Hands `caller`, signed in, to `in`, if `access` lets him; else to `refuse`, as far as he is known.
+  /// Passes the authenticated caller to `in` if `access` allows the call, and otherwise to `refuse`.
   public void admit(
       Access access, Caller caller, Consumer<Caller> in, BiConsumer<Caller, EtcdException> refuse) {
-    // without a leader no news will come, and a stray token shall not hold up what needs none
+    // without a leader the member cannot catch up, and a stray token must not block a request that needs none
     if (access != Access.ANYBODY && isOpen() && showsNewerToken(caller) && hasLeader.getAsBoolean()) {
       Runnable decide = () -> decide(access, caller, in, refuse);
       news.await(caller.home(), decide, why -> decide.run());
@@ -95,7 +94,7 @@ public final class Admission {
     }
   }
 
-  /// Whether he may have signed in at a member that knows already that authentication is on.
+  /// Whether the token may come from a member that has already applied AuthEnable.
   private boolean showsNewerToken(Caller caller) {
     String token = tokenOf(caller);
     if (token == null) {
@@ -105,7 +104,7 @@ public final class Admission {
       return SimpleTokens.mayBeToCome(token, appliedIndex.getAsLong());
     }
     var who = signed.verify(token);
-    return who != null && who.authRevision() >= rights.get().revision(); // switching it on raises no revision
+    return who != null && who.authRevision() >= rights.get().revision(); // AuthEnable does not raise the revision
   }
 
   private void decide(
@@ -149,7 +148,7 @@ public final class Admission {
         why -> refuse.accept(known, EtcdException.of(first)));
   }
 
-  /// Hands on `caller` with his login; it is nobody's if he shows neither token nor certificate.
+  /// Adds the login to `caller`. Without a token or certificate, the login is [Login#NOBODY].
   public void recognize(Caller caller, Consumer<Caller> known, Consumer<EtcdException> refuse) {
     String token = tokenOf(caller);
     if (token == null) {
@@ -196,7 +195,7 @@ public final class Admission {
     refuse.accept(EtcdException.of(EtcdError.INVALID_AUTH_TOKEN));
   }
 
-  /// By which a token is known again in the log, and no more.
+  /// Identifies a token in the log without revealing it.
   private static String fingerprint(String token) {
     try {
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));

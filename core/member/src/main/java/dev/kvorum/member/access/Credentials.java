@@ -9,11 +9,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// How users prove who they are.
+/// How users authenticate.
 ///
-/// @param secrets what tokens are drawn from: nobody may foresee it
-/// @param signed null for tokens that the members remember
-/// @param tokenNanos how long such a token lives without use
+/// @param secrets the source of tokens; must be unpredictable
+/// @param signed null for simple tokens, which the members keep in memory
+/// @param tokenNanos how long an unused simple token stays valid
 public record Credentials(
     Passwords passwords, RandomGenerator secrets, @Nullable SignedTokens signed, long tokenNanos) {
   private static final RandomGenerator NOBODY_DRAWS =
@@ -21,7 +21,7 @@ public record Credentials(
         throw Invariant.unreachable("a token is drawn where nobody signs in");
       };
 
-  /// Where nobody signs in: everything but passwords works.
+  /// For members without logins: everything except passwords works.
   public static final Credentials WITHOUT_PASSWORDS =
       new Credentials(new NoPasswords(), NOBODY_DRAWS, null, TimeUnit.MINUTES.toNanos(5));
 

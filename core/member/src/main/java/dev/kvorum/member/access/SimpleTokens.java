@@ -8,21 +8,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Tokens that every member remembers: drawn by the one that was asked, told to all through the log, and good
-/// everywhere as long as they are used. A member that was restarted has forgotten them, and clients sign in again.
+/// etcd's simple tokens. The member that handles the login generates the token, and the log carries it to all members.
+/// It stays valid while it is used. A restarted member has lost its tokens, so clients log in again.
 ///
-/// The apply loop puts them here; any thread asks for them.
+/// The apply loop adds tokens; any thread looks them up.
 public final class SimpleTokens {
   private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
   private static final int LENGTH = 16;
 
-  /// What was drawn, and the index before the one that the entry has in the log.
+  /// The random part, and the log index before that of the login entry.
   private static final Pattern FORM = Pattern.compile("[^.]*\\.([0-9]{1,18})");
 
   private final Clock clock;
   private final long lifeNanos;
   private final ConcurrentHashMap<String, Holder> holders = new ConcurrentHashMap<>();
-  /// How many were alive when the expired ones last went.
+  /// The number of tokens after the last removal of expired ones.
   private int sweptTo;
 
   private record Holder(String user, AtomicLong endNanos) {}
@@ -33,7 +33,7 @@ public final class SimpleTokens {
     this.lifeNanos = lifeNanos;
   }
 
-  /// The part of a token that is drawn.
+  /// Generates the random part of a token.
   public static String draw(RandomGenerator secrets) {
     StringBuilder drawn = new StringBuilder(LENGTH);
     for (int i = 0; i < LENGTH; i++) {
@@ -44,10 +44,9 @@ public final class SimpleTokens {
 
   // ---- Apply loop ----
 
-  /// Expired ones go whenever their number has doubled, so that a log-in costs the same however many there are.
+  /// Expired tokens are removed whenever the number of tokens has doubled, so a login takes constant amortized time.
   ///
-  /// One of which nothing was drawn is for nobody: a member that signs its tokens asked for it, and everybody could
-  /// guess it.
+  /// A token without a random part is ignored: it comes from a member that uses JWT, and it is easy to guess.
   public void add(String user, String token) {
     if (token.startsWith(".")) {
       return;
@@ -70,7 +69,7 @@ public final class SimpleTokens {
 
   // ---- Any thread ----
 
-  /// Whose token that is, which it stays for another while; null when it is nobody's, or expired.
+  /// Returns the token's user and extends its lifetime. Returns null for an unknown or expired token.
   @Nullable String userOf(String token) {
     Holder holder = holders.get(token);
     long now = clock.nanos();

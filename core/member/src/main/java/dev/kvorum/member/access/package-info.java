@@ -1,4 +1,4 @@
-/// Who asks, and whether he may: every call passes [dev.kvorum.member.access.Admission] before anything is done for it.
+/// Authentication and access control. Every call first passes [dev.kvorum.member.access.Admission].
 @NullMarked
 package dev.kvorum.member.access;
 

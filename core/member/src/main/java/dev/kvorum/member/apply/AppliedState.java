@@ -11,7 +11,7 @@ import dev.kvorum.state.schema.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The newest of what this member has applied, for everybody to read: immutable values, which the apply loop publishes.
+/// The newest applied state, as immutable values that the apply loop publishes. Any thread may read it.
 public final class AppliedState {
   private final StateMachine machine;
   private final long memberId;
@@ -37,7 +37,7 @@ public final class AppliedState {
 
   // ---- Any thread ----
 
-  /// The newest view of the keys, held for the caller, who closes it.
+  /// The newest view of the keys. The caller must close it.
   public KvView view() {
     return machine.view();
   }

@@ -4,7 +4,7 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import java.io.IOException;
 
-/// The disk failed under a loop: what must be durable may not be. It ends the loop, and with it the member.
+/// A disk operation of a loop has failed, so durability is no longer certain. It stops the loop and the member.
 public final class DiskFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -12,7 +12,7 @@ public final class DiskFailure extends RuntimeException {
     super(doing + ": " + cause.getMessage(), cause);
   }
 
-  /// What a caller hears for whom something could not be read. The member goes on.
+  /// The error for a request whose read failed. The member keeps running.
   public static EtcdException refusal(IOException cause) {
     return EtcdException.of(GrpcCode.DATA_LOSS, String.valueOf(cause.getMessage()));
   }

@@ -10,14 +10,13 @@ import dev.kvorum.wal.V2MembershipJson;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The membership in the two other forms the world knows it in: raft's configuration, and the v2 document that etcd
-/// 3.6 reads from a `.snap` file.
+/// Converts the membership to Raft's configuration, and to the v2 document that etcd 3.6 reads from a `.snap` file.
 public final class Memberships {
   private Memberships() {}
 
-  /// The change as raft knows it.
+  /// Converts a change to Raft's form.
   ///
-  /// @param id that its proposer gives it
+  /// @param id the proposer's request ID
   public static ConfChange.V1 toRaft(long id, MembershipChange change) {
     return new ConfChange.V1(
         id, ConfChange.Type.values()[change.type().ordinal()], change.nodeId(), change.context());

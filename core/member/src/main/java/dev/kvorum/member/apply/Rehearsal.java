@@ -10,13 +10,12 @@ import dev.kvorum.state.backend.UnappliableException;
 import java.io.IOException;
 import java.util.List;
 
-/// What a state will be once its log is applied to it: looked at ahead, in memory. Nothing of it reaches the db unless
-/// somebody commits it.
+/// Applies the log to a state in memory, to preview the result. The db changes only if the caller commits.
 public final class Rehearsal {
   private Rehearsal() {}
 
-  /// @param machine which nobody else uses
-  /// @param entries consecutive; those that `machine` holds already are passed over
+  /// @param machine must not be in use elsewhere
+  /// @param entries consecutive; entries that `machine` has already applied are skipped
   public static void play(StateMachine machine, List<Entry> entries) throws IOException {
     for (Entry entry : entries) {
       if (entry.index() > machine.applier().appliedIndex()) {

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// How long requests take, told to whoever counts, the slow and the failed ones to the log. Any thread.
+/// Records the durations of requests in the metrics, and logs slow and failed requests. Any thread.
 public final class RequestTimes {
   private static final Logger LOG = LoggerFactory.getLogger(RequestTimes.class);
 
@@ -46,7 +46,7 @@ public final class RequestTimes {
   void applied(Proposal proposal, ApplyOutcome outcome, long begunNanos) {
     long took = clock.nanos() - begunNanos;
     EtcdException refusal = outcome.refusal();
-    boolean fits = refusal == null || refusal.error() == EtcdError.COMPACTED; // which etcd takes for success
+    boolean fits = refusal == null || refusal.error() == EtcdError.COMPACTED; // etcd counts COMPACTED as success
     meters.applied(nameOf(proposal.request()), fits, took);
     if (refusal != null && !fits) {
       LOG.atWarn()
@@ -67,10 +67,10 @@ public final class RequestTimes {
     }
   }
 
-  /// A read was answered, which waited for no entry of its own.
+  /// Records a read that did not go through the log.
   ///
-  /// @param answer null when it was refused, or is sent in pieces
-  /// @param size of the answer
+  /// @param answer null when it was refused, or is sent in chunks
+  /// @param size of the response
   public void read(
       String type, Request request, @Nullable Encoded answer, int size, @Nullable EtcdException why, long begun) {
     long took = clock.nanos() - begun;
@@ -113,7 +113,7 @@ public final class RequestTimes {
     }
   }
 
-  /// A request was answered, from its arrival on.
+  /// Records a request's total duration, from its arrival.
   public void answered(String type, boolean success, long begunNanos) {
     meters.answered(type, success, clock.nanos() - begunNanos);
   }

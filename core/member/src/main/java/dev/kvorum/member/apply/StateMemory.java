@@ -8,8 +8,8 @@ import dev.kvorum.state.request.Request;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What writes leave behind in memory: their values until bolt has them, their keys and leases for as long as they
-/// exist. The apply loop measures, and any thread may ask.
+/// Tracks the memory that writes occupy: values until bolt has committed them, and keys and leases while they exist.
+/// The apply loop measures; any thread may read.
 public final class StateMemory {
   private static final Logger LOG = LoggerFactory.getLogger(StateMemory.class);
 
@@ -22,8 +22,8 @@ public final class StateMemory {
   private final MemoryBudget memory;
   private volatile long pendingBytes;
   private volatile boolean crowded;
-  /// Whether nothing was written since the last compaction. What that found deleted at its own revision it has kept,
-  /// for one at a later revision: which there would never be if not even a small write were taken.
+  /// Whether nothing was written since the last compaction. A compaction keeps the tombstones at its own revision, and
+  /// only a compaction at a later revision frees them. So a small write must be accepted even when memory is full.
   private volatile boolean allCompacted;
 
   public StateMemory(StateMachine machine, MemoryBudget memory) {
@@ -36,7 +36,7 @@ public final class StateMemory {
     return pendingBytes;
   }
 
-  /// Whether these values take enough of the memory for writes to be committed before their time.
+  /// Whether the pending values are large enough to need an early commit.
   public boolean isCommitDue() {
     return pendingBytes > restingBytesMax();
   }
@@ -67,7 +67,7 @@ public final class StateMemory {
     }
   }
 
-  /// Another state has taken this one's place; nothing of it waits.
+  /// A snapshot has replaced the state, so no values are pending.
   public void replaced() {
     pendingBytes = 0;
   }

@@ -3,7 +3,7 @@ package dev.kvorum.member.apply;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.state.ApplyOutcome;
 
-/// The proposer of an entry, waiting. It is told once whether the entry was applied or refused, and never blocks.
+/// Waits for the outcome of a proposal. Exactly one of [#applied] and [#refused] is called. Must not block.
 public interface Waiter {
   /// Called before the entry is applied.
   default void committed(CommitTime time) {}
@@ -11,6 +11,6 @@ public interface Waiter {
   /// The entry was applied here; the outcome may be a refusal of its own.
   void applied(ApplyOutcome outcome);
 
-  /// It was not taken, or nothing was heard of it in time; in the latter case it may still be applied.
+  /// The proposal was rejected or has timed out. After a timeout, it may still be applied.
   void refused(EtcdException why);
 }

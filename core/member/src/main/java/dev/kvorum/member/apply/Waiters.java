@@ -7,7 +7,7 @@ import java.util.Iterator;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Proposers, parked under their request ids until their entry is applied or their time is up. Any thread.
+/// The waiters by request ID, until their entry is applied or they time out. Any thread.
 public final class Waiters {
   private final ConcurrentHashMap<Long, Parked> parked = new ConcurrentHashMap<>();
   private final Clock clock;
@@ -24,7 +24,7 @@ public final class Waiters {
     parked.put(id, new Parked(waiter, clock.nanos() + timeoutNanos));
   }
 
-  /// @return null when nobody waits under `id`, or no longer
+  /// @return null when no waiter is registered under `id`
   public @Nullable Waiter take(long id) {
     Parked found = parked.remove(id);
     return found == null ? null : found.waiter();
@@ -38,13 +38,13 @@ public final class Waiters {
     return parked.size();
   }
 
-  /// Why somebody who has waited since `sinceNanos` was not answered in time.
+  /// Chooses the timeout error for a request that has waited since `sinceNanos`.
   @FunctionalInterface
   public interface Blame {
     EtcdError since(long sinceNanos);
   }
 
-  /// Tells those whose time is up that nothing was heard of their entry; it may still be applied.
+  /// Refuses the waiters that have timed out. Their entries may still be applied.
   public void refuseLate(Blame blame) {
     long now = clock.nanos();
     for (Iterator<java.util.Map.Entry<Long, Parked>> all = parked.entrySet().iterator(); all.hasNext(); ) {

@@ -1,4 +1,4 @@
-/// From committed entries to the state, and from there to whoever waits: start at [ApplyLoop].
+/// Applies committed entries to the state and completes the waiting requests. Start at [ApplyLoop].
 @NullMarked
 package dev.kvorum.member.apply;
 

@@ -8,14 +8,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// Tells the log who may do what from now on, in etcd's words. Passwords and their hashes stay out of it.
+/// Logs changes of users and roles with etcd's messages. It never logs passwords or their hashes.
 public final class AuthLog {
   private static final Logger LOG = LoggerFactory.getLogger(AuthLog.class);
 
   private AuthLog() {}
 
-  /// @param change that was carried out
-  /// @param now what came of it
+  /// @param change that was applied
+  /// @param now the resulting users and roles
   public static void tell(AuthRequest.Change change, AuthView now) {
     LoggingEventBuilder line = LOG.atInfo();
     switch (change) {
@@ -50,7 +50,7 @@ public final class AuthLog {
   private static void tell(LoggingEventBuilder line, AuthRequest.RoleGrantPermission grant) {
     AuthRequest.Permission permission = grant.permission();
     if (permission != null) {
-      line.addKeyValue("user-name", grant.name()) // so etcd calls the role here
+      line.addKeyValue("user-name", grant.name()) // etcd logs the role under this key
           .addKeyValue("permission-name", nameOf(permission.type()))
           .addKeyValue("key", permission.key().toUtf8())
           .addKeyValue("range-end", permission.rangeEnd().toUtf8())

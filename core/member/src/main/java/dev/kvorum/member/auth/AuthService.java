@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The meaning of the Auth RPCs. Any thread; passwords are hashed elsewhere, and go no further than here.
+/// The Auth RPCs. Any thread. Passwords are hashed on other threads, and only the hashes are proposed.
 public final class AuthService {
   private static final Logger LOG = LoggerFactory.getLogger(AuthService.class);
 
-  /// What bcrypt looks at.
+  /// bcrypt ignores further bytes.
   private static final int PASSWORD_BYTES_MAX = 72;
 
   private final ReadIndex readIndex;
@@ -55,7 +55,7 @@ public final class AuthService {
     this.headers = headers;
   }
 
-  /// Whether users and roles count. etcd writes the question into the log, which nobody has to be known for; we do not.
+  /// Whether authentication is enabled. etcd proposes this request without authenticating it; Kvorum uses ReadIndex.
   public void status(AuthRequest.Status request, Caller caller, Reply<Encoded> reply) {
     readIndex.await(
         caller.home(),
@@ -67,12 +67,12 @@ public final class AuthService {
         reply::refuse);
   }
 
-  /// Whatever needs no password. What only asks goes through the log, too, as in etcd.
+  /// Handles the requests without a password. Even the reads go through the log, as in etcd.
   public void ask(AuthRequest request, Caller caller, Reply<Encoded> reply) {
     proposals.propose(caller, request, outcome -> headers.answer(outcome, reply), reply::refuse);
   }
 
-  /// Adds a user, whose password is hashed before anything is written down.
+  /// Adds a user. The password is hashed before the proposal.
   public void addUser(AuthRequest.UserAdd request, Caller caller, Reply<Encoded> reply) {
     if (request.noPassword()) {
       ask(new AuthRequest.UserAdd(request.name(), "", request.options(), ""), caller, reply);
@@ -162,7 +162,7 @@ public final class AuthService {
     return user.noPassword() ? EtcdError.NO_PASSWORD_USER : null;
   }
 
-  /// The password was right when the users were as `known`; if they have changed since, it is checked again.
+  /// The password was checked against the users in `known`. If they have changed since, it is checked again.
   private void signIn(AuthenticateRequest request, AuthView known, Caller caller, Reply<Encoded> reply) {
     String drawn = credentials.signed() == null ? SimpleTokens.draw(credentials.secrets()) : "";
     proposals.propose(

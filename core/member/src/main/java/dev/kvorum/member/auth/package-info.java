@@ -1,4 +1,4 @@
-/// The meaning of the Auth RPCs: [dev.kvorum.member.auth.AuthService].
+/// The Auth RPCs. Start at [dev.kvorum.member.auth.AuthService].
 @NullMarked
 package dev.kvorum.member.auth;
 

@@ -69,8 +69,7 @@ final class Database {
     }
   }
 
-  /// `--bootstrap-defrag-threshold-megabytes`: while nobody is served, a file that is mostly free pages costs nothing
-  /// to copy but the time.
+  /// `--bootstrap-defrag-threshold-megabytes`: defragments a db with enough free space before clients are served.
   private static void defragment(World world, MemberConfig config, StateMachine machine) throws IOException {
     long thresholdBytes = config.backend().defragmentFreeBytes();
     if (thresholdBytes <= 0) {

@@ -14,16 +14,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Whether a db and the log beside it are of one member. Asked before the log is changed: what is behind the end of a
-/// damaged one is still there then.
+/// Checks that a db and a WAL belong to the same member. It runs before the WAL is repaired, while the bytes after a
+/// damaged record still exist.
 ///
 /// @param db its file
-/// @param applied the last entry in it
+/// @param applied the db's last entry
 /// @param members as of that entry
 record DbBesideLog(Path db, long applied, MembershipView members) {
 
   /// @param start where `log` was read from
-  /// @throws StartupException when they are not; whatever the flags, for to go on would mix two members' states
+  /// @throws StartupException on a mismatch. No flag overrides this, because a start would mix two members' states.
   void requireOneMember(Path walDir, WalSnapshot start, WalOpening log) throws StartupException {
     requireSameCluster(walDir, start, log);
     long last = log.entries().isEmpty() ? start.index() : log.entries().getLast().index();
@@ -34,8 +34,8 @@ record DbBesideLog(Path db, long applied, MembershipView members) {
     }
   }
 
-  /// What is missing may have been acknowledged, so this member must not vote on what is left: another could then be
-  /// elected that never had it.
+  /// The missing entries may have been acknowledged. This member must not vote with its shorter log, or a member
+  /// without those entries could be elected.
   private String remedy() {
     return members.members().size() > 1
         ? "; the other members have what is missing: remove this one from the cluster, and add it again with an empty"
@@ -43,8 +43,8 @@ record DbBesideLog(Path db, long applied, MembershipView members) {
         : "";
   }
 
-  /// A db does not say whose it is, but it knows its members, and those removed. A member that is joining may have
-  /// applied less of the log than its own addition: then the log itself says that it was not a member yet, and who was.
+  /// A db stores no member ID, but it lists the current and removed members. A joining member may not have applied its
+  /// own addition yet. In that case the db's members are compared with those that the log added.
   private void requireSameCluster(Path walDir, WalSnapshot start, WalOpening log) throws StartupException {
     long self = log.metadata().nodeId();
     if (members.members().isEmpty() || members.member(self) != null || members.isRemoved(self)) {
@@ -64,7 +64,7 @@ record DbBesideLog(Path db, long applied, MembershipView members) {
     }
   }
 
-  /// Who has been a member by entry `applied`, as far as the log goes back.
+  /// The members that were added up to entry `applied`, as far back as the log goes.
   private Set<Long> addedByLog(WalSnapshot start, WalOpening log) {
     Set<Long> added = new TreeSet<>(start.confState().voters());
     added.addAll(start.confState().learners());

@@ -3,16 +3,15 @@ package dev.kvorum.member.bootstrap;
 import dev.kvorum.member.config.MemberConfig;
 import java.io.IOException;
 
-/// Finds out how a member comes to its cluster. Asked once, when it starts and its directory holds nothing yet; later
-/// starts go by the log.
+/// Determines how a member enters its cluster. Called once, when the data directory is empty. Later starts use the log.
 @FunctionalInterface
 public interface FirstStart {
-  /// May ask others, and wait for them.
+  /// May contact other members and block.
   ///
-  /// @throws IOException when there is no way in
+  /// @throws IOException when the member can neither found nor join a cluster
   Origin origin() throws IOException;
 
-  /// Founds the cluster that `config` names, without asking anybody.
+  /// Founds the cluster that `config` names, without contacting other members.
   static FirstStart founding(MemberConfig config) {
     return () -> Origin.Founder.of(config.name(), config.cluster().initial(), config.cluster().token());
   }

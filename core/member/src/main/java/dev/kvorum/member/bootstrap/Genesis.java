@@ -18,12 +18,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The log of a founder to which nothing has happened yet but the founding, and that is committed and in a snapshot:
-/// what a member begins with that is given a state from elsewhere. Who begins with nothing writes his log as he goes.
+/// The initial log of a member whose state comes from a restore: only the founding entries, committed and covered by a
+/// snapshot. A member that starts empty writes these entries through Raft instead.
 ///
-/// Source: `wal-snap-format.md` §7.
+/// Source: etcd `etcdutl/snapshot/v3_snapshot.go`.
 public record Genesis(Origin.Founder founder) {
-  /// The last entry there is; the state belongs to it.
+  /// The last index of the log, to which the restored state belongs.
   public long index() {
     return founder.members().size();
   }

@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a start is about to apply of a log: looked through before anything on disk is changed, so that one that cannot
-/// be read stops the start with everything as it was.
+/// Checks the entries that a start will replay, before anything on disk is changed. An unreadable entry then stops the
+/// start without side effects.
 ///
-/// @param walDir where the log lies, for people
-/// @param entries of which those behind `applied` will be applied
+/// @param walDir for error messages
+/// @param entries those after `applied` will be applied
 /// @param applied the last entry that the db holds
 record LogToReplay(Path walDir, List<Entry> entries, long applied) {
   private static final Logger LOG = LoggerFactory.getLogger(LogToReplay.class);
 
-  /// @throws StartupException when an entry is none
+  /// @throws StartupException when an entry cannot be decoded
   void requireReadable() throws StartupException {
     int legacy = 0;
     for (Entry entry : entries) {

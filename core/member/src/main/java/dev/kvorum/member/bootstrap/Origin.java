@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// How a member comes to its cluster, and who it is thereby, for good.
+/// How a member enters its cluster, which fixes its member ID and cluster ID.
 public sealed interface Origin {
   long memberId();
 
   long clusterId();
 
-  /// It is one of those who found the cluster. All of them compute the same ids, so that nobody has to hand them out.
+  /// A founding member. All founders compute the same IDs independently.
   ///
-  /// @param members all founders, in order of their ids
+  /// @param members all founders, ordered by ID
   record Founder(long memberId, List<ClusterMember> members) implements Origin {
     public Founder {
       members = List.copyOf(members);
@@ -30,7 +30,7 @@ public sealed interface Origin {
       return MemberIds.ofCluster(members.stream().map(ClusterMember::id).toList());
     }
 
-    /// The founders as raft knows them.
+    /// The founders as Raft peers.
     public List<Peer> peers() {
       return members.stream().map(member -> new Peer(member.id(), Bytes.utf8(MemberJson.encode(member)))).toList();
     }

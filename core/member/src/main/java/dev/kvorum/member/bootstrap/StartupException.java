@@ -2,7 +2,7 @@ package dev.kvorum.member.bootstrap;
 
 import java.io.IOException;
 
-/// The member cannot start as it was told to, and says why. Nothing was changed that the next try would miss.
+/// The member cannot start with its configuration. Nothing was changed that a retry would need.
 public sealed class StartupException extends IOException permits DamagedDataException {
   private static final long serialVersionUID = 1L;
 

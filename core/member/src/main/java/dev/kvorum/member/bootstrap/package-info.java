@@ -1,4 +1,4 @@
-/// From a directory to the parts of a running member: start at [Bootstrap].
+/// Opens a data directory and builds the parts of a running member. Start at [Bootstrap].
 @NullMarked
 package dev.kvorum.member.bootstrap;
 

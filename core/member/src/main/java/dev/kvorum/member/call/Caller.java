@@ -3,14 +3,14 @@ package dev.kvorum.member.call;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// Who asks.
+/// The client of a request.
 ///
 /// @param token the auth token given in metadata, null when none
 /// @param certificateName the common name of the verified client certificate, null when there is none
 /// @param remote the peer's address, for log lines
 /// @param home where work for this caller continues after a wait: its connection's loop; must not block
 /// @param account where the memory that this request holds is booked
-/// @param login as whom he was recognized; nobody before he was, or while nobody needs to be
+/// @param login the authenticated user; [Login#NOBODY] before authentication, or while it is disabled
 public record Caller(
     @Nullable String token,
     @Nullable String certificateName,
@@ -21,7 +21,7 @@ public record Caller(
     RequestTrace trace) {
   public static final Caller LOCAL = new Caller(null, null, "local", Runnable::run);
 
-  /// A caller not recognized yet.
+  /// A caller that is not authenticated yet.
   public Caller(
       @Nullable String token,
       @Nullable String certificateName,
@@ -31,7 +31,7 @@ public record Caller(
     this(token, certificateName, remote, home, account, Login.NOBODY, RequestTrace.NONE);
   }
 
-  /// A caller whose requests are not booked.
+  /// A caller whose requests are not charged to the memory budget.
   public Caller(@Nullable String token, @Nullable String certificateName, String remote, Executor home) {
     this(token, certificateName, remote, home, MemoryBudget.Account.FREE);
   }
@@ -45,7 +45,7 @@ public record Caller(
     return new Caller(token, certificateName, remote, home, account, login, own);
   }
 
-  /// Without the token, which must not come into a log.
+  /// Omits the token, which must not be logged.
   @Override
   public String toString() {
     return "Caller[remote=" + remote + ", user=" + login.user() + "]";

@@ -9,7 +9,7 @@ import dev.kvorum.state.ResponseCodec;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 
-/// Makes the header of every answer: who answers, in which term, at which revision.
+/// Builds response headers: cluster ID, member ID, term and revision.
 ///
 /// @param term the current raft term, safe to ask from any thread
 public record Headers(long clusterId, long memberId, LongSupplier term) {
@@ -27,7 +27,7 @@ public record Headers(long clusterId, long memberId, LongSupplier term) {
     return new ResponseCodec.Responder(clusterId, memberId, term.getAsLong());
   }
 
-  /// Tells whoever proposed an entry what applying it came to.
+  /// Completes `reply` with the outcome of an applied entry.
   public void answer(ApplyOutcome outcome, Reply<Encoded> reply) {
     EtcdException refusal = outcome.refusal();
     if (refusal != null) {

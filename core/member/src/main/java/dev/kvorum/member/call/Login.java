@@ -4,18 +4,18 @@ import dev.kvorum.state.auth.AuthStore;
 import dev.kvorum.state.auth.AuthView;
 import dev.kvorum.state.auth.Identity;
 
-/// As whom somebody has signed in.
+/// An authenticated user.
 ///
-/// @param user empty for nobody
-/// @param signedAt the auth revision that his token was signed at, beyond which it does not count; 0 when he is
-///     known by what this member looks up each time
+/// @param user empty for an anonymous caller
+/// @param signedAt the auth revision in the user's JWT, which a later revision invalidates; 0 for a simple token or a
+///     certificate
 public record Login(String user, long signedAt) {
   public static final Login NOBODY = new Login("", 0);
 
   /// A member itself, which may do everything.
   public static final Login MEMBER = new Login(AuthStore.ROOT, 0);
 
-  /// Who that is by the users and roles of `view`.
+  /// The identity of this login under the users and roles of `view`.
   public Identity in(AuthView view) {
     if (user.isEmpty() || !view.isEnabled()) {
       return Identity.NOBODY;

@@ -5,7 +5,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
-/// An answer that is made in steps, as fast as its peer reads: on workers, never two at a time, and none after the end.
+/// A response that is produced in steps, at the pace of the client. Steps run on workers, one at a time, until [#end].
 public final class PacedAnswer {
   private final Executor workers;
   private final Runnable step;
@@ -19,9 +19,9 @@ public final class PacedAnswer {
     ENDED
   }
 
-  /// @param step does what the peer takes now, and calls [#end] when that was all
-  /// @param isDue whether the next may follow at once; else it waits for [#proceed]
-  /// @param refused called instead of a step that no worker takes; has to call [#end]
+  /// @param step produces what the client accepts now, and calls [#end] after the last part
+  /// @param isDue whether the next step may run at once; otherwise it waits for [#proceed]
+  /// @param refused called instead of a step if no worker accepts it; must call [#end]
   public PacedAnswer(Executor workers, Runnable step, BooleanSupplier isDue, Runnable refused) {
     this.workers = workers;
     this.step = step;
@@ -29,10 +29,10 @@ public final class PacedAnswer {
     this.refused = refused;
   }
 
-  /// The peer reads, or is gone. Any thread.
+  /// The client has read some data, or has gone. Any thread.
   public void proceed() {
     if (!phase.compareAndSet(Phase.RESTING, Phase.STEPPING)) {
-      return; // whoever steps looks again
+      return; // the running step checks again
     }
     try {
       workers.execute(this::stepNow);
@@ -48,7 +48,7 @@ public final class PacedAnswer {
     }
   }
 
-  /// From a step, or instead of one.
+  /// Call it from a step, or from `refused`.
   public void end() {
     phase.set(Phase.ENDED);
   }

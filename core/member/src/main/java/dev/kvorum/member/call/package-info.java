@@ -1,4 +1,4 @@
-/// What a request brings with it, and where its answers go: start at [Caller] and [Reply].
+/// The context of a request and the destination of its responses. Start at [Caller] and [Reply].
 @NullMarked
 package dev.kvorum.member.call;
 

@@ -39,12 +39,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The meaning of the Cluster RPCs: who the members are, and how that changes. Any thread.
+/// The Cluster RPCs, which list and change the members. Any thread.
 ///
-/// A change is judged twice: here, before it is proposed, by whether the cluster can afford it ([StrictReconfig]), and
-/// when it is applied, by whether it makes sense to what there is by then.
+/// A change is checked twice. Before the proposal, [StrictReconfig] checks that a quorum remains. When the change is
+/// applied, it is validated against the membership at that time.
 public final class ClusterService {
-  /// A learner that has this much of the leader's log is near enough to vote.
+  /// The share of the leader's log that a learner needs to be promoted.
   private static final double READY_SHARE = 0.9;
 
   private static final long APPLIED_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -122,7 +122,7 @@ public final class ClusterService {
         reply);
   }
 
-  /// Removes a member for good; when it hears of it, it stops.
+  /// Removes a member permanently. The member stops when it learns of its removal.
   public void memberRemove(MemberRemoveRequest request, Caller caller, Reply<Encoded> reply) {
     long id = request.getID();
     EtcdError refusal = config.cluster().strictReconfigCheck() ? strict.removal(membership.get(), id) : null;
@@ -133,7 +133,7 @@ public final class ClusterService {
         reply);
   }
 
-  /// Tells where a member is reached from now on.
+  /// Changes a member's peer URLs.
   public void memberUpdate(MemberUpdateRequest request, Caller caller, Reply<Encoded> reply) {
     ClusterMember updated = ClusterMember.voter(request.getID(), List.copyOf(request.getPeerURLsList()));
     propose(
@@ -143,7 +143,8 @@ public final class ClusterService {
         reply);
   }
 
-  /// etcd takes any URL here, and its members end at a wrong one. It does refuse an unknown id: so that goes first.
+  /// etcd accepts any URL here, and its members crash on a malformed one. It does refuse an unknown ID, so that check
+  /// comes first.
   private @Nullable EtcdError refusalOf(MemberUpdateRequest request) {
     if (PeerUrlSyntax.areValid(request.getPeerURLsList())) {
       return null;
@@ -173,7 +174,7 @@ public final class ClusterService {
         reply::refuse);
   }
 
-  /// Makes a learner a voter, once it has nearly all of the log: which only the leader knows.
+  /// Promotes a learner that has nearly caught up. Only the leader can check that.
   public void memberPromote(MemberPromoteRequest request, Caller caller, Reply<Encoded> reply) {
     long id = request.getID();
     PeerQuestion<List<ClusterMember>> there = (peer, answer) -> peer.promoteMember(caller, id, answer);
@@ -224,7 +225,7 @@ public final class ClusterService {
 
       @Override
       public void refuse(EtcdException why) {
-        if (why.error() != EtcdError.NOT_LEADER) { // for then the leader counts
+        if (why.error() != EtcdError.NOT_LEADER) { // the leader counts a forwarded promotion
           meters.learnerNotPromoted(why.text());
         }
         reply.refuse(why);

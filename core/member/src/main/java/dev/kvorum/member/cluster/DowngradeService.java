@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The meaning of the Downgrade RPC: the way back to the etcd of one minor version before. It only notes the wish;
-/// [Versions] carries it out. Any thread.
+/// The Downgrade RPC, which returns the cluster to etcd's previous minor version. It only records the target version;
+/// [Versions] carries out the downgrade. Any thread.
 public final class DowngradeService {
   private static final Logger LOG = LoggerFactory.getLogger(DowngradeService.class);
 
@@ -113,7 +113,7 @@ public final class DowngradeService {
         why -> notCancelled(why, reply));
   }
 
-  /// As in etcd nobody hears of it but the log.
+  /// As in etcd, the failure is logged and the client gets a normal response.
   private void notCancelled(EtcdException why, Reply<Encoded> reply) {
     LOG.atWarn().addKeyValue("error", why.text()).log("failed to cancel downgrade");
     reply.complete(answer());

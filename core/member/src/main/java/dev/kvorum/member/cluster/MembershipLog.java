@@ -11,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// Tells the log who belongs to the cluster and which version it speaks, as this member learns it, in etcd's words.
+/// Logs changes of the membership and the cluster version with etcd's messages.
 public record MembershipLog(long clusterId, long memberId) {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipLog.class);
 
-  /// @param stored by the database that this member starts on, or was sent
+  /// @param stored from the database at the start, or from a snapshot
   public void recovered(MembershipView stored) {
     for (ClusterMember member : stored.members()) {
       peer("recovered", member).log("recovered/added member from store");
@@ -40,7 +40,7 @@ public record MembershipLog(long clusterId, long memberId) {
         .addKeyValue("publish-timeout", Duration.ofNanos(config.requestTimeoutNanos()));
   }
 
-  /// @param before the change: nothing else knows where a removed member was
+  /// @param before the membership before the change, which still has a removed member's URLs
   public void changed(MembershipView before, MembershipEffect change) {
     switch (change) {
       case MembershipEffect.Added(ClusterMember member) ->
@@ -54,7 +54,7 @@ public record MembershipLog(long clusterId, long memberId) {
       case MembershipEffect.Updated(ClusterMember member) -> peer("updated", member).log("updated member");
       case MembershipEffect.Removed(long id) -> {
         ClusterMember member = before.member(id);
-        if (member != null) { // else a restart replays what was told before it
+        if (member != null) { // null when a restart replays an earlier removal
           peer("removed", member).log("removed member");
         }
       }

@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// Tells the log what became of the changes of members that this one was asked for, in etcd's words.
+/// Logs the outcome of the membership changes that this member was asked for, with etcd's messages.
 record ReconfigLog(long memberId) {
   private static final Logger LOG = LoggerFactory.getLogger(ReconfigLog.class);
 
@@ -45,7 +45,7 @@ record ReconfigLog(long memberId) {
                 + " reconfigure breaks active quorum");
   }
 
-  /// The key speaks of a removal in etcd, too.
+  /// etcd's log field mentions a removal here, too.
   void tooFewStartedToPromote(long id) {
     refusal(EtcdError.MEMBER_NOT_ENOUGH_STARTED, "requested-member-remove-id", MemberIds.toHex(id))
         .log("rejecting member promote request; not enough healthy members");

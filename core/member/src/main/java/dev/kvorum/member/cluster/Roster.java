@@ -7,7 +7,7 @@ import dev.kvorum.state.membership.MembershipView;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Whom this member has to reach, and whether it still belongs to them. Owned by the apply loop.
+/// Tracks the peers that this member must reach, and whether it has been removed. Owned by the apply loop.
 public final class Roster {
   private final AppliedState state;
   private final List<ClusterMember> joined;
@@ -15,8 +15,8 @@ public final class Roster {
   private final Runnable removed;
   private boolean retired;
 
-  /// @param joined the members of the cluster that this one founds or joins, as it was told; empty at a later start
-  /// @param removed runs once, when this member hears that it is out of the cluster
+  /// @param joined the initial members of the cluster that this member founds or joins; empty at a later start
+  /// @param removed runs once, when this member learns of its removal
   public Roster(AppliedState state, List<ClusterMember> joined, PeerLinks links, Runnable removed) {
     this.state = state;
     this.joined = joined;
@@ -30,8 +30,8 @@ public final class Roster {
     retireIfRemoved();
   }
 
-  /// A new member learns the members one by one from the log; until it has read of all that it was told of at the
-  /// start, those count too.
+  /// A new member learns of its peers one by one from the log. Until the log has shown all initial members, those count
+  /// too.
   public MembershipView reachable() {
     MembershipView known = state.membership();
     if (joined.stream().allMatch(member -> known.member(member.id()) != null || known.isRemoved(member.id()))) {
@@ -45,7 +45,7 @@ public final class Roster {
         List.copyOf(all.values()), known.removedIds(), known.clusterVersion(), known.downgradeInfo());
   }
 
-  /// A member that was removed stops; also one that was started again on what it had left.
+  /// Stops a removed member, including one that was restarted on its old data.
   public void retireIfRemoved() {
     if (state.isRemoved()) {
       retire();

@@ -9,11 +9,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Whether the cluster can afford a change of its members (`--strict-reconfig-check`): one that would leave it without
-/// a working quorum is refused before it is proposed, for afterwards nothing could undo it.
+/// `--strict-reconfig-check`: refuses to propose a membership change that would leave no working quorum, because such a
+/// change cannot be undone.
 ///
-/// *Started* is a member that has published its name; *connected* one that has been within reach for five seconds.
-/// Source: `apply-semantics.md` §13.
+/// A *started* member has published its name. A *connected* member has been reachable for five seconds.
 final class StrictReconfig {
   private static final long HEALTHY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -29,12 +28,12 @@ final class StrictReconfig {
     this.log = new ReconfigLog(self);
   }
 
-  /// @return why `added` must not be; null when it may
+  /// @return the error for adding `added`; null when it is allowed
   @Nullable EtcdError addition(MembershipView view, ClusterMember added) {
     List<ClusterMember> voters = view.voters();
     long started = voters.stream().filter(ClusterMember::isStarted).count();
     int votersAfter = voters.size() + 1;
-    // from one to two is how every cluster begins to grow
+    // a cluster must be able to grow from one member to two
     boolean second = started == 1 && votersAfter == 2;
     if (!added.isLearner() && !second && started < quorum(votersAfter)) {
       log.tooFewStartedToAdd(added);
@@ -47,11 +46,11 @@ final class StrictReconfig {
     return null;
   }
 
-  /// @return why `id` must not go; null when it may
+  /// @return the error for removing `id`; null when it is allowed
   @Nullable EtcdError removal(MembershipView view, long id) {
     ClusterMember leaving = view.member(id);
     if (leaving == null || leaving.isLearner()) {
-      return null; // of one that is not there, applying says so
+      return null; // the apply reports an unknown member
     }
     List<ClusterMember> voters = view.voters();
     long started = voters.stream().filter(member -> member.id() != id && member.isStarted()).count();
@@ -60,7 +59,7 @@ final class StrictReconfig {
       return EtcdError.MEMBER_NOT_ENOUGH_STARTED;
     }
     if (id != self && links.activeSinceNanos(id) == PeerLinks.INACTIVE) {
-      return null; // it is out of reach: the rest works without it, or nothing does
+      return null; // removing an unreachable member cannot cost the quorum
     }
     long connected = connected(voters);
     if (connected - 1 < quorum(voters.size() - 1)) {
@@ -70,7 +69,7 @@ final class StrictReconfig {
     return null;
   }
 
-  /// @return why learner `id` must not vote; null when it may
+  /// @return the error for promoting learner `id`; null when it is allowed
   @Nullable EtcdError promotion(MembershipView view, long id) {
     List<ClusterMember> voters = view.voters();
     ClusterMember learner = view.member(id);

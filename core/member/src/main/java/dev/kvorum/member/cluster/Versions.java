@@ -43,7 +43,7 @@ public final class Versions {
   private final BackendCommits commits;
   private final long memberId;
   private final Readiness readiness;
-  /// What reading the log takes, by the entry that takes it.
+  /// The minimum version that is needed to read an entry, by its index.
   private final TreeMap<Long, Version> logNeeds = new TreeMap<>();
   private boolean leads;
   private boolean proposing;
@@ -105,7 +105,7 @@ public final class Versions {
     proposeClusterVersion();
   }
 
-  /// A snapshot from the leader brought another file.
+  /// A snapshot from the leader has replaced the db.
   public void replaced() {
     storage = machine.schema().recorded();
     readiness.replaced();
@@ -127,7 +127,7 @@ public final class Versions {
     return version == null ? "" : version.major() + "." + version.minor();
   }
 
-  /// Asks all members what they are before it decides; one that does not answer leaves it undecided.
+  /// Asks all members for their versions. If one does not respond, no version is proposed.
   private void proposeClusterVersion() {
     if (!leads || proposing) {
       return;
@@ -192,13 +192,13 @@ public final class Versions {
       return VersionMonitor.clusterVersion(
           machine.membership().clusterVersion(), VersionMonitor.lowest(new ArrayList<>(known.values())), downgrade);
     } catch (SchemaException e) {
-      // somebody has to cancel it; until then the cluster stays what it is
+      // the cluster version stays unchanged until the downgrade is cancelled
       clusterTrouble = tell("failed to monitor cluster version", e, clusterTrouble);
       return null;
     }
   }
 
-  /// Warns, unless it was the last to be warned of. @return what it was
+  /// Logs a warning unless it equals `before`, and returns its text.
   private static String tell(String what, SchemaException trouble, String before) {
     String text = String.valueOf(trouble.getMessage());
     if (!text.equals(before)) {
@@ -233,7 +233,7 @@ public final class Versions {
       storage = machine.schema().recorded();
       DowngradeInfo downgrade = machine.membership().downgradeInfo();
       if (downgrade.enabled()) {
-        commits.flush(() -> tellReady(downgrade)); // who hears it may pull the plug
+        commits.flush(() -> tellReady(downgrade)); // an operator may stop the member on this message
       }
     } catch (SchemaException e) {
       storageTrouble = tell("failed to update storage version", e, storageTrouble);

@@ -1,4 +1,4 @@
-/// Who the members are, what versions they speak, and how both change: start at [ClusterService].
+/// The membership, the cluster version, and changes to both. Start at [ClusterService].
 @NullMarked
 package dev.kvorum.member.cluster;
 

@@ -13,7 +13,7 @@ import dev.kvorum.member.watch.WatchSession;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// Follows keys for a caller, with his rights and on his loop.
+/// Watches keys with a caller's permissions, on the caller's loop.
 final class Changes {
   private final Caller caller;
   private final BooleanSupplier ready;
@@ -21,7 +21,7 @@ final class Changes {
   private final WatchSession session;
   private boolean closed;
 
-  /// @param ready whether he takes another response now; else whoever knows that he does calls [#proceed]
+  /// @param ready whether the caller accepts another response now. After false, [#proceed] resumes the delivery.
   Changes(WatchHub hub, Caller caller, BooleanSupplier ready, Consumer<WatchResponse> told) {
     this.caller = caller;
     this.ready = ready;
@@ -30,9 +30,9 @@ final class Changes {
     session.client(caller.remote());
   }
 
-  /// Begins to tell of what happens to some keys behind `revision`.
+  /// Watches keys for changes after `revision`.
   ///
-  /// @param id under which it is told
+  /// @param id the watch ID in the responses
   /// @param rangeEnd empty for a single key
   void follow(long id, Bytes key, Bytes rangeEnd, long revision) {
     session.create(
@@ -64,7 +64,7 @@ final class Changes {
     }
   }
 
-  /// Why a watch was given up, when it was not because its history is gone.
+  /// The error for a watch that was cancelled for a reason other than compaction.
   static EtcdException refusal(WatchResponse last) {
     return EtcdException.of(GrpcCode.UNKNOWN, last.getCancelReason());
   }

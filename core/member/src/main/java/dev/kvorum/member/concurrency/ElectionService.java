@@ -29,7 +29,7 @@ import dev.kvorum.state.request.Request;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Elections: one leader for each name, for as long as his lease lives, who tells the others a value.
+/// The Election RPCs. Each name has one leader, which publishes a value and leads until its lease ends.
 public final class ElectionService {
   private static final EtcdException NOT_LEADER = EtcdException.of(GrpcCode.UNKNOWN, "election: not leader");
   private static final EtcdException NO_LEADER = EtcdException.of(GrpcCode.UNKNOWN, "election: no leader");
@@ -44,7 +44,7 @@ public final class ElectionService {
     this.watches = watches;
   }
 
-  /// Answers once the caller leads; if he leaves before, he is no candidate any more.
+  /// Responds when the caller becomes the leader. A cancelled call withdraws the candidate.
   public void campaign(CampaignRequest request, Caller caller, Reply<Encoded> reply) {
     Bytes value = Bytes.wrap(request.getValue().toByteArray());
     calls.lease(
@@ -109,7 +109,7 @@ public final class ElectionService {
     turn.await();
   }
 
-  /// Changes what the leader tells.
+  /// Changes the leader's value.
   public void proclaim(ProclaimRequest request, Caller caller, Reply<Encoded> reply) {
     if (!request.hasLeader()) {
       reply.refuse(NOBODY_NAMED);
@@ -156,7 +156,7 @@ public final class ElectionService {
     return new Place(Queue.of(leader.getName()), Bytes.wrap(leader.getKey().toByteArray()), leader.getRev());
   }
 
-  /// Tells who leads now.
+  /// Returns the current leader.
   public void leader(LeaderRequest request, Caller caller, Reply<Encoded> reply) {
     calls.range(
         Queue.of(request.getName()).oldest(),
@@ -171,12 +171,12 @@ public final class ElectionService {
         reply::refuse);
   }
 
-  /// Tells who leads, and whenever that changes, or what he tells.
+  /// Streams the current leader, and each change of the leader or its value.
   public void observe(LeaderRequest request, Caller caller, StreamReply<Encoded> reply) {
     new Observation(calls, watches, Queue.of(request.getName()), caller, reply).begin();
   }
 
-  /// Makes room for the next, if the caller leads still.
+  /// Gives up the leadership, if the caller still has it.
   public void resign(ResignRequest request, Caller caller, Reply<Encoded> reply) {
     if (!request.hasLeader()) {
       reply.refuse(NOBODY_NAMED);

@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
-/// What a call asks of this member in its turn, with the rights of its caller. Answers come on his loop, and refusals
-/// as etcd passes them on.
+/// KV and lease requests that a lock or election makes with its caller's permissions. Responses arrive on the caller's
+/// loop. Errors are passed on in etcd's form.
 record InnerCalls(KvService kv, LeaseService leases) {
-  /// What a lease gets that nobody has chosen.
+  /// The TTL of the lease that is granted when the request names none.
   private static final long LEASE_SECONDS = 60;
 
   void range(Request.Range range, Caller caller, Consumer<RangeResponse> then, Consumer<EtcdException> refuse) {
@@ -32,12 +32,12 @@ record InnerCalls(KvService kv, LeaseService leases) {
     kv.txn(txn, caller, reply(caller, TxnResponse::parseFrom, then, refuse));
   }
 
-  /// Deletes what nobody waits for any more. Should it fail, the lease behind it sees to it.
+  /// Deletes an abandoned key. If that fails, the key is deleted when its lease ends.
   void forget(Request.Txn deletion, Caller caller) {
     txn(deletion, caller, done -> {}, refusal -> {});
   }
 
-  /// Hands on `id`, or that of a new lease when it is 0.
+  /// Passes `id` to `then`, or the ID of a new lease if `id` is 0.
   void lease(long id, Caller caller, LongConsumer then, Consumer<EtcdException> refuse) {
     if (id != 0) {
       then.accept(id);

@@ -20,7 +20,7 @@ import dev.kvorum.member.watch.WatchHub;
 import dev.kvorum.state.request.Request;
 import java.util.List;
 
-/// Locks: one holder for each name, for as long as his lease lives.
+/// The Lock RPCs. Each name has one holder, until it unlocks or its lease ends.
 public final class LockService {
   private static final EtcdException EXPIRED = EtcdException.of(GrpcCode.UNKNOWN, "mutex: session is expired");
 
@@ -32,7 +32,7 @@ public final class LockService {
     this.watches = watches;
   }
 
-  /// Answers once the caller has the lock; if he leaves before, so does his key.
+  /// Responds when the caller has the lock. A cancelled call deletes the caller's key.
   public void lock(LockRequest request, Caller caller, Reply<Encoded> reply) {
     calls.lease(
         request.getLease(),

@@ -14,7 +14,7 @@ import dev.kvorum.member.call.StreamReply;
 import dev.kvorum.member.watch.WatchHub;
 import org.jspecify.annotations.Nullable;
 
-/// Tells a caller who leads, from now on, as fast as he listens. On his loop.
+/// Streams the leader of an election, at the pace of the caller. Runs on the caller's loop.
 final class Observation {
   private final InnerCalls calls;
   private final WatchHub watches;
@@ -22,7 +22,7 @@ final class Observation {
   private final Caller caller;
   private final StreamReply<Encoded> reply;
   private @Nullable Changes changes;
-  /// Whether nobody leads, and the first to come is awaited.
+  /// Whether the election has no leader and waits for the first candidate.
   private boolean isVacant;
 
   Observation(InnerCalls calls, WatchHub watches, Queue queue, Caller caller, StreamReply<Encoded> reply) {

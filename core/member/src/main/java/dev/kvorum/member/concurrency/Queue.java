@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param prefix the name and a slash
 record Queue(Bytes prefix) {
-  /// One's own key there.
+  /// The caller's key in a queue.
   ///
   /// @param revision at which it was created
   record Place(Queue queue, Bytes key, long revision) {
@@ -30,14 +30,14 @@ record Queue(Bytes prefix) {
       return Compare.createRevision(key, Compare.Result.EQUAL, revision);
     }
 
-    /// Gives it up, unless the key is somebody else's by now.
+    /// Deletes the key, unless it has been created again in the meantime.
     Request.Txn leaving() {
       return InnerCalls.txn(isKept(), List.of(Request.DeleteRange.of(key, Bytes.EMPTY)), List.of());
     }
   }
 
-  /// @param before one's own key, if it was there already
-  /// @param isFirst whether nobody has an older one
+  /// @param before the caller's key, if it already existed
+  /// @param isFirst whether the queue has no older key
   record Joined(Place place, ResponseHeader header, @Nullable KeyValue before, boolean isFirst) {}
 
   static Queue of(ByteString name) {
@@ -51,7 +51,7 @@ record Queue(Bytes prefix) {
     return Bytes.wrap(all.toByteArray());
   }
 
-  /// All of its keys are before that one.
+  /// The exclusive end of the queue's key range.
   Bytes end() {
     byte[] end = prefix.array().clone();
     end[end.length - 1]++;
@@ -62,7 +62,7 @@ record Queue(Bytes prefix) {
     return one(SortOrder.ASCEND, 0);
   }
 
-  /// The one right before whoever came at `revision`.
+  /// Reads the newest key that was created before `revision`.
   Request.Range before(long revision) {
     return one(SortOrder.DESCEND, revision - 1);
   }
@@ -72,7 +72,7 @@ record Queue(Bytes prefix) {
         prefix, end(), 1, 0, order, SortTarget.CREATE, false, false, false, 0, 0, 0, createdUpTo);
   }
 
-  /// Puts a key of `lease` in, unless it has one there.
+  /// Creates the key of `lease`, unless it exists.
   void join(
       long lease,
       Bytes value,

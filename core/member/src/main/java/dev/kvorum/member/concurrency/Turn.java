@@ -14,9 +14,8 @@ import java.util.function.Consumer;
 
 /// Waits until a key is the oldest of its queue.
 ///
-/// It follows the key right before it alone, so that a release wakes one and not all; and its own, which may go first:
-/// then the lease has ended, and nothing is left to wait for. (etcd's waits on, and finds out at the end.) On the
-/// caller's loop.
+/// It watches only the preceding key, so that a release wakes one waiter. It also watches its own key, and fails at
+/// once when the lease ends. etcd notices that only at the end of the wait. Runs on the caller's loop.
 final class Turn {
   private static final long OWN = 1;
 
@@ -30,8 +29,8 @@ final class Turn {
   private long followed = OWN + 1;
   private boolean over;
 
-  /// @param lost what he is refused with whose key has gone
-  /// @param come hears that it is the oldest
+  /// @param lost the error if the caller's key is deleted
+  /// @param come called when the caller's key is the oldest
   Turn(
       InnerCalls calls,
       WatchHub watches,
@@ -57,7 +56,7 @@ final class Turn {
         });
   }
 
-  /// Asks for one's own key, which may have gone.
+  /// Reads the caller's own key, which may have been deleted.
   private void own(Consumer<RangeResponse> then) {
     calls.range(
         Request.Range.of(place.key(), Bytes.EMPTY),
@@ -102,7 +101,7 @@ final class Turn {
     if (response.getCanceled() && response.getCompactRevision() == 0) {
       fail(Changes.refusal(response));
     } else if (response.getWatchId() != OWN) {
-      if (gone || response.getCanceled()) { // or so much has happened since that it may have gone
+      if (gone || response.getCanceled()) { // a compaction may have hidden the deletion
         changes.forget(followed);
         followed++;
         look();
@@ -119,7 +118,7 @@ final class Turn {
     }
   }
 
-  /// Nobody waits any more.
+  /// Stops waiting.
   void end() {
     over = true;
     changes.close();

@@ -1,5 +1,5 @@
-/// Locks and elections, kept by this member for callers that have no client library: both are keys under a name, and
-/// the oldest wins. The keys are those that etcd's own clients write, so all of them queue up together. Start at
+/// The Lock and Election RPCs, for callers without a client library. Both use the keys under a name, and the oldest key
+/// wins. etcd's clients write the same keys, so all share one queue. Start at
 /// [dev.kvorum.member.concurrency.LockService].
 @NullMarked
 package dev.kvorum.member.concurrency;

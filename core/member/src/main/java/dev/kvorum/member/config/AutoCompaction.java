@@ -2,7 +2,7 @@ package dev.kvorum.member.config;
 
 /// How much history the leader keeps by itself (`--auto-compaction-*`).
 public sealed interface AutoCompaction {
-  /// Clients compact, or nobody does.
+  /// Only clients compact.
   record Off() implements AutoCompaction {}
 
   /// @param nanos of history, positive

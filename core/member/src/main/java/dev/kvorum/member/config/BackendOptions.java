@@ -2,12 +2,12 @@ package dev.kvorum.member.config;
 
 import java.util.concurrent.TimeUnit;
 
-/// The db file: how large it may grow, and how often it is written.
+/// The size limit and commit frequency of the db file.
 ///
 /// @param quotaBytes positive, or negative for no limit
 /// @param commitNanos between two commits
-/// @param commitOperations bring on a commit sooner
-/// @param defragmentFreeBytes free pages of so many bytes at a start are given back before it serves; 0 leaves them
+/// @param commitOperations this many pending operations cause an earlier commit
+/// @param defragmentFreeBytes defragment at the start if this much space is free; 0 for never
 public record BackendOptions(
     long quotaBytes, long commitNanos, int commitOperations, long defragmentFreeBytes, IndexFileOptions indexFile) {
   public static final BackendOptions DEFAULT =

@@ -2,15 +2,15 @@ package dev.kvorum.member.config;
 
 import dev.kvorum.state.StateOptions;
 
-/// How much is done at a time of what would hold others up if it were done at once, and how much may wait. All are
-/// positive. Smaller ones cost speed only: the simulator draws them, so that few keys come to many steps.
+/// The step sizes of long work, and the limits of buffers. All are positive. Smaller values cost only speed, so the
+/// simulator chooses them at random to get many steps from few keys.
 ///
-/// @param defragmentKeys copied in a step of a defragmentation
-/// @param indexLeaves of the key index compacted between two turns of applying, which wait for it
-/// @param historyRevisions read at once for watchers that are behind; etcd puts as many into a response at most
-/// @param prunedEntries applied between two prunings of raft's log in memory, if they are small
-/// @param watchResponses in a stream's outbox beyond which its watchers fall behind
-/// @param changesHeld by one request; of more no events are held, and watchers read them from history
+/// @param defragmentKeys copied in one step of a defragmentation
+/// @param indexLeaves of the key index, compacted between two turns of the apply loop
+/// @param historyRevisions read at once for unsynced watchers; etcd puts at most as many into a response
+/// @param prunedEntries applied between two prunings of the Raft log in memory, if they are small
+/// @param watchResponses in a stream's outbox, above which its watchers become unsynced
+/// @param changesHeld a request with more changes keeps no events in memory, and watchers read them from history
 public record BatchSizes(
     int defragmentKeys,
     int indexLeaves,

@@ -3,13 +3,13 @@ package dev.kvorum.member.config;
 import java.util.List;
 import java.util.Map;
 
-/// How a member comes to its cluster, and what that allows.
+/// How a member enters its cluster, and which membership changes are allowed.
 ///
-/// @param initial who founds it: each one's name, and the peer URLs it is known by
-/// @param token tells clusters apart that begin with the same URLs
-/// @param forceNew makes a new cluster of this member alone, with all that it holds
-/// @param strictReconfigCheck refuse a change of members that would cost the quorum
-/// @param learnersMax part of what members agree on: the same on all of them
+/// @param initial the name and peer URLs of each founding member
+/// @param token distinguishes clusters that are founded with the same URLs
+/// @param forceNew makes a new cluster of this member alone, with all its data
+/// @param strictReconfigCheck refuse a membership change that would lose the quorum
+/// @param learnersMax must be the same on all members
 public record ClusterOptions(
     Map<String, List<String>> initial,
     String token,

@@ -2,10 +2,10 @@ package dev.kvorum.member.config;
 
 import java.util.concurrent.TimeUnit;
 
-/// When history is forgotten, and how gently.
+/// When history is compacted, and at which pace.
 ///
-/// @param batchRevisions looked at in one go, which writes to the db wait for
-/// @param pauseNanos between two
+/// @param batchRevisions examined in one step, during which db writes wait
+/// @param pauseNanos between two steps
 public record CompactionOptions(AutoCompaction auto, int batchRevisions, long pauseNanos) {
   /// The batch is ten times etcd's, because it holds up no request here.
   public static final CompactionOptions DEFAULT =

@@ -1,10 +1,10 @@
 package dev.kvorum.member.config;
 
-/// When a member compares its keys with the others'.
+/// When a member compares its keys with the other members.
 ///
-/// @param initial at each start but the first, before it serves
-/// @param everyNanos all that it holds, while it leads; 0 for never. Reads the whole history on every member
-/// @param compactedEveryNanos what compactions found, while it leads; 0 for never. Costs next to nothing
+/// @param initial at each start except the first, before it serves
+/// @param everyNanos the leader's interval for the full check, which reads all history on every member; 0 for never
+/// @param compactedEveryNanos the leader's interval for the cheap check of compaction hashes; 0 for never
 public record CorruptionOptions(boolean initial, long everyNanos, long compactedEveryNanos) {
   public static final CorruptionOptions DEFAULT = new CorruptionOptions(false, 0, 0);
 

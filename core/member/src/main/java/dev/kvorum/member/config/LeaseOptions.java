@@ -1,10 +1,10 @@
 package dev.kvorum.member.config;
 
-/// What happens to the time left of leases when the leader changes.
+/// Options for lease checkpoints and expiry.
 ///
-/// @param checkpoint the leader tells the others of it now and then, so that long leases do not begin anew
-/// @param persistCheckpoints keep that also while the cluster version is below 3.6
-/// @param revokeFirst revoking what has expired goes on where other writes are turned away
+/// @param checkpoint the leader replicates remaining TTLs periodically, so that a new leader does not reset long leases
+/// @param persistCheckpoints store checkpoints even if the cluster version is below 3.6
+/// @param revokeFirst expired leases are revoked even while other writes are refused
 public record LeaseOptions(boolean checkpoint, boolean persistCheckpoints, boolean revokeFirst) {
   public static final LeaseOptions DEFAULT = new LeaseOptions(false, false, false);
 

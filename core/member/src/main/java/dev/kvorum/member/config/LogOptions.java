@@ -2,13 +2,11 @@ package dev.kvorum.member.config;
 
 import dev.kvorum.wal.WalOptions;
 
-/// How raft's log is written, and how much of it is kept.
+/// How the Raft log is written, and how much of it is kept.
 ///
-/// @param wal how it is written
-/// @param snapshotEntries applied since the last snapshot bring on the next
-/// @param catchupEntries kept in memory behind the newest one applied, for members that are behind; who needs older
-///     ones is sent a snapshot
-/// @param walFilesMax and `snapshotFilesMax`: older ones are deleted; 0 keeps all
+/// @param snapshotEntries the number of applied entries between two snapshots
+/// @param catchupEntries applied entries kept in memory for slow followers; a slower follower gets a snapshot
+/// @param walFilesMax and `snapshotFilesMax`: older files are deleted; 0 keeps all
 /// @param purgeAtSnapshot whether old files are also deleted after each snapshot, and not only periodically
 public record LogOptions(
     WalOptions wal,

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// All that a member is told at start. Checked by whoever makes it from what people write (`server` from flags).
+/// A member's configuration. The code that builds it must validate it, as `server` does for flags.
 ///
 /// ```java
 /// MemberConfig.of("m0", directory)
@@ -13,9 +13,9 @@ import java.util.function.UnaryOperator;
 ///     .withBackend(backend -> backend.withQuotaBytes(8L << 30));
 /// ```
 ///
-/// @param name that the other members, and people, know it by
-/// @param dataDir everything of it lies below, save the log if `walDir` is elsewhere
-/// @param serverVersion what it says it is
+/// @param name shown to other members and to operators
+/// @param dataDir holds all of the member's files, except the WAL if `walDir` is elsewhere
+/// @param serverVersion the version that the member reports
 public record MemberConfig(
     String name,
     Path dataDir,
@@ -57,7 +57,7 @@ public record MemberConfig(
         ETCD_VERSION);
   }
 
-  // ---- What follows from it ----
+  // ---- Derived values ----
 
   public Path memberDir() {
     return dataDir.resolve("member");

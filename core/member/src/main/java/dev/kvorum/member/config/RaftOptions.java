@@ -3,16 +3,16 @@ package dev.kvorum.member.config;
 import dev.kvorum.raft.RaftConfig;
 import java.util.concurrent.TimeUnit;
 
-/// The pace of elections and heartbeats, and how much is on its way between members.
+/// The timing of elections and heartbeats, and the limits on messages in flight.
 ///
 /// @param tickNanos a leader sends a heartbeat each tick
-/// @param electionTicks without a word from a leader after which a member campaigns
-/// @param preVote ask first whether a campaign could be won, and disturb nobody if not
-/// @param fastFirstElection start most of the way into the first election timeout, once others are in reach
-/// @param limits etcd's, but for the bytes on their way
+/// @param electionTicks a member campaigns after this many ticks without a message from a leader
+/// @param preVote check that an election can be won before raising the term
+/// @param fastFirstElection skip most of the first election timeout, once peers are reachable
+/// @param limits etcd's limits, except for the bytes in flight
 public record RaftOptions(
     long tickNanos, int electionTicks, boolean preVote, boolean fastFirstElection, RaftConfig.Limits limits) {
-  /// The plan of memory may allow less.
+  /// The memory plan may allow less.
   private static final long INFLIGHT_BYTES_MAX = 16 << 20;
 
   public static final RaftOptions DEFAULT =

@@ -2,12 +2,12 @@ package dev.kvorum.member.config;
 
 import java.util.concurrent.TimeUnit;
 
-/// What one request may be, and what is said about it.
+/// The limits of requests.
 ///
-/// @param bytesMax of one, as it is written to the log
+/// @param bytesMax of one request, as it is written to the log
 /// @param txnOperationsMax in each branch of a transaction
-/// @param slowNanos applying or reading for longer than this is logged
-/// @param progressNanos a watch that asks to be told of progress hears of it so often
+/// @param slowNanos a slower apply or read is logged
+/// @param progressNanos the interval of watch progress notifications
 public record RequestOptions(int bytesMax, int txnOperationsMax, long slowNanos, long progressNanos) {
   public static final RequestOptions DEFAULT =
       new RequestOptions(1_572_864, 128, TimeUnit.MILLISECONDS.toNanos(100), TimeUnit.MINUTES.toNanos(10));

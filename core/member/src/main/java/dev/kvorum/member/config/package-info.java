@@ -1,6 +1,6 @@
-/// What a member is told at start, as a tree of small records: begin at [MemberConfig].
+/// A member's configuration, as a tree of small records. Start at [MemberConfig].
 ///
-/// Each has etcd's defaults and a `with…` for every value, so that only what differs is ever written down.
+/// Each record has etcd's defaults, and a `with…` method for every value.
 @NullMarked
 package dev.kvorum.member.config;
 

@@ -12,27 +12,29 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps what follows from a change of members on this side until this member's own log says for good that the change
-/// is committed: nothing is sent, and nothing applied.
+/// Holds back the messages and entries that follow a configuration change, until this member's WAL durably records that
+/// the change is committed.
 ///
-/// Raft lets a commit index be lost, since whoever leads next finds it again. But who may lead is itself decided by
-/// committed entries, and so a member that forgets one may need votes that are not to be had. Of two voters one was
-/// removed and has left; the other loses power, and waits for the vote of the first. Or a lone voter makes a learner
-/// the second, and loses power before it has written all that it sent: the learner does not know yet that it may stand,
-/// and votes for nobody whose log is shorter than its own. etcd's clusters end so.
+/// Raft allows a commit index to be lost, because the next leader finds it again. But committed entries also define the
+/// voters, so a member that forgets a change may need votes that it cannot get. Two examples, both of which leave an
+/// etcd cluster without a leader:
 ///
-/// The price is a sync of the log for each change. Owned by the raft loop.
+/// - One of two voters is removed and stops. The other loses power, and then waits for the removed member's vote.
+/// - A sole voter promotes a learner, and loses power before it has written all entries that it sent. The learner does
+///   not know that it may campaign, and refuses its vote to a shorter log.
+///
+/// The cost is one WAL sync for each change. Owned by the raft loop.
 final class ConfChangeFence {
-  /// Changes in the log that it does not say are committed, by index.
+  /// The indexes of the configuration changes that the WAL does not yet record as committed.
   private final TreeSet<Long> open = new TreeSet<>();
   private final Queue<Message> held = new ArrayDeque<>();
   private final Consumer<Message> carryOut;
   private boolean closed;
-  /// With whose being durable it opens.
+  /// The fence opens when this append is durable.
   private Message.@Nullable StorageAppend awaited;
 
-  /// @param uncommitted the end of the log at the start
-  /// @param carryOut is given what passes
+  /// @param uncommitted the uncommitted entries at the start
+  /// @param carryOut receives the messages that pass the fence
   ConfChangeFence(List<Entry> uncommitted, Consumer<Message> carryOut) {
     this.carryOut = carryOut;
     logged(uncommitted);
@@ -42,7 +44,7 @@ final class ConfChangeFence {
     if (entries.isEmpty()) {
       return;
     }
-    open.tailSet(entries.getFirst().index()).clear(); // they take the place of what was there
+    open.tailSet(entries.getFirst().index()).clear(); // the new entries overwrite these
     for (Entry entry : entries) {
       if (entry.type() != EntryType.NORMAL) {
         open.add(entry.index());
@@ -50,8 +52,8 @@ final class ConfChangeFence {
     }
   }
 
-  /// Before anything of `ready` is carried out. @return whether it says that a change is committed: then its
-  /// `StorageAppend` must be made durable, and be told to [#await]
+  /// Call it before processing `ready`. Returns whether `ready` commits a configuration change. If so, its
+  /// `StorageAppend` must be synced and passed to [#await].
   boolean closesWith(Ready ready) {
     logged(ready.entries());
     if (open.isEmpty()) {
@@ -68,7 +70,7 @@ final class ConfChangeFence {
     awaited = append;
   }
 
-  /// Has `message` carried out: now, or when it opens.
+  /// Passes `message` on, now or when the fence opens.
   void pass(Message message) {
     if (closed) {
       held.add(message);

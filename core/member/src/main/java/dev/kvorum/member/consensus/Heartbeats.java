@@ -8,7 +8,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Notices when this leader is too busy to be heard in time, which costs it its followers. Owned by the raft loop.
+/// Detects that this leader sends heartbeats late, which can cause an election. Owned by the raft loop.
 final class Heartbeats {
   private static final Logger LOG = LoggerFactory.getLogger(Heartbeats.class);
 
@@ -17,7 +17,7 @@ final class Heartbeats {
   private final Runnable late;
   private final Map<Long, Long> sentNanos = new HashMap<>();
 
-  /// @param late hears of each heartbeat that came later than two intervals after the one before
+  /// @param late called for each heartbeat that is more than two intervals after the previous one
   Heartbeats(Clock clock, long intervalNanos, Runnable late) {
     this.clock = clock;
     this.intervalNanos = intervalNanos;
@@ -40,7 +40,7 @@ final class Heartbeats {
     }
   }
 
-  /// Another leads, or this member leads anew: what was sent before does not count.
+  /// Resets the times after a change of leader.
   void leaderChanged() {
     sentNanos.clear();
   }

@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// Tells the log who leads, and what this member does about that, in etcd's words.
+/// Logs leader changes and leadership transfers with etcd's messages.
 record LeadershipLog(long memberId) {
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipLog.class);
   private static final Logger RAFT_LOG = LoggerFactory.getLogger("raft");
@@ -26,7 +26,7 @@ record LeadershipLog(long memberId) {
     }
   }
 
-  /// It waits for no tick at all.
+  /// A sole member campaigns without waiting for a tick.
   void startedAlone(RaftOptions options) {
     forward(options, options.electionTicks()).log("started as single-node; fast-forwarding election ticks");
   }
@@ -40,7 +40,7 @@ record LeadershipLog(long memberId) {
                 : "skipping initial election tick advance");
   }
 
-  /// @param active other members in reach
+  /// @param active the number of reachable peers
   void fastForwarding(RaftOptions options, int ticks, long active) {
     forward(options, ticks)
         .addKeyValue("active-remote-members", active)

@@ -31,7 +31,7 @@ public final class LogLoop {
   private static final Logger LOG = LoggerFactory.getLogger(LogLoop.class);
   private static final long SLOW_SYNC_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// How far the tail's blocks are zero-written ahead, a step at a time, on a worker.
+  /// A worker writes zeros ahead of the WAL's tail in steps of this size.
   private static final int WRITE_AHEAD_BYTES = 4 << 20;
 
   private final World world;
@@ -44,7 +44,7 @@ public final class LogLoop {
   private Consumer<List<Message.StorageAppend>> persisted = done -> {};
   private long markedIndex;
 
-  /// Of the snapshot from which a start would go on: marked, and known to the log as committed.
+  /// The index of the snapshot that a restart would use: recorded in the WAL, and committed according to the WAL.
   private long startIndex;
 
   private boolean preparing;
@@ -70,8 +70,8 @@ public final class LogLoop {
     loop.schedule(Purge.EVERY_NANOS, this::purge);
   }
 
-  /// @param decides whether its commit index, which alone would not be synced, is to be durable, too
-  /// @param whenDurable hears, on this loop, which appends have become durable, in order; the same with each call
+  /// @param decides whether to sync even if only the commit index is new
+  /// @param whenDurable gets the durable appends in order, on this loop; must be the same in each call
   void append(
       Message.StorageAppend message, boolean decides, Consumer<List<Message.StorageAppend>> whenDurable) {
     loop.execute(
@@ -96,7 +96,7 @@ public final class LogLoop {
   }
 
   /// Records a hard state of which only the commit index is new. It is written before whatever the log is given next,
-  /// and becomes durable with the next sync. Nobody is told.
+  /// and becomes durable with the next sync. There is no callback.
   void appendCommitIndex(HardState state) {
     if (state.isEmpty()) {
       return;
@@ -111,8 +111,7 @@ public final class LogLoop {
         });
   }
 
-  /// A snapshot from the leader, whose database is on disk already: the file that says what it is, then the log's mark,
-  /// from which a restart goes on.
+  /// Records a snapshot from the leader whose database is already on disk: first the `.snap` file, then the WAL record.
   private void mark(Snapshot snapshot) throws IOException {
     world.failpoints().reachDisk(Failpoint.RAFT_BEFORE_SAVE_SNAP);
     new SnapshotWriting(world.clock(), meters).save(snapStore, snapshot);
@@ -143,7 +142,7 @@ public final class LogLoop {
     prepareSegments();
   }
 
-  /// Something that ends with a sync of the log.
+  /// An operation that ends with a sync of the WAL.
   @FunctionalInterface
   private interface Sync {
     void run() throws IOException;
@@ -196,7 +195,7 @@ public final class LogLoop {
     }
   }
 
-  /// Records a snapshot whose `.snap` file is durable already, then lets older segments go. `done` runs on this loop.
+  /// Records a snapshot whose `.snap` file is durable already, then releases older segments. `done` runs on this loop.
   public void saveSnapshot(WalSnapshot snapshot, Runnable done) {
     loop.execute(
         () -> {
@@ -245,19 +244,19 @@ public final class LogLoop {
                       prepareSegments();
                     });
               } catch (IOException e) {
-                // the log loop makes the segment itself when it comes to need it, and meets the error there
+                // the log loop creates the segment itself when it needs one, and reports the error then
                 loop.execute(() -> preparing = false);
               }
             });
     if (!taken) {
       preparing = false;
       if (ahead != null) {
-        ahead.run(); // a step begun must end, or no other may begin
+        ahead.run(); // a started step must finish before the next can start
       }
     }
   }
 
-  /// @return false when the workers have more than enough to do: the work must be done otherwise, or later
+  /// @return false when the workers are overloaded; the caller must do the work itself, or later
   private boolean onWorker(Runnable work) {
     try {
       world.loops().workers().execute(work);
@@ -282,7 +281,7 @@ public final class LogLoop {
     loop.stop();
   }
 
-  /// @return false when the loop has not ended in time; the log is then left to it
+  /// @return false when the loop has not ended in time; the WAL then stays open
   public boolean close(long timeoutNanos) throws IOException, InterruptedException {
     if (!loop.awaitStopped(timeoutNanos)) {
       return false;

@@ -22,7 +22,7 @@ final class ProposalQueue {
   /// More get `too many requests`.
   static final int PROPOSALS_MAX = 16_384;
 
-  /// Payload proposed at once: a follower hands it on in one message, and links drop those that are too long for them.
+  /// The payload of one batch. A follower forwards a batch as one message, and links drop oversized messages.
   private static final long BATCH_BYTES_MAX = 1_000_000;
 
   private final RawNode node;

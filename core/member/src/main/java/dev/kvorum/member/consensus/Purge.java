@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Removes the segments and snapshot files beyond `--max-wals` and `--max-snapshots`. On a worker: it waits for the
-/// disk, and touches nothing that the log still holds.
+/// Removes the segments and snapshot files beyond `--max-wals` and `--max-snapshots`. It blocks on the disk, so it runs
+/// on a worker. It never removes a segment that the WAL has locked.
 record Purge(Disk disk, MemberConfig config, SnapStore snapStore) {
   static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -35,7 +35,7 @@ record Purge(Disk disk, MemberConfig config, SnapStore snapStore) {
     }
   }
 
-  /// @param startIndex of the snapshot from which a start would go on
+  /// @param startIndex of the snapshot that a restart would use
   void run(long startIndex) {
     try {
       tell(config.walDir(), WalReading.purge(disk, config.walDir(), config.log().walFilesMax()));

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /// that a read between distant members does not wait for the round of other reads. While no answer comes, another round
 /// begins every 500 ms, until the readers' time is up. Owned by the raft loop.
 ///
-/// A sole voter that leads needs no round: nobody else can have been elected without its vote, so the commit index it
-/// has published is the one to wait for, and the reader's own thread can see to it.
+/// A sole voter that leads needs no round: no other member can have been elected, so the reader's thread only waits for
+/// the published commit index.
 ///
 /// While an append to the log takes longer than an election timeout, reads wait for it, as in etcd. The data could be
 /// served, but tools such as `etcdctl endpoint health` take a linearizable read as proof that the member works.
@@ -84,7 +84,7 @@ public final class ReadIndex {
       return;
     }
     Reader reader = new Reader(serve, refuse, home, clock.nanos() + config.requestTimeoutNanos());
-    // Behind what its loop has in hand: all reads of that turn share a round, and none could be served before its end.
+    // Queue it behind the loop's pending tasks, so that all reads of this turn share a round.
     home.execute(() -> gather(reader, false));
   }
 

@@ -2,9 +2,9 @@ package dev.kvorum.member.consensus;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Unique request ids in etcd's layout: the low 16 bits of the member id on top, then 48 bits that begin with the start
-/// time in milliseconds and count on from there. Unique over restarts as long as fewer than 256 ids a millisecond are
-/// drawn over a run's life. Any thread.
+/// Unique request IDs in etcd's layout: the low 16 bits of the member ID, then a 48-bit counter that is seeded with the
+/// start time in milliseconds. IDs are unique across restarts if a run averages fewer than 256 IDs a millisecond. Any
+/// thread.
 public final class RequestIds {
   private static final long SUFFIX_MASK = (1L << 48) - 1;
 

@@ -6,7 +6,7 @@ import dev.kvorum.raft.Snapshot;
 import dev.kvorum.wal.SnapStore;
 import java.io.IOException;
 
-/// Writes one snapshot file, and tells how long that took.
+/// Writes one snapshot file and measures the time.
 public final class SnapshotWriting {
   private final Clock clock;
   private final Meters meters;

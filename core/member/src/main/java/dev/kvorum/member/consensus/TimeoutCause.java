@@ -21,7 +21,7 @@ final class TimeoutCause implements Waiters.Blame {
     this.links = links;
   }
 
-  /// From `nowNanos` on there is another leader.
+  /// Records that a new leader was elected at `nowNanos`.
   void elected(long nowNanos) {
     hadLeader = true;
     leaderSinceNanos = nowNanos;

@@ -7,15 +7,15 @@ import dev.kvorum.raft.Message;
 import dev.kvorum.raft.RaftState;
 import dev.kvorum.raft.RawNode;
 
-/// What a follower does once its leader is gone.
+/// Starts an election early when a follower's leader is gone.
 ///
-/// By raft it would stand after one to two election timeouts, as the lot falls. Links know at once that a process has
-/// ended, and a silence counts after one timeout. Then the followers forget their leader, which lets them grant each
-/// other pre-votes, and stand one after another, in the order of their ids. Whoever is asked for his vote gives the
-/// other time to win, and way if he stands as well: else both would split the votes, and all would wait for raft's own
-/// timeout, which goes on beside this. Owned by the raft loop.
+/// Plain Raft campaigns after a random one to two election timeouts. The peer links detect an ended process at once,
+/// and a silent leader after one timeout. The followers then forget their leader, so that they grant each other
+/// pre-votes, and campaign in the order of their IDs. A follower that is asked for its vote gives that candidate time
+/// to win, because a split vote would make all wait for Raft's own timeout. That timeout keeps running. Owned by the
+/// raft loop.
 final class Vacancy {
-  /// Between the turns of two followers: more than it takes to win, and than one notices later than the other.
+  /// The delay between the campaigns of two followers. It exceeds the time to win, and the skew in detecting the loss.
   private static final int TURN_TICKS = 3;
 
   private final RawNode node;
@@ -32,7 +32,7 @@ final class Vacancy {
     this.standby = standby;
   }
 
-  /// A silent leader is given up at the first tick at which raft's lot could have done so.
+  /// Gives up a silent leader at the earliest tick at which Raft's random timeout could fire.
   void beforeTick() {
     if (node.silentTicks() + 1 == options.electionTicks() && isVoter()) {
       gone(node.lead());
@@ -43,7 +43,7 @@ final class Vacancy {
     return node.confState().voters().contains(node.id());
   }
 
-  /// `member` is not to be waited for. Without pre-votes nobody stands early: one that was mistaken would end a term.
+  /// Reports that `member` is unreachable. Ignored without pre-vote, because a false alarm would then end the term.
   void gone(long member) {
     if (!options.preVote() || member == 0 || node.lead() != member || node.isLeader()) {
       return;
@@ -55,12 +55,12 @@ final class Vacancy {
       long rank = standby.isActive() ? Long.MAX_VALUE : node.id(); // a member in standby campaigns last
       long before = node.confState().voters().stream().filter(id -> id < rank && id != member).count();
       long turnNanos = before * TURN_TICKS * options.tickNanos();
-      // a moment in which the others, too, hear of it
+      // a short delay lets the other followers detect the loss, too
       standIn(options.tickNanos() / 4 + turnNanos, options.electionNanos() / 2 + turnNanos, options.electionTicks());
     }
   }
 
-  /// Somebody asks for this member's vote. With a shorter log than this one's he will not have it.
+  /// Notes another member's vote request. A candidate with a shorter log cannot get this member's vote.
   void asked(Message.VoteRequest request) {
     if (request.lastIndex() >= node.lastIndex()) {
       anotherStands = true;
@@ -70,10 +70,10 @@ final class Vacancy {
     }
   }
 
-  /// Some have yet to hear that the leader is gone, and do not answer: they are asked again each tick. Whoever stands
-  /// for good waits for his votes.
+  /// Peers that still believe in the old leader ignore a pre-vote, so it is repeated each tick. A candidate in a real
+  /// election waits for its votes.
   ///
-  /// @param againNanos until the next look, should nobody lead by then
+  /// @param againNanos the delay until the next attempt, if there is still no leader
   private void standIn(long nanos, long againNanos, int triesLeft) {
     turn =
         loop.schedule(

@@ -1,4 +1,4 @@
-/// The log and who leads: start at [RaftLoop], which owns raft, and [Proposals], the way in.
+/// Replication and leadership. Start at [RaftLoop], which owns Raft, and [Proposals], where writes enter.
 @NullMarked
 package dev.kvorum.member.consensus;
 

@@ -56,7 +56,7 @@ public record ClusterHashes(
         .log("failed hash kv request");
   }
 
-  /// What this member's newest compactions found, by revision.
+  /// The hashes of this member's latest compactions, by revision.
   List<KvHash> compactionHashes() {
     return applyLoop.machine().keys().compactionHashes();
   }

@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// Whether a compaction has left the same on all members. Each hashes what it reads while it compacts anyway, so this
-/// costs nothing but questions; and since several hashes are compared at once, the majority says who is wrong.
+/// Compares the members' hashes of a compaction. Each member computes its hash while it compacts, so the check costs
+/// only the requests. The majority's hash counts as correct.
 ///
-/// @param found what the leader's own compaction came to
+/// @param found the hash of the leader's own compaction
 record CompactHashCheck(long leader, KvHash found) {
   private static final Logger LOG = LoggerFactory.getLogger(CompactHashCheck.class);
 
@@ -25,13 +25,13 @@ record CompactHashCheck(long leader, KvHash found) {
   private static final long NOBODY_KNOWN = 0;
 
   sealed interface Verdict {
-    /// Everybody has the same.
+    /// All members have the same hash.
     record Equal() implements Verdict {}
 
-    /// Nobody who answered has anything else, but not everybody could be compared.
+    /// No hash differs, but some members could not be compared.
     record Open() implements Verdict {}
 
-    /// @param accused who differ from the majority; 0 alone when there is none
+    /// @param accused the members that differ from the majority; only 0 when there is no majority
     record Corrupt(List<Long> accused) implements Verdict {}
   }
 

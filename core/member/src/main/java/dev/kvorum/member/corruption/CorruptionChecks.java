@@ -16,10 +16,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compares this member's keys with the others': before it serves, and while it leads. Owned by one loop, which is kept
-/// from nothing: hashes are made elsewhere.
+/// Compares this member's keys with the other members', before it serves and while it leads. Owned by one loop; hashes
+/// are computed on other threads.
 ///
-/// Of each kind of check one is under way at most, and the next comes its interval after that has ended.
+/// At most one check of each kind runs at a time. The interval counts from the end of the previous check.
 public final class CorruptionChecks {
   private static final Logger LOG = LoggerFactory.getLogger(CorruptionChecks.class);
 
@@ -28,7 +28,7 @@ public final class CorruptionChecks {
   private final CorruptionOptions options;
   private final long timeoutNanos;
   private boolean leads;
-  /// Up to which revision all members are known to have compacted alike.
+  /// The revision up to which all members' compaction hashes are known to match.
   private long checkedRevision;
 
   /// @param timeoutNanos how long an answer may take; for the log
@@ -39,7 +39,7 @@ public final class CorruptionChecks {
     this.timeoutNanos = timeoutNanos;
   }
 
-  /// Before anybody is served. Any thread; exactly one of the two is called, on the loop.
+  /// Runs before clients are served. Any thread; exactly one of the two callbacks runs, on the loop.
   public void beforeServing(Runnable passed, Consumer<StartupException> failed) {
     loop.execute(
         () -> {
@@ -72,7 +72,7 @@ public final class CorruptionChecks {
     return new StartupException(why);
   }
 
-  /// Begins what goes on as long as the member does. Any thread.
+  /// Starts the periodic checks. Any thread.
   public void start() {
     if (options.everyNanos() > 0) {
       LOG.atInfo()
@@ -91,7 +91,7 @@ public final class CorruptionChecks {
     leads = now;
   }
 
-  /// @param check runs what it is given when it has ended, on the loop
+  /// @param check must run its argument on the loop when it has finished
   private void repeat(long everyNanos, Consumer<Runnable> check) {
     loop.schedule(
         everyNanos,
@@ -104,7 +104,7 @@ public final class CorruptionChecks {
         });
   }
 
-  // ---- The keys as they are
+  // ---- The current keys
 
   private void compareKeys(Runnable ended) {
     Consumer<EtcdException> failed =
@@ -130,7 +130,7 @@ public final class CorruptionChecks {
     ended.run();
   }
 
-  // ---- What compactions left
+  // ---- Compaction hashes
 
   private void compareCompactions(Runnable ended) {
     begins("starting compact hash check");
@@ -142,7 +142,7 @@ public final class CorruptionChecks {
     compareCompaction(unchecked, 0, ended);
   }
 
-  /// From the newest on, until one can be decided.
+  /// Compares from the newest hash backwards, until one comparison has a result.
   private void compareCompaction(List<KvHash> unchecked, int at, Runnable ended) {
     if (at == unchecked.size()) {
       endCompactions(at, ended);

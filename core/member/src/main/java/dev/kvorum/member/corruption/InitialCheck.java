@@ -10,15 +10,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// Before a member serves again: whether what it holds is what the others held at its revision.
+/// The check at start-up, which compares this member's hash with the other members' hashes at the same revision.
 ///
-/// Who does not answer, or has forgotten that revision, or has not come to it, says nothing against it.
+/// A member that does not respond, has compacted that revision or has not reached it is ignored.
 ///
-/// @param own of the current revision
+/// @param own the hash at the current revision
 record InitialCheck(long memberId, KeyHash own) {
   private static final Logger LOG = LoggerFactory.getLogger(InitialCheck.class);
 
-  /// @param others who were asked for the hash at the revision of `own`
+  /// @param others the peers' hashes at the revision of `own`
   boolean passes(List<Survey.Answer<KeyHash>> others) {
     boolean passes = true;
     for (Survey.Answer<KeyHash> other : others) {

@@ -9,17 +9,17 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Now and then, while a leader leads: whether its followers hold what it holds.
+/// The leader's periodic comparison of its hash with those of its followers.
 ///
-/// It looks at its own keys twice. What the others told in between, it must by `after` have applied itself, so nobody
-/// can be ahead of that; and what it held at one revision must still be the same.
+/// The leader hashes its keys before and after it asks. No follower can be ahead of `after`, and two hashes of the same
+/// revision must be equal.
 ///
-/// @param before its own hash, at the revision at which the others were asked for theirs
-/// @param after its own hash, once it was up to date again
+/// @param before the leader's hash at the revision that the followers were asked for
+/// @param after the leader's hash after it has caught up again
 record PeriodicCheck(long leader, KeyHash before, KeyHash after) {
   private static final Logger LOG = LoggerFactory.getLogger(PeriodicCheck.class);
 
-  /// @return whom the first difference speaks against: there is one alarm per check
+  /// @return the first member that differs, because a check raises only one alarm
   OptionalLong accused(List<Survey.Answer<KeyHash>> others) {
     OptionalLong accused = contradictsItself() ? OptionalLong.of(leader) : OptionalLong.empty();
     int told = 0;

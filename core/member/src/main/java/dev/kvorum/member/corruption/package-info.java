@@ -1,8 +1,8 @@
-/// Whether the members hold the same keys: what is compared when, and what follows from it.
+/// The corruption checks, which compare the members' keys.
 ///
-/// [CorruptionChecks] asks and decides when; [InitialCheck], [PeriodicCheck] and [CompactHashCheck] judge the answers,
-/// by etcd's rules, for members of either kind must come to the same. Two hashes can be compared only if both members
-/// had compacted at the same revision. [RestoreCheck] finds a member that has started from other data than its cluster.
+/// [CorruptionChecks] schedules them and collects the hashes. [InitialCheck], [PeriodicCheck] and [CompactHashCheck]
+/// evaluate them by etcd's rules, so that mixed clusters agree. Two hashes can be compared only if both members have
+/// compacted at the same revision. [RestoreCheck] finds a member that has started from other data than its cluster.
 @NullMarked
 package dev.kvorum.member.corruption;
 

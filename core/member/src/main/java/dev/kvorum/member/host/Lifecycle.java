@@ -1,21 +1,20 @@
 package dev.kvorum.member.host;
 
-/// Hears what becomes of a member. Called on its loops: must not block.
+/// Receives a member's lifecycle events. Called on its loops; must not block.
 public interface Lifecycle {
   /// The cluster knows this member; requests are served.
   default void ready() {}
 
-  /// Another leads from now on: `to` instead of `from`, where 0 is nobody.
+  /// The leader has changed. An ID of 0 means no leader.
   default void leaderChanged(long from, long to, long term) {}
 
-  /// This member has known no leader for three election timeouts: others may have one, and go on without it.
+  /// This member has had no leader for three election timeouts. It may be partitioned from a working cluster.
   default void leaderLost() {}
 
-  /// The member has stopped by itself and will not come back: its disk failed, or a check of ours did.
+  /// The member has stopped permanently, because its disk failed or an invariant was violated.
   default void halted(String what, Throwable cause) {}
 
-  /// The cluster has removed this member for good, and it has been told or has applied that itself. It serves no more
-  /// and is to be stopped.
+  /// The member has learned that the cluster removed it. It no longer serves, and must be stopped.
   default void removed() {}
 
   /// The member has found or done something by itself. Any thread, also during the start. After

@@ -5,24 +5,24 @@ import dev.kvorum.raft.Entry;
 import dev.kvorum.state.ApplyOutcome;
 import java.util.List;
 
-/// Hears what raft does in a member, entry by entry: for the simulator, whose judges hold the members' logs against
-/// each other. Called on the member's loops.
+/// Observes a member's Raft log, entry by entry, so that the simulator can compare the members' logs. Called on the
+/// member's loops.
 public interface RaftTap {
   RaftTap NONE = new RaftTap() {};
 
-  /// The log begins behind (`index`, `term`): what a start has found, or a snapshot in place of everything before.
+  /// The log now begins after (`index`, `term`), following a start or a snapshot.
   default void logBegins(long index, long term) {}
 
-  /// The log goes on with `entries`, which follow each other: they take the place of all that was at the first one's
-  /// index and behind. On their way to the disk, not there yet.
+  /// Consecutive `entries` were appended, replacing any entries from the first one's index on. They are not durable
+  /// yet.
   default void logged(List<Entry> entries) {}
 
   /// As the leader of `term`, this member has found everything up to `index` to be committed.
   default void committed(long index, long term) {}
 
-  /// Raft goes by `configuration` from now on.
+  /// Raft uses `configuration` from now on.
   default void configured(ConfState configuration) {}
 
-  /// A committed entry was applied, with what came of it; again after a restart, if the backend had not kept it.
+  /// A committed entry was applied. The call repeats after a restart if the backend had not committed the entry.
   default void applied(Entry entry, ApplyOutcome outcome) {}
 }

@@ -6,12 +6,11 @@ import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.member.peer.PeerLinks;
 
-/// What a member is put into, beside its settings.
+/// The dependencies of a member, other than its configuration.
 ///
 /// @param memory shared with all other members of this process
 /// @param links to the other members of its cluster
-/// @param credentials how users prove who they are
-/// @param witness hears what clients ask
+/// @param witness receives the outcome of each client request
 public record Surroundings(
     World world, MemoryBudget memory, PeerLinks links, Credentials credentials, Lifecycle lifecycle, Meters meters,
     RaftTap tap, Witness witness) {

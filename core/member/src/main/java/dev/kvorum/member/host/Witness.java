@@ -5,9 +5,9 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.call.Caller;
 import org.jspecify.annotations.Nullable;
 
-/// Hears what each request on the API came to, whoever carried it to us: for an audit log. Any thread; must not block.
+/// Receives the outcome of each API request on any transport, for the audit log. Any thread; must not block.
 public interface Witness {
-  /// Hears nothing. Requests are not followed for its sake.
+  /// Does nothing. Requests are not wrapped for it.
   Witness NONE =
       new Witness() {
         @Override
@@ -19,12 +19,12 @@ public interface Witness {
 
   /// @param method `package.Service/Method`
   /// @param request as it was parsed
-  /// @param caller as whom he was recognized, if he was
+  /// @param caller with its login, if authentication succeeded
   record Asked(String method, Object request, Caller caller) {}
 
-  /// It was done. A stream with many answers is told of before the first.
+  /// The request succeeded. A stream is reported before its first response.
   ///
-  /// @param answer null when there are many, or one in pieces
+  /// @param answer null for a stream or a chunked response
   void granted(Asked asked, @Nullable Encoded answer);
 
   void refused(Asked asked, EtcdException why);

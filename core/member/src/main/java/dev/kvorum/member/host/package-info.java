@@ -1,4 +1,4 @@
-/// What a member is put into, beside its settings: start at [Surroundings].
+/// The dependencies and listeners of a member. Start at [Surroundings].
 @NullMarked
 package dev.kvorum.member.host;
 

@@ -7,8 +7,8 @@ import dev.kvorum.state.request.Request;
 import java.io.IOException;
 import java.util.List;
 
-/// Whether a request finds in memory all that it reads. If not, it must not be read on a connection's loop: all others
-/// of that loop would wait for the disk with it.
+/// Checks whether all data that a request reads is in memory. If not, the request must not run on a connection's loop,
+/// where a disk read would block the other connections.
 final class AtHand {
   private AtHand() {}
 
@@ -16,7 +16,7 @@ final class AtHand {
     try {
       return of(view, request);
     } catch (IOException damaged) {
-      return false; // whoever reads it says so
+      return false; // the read itself reports the error
     }
   }
 

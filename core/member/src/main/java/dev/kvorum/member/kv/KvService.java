@@ -32,19 +32,19 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The meaning of the KV RPCs: what is refused before it is proposed, what is read where, what an answer says.
+/// The KV RPCs: validation, proposals, reads and responses.
 ///
-/// Callable from any thread; never blocks. Small reads of what is in memory are served on the caller's own loop, others
-/// on a worker, and what is too large to be held in pieces ([LargeRange]). Whatever is held for an answer is charged to
-/// the caller's account first.
+/// Any thread; never blocks. Small reads from memory run on the caller's loop, and other reads on a worker. A response
+/// that is too large for memory is sent in chunks ([LargeRange]). The memory for a response is charged to the caller's
+/// account first.
 public final class KvService {
-  /// A range of more keys than this leaves the connection's loop.
+  /// A range with more keys runs on a worker.
   private static final long KEYS_INLINE_MAX = 2_000;
 
-  /// A range of more keys than this is not even tried whole.
+  /// A range with more keys is chunked without first trying to read it whole.
   private static final long KEYS_WHOLE_MAX = 16_384;
 
-  /// Records of more bytes than this are not held for an answer that can be given in pieces.
+  /// A response with more bytes of records is chunked, if the request allows that.
   private static final long WHOLE_BYTES_MAX = 1L << 20;
 
   private final MemberConfig config;
@@ -127,12 +127,12 @@ public final class KvService {
     }
   }
 
-  /// The newest view for who may see what `request` asks for.
+  /// Returns the newest view, if the caller may read what `request` asks for.
   ///
-  /// Rights are published before the keys that were written under them, and asked for after: so whoever has lost his
-  /// reads nothing that is newer.
+  /// Permissions are published before the keys that were written under them, and are checked after the view is taken. A
+  /// caller therefore never reads data that is newer than the loss of its permission.
   ///
-  /// @throws EtcdException when he may not
+  /// @throws EtcdException when permission is denied
   private KvView judged(Request request, Caller caller) {
     KvView view = views.get();
     EtcdError forbidden = admission.refusal(request, caller);
@@ -143,7 +143,7 @@ public final class KvService {
     return view;
   }
 
-  /// The same; null when there is none to be had, which `reply` is told.
+  /// The same, but refuses `reply` and returns null on failure.
   private @Nullable KvView newest(Request request, Caller caller, Reply<Encoded> reply) {
     try {
       return judged(request, caller);
@@ -215,8 +215,8 @@ public final class KvService {
         new LargeRange(request, () -> judged(request, caller), headers, workers, largeReads, reply));
   }
 
-  /// A large range for a caller who wants it whole, or in an order that only all of it can be brought into: it is
-  /// measured, and read if the budget holds it. On a worker.
+  /// Reads a large range that cannot be streamed, because the caller needs it whole or sorted. The range is measured
+  /// first, and read only if it fits the memory budget. Runs on a worker.
   private void readWhole(KvView view, Request.Range request, Caller caller, Reply<Encoded> reply) {
     try {
       if (!caller.account().chargeAnswer(AnswerSize.ofWhole(view, request))) {
@@ -325,7 +325,7 @@ public final class KvService {
     }
   }
 
-  /// Charges what the answer to a request that comes whole will take, as far as it can be told now.
+  /// Charges the estimated size of an unchunked response.
   private static boolean charged(KvView view, Request request, Caller caller) throws IOException {
     long bytes = AnswerSize.of(view, request);
     return bytes == 0 || caller.account().chargeAnswer(bytes);
@@ -379,7 +379,7 @@ public final class KvService {
     };
   }
 
-  /// That the db is full hears only who might write to it.
+  /// Checks the quota. Only a caller with write permission is told that the db is full.
   private boolean admitted(Request request, Caller caller, Reply<Encoded> reply) {
     if (quota.admits(request)) {
       return true;
@@ -401,7 +401,7 @@ public final class KvService {
 
   private void propose(Request request, Caller caller, Reply<Encoded> reply) {
     if (!AnswerSize.mayBeLarge(request) || admission.refusal(request, caller) != null) {
-      // whom we would refuse may have been let in meanwhile: that is seen when the entry is applied, and nothing before
+      // the permission may have been granted in the meantime, which only the apply can tell
       proposals.propose(caller, request, outcome -> headers.answer(outcome, reply), reply::refuse);
       return;
     }
@@ -418,8 +418,8 @@ public final class KvService {
     }
   }
 
-  /// A change that answers with key values is refused before it is proposed, for afterwards it has happened. What it
-  /// will find then may differ from what is found now; its answer is of that size all the same, give or take.
+  /// A write that returns key values is charged before it is proposed, because it cannot be refused afterwards. The
+  /// size is estimated from the current view.
   private void proposeCharged(KvView view, Request request, Caller caller, Reply<Encoded> reply) {
     try {
       if (charged(view, request, caller)) {

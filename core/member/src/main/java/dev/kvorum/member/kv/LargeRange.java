@@ -19,17 +19,16 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One range whose answer is too large to be held: measured, then encoded piece by piece into a single response, as
-/// fast as the peer reads.
+/// A range whose response is too large for memory. It is measured, and then encoded in chunks of one response, at the
+/// pace of the client.
 ///
-/// All of it is of one revision. Between two pieces it holds the last view it read, and goes over to the newest with
-/// each piece: so a peer that reads, however slowly, keeps nobody's pages from being used again. Only when its revision
-/// has been compacted meanwhile does it stay with the last view that knows it, to the end.
+/// All chunks are read at one revision, but each from the newest view, so a slow client does not prevent the reuse of
+/// db pages. If the revision is compacted meanwhile, the read keeps the last view that has it.
 final class LargeRange implements LargeReads.Read {
-  /// What is encoded at once. The front's buffers are of this size, too.
+  /// The size of one chunk, and of the transport's buffers.
   static final int PIECE_BYTES = 1 << 20;
 
-  /// The largest message there is: as in Go's gRPC, less its framing.
+  /// The maximum message size of Go's gRPC, less the framing.
   private static final int MESSAGE_BYTES_MAX = Integer.MAX_VALUE - 16;
 
   private static final int MEASURE_KEYS = 16_384;
@@ -92,7 +91,7 @@ final class LargeRange implements LargeReads.Read {
     } catch (IOException e) {
       fail(DiskFailure.refusal(e));
     } catch (IllegalStateException closed) {
-      fail(EtcdException.of(EtcdError.STOPPED)); // there are no views any more
+      fail(EtcdException.of(EtcdError.STOPPED)); // the store is closed
     }
   }
 
@@ -101,7 +100,7 @@ final class LargeRange implements LargeReads.Read {
     return out == null || out.isReady() || out.isCancelled();
   }
 
-  /// The newest view if it still knows the revision, else the last that did.
+  /// The newest view if it still has the revision, and otherwise the last view that had it.
   private KvView view(KeyScan of) {
     KvView newest = views.get();
     KvView before = held;

@@ -6,13 +6,12 @@ import dev.kvorum.member.call.MemoryPlan.Part;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Lets a few large reads go on at a time, and the others wait in the order they came.
+/// Limits the number of concurrent large reads. The others wait in order of arrival.
 ///
-/// A read that goes on holds [#SLOT_BYTES] of the memory budget, however large its answer is: the piece being made, and
-/// what the network has not taken yet. A hundred clients that list everything at once so take turns, and each turn is
-/// as fast as one client alone; more than [#WAITING_MAX] that wait are refused. Any thread.
+/// A running read takes [#SLOT_BYTES] of the memory budget, whatever the size of its response. That covers the current
+/// chunk and the unsent output. A read is refused if [#WAITING_MAX] are waiting. Any thread.
 final class LargeReads {
-  /// A piece as records, the same encoded, and up to two in the network's buffers.
+  /// One chunk as records, the same chunk encoded, and up to two chunks in the network's buffers.
   static final long SLOT_BYTES = 4L << 20;
 
   /// One slow client must not hold up all others.
@@ -26,12 +25,12 @@ final class LargeReads {
   private final AtomicInteger waiting = new AtomicInteger();
   private final AtomicInteger running = new AtomicInteger();
 
-  /// A read that has its turn once.
+  /// A read that needs a slot.
   interface Read {
-    /// Its turn has come; it must call [LargeReads#ended] later, once.
+    /// The read has got a slot. It must call [LargeReads#ended] exactly once.
     void begin();
 
-    /// Whether nobody waits for it any more: its turn is then passed over.
+    /// Whether the caller has gone. A cancelled read is skipped.
     boolean isCancelled();
 
     void refuse(EtcdException why);
@@ -52,7 +51,7 @@ final class LargeReads {
     beginNext();
   }
 
-  /// A read that had begun gives up its turn.
+  /// Releases the slot of a running read.
   void ended() {
     memory.give(SLOT_BYTES);
     running.decrementAndGet();
@@ -67,7 +66,7 @@ final class LargeReads {
     while (!queue.isEmpty()) {
       int now = running.get();
       if (now >= slots() || now > 0 && !memory.hasRoomForAnswers()) {
-        return; // whoever ends comes here again
+        return; // the read that ends calls this again
       }
       if (running.compareAndSet(now, now + 1)) {
         Read next = queue.poll();

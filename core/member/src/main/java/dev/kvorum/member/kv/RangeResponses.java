@@ -10,7 +10,7 @@ import dev.kvorum.state.request.Request;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a range from a view and encodes its answer; stored key values go out as the bytes they are.
+/// Reads a range from a view and encodes the response, without decoding the stored key values.
 final class RangeResponses {
   private RangeResponses() {}
 
@@ -37,7 +37,7 @@ final class RangeResponses {
     out.number(RangeResponse.COUNT_FIELD_NUMBER, result.count());
   }
 
-  /// Room for the answer, but for what will be spliced by reference.
+  /// The buffer size for the response, without the values that are spliced in by reference.
   static int capacity(byte[][] kvs) {
     long size = 64;
     for (byte[] kv : kvs) {

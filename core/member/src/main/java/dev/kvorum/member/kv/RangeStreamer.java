@@ -73,7 +73,7 @@ final class RangeStreamer {
     this.revision = request.revision();
   }
 
-  /// What one holds of memory: a chunk as records, the same encoded, and what the network has not taken yet.
+  /// The memory of one stream: a chunk as records, the same chunk encoded, and the unsent output.
   static long heldBytes(MemberConfig config) {
     return 3L * config.requests().bytesMax();
   }
@@ -98,7 +98,7 @@ final class RangeStreamer {
     } catch (IOException e) {
       refuse(DiskFailure.refusal(e));
     } catch (IllegalStateException closed) {
-      refuse(EtcdException.of(EtcdError.STOPPED)); // there are no views any more
+      refuse(EtcdException.of(EtcdError.STOPPED)); // the store is closed
     }
   }
 
@@ -121,7 +121,7 @@ final class RangeStreamer {
     delivered += result.kvs().length;
     if (last) {
       if (result.more() && !request.countOnly()) {
-        times.ranged(true, times.now()); // what is left was counted, too
+        times.ranged(true, times.now()); // the count includes the remaining keys
       }
       pace.end();
       reply.next(chunk);

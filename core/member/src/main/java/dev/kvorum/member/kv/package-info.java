@@ -1,4 +1,4 @@
-/// The meaning of the KV RPCs: start at [KvService].
+/// The KV RPCs. Start at [KvService].
 @NullMarked
 package dev.kvorum.member.kv;
 

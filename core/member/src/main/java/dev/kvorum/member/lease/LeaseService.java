@@ -46,11 +46,11 @@ import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// The meaning of the Lease RPCs. Any thread; what the leases' clock knows is asked on the apply loop.
+/// The Lease RPCs. Any thread; remaining TTLs are read on the apply loop.
 public final class LeaseService {
   private static final PeerApi.LeaseTimes UNKNOWN_LEASE = new PeerApi.LeaseTimes(-1, 0, List.of());
 
-  /// What an attached key takes while it is listed and encoded, beside its bytes twice.
+  /// The memory for listing and encoding one attached key, in addition to twice its length.
   private static final long KEY_BYTES = 80;
 
   private final World world;
@@ -167,8 +167,8 @@ public final class LeaseService {
                     toReader(id, caller, told)));
   }
 
-  /// Passes on the keys of a lease if `caller` may read them all. They are judged as they come, for the leader may know
-  /// of more than this member.
+  /// Passes on the keys of a lease if `caller` may read them all. The check uses the keys in the response, because the
+  /// leader may know more keys than this member.
   private Reply<PeerApi.LeaseTimes> toReader(long id, Caller caller, Reply<PeerApi.LeaseTimes> reply) {
     return new Reply<>() {
       @Override
@@ -186,7 +186,7 @@ public final class LeaseService {
     };
   }
 
-  /// What `caller` may do with leases. On the apply loop, which alone knows the keys that hang on them.
+  /// The caller's permissions, including the keys of leases. Only on the apply loop, which owns those keys.
   private Judgement judge(Caller caller) {
     return judge(caller, applyLoop.machine().leases());
   }
@@ -215,7 +215,7 @@ public final class LeaseService {
     return answer.build();
   }
 
-  /// Passes an answer on as a message; that there is no such lease is `unknown`, and no refusal.
+  /// Encodes a result. A missing lease gives the response `unknown`, not an error.
   private static <A> Reply<A> answering(Reply<Encoded> reply, Function<A, MessageLite> message, A unknown) {
     return new Reply<>() {
       @Override
@@ -244,7 +244,7 @@ public final class LeaseService {
     };
   }
 
-  // ---- Only the leader knows ----
+  // ---- On the leader ----
 
   /// Another member forwards one renewal with etcd's call. An expired lease is reported once it is revoked. Any thread.
   public void renewForPeer(long id, Reply<Long> reply) {
@@ -272,13 +272,13 @@ public final class LeaseService {
     onceApplied(keeper.homeFor(ids.size()), () -> keeper.renew(ids, ttlSeconds), ttlSeconds);
   }
 
-  /// Another member asks after a lease. Any thread.
+  /// Another member asks for a lease's TTL. Any thread.
   public void timeToLiveForPeer(long id, boolean keys, Reply<PeerApi.LeaseTimes> reply) {
     world.failpoints().reach(Failpoint.BEFORE_LOOKUP_WHEN_FORWARD_LEASE_TIME_TO_LIVE);
     onceApplied(applyLoop.loop(), () -> timeToLiveHere(id, keys, memory::hasRoomForAnswer, reply), reply);
   }
 
-  /// Who does not lead must not answer; who leads answers once all that is committed is applied.
+  /// A follower refuses. The leader runs `then` when all committed entries are applied.
   private void onceApplied(Executor home, Runnable then, Reply<?> reply) {
     if (!raftLoop.status().leader()) {
       reply.refuse(EtcdException.of(EtcdError.NOT_LEADER));
@@ -313,7 +313,7 @@ public final class LeaseService {
         new PeerApi.LeaseTimes(TimeUnit.NANOSECONDS.toSeconds(remainingNanos), lease.ttlSeconds(), keys));
   }
 
-  /// The leases this member knows, the one to end first leading.
+  /// Lists this member's leases, the earliest expiry first.
   public void list(LeaseLeasesRequest request, Caller caller, Reply<Encoded> reply) {
     applyLoop
         .loop()

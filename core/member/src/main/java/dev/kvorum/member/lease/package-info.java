@@ -1,4 +1,4 @@
-/// The meaning of the Lease RPCs, and the leases' clock: start at [LeaseService].
+/// The Lease RPCs and lease expiry. Start at [LeaseService].
 @NullMarked
 package dev.kvorum.member.lease;
 

@@ -13,11 +13,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// `--auto-compaction-*`: forgets history by age or by count, on the leader only. Owned by the apply loop.
+/// `--auto-compaction-*`: compacts history by age or by count, on the leader only. Owned by the apply loop.
 ///
-/// By age, the revision is sampled ten times a period (the retention, at most an hour), and once samples reach back the
-/// whole retention, history below the oldest goes, once a period. By count, the newest so many revisions stay, looked
-/// at every five minutes.
+/// By age, the revision is sampled ten times a period (the retention, at most an hour). Once the samples cover the
+/// retention, each period compacts to the oldest sample. By count, a check every five minutes keeps the newest
+/// revisions.
 public final class AutoCompactor {
   private static final Logger LOG = LoggerFactory.getLogger(AutoCompactor.class);
   private static final long PERIOD_MAX_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -47,7 +47,7 @@ public final class AutoCompactor {
           every(intervalNanos(), () -> compactTo(revision() - revisions));
       case AutoCompaction.ByAge(long nanos) -> {
         long interval = intervalNanos();
-        // one more than intervals: from the oldest to the newest sample it is the whole retention, never less
+        // one more sample than intervals, so that the samples span the whole retention
         long samplesMax = nanos / interval + 1;
         applyLoop.loop().execute(() -> samples.addLast(revision()));
         every(interval, () -> sample(samplesMax));
@@ -96,7 +96,7 @@ public final class AutoCompactor {
         Login.MEMBER,
         new Request.Compact(revision, false),
         outcome -> {
-          // refused means that somebody else compacted as far already
+          // a refusal means that this revision was already compacted
           lastCompacted = revision;
           samplesSinceCompaction = 0;
           describe(LOG.atInfo(), revision)
@@ -110,7 +110,7 @@ public final class AutoCompactor {
                 .log("failed auto {} compaction", mode));
   }
 
-  /// From one look at the revision to the next.
+  /// The time between two samples of the revision.
   private long intervalNanos() {
     return rule instanceof AutoCompaction.ByAge(long nanos)
         ? Math.max(1, Math.min(nanos, PERIOD_MAX_NANOS) / SAMPLES_PER_PERIOD)

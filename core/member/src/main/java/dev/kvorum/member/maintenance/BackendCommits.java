@@ -10,14 +10,15 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
-/// Hands what the state has changed to [BackendLoop], in time, and installs what comes back. Owned by the apply loop.
+/// Passes batches of changes to [BackendLoop] when they are due, and installs the resulting commits. Owned by the apply
+/// loop.
 public final class BackendCommits {
   private final BackendOptions options;
   private final StateMachine machine;
   private final ApplyLoop applyLoop;
   private final BackendLoop backendLoop;
   private final Runnable installed;
-  /// On their way back from the backend loop. A member that stops lets them go: each holds the db open.
+  /// Commits that are not installed yet. Each keeps the db open, so a stopping member must close them.
   private final Queue<BackendCommit> returning = new ConcurrentLinkedQueue<>();
 
   /// @param installed runs after each commit of a batch
@@ -30,7 +31,7 @@ public final class BackendCommits {
     this.installed = installed;
   }
 
-  /// From now on nothing waits longer than it may. On the apply loop.
+  /// Starts the periodic commits. On the apply loop.
   void start() {
     applyLoop
         .loop()
@@ -75,13 +76,13 @@ public final class BackendCommits {
     installed.run();
   }
 
-  /// From the backend loop to the apply loop, with a commit to install there, unless a snapshot from the leader has
-  /// taken the place of what was committed to.
+  /// Passes a commit from the backend loop to the apply loop and installs it, unless a snapshot has replaced the
+  /// backend.
   void comeBack(Backend backend, BackendCommit commit, Runnable install) {
     comeBack(backend, commit, install, () -> {});
   }
 
-  /// @param overtaken runs instead of `install` when that is so
+  /// @param overtaken runs instead of `install` if a snapshot has replaced the backend
   void comeBack(Backend backend, BackendCommit commit, Runnable install, Runnable overtaken) {
     returning.add(commit);
     applyLoop
@@ -109,7 +110,7 @@ public final class BackendCommits {
             });
   }
 
-  /// Lets go of what was committed too late to be installed, once both loops have ended.
+  /// Closes the commits that were never installed. Call it after both loops have ended.
   void end() {
     for (BackendCommit commit = returning.poll(); commit != null; commit = returning.poll()) {
       commit.discard();

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// Tells the log what is done to the db file and how large that leaves it, in etcd's words.
+/// Logs operations on the db file and its resulting size, with etcd's messages.
 public final class BackendLog {
   private static final Logger LOG = LoggerFactory.getLogger(BackendLog.class);
 
@@ -73,7 +73,7 @@ public final class BackendLog {
     return bytes(bytes(line, "current-db-size", size.bytes()), "current-db-size-in-use", size.inUseBytes());
   }
 
-  /// Once for programs, once for people.
+  /// Adds the size both as a number and in readable form.
   private static LoggingEventBuilder bytes(LoggingEventBuilder line, String key, long bytes) {
     return line.addKeyValue(key + "-bytes", bytes).addKeyValue(key, ByteSize.text(bytes));
   }

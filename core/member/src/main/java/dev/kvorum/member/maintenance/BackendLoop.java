@@ -24,13 +24,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Owns bolt's write transaction: writes batches behind the log, deletes what compaction forgot, copies the file to
-/// defragment it, and opens snapshots of it for other threads. Long work goes in bounded steps, each a task of its own,
-/// so that batches get in between.
+/// Owns bolt's write transaction. It writes batches asynchronously, deletes compacted revisions, defragments the file,
+/// and opens snapshots for other threads. Long work runs in bounded steps, so that batches are written in between.
 public final class BackendLoop {
   private static final long DEFRAGMENT_BYTES_PER_STEP = 1L << 20;
 
-  /// While writes come, a copying step rests for as long as it worked: half a processor and half the disk are theirs.
+  /// Under write load, each copying step is followed by an equally long pause, which leaves half of the time to writes.
   private static final long DEFRAGMENT_YIELDS_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private static final long COMPACTION_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -57,27 +56,27 @@ public final class BackendLoop {
 
   private record Defragmenting(Defragmentation work, DefragmentationEnd end) {}
 
-  /// Hears how a defragmentation ends, on this loop.
+  /// Receives the result of a defragmentation, on this loop.
   interface DefragmentationEnd {
     /// @param commit to be installed
     void done(BackendCommit commit);
 
-    /// A database from the leader has taken the place of the one that was to be defragmented.
+    /// A snapshot from the leader has replaced the database.
     void overtaken();
 
     /// The old file is still in place.
     void failed(IOException failure);
   }
 
-  /// Something that may fail because the disk does.
+  /// An operation that can fail with a disk error.
   @FunctionalInterface
   interface DiskWork {
     void run() throws IOException;
   }
 
-  /// Runs `work` on this loop after everything it was given before.
+  /// Runs `work` on this loop, after all earlier tasks.
   ///
-  /// @param doing what that is, should it fail
+  /// @param doing describes the work in the error message
   void onDisk(String doing, DiskWork work) {
     loop.execute(
         () -> {
@@ -89,9 +88,9 @@ public final class BackendLoop {
         });
   }
 
-  /// Writes and commits; `committed` hears of it on this loop.
+  /// Writes and commits `batch`, then calls `committed` on this loop.
   ///
-  /// @param owner the backend `batch` was taken from; if another has replaced it meanwhile, what was taken is in that
+  /// @param owner the backend of `batch`. If a snapshot has replaced it, the snapshot already contains the changes.
   public void write(Backend owner, WriteBatch batch, Consumer<BackendCommit> committed) {
     onDisk(
         "commit to the backend",
@@ -108,8 +107,8 @@ public final class BackendLoop {
         });
   }
 
-  /// Deletes the next revisions that `compaction` forgot; `stepped` hears of it on this loop, unless another backend
-  /// has replaced `owner` meanwhile.
+  /// Deletes the next batch of compacted revisions, then calls `stepped` on this loop. Does nothing if another backend
+  /// has replaced `owner`.
   void compact(Backend owner, Compaction compaction, Consumer<BackendCommit> stepped) {
     onDisk(
         "compact the backend",
@@ -126,7 +125,7 @@ public final class BackendLoop {
         });
   }
 
-  /// Copies the file of `owner` into one without free pages and goes over to it.
+  /// Copies the file of `owner` into a new file without free pages, and switches to it.
   void defragment(Backend owner, DefragmentationEnd end) {
     loop.execute(
         () -> {
@@ -145,7 +144,7 @@ public final class BackendLoop {
 
   private void step(Defragmenting one) {
     if (defragmenting != one) {
-      return; // given up
+      return; // cancelled
     }
     try {
       long begun = world.clock().nanos();
@@ -167,7 +166,7 @@ public final class BackendLoop {
     }
   }
 
-  /// @return who is to hear of it; null when none is under way
+  /// @return the cancelled defragmentation; null when none is running
   private @Nullable Defragmenting giveUpDefragmentation() {
     Defragmenting one = defragmenting;
     if (one != null) {
@@ -181,10 +180,10 @@ public final class BackendLoop {
     return one;
   }
 
-  /// Puts a database that a leader sent in the place of the one in use, which nobody writes to from then on.
+  /// Replaces the database with a snapshot from the leader. The old database must not be written any more.
   ///
-  /// @param received its file; it takes the name `db`
-  /// @param loaded hears what it holds, on this loop
+  /// @param received the snapshot's file, which is renamed to `db`
+  /// @param loaded receives the new state, on this loop
   void replace(StateMachine machine, Path received, Consumer<StateMachine> loaded) {
     onDisk(
         "take over the leader's database",
@@ -243,7 +242,7 @@ public final class BackendLoop {
     return backend.scrub(pass, bytesMax);
   }
 
-  /// Hands out the file as it is once everything given to [#write] before is in it.
+  /// Opens a snapshot of the file that includes all earlier calls of [#write].
   void openSnapshot(Consumer<BackendSnapshot> opened) {
     loop.execute(() -> opened.accept(backend.openSnapshot()));
   }
@@ -253,7 +252,7 @@ public final class BackendLoop {
     return !stopped && backend == owner;
   }
 
-  /// Runs on this loop after everything it was given before.
+  /// Runs `task` on this loop, after all earlier tasks.
   void execute(Runnable task) {
     loop.execute(task);
   }
@@ -267,7 +266,7 @@ public final class BackendLoop {
     return loop;
   }
 
-  /// Whoever waits for a defragmentation does not hear of its end.
+  /// The callbacks of a running defragmentation are not called.
   public void stop() {
     loop.execute(
         () -> {

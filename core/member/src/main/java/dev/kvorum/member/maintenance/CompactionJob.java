@@ -31,7 +31,7 @@ public final class CompactionJob {
 
   private enum Phase {
     IDLE,
-    /// On the apply loop, some leaves between two turns.
+    /// On the apply loop, a few leaves between two turns.
     COMPACTING_INDEX,
     /// A crash must find the compaction scheduled before its first deletion.
     AWAITING_RECORD,
@@ -61,7 +61,7 @@ public final class CompactionJob {
     this.meters = meters;
   }
 
-  /// Goes on with one that the last stop has interrupted.
+  /// Resumes a compaction that the last stop interrupted.
   void resume() {
     Compaction interrupted = machine.keys().compaction();
     if (interrupted != null) {
@@ -76,7 +76,7 @@ public final class CompactionJob {
     proceed();
   }
 
-  /// One may have been accepted, or become ready for its next phase.
+  /// Starts an accepted compaction, or the next phase of the current one.
   void proceed() {
     Compaction compaction = machine.keys().compaction();
     if (compaction == null) {
@@ -153,7 +153,7 @@ public final class CompactionJob {
     BackendLog.compacted(compaction, hash, machine.backend().size(), tookNanos);
   }
 
-  /// Another state has taken the place of the one that was compacted.
+  /// A snapshot has replaced the state that was being compacted.
   void replaced() {
     phase = Phase.IDLE;
   }

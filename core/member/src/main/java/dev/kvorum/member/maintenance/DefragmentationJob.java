@@ -13,8 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/// Defragments the db file while everything goes on. One at a time: what it brings is what all have asked for who come
-/// meanwhile. Owned by the apply loop.
+/// Defragments the db file online. Requests that arrive during a run share its result. Owned by the apply loop.
 public final class DefragmentationJob {
   private final Clock clock;
   private final Path file;
@@ -54,7 +53,7 @@ public final class DefragmentationJob {
   /// Like [#request], on the apply loop. Only the refusal at the member's stop comes from another thread.
   public void run(Runnable done, Consumer<EtcdException> refused) {
     waiters.add(done, refused);
-    if (waiters.count() == 1) { // else one is under way
+    if (waiters.count() == 1) { // otherwise a defragmentation is already running
       meters.defragmentationBegun();
       begin();
     }
@@ -64,7 +63,7 @@ public final class DefragmentationJob {
     return waiters.count() > 0;
   }
 
-  /// Begins anew when a database from the leader comes in between: that is not what has been defragmented.
+  /// Starts again if a snapshot from the leader replaces the database meanwhile.
   private void begin() {
     commits.commit();
     long begun = clock.nanos();

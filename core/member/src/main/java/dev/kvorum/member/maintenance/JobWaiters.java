@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Those who wait for a job's end. Owned by the apply loop.
+/// The requests that wait for the end of a job. Owned by the apply loop.
 final class JobWaiters {
   private final List<Waiting> waiting = new ArrayList<>();
 
@@ -28,7 +28,7 @@ final class JobWaiters {
     take().forEach(one -> one.refused().accept(why));
   }
 
-  /// Who comes while they are told waits for the next.
+  /// A request that is added during the callbacks waits for the next run.
   private List<Waiting> take() {
     List<Waiting> all = List.copyOf(waiting);
     waiting.clear();

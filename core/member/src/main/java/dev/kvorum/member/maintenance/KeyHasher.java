@@ -15,8 +15,7 @@ import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/// Hashes this member's keys, by which members see whether they hold the same. It reads all of history, and so is work
-/// for others than who asks. Any thread.
+/// Hashes this member's keys for comparisons between members. It reads all history, so it runs on a worker. Any thread.
 public final class KeyHasher {
   private final AppliedState state;
   private final Executor workers;
@@ -50,7 +49,7 @@ public final class KeyHasher {
     } catch (IOException e) {
       reply.refuse(DiskFailure.refusal(e));
     } catch (IllegalStateException closed) {
-      reply.refuse(EtcdException.of(EtcdError.STOPPED)); // there are no views any more
+      reply.refuse(EtcdException.of(EtcdError.STOPPED)); // the store is closed
     }
   }
 }

@@ -3,10 +3,10 @@ package dev.kvorum.member.maintenance;
 import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 
-/// Which of the applied entries raft keeps in memory for members that are behind: the newest, up to a number of entries
-/// and a number of bytes. Whoever is further behind is sent a snapshot. Owned by the apply loop.
+/// Limits the applied entries that Raft keeps in memory for slow followers, by count and by bytes. A follower that
+/// needs older entries gets a snapshot. Owned by the apply loop.
 final class LogRoom {
-  /// How finely bytes are told apart.
+  /// The byte limit is tracked in this many parts.
   private static final int PARTS = 16;
 
   private final long entriesMax;
@@ -41,15 +41,14 @@ final class LogRoom {
     }
   }
 
-  /// Whether enough has come since the last pruning.
+  /// Whether enough entries were applied since the last pruning.
   boolean isDue(long index) {
     return index - prunedAt >= pruneEvery || total - totalAtPrune >= bytesMax.getAsLong() / PARTS;
   }
 
-  /// The last entry that need not be kept, 0 when all are to be.
+  /// The last entry that may be dropped; 0 to keep all.
   ///
-  /// @param held whether somebody is being brought up to date, who needs what comes meanwhile: more is kept then, but
-  ///     not without end
+  /// @param held whether a follower is catching up and needs the new entries, which raises the limits
   long prune(long index, boolean held) {
     prunedAt = index;
     totalAtPrune = total;
@@ -61,7 +60,7 @@ final class LogRoom {
     return to;
   }
 
-  /// The log begins anew behind a snapshot at `index`.
+  /// The log restarts after a snapshot at `index`.
   void reset(long index) {
     marks.clear();
     prunedAt = index;

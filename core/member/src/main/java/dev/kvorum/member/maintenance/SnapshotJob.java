@@ -19,13 +19,12 @@ import dev.kvorum.wal.WalSnapshot;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes raft snapshots, from which a restart goes on: often enough that it has little to replay. Owned by the apply
-/// loop.
+/// Takes Raft snapshots, often enough that a restart has little to replay. Owned by the apply loop.
 public final class SnapshotJob {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotJob.class);
 
-  /// Entries of more bytes than this behind the last snapshot bring on the next: a restart holds them all, and may have
-  /// to do with less memory than there is now. Less where memory is scarce.
+  /// A snapshot is due when the entries since the last one exceed this size, because a restart loads them all, perhaps
+  /// with less memory. The memory plan may lower the limit.
   private static final long REPLAYED_BYTES_MAX = 32L << 20;
 
   private final Clock clock;
@@ -40,10 +39,10 @@ public final class SnapshotJob {
   private final MemoryBudget memory;
   private final long memberId;
   private Phase phase = Phase.IDLE;
-  /// Whether the next is to be taken however few entries there are.
+  /// Whether a snapshot is due regardless of the number of entries.
   private boolean forced;
   private long lastIndex;
-  /// Of entries applied since the last one was begun.
+  /// The size of the entries that were applied since the last snapshot began.
   private long replayedBytes;
 
   private enum Phase {
@@ -52,7 +51,7 @@ public final class SnapshotJob {
     SAVING
   }
 
-  /// @param lastIndex where the log's last mark is
+  /// @param lastIndex of the last snapshot in the WAL
   SnapshotJob(
       Clock clock,
       Meters meters,
@@ -80,12 +79,12 @@ public final class SnapshotJob {
     this.lastIndex = lastIndex;
   }
 
-  /// Where the log's last mark is.
+  /// The index of the last snapshot in the WAL.
   public long lastIndex() {
     return lastIndex;
   }
 
-  /// With the end of this turn one is taken, however few entries have come since the last.
+  /// Takes a snapshot at the end of this turn, regardless of the number of entries.
   public void force() {
     forced = true;
   }
@@ -104,8 +103,8 @@ public final class SnapshotJob {
     return begins;
   }
 
-  /// Takes one at `index`, the last applied: first bolt holds it, then the `.snap` file, then the WAL says so and lets
-  /// go of what is older. In this order a crash at any point finds a start.
+  /// Takes a snapshot at the applied index: commits bolt, writes the `.snap` file, records it in the WAL, and releases
+  /// older segments. In this order, the member can restart after a crash at any point.
   private void take(long index) {
     phase = Phase.SAVING;
     LOG.atInfo()
@@ -132,14 +131,14 @@ public final class SnapshotJob {
 
   private void saved(long index) {
     if (index <= lastIndex) {
-      return; // one from the leader came meanwhile
+      return; // a snapshot from the leader arrived meanwhile
     }
     phase = Phase.IDLE;
     lastIndex = index;
     LOG.atInfo().addKeyValue("snapshot-index", index).log("saved snapshot to disk");
   }
 
-  /// One from the leader, at `index`, has taken the state's place.
+  /// A snapshot from the leader at `index` has replaced the state.
   void replaced(long index) {
     phase = Phase.IDLE;
     lastIndex = index;

@@ -30,7 +30,7 @@ final class SnapshotStreamer {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotStreamer.class);
   private static final int BLOB_BYTES = 32 * 1024;
 
-  /// What one holds of memory: blobs on their way, and what the network has not taken yet.
+  /// The memory of one stream: the blobs in progress and the unsent output.
   static final long HELD_BYTES = 4 * BLOB_BYTES;
 
   private final BackendSnapshot file;

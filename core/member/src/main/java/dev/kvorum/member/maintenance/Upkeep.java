@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps disk and memory behind the state in order, by jobs that follow from what is applied: commits of the backend,
-/// compactions, defragmentations, raft snapshots, and letting go of the log in memory.
+/// Schedules the storage jobs that follow from applied entries: backend commits, compactions, defragmentations, Raft
+/// snapshots, and pruning of the log in memory.
 ///
-/// Owned by the apply loop; the work itself is done on [BackendLoop] and [LogLoop], and comes back here.
+/// Owned by the apply loop. The disk work runs on [BackendLoop] and [LogLoop].
 public final class Upkeep {
   private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
 
-  /// What raft's log may keep in memory of entries that are applied; less where memory is scarce.
+  /// The limit for applied entries in Raft's log in memory. The memory plan may lower it.
   private static final long LOG_BYTES_MAX = 64L << 20;
 
   private final Failpoints failpoints;
@@ -46,21 +46,21 @@ public final class Upkeep {
   private final IndexFileJob indexFile;
   private final LogRoom logRoom;
   private boolean wasLogHeld;
-  /// What a leader's database holds, on its way from the backend loop.
+  /// The state from a leader's snapshot, on its way from the backend loop.
   private volatile @Nullable StateMachine arriving;
 
-  /// What upkeep asks of raft's log in memory.
+  /// The operations that these jobs need on Raft's log in memory.
   public interface RaftLog {
-    /// Entries up to `index` are not needed any more by who is not too far behind.
+    /// Drops the entries up to `index` from memory.
     ///
-    /// @param applied as far as the state has come, with `confState` in force there
+    /// @param applied the applied index, at which `confState` is in force
     void prune(long index, long applied, ConfState confState);
 
-    /// Whether somebody is being brought up to date and will need what comes after.
+    /// Whether a follower is catching up and needs the entries after its snapshot.
     boolean isHeld();
   }
 
-  /// @param snapshotIndex where the log's last mark is
+  /// @param snapshotIndex of the last snapshot in the WAL
   public Upkeep(
       World world,
       MemberConfig config,
@@ -162,7 +162,7 @@ public final class Upkeep {
 
   private void pruneLog(long applied) {
     boolean isHeld = raftLog.isHeld();
-    if (isHeld && !wasLogHeld) { // once: this comes every few entries
+    if (isHeld && !wasLogHeld) { // log it only once, because this runs every few entries
       LOG.info("skip compaction since there is an inflight snapshot");
     }
     wasLogHeld = isHeld;
@@ -187,9 +187,9 @@ public final class Upkeep {
     compaction.proceed();
   }
 
-  /// Puts the database that came with a snapshot from the leader in the place of the one in use.
+  /// Replaces the database with the one from a leader's snapshot.
   ///
-  /// @param loaded hears what it holds, on the backend loop
+  /// @param loaded receives the new state, on the backend loop
   public void replace(long index, Consumer<StateMachine> loaded) {
     backendLoop.replace(
         machine,
@@ -201,7 +201,7 @@ public final class Upkeep {
         });
   }
 
-  /// It is in place: what was under way for the state before it is over. On the apply loop.
+  /// The new state is in place. Ends the jobs of the old state. On the apply loop.
   public void replaced(long index) {
     arriving = null;
     compaction.replaced();
@@ -219,8 +219,8 @@ public final class Upkeep {
     indexFile.stamp();
   }
 
-  /// Refuses who waits, and lets go of what was committed, or came from the leader, too late to be installed. Once both
-  /// loops have ended.
+  /// Refuses waiting requests, and releases commits and snapshots that came too late to be installed. Call it after
+  /// both loops have stopped.
   public void end() throws IOException {
     EtcdException stopped = EtcdException.of(EtcdError.STOPPED);
     defragmentation.end(stopped);

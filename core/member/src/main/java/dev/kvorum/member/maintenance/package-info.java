@@ -1,4 +1,4 @@
-/// What keeps disk and memory in order, and the meaning of the Maintenance RPCs: start at [Upkeep].
+/// The storage jobs and the Maintenance RPCs. Start at [Upkeep].
 @NullMarked
 package dev.kvorum.member.maintenance;
 

@@ -13,7 +13,7 @@ public interface Meters {
   /// One request from the log was applied. `op` is etcd's name of the operation.
   default void applied(String op, boolean success, long tookNanos) {}
 
-  /// A request has used the key store; ranges that go through no log are told by [#ranged].
+  /// A request has used the key store; ranges that bypass the log are reported by [#ranged].
   default void used(KvUse use) {}
 
   /// One request was answered, from its arrival on. `type` is `Range`, `ReadonlyTxn` or the operation's name.
@@ -22,7 +22,7 @@ public interface Meters {
   /// One range was read.
   default void ranged(boolean success, long tookNanos) {}
 
-  /// An entry or a read took longer than the limit from which it is logged.
+  /// An apply or a read exceeded the threshold for slow requests.
   default void appliedSlowly() {}
 
   /// A proposal was refused, or its time ran out.
@@ -62,7 +62,7 @@ public interface Meters {
 
   // ---- Disk ----
 
-  /// Entries went into the log, which has taken so many bytes since the start.
+  /// Entries were written to the WAL. `totalBytes` counts from the start.
   default void walWritten(long totalBytes, long tookNanos) {}
 
   /// A sync of the log.
@@ -80,7 +80,7 @@ public interface Meters {
   /// The backend's file was hashed.
   default void backendHashed(long tookNanos) {}
 
-  /// The backend's file was given to a client as a whole.
+  /// A snapshot of the backend was sent to a client.
   default void backendSent(long tookNanos) {}
 
   /// The scrub has verified so many more bytes.
@@ -99,7 +99,7 @@ public interface Meters {
   /// The keys up to a revision were hashed.
   default void keysHashed(long tookNanos) {}
 
-  /// A compaction has gone through the index, between others' requests.
+  /// A compaction has finished its pass over the key index.
   default void indexCompacted(long tookNanos) {}
 
   /// A compaction has deleted one batch of revisions.

@@ -7,12 +7,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-/// All time series of one name, told apart by label values. A family without labels has one series.
+/// All time series of one name, distinguished by label values. A family without labels has one series.
 ///
-/// A labelled series appears on the page once somebody asked for it by [#labels], as in etcd. Hot paths ask once and
-/// keep the answer: asking costs a hash look-up.
+/// As in etcd, a labelled series appears after the first call of [#labels] for it. That call costs a hash look-up, so
+/// hot paths keep its result.
 public final class MetricFamily<M extends Metric> {
-  /// More than a member has of its own accord. Some labels are what callers say, and whoever calls may say anything.
+  /// More than a member needs itself. Clients choose some label values, so the number must be limited.
   static final int SERIES_MAX = 2_000;
 
   private final String name;

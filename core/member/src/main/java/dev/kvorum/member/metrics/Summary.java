@@ -3,8 +3,7 @@ package dev.kvorum.member.metrics;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
-/// How often something happened and what it came to in all, asked for at each scrape. No quantiles: whoever knows the
-/// two figures does not know those.
+/// A count and a sum, read at each scrape. It has no quantiles, because its sources provide none.
 public final class Summary implements Metric {
   private volatile LongSupplier count = () -> 0;
   private volatile DoubleSupplier sum = () -> 0;

@@ -14,18 +14,18 @@ public interface WatchMetrics {
 
   default void eventsSent(int count) {}
 
-  /// @param watchers that are not current
+  /// @param watchers the number of unsynced watchers
   default void behind(int watchers) {}
 
-  /// One batch of new changes went to the outboxes of all who watch them. Not timed for each watcher: that would cost
-  /// about as much as serving him.
+  /// One batch of events was added to the outboxes of all its watchers. The batch is timed as a whole, because timing a
+  /// watcher would cost about as much as serving it.
   ///
-  /// @param events that the batch has, at least one
+  /// @param events in the batch, at least one
   default void batchSent(int events, long tookNanos) {}
 
   /// A stream's request was dealt with: to create, to cancel, or for progress.
   default void requestAnswered(long tookNanos) {}
 
-  /// The idle watchers of one stream were told how far they are.
+  /// Progress notifications were sent to the idle watchers of one stream.
   default void progressTold(long tookNanos) {}
 }

@@ -10,22 +10,22 @@ import dev.kvorum.state.schema.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What members ask each other besides raft; each is an HTTP request in etcd.
+/// The requests between members other than Raft messages. Each is an HTTP request in etcd.
 ///
-/// `caller` is on whose behalf it is asked: a client whose request was passed on, or [Caller#LOCAL] for a member
-/// itself. A refusal is the member's own word. Any thread; nothing blocks.
+/// `caller` is the client whose request is forwarded, or [Caller#LOCAL] for the member itself. A refusal is the error
+/// that the asked member returned. Any thread; never blocks.
 public interface PeerApi {
-  /// Who belongs to the cluster, as far as the member asked knows.
+  /// The membership, as the asked member knows it.
   void members(Caller caller, Reply<RemoteCluster> reply);
 
-  /// Which versions a member is of.
+  /// The member's server, cluster and storage versions.
   void versions(Caller caller, Reply<ServerVersions> reply);
 
   /// @param cluster null when not decided
-  /// @param storage null when its file says none
+  /// @param storage null when its db records none
   record ServerVersions(Version server, @Nullable Version cluster, @Nullable Version storage) {}
 
-  /// Whether the cluster is on its way to an older version; a linearizable read.
+  /// Whether a downgrade is enabled; a linearizable read.
   void isDowngrading(Caller caller, Reply<Boolean> reply);
 
   /// Renews a lease on the leader, which answers with its time to live in seconds; `LEASE_NOT_FOUND` when it is gone.
@@ -37,7 +37,7 @@ public interface PeerApi {
   /// @param keys in byte order, empty unless asked for
   record LeaseTimes(long remainingSeconds, long grantedSeconds, List<Bytes> keys) {}
 
-  /// Makes a learner a voter, which only the leader can judge. The answer is the members afterwards.
+  /// Promotes a learner, on the leader. Returns the resulting members.
   void promoteMember(Caller caller, long id, Reply<List<ClusterMember>> reply);
 
   /// The hash of the key space at `revision`, or at the current one when 0.

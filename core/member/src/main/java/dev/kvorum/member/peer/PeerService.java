@@ -4,22 +4,22 @@ import dev.kvorum.raft.Message;
 import dev.kvorum.wal.SnapStore;
 import java.io.IOException;
 
-/// What other members may do with this one: the way in for [PeerLinks]. Any thread; nothing blocks but the receipt of a
-/// database, which writes to disk.
+/// The operations that peers invoke on this member through [PeerLinks]. Any thread. Only the receipt of a database
+/// blocks, because it writes to disk.
 public interface PeerService extends PeerApi {
   long memberId();
 
   long clusterId();
 
-  /// Whether `member` was removed from the cluster for good: it may be told so, and must not be listened to.
+  /// Whether `member` was removed from the cluster. Its messages must be rejected.
   boolean isRemoved(long member);
 
-  /// Another member says that this one was removed from the cluster for good: it stops.
+  /// A peer reports that this member was removed from the cluster. The member stops.
   void removed();
 
-  /// A message from another member. When this one has too much to do the message is dropped.
+  /// A Raft message from a peer. It is dropped if this member is overloaded.
   ///
-  /// A [Message.InstallSnapshot] counts only once its database has been kept ([#receiveDatabase]).
+  /// A [Message.InstallSnapshot] takes effect only after its database has been stored ([#receiveDatabase]).
   void receive(Message message);
 
   /// Begins to receive the database that belongs to a snapshot at `index`. The caller writes and keeps it, then passes
@@ -29,7 +29,7 @@ public interface PeerService extends PeerApi {
   /// Messages for `member` were lost.
   void unreachable(long member);
 
-  /// The process of `member` has ended: its connections are closed, and its address takes no others. It may come back.
+  /// The process of `member` has ended: its connections are closed, and its address refuses new ones. It may restart.
   void ended(long member);
 
   /// How sending a snapshot to `member` ended.

@@ -1,7 +1,6 @@
-/// What passes between members: [PeerLinks] is the way out, [PeerService] the way in.
+/// The traffic between members: [PeerLinks] sends, and [PeerService] receives.
 ///
-/// The member declares both and knows neither sockets nor HTTP, so that the simulator can put a network of its own
-/// between real members.
+/// Neither interface mentions sockets or HTTP, so the simulator can connect real members with a simulated network.
 @NullMarked
 package dev.kvorum.member.peer;
 

@@ -15,8 +15,8 @@ import dev.kvorum.member.watch.WatchSession;
 import java.io.IOException;
 import java.util.function.Function;
 
-/// One method of the API: its name, what a request is made of, who may call it, and what it does. Whoever calls it
-/// comes through `call`, which asks who that is first, and has a [Witness] hear what it came to.
+/// One method of the API: its name, request parser, access rule and handler. Every transport uses `call`, which
+/// authenticates the caller first and reports the outcome to a [Witness].
 ///
 /// @param <Q> the request
 public sealed interface Rpc<Q> {
@@ -25,19 +25,19 @@ public sealed interface Rpc<Q> {
 
   Parse<Q> parse();
 
-  /// The bytes of a request to the request.
+  /// Decodes a request.
   @FunctionalInterface
   interface Parse<Q> {
     Q from(byte[] bytes) throws IOException;
   }
 
-  /// What a method with a single answer does. It may throw its refusal.
+  /// The handler of a unary method. It may throw its refusal.
   @FunctionalInterface
   interface Handler<Q> {
     void call(Q request, Caller caller, Reply<Encoded> reply);
   }
 
-  /// What a method with many answers does.
+  /// The handler of a server-streaming method.
   @FunctionalInterface
   interface StreamHandler<Q> {
     void call(Q request, Caller caller, StreamReply<Encoded> reply);
@@ -57,7 +57,7 @@ public sealed interface Rpc<Q> {
       implements Rpc<Q> {
     public void call(Q request, Caller caller, Reply<Encoded> reply) {
       if (admission.needsNoLookAt(caller)) {
-        answer(request, caller, reply); // as with most: it costs no more than before there were users
+        answer(request, caller, reply); // the fast path, while authentication is disabled
       } else {
         admission.admit(
             access.apply(request),
@@ -111,7 +111,7 @@ public sealed interface Rpc<Q> {
     }
   }
 
-  /// Requests and answers come as they like; each watcher is judged as it is asked for, and for as long as it lives.
+  /// A bidirectional stream. A watcher's permissions are checked at its creation and whenever permissions change.
   record Watch(String name, Parse<WatchRequest> parse, Admission admission, Witness witness, WatchHub hub)
       implements Rpc<WatchRequest> {
     /// @param outlet see [WatchHub#open]

@@ -6,7 +6,7 @@ import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.call.StreamReply;
 import dev.kvorum.member.host.Witness;
 
-/// Tells a [Witness] what a request came to, then whoever asked.
+/// Reports a request's outcome to a [Witness], and then to the caller.
 record WitnessedReply(Witness witness, Witness.Asked asked, Reply<Encoded> reply) implements Reply<Encoded> {
   @Override
   public void complete(Encoded answer) {

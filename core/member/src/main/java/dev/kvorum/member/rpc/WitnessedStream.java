@@ -5,12 +5,12 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.call.StreamReply;
 import dev.kvorum.member.host.Witness;
 
-/// Tells a [Witness] that a stream of answers begins, or that it was refused.
+/// Reports to a [Witness] that a response stream has begun or was refused.
 final class WitnessedStream implements StreamReply<Encoded> {
   private final Witness witness;
   private final Witness.Asked asked;
   private final StreamReply<Encoded> reply;
-  /// Owned by whoever answers, one thread at a time.
+  /// Used only by the responding thread, one at a time.
   private boolean begun;
 
   WitnessedStream(Witness witness, Witness.Asked asked, StreamReply<Encoded> reply) {

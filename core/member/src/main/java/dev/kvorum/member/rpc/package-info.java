@@ -1,4 +1,4 @@
-/// What a method of the API is, whoever carries it to us: [dev.kvorum.member.rpc.Rpc].
+/// The methods of the API, independent of the transport. Start at [dev.kvorum.member.rpc.Rpc].
 @NullMarked
 package dev.kvorum.member.rpc;
 

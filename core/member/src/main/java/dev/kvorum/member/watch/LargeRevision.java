@@ -10,13 +10,12 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One revision with more changes than are held, for watchers that have come to it: a deletion of a million keys is
-/// one.
+/// Reads a revision whose events are too many to keep in memory, such as the deletion of a million keys.
 ///
-/// It is read change by change, and for whoever wants a change that is encoded at once: what is held is what will be
-/// sent. Watchers that want the same share it. Where all of them want more than there is memory for, the last go
-/// without, and have their turn later; what is more than that for one alone can never be sent whole. Described by the
-/// watch loop, read by a worker, and the loop's again.
+/// Each matching event is encoded as it is read, so only the bytes to be sent are kept. Watchers with the same filter
+/// share them. If memory is short, the last watchers are served in a later pass. A revision that exceeds the limit for
+/// a single watcher cannot be sent whole. The watch loop sets up the read, a worker runs it, and the loop takes the
+/// result.
 final class LargeRevision {
   private static final int PIECE_BYTES = 64 * 1024;
   /// Most watchers want little of it, or nothing.
@@ -27,10 +26,10 @@ final class LargeRevision {
   private final List<Part> parts = new ArrayList<>();
   private final IntervalTree<Part> byKeys = new IntervalTree<>();
   private long bytes;
-  /// Parts that have not gone without.
+  /// The number of parts that have not been dropped for lack of memory.
   private int given;
 
-  /// What watchers of the same keys and kinds of change are sent.
+  /// The events for watchers with the same keys and filters.
   static final class Part {
     private final Watcher asked;
     private final List<Encoded> pieces = new ArrayList<>();
@@ -93,14 +92,14 @@ final class LargeRevision {
       return given;
     }
 
-    /// Whether it alone took more room than there was.
+    /// Whether this part alone exceeded the memory limit.
     boolean isTooLarge() {
       return tooLarge;
     }
   }
 
-  /// @param watchers whose next revision this is, in the order of their turns
-  /// @param bytesMax to be held for all of them
+  /// @param watchers whose next revision this is, in order of priority
+  /// @param bytesMax for all their events together
   LargeRevision(long revision, List<Watcher> watchers, long bytesMax) {
     this.revision = revision;
     this.bytesMax = bytesMax;
@@ -131,7 +130,7 @@ final class LargeRevision {
     return bytesMax;
   }
 
-  /// What is there for `watcher`; null when it was not among those it was read for.
+  /// The part for `watcher`; null when it was not one of the watchers.
   @Nullable Part of(Watcher watcher) {
     return find(watcher);
   }
@@ -173,7 +172,7 @@ final class LargeRevision {
     }
   }
 
-  /// Lets the last go without until the others have room.
+  /// Drops the last parts until the others fit.
   private void makeRoom() {
     for (int i = parts.size() - 1; bytes > bytesMax && i >= 0; i--) {
       Part last = parts.get(i);

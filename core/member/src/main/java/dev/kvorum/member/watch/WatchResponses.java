@@ -17,7 +17,7 @@ final class WatchResponses {
 
   /// The gRPC clients of Java, Python and Rust refuse a message above 4 MiB by default.
   private static final int MERGED_BYTES_MAX = 1 << 20;
-  /// More than that is probably referred to, not copied.
+  /// Larger values are probably spliced in by reference, not copied.
   private static final int FIRST_BUFFER_BYTES_MAX = 1 << 20;
   private static final Encoded NOTHING = Encoded.wrap(new byte[0]);
 
@@ -48,7 +48,7 @@ final class WatchResponses {
     return out.finish();
   }
 
-  /// The last of a watcher that lives on no more, and why.
+  /// The last response of a cancelled watcher, with the reason.
   Encoded withdrawn(long id, long revision, String reason) {
     ProtoWriter out = begin(revision, id);
     out.flag(WatchResponse.CANCELED_FIELD_NUMBER, true);
@@ -62,7 +62,7 @@ final class WatchResponses {
     return out.finish();
   }
 
-  /// What the watcher needs takes more memory than there is.
+  /// Cancels a watcher whose next revision does not fit into memory.
   Encoded tooLarge(long id, long revision) {
     ProtoWriter out = begin(revision, id);
     out.flag(WatchResponse.CANCELED_FIELD_NUMBER, true);
@@ -70,7 +70,7 @@ final class WatchResponses {
     return out.finish();
   }
 
-  /// What the watcher needs is forgotten.
+  /// Cancels a watcher whose next revision has been compacted.
   Encoded compacted(long id, long compactRevision) {
     ProtoWriter out = begin(0, id);
     out.flag(WatchResponse.CANCELED_FIELD_NUMBER, true);
@@ -124,7 +124,7 @@ final class WatchResponses {
     out.accept(response(watcher.id, revision, encode(part, watcher.prevKv), false));
   }
 
-  /// The same of events encoded already, some in each piece; none of these is divided.
+  /// The same for encoded events. A piece holds whole events and is never split.
   void events(Watcher watcher, long revision, Iterable<Encoded> pieces, Consumer<Encoded> out) {
     List<Encoded> part = new ArrayList<>();
     long bytes = 0;

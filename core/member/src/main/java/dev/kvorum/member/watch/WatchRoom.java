@@ -5,14 +5,13 @@ import dev.kvorum.member.call.MemoryPlan.Part;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// What all watch streams together may hold of memory: the window of history being read, responses in outboxes, and
-/// responses that the network has not taken yet.
+/// The memory that all watch streams share: the history being read, responses in outboxes, and unsent output.
 ///
-/// A quarter of the member's part of the budget, or half of that while other answers leave no room. A response that
-/// takes more than half of the share, however large, goes out once the others hold no more than the other half. So one
-/// stream at least always gets on, and the others have their turn as it does.
+/// The share is a quarter of the member's budget, or half of that while other responses fill the budget. A response
+/// larger than half the share is sent once the others hold at most the other half. So at least one stream always makes
+/// progress.
 ///
-/// Only the watch loop takes; anyone gives back. Hence what [#has] has found is there until it is taken.
+/// Only the watch loop takes memory; any thread releases it. Room that [#has] has found therefore stays available.
 final class WatchRoom {
   private static final int SHARE_PARTS = 4;
   private static final long CLOSED = Long.MIN_VALUE / 2;
@@ -20,11 +19,11 @@ final class WatchRoom {
   private final MemoryBudget memory;
   private final Runnable whenRoom;
   private final AtomicLong held = new AtomicLong();
-  /// What the first who waits for room needs; to be read after `wanted`.
+  /// The bytes that the first waiter needs. Read it after `wanted`.
   private long wantedBytes;
   private final AtomicBoolean wanted = new AtomicBoolean();
 
-  /// @param whenRoom called by whoever gives back what somebody waits for; must not block
+  /// @param whenRoom called on the thread that releases the awaited memory; must not block
   WatchRoom(MemoryBudget memory, Runnable whenRoom) {
     this.memory = memory;
     this.whenRoom = whenRoom;
@@ -44,14 +43,14 @@ final class WatchRoom {
     return bytes <= fitting();
   }
 
-  /// The most bytes there is room for.
+  /// The largest size that fits now.
   long fitting() {
     long share = shareBytes();
     long now = held.get();
     return now <= share - share / 2 ? Long.MAX_VALUE : share - now;
   }
 
-  /// Takes what [#has] has found room for, or what has its own bound.
+  /// Takes bytes that [#has] has allowed, or that are bounded in another way.
   void take(long bytes) {
     held.addAndGet(bytes);
     memory.force(bytes);
@@ -74,7 +73,7 @@ final class WatchRoom {
     if (!has(bytes)) {
       wantedBytes = bytes;
       setWanted(true);
-      if (!has(bytes)) { // else given back between the test and the flag
+      if (!has(bytes)) { // memory may have been released between the test and the flag
         return false;
       }
     }
@@ -93,12 +92,12 @@ final class WatchRoom {
     }
   }
 
-  /// Whether somebody waits for what others hold. Any thread.
+  /// Whether a watcher waits for memory. Any thread.
   boolean isShort() {
     return wanted.get();
   }
 
-  /// Gives back all that is held, once nothing is taken any more; what its holders give later has been counted.
+  /// Releases all memory, after the last [#take]. Later releases are ignored.
   void close() {
     setWanted(false);
     memory.give(Math.max(0, held.getAndSet(CLOSED)));

@@ -16,24 +16,24 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One watch stream: its watchers, and the bounded outbox the front drains.
+/// One watch stream: its watchers, and the bounded outbox that the transport drains.
 ///
-/// The front calls [#create], [#cancel], [#progress] and [#close], and takes responses with [#poll] whenever the
-/// outlet says there are some, as fast as its peer reads. Any thread; the rest is the watch loop's.
+/// The transport calls [#create], [#cancel], [#progress] and [#close] on any thread. When the outlet signals responses,
+/// it takes them with [#poll] at the client's pace. Everything else belongs to the watch loop.
 public final class WatchSession {
   private static final long OUTBOX_BYTES_MAX = 8L << 20;
 
-  /// Of the room that all streams have, one outbox takes no more than such a part, or one response.
+  /// One outbox takes at most this fraction of the shared memory, or one response.
   private static final int OUTBOX_PARTS = 8;
 
-  /// A response of that size finds room in an empty outbox always, so that others' large ones do not hold it up.
+  /// A response of this size always fits into an empty outbox, so that other streams' large responses cannot delay it.
   static final long SMALL_BYTES = 4 * 1024;
 
-  /// What has been taken by the network is given back in lumps: the count is shared by all streams.
+  /// Memory is released in units of this size, because all streams share the counter.
   private static final long LUMP_BYTES = 16 * 1024;
 
-  /// Requests not yet dealt with and responses not yet taken, beyond which the front reads no more requests: a client
-  /// that asks and never listens must not fill our memory with answers.
+  /// The transport stops reading above this many unhandled requests and unsent responses. A client that never reads
+  /// cannot fill the memory.
   private static final int UNANSWERED_MAX = 256;
 
   private final WatchHub hub;
@@ -47,7 +47,7 @@ public final class WatchSession {
   /// Polled, and not given back yet.
   private final AtomicLong polledBytes = new AtomicLong();
   private final AtomicInteger requests = new AtomicInteger();
-  /// Set when a watcher waits for room; whoever makes room clears it and tells the hub.
+  /// Set when a watcher waits for room in the outbox. The thread that makes room clears it and notifies the hub.
   private volatile boolean starved;
   private volatile String client = "";
 
@@ -79,10 +79,10 @@ public final class WatchSession {
     return client;
   }
 
-  /// Asks for a watcher; the answer comes through the outbox, as does everything else.
+  /// Creates a watcher. The response comes through the outbox.
   ///
-  /// @param login who asks; the watcher ends when he may not read its keys any more
-  /// @param forbidden hears that he may not read them now; must not block
+  /// @param login the watcher is cancelled when this user loses read permission for its keys
+  /// @param forbidden called if the user lacks that permission now; must not block
   public void create(WatchCreateRequest request, Login login, Consumer<EtcdException> forbidden) {
     requests.incrementAndGet();
     hub.create(this, request, login, forbidden);
@@ -92,12 +92,12 @@ public final class WatchSession {
     create(request, login, why -> {});
   }
 
-  /// As [#create], for who has not signed in.
+  /// As [#create], for an anonymous caller.
   public void create(WatchCreateRequest request) {
     create(request, Login.NOBODY);
   }
 
-  /// Answers that there will be no watcher.
+  /// Refuses a create request.
   public void refuse(EtcdException why) {
     requests.incrementAndGet();
     hub.refuse(this, why);
@@ -115,8 +115,7 @@ public final class WatchSession {
     hub.progress(this);
   }
 
-  /// Whether the front may read another request. When false, it may again after some call of the outlet, or some
-  /// [#poll].
+  /// Whether the transport may read another request. After false, check again after the outlet's signal or a [#poll].
   public boolean takesRequests() {
     return requests.get() + queued.get() < UNANSWERED_MAX;
   }
@@ -126,15 +125,15 @@ public final class WatchSession {
     requests.decrementAndGet();
   }
 
-  /// The stream is gone: its watchers go too. Again is fine.
+  /// Closes the stream and removes its watchers. A second call does nothing.
   public void close() {
     hub.close(this);
   }
 
   /// The next response, or null when there is none now.
   ///
-  /// To be called only when the peer has taken what was polled before, and once more then: that is how memory is known
-  /// to be free again. Never again once the stream is closed.
+  /// Call it only when the client has accepted the previous responses, including after the last one, because the call
+  /// releases their memory. Do not call it after [#close].
   public @Nullable Encoded poll() {
     Queued head = outbox.poll();
     Encoded next = head == null ? null : head.response();
@@ -153,7 +152,7 @@ public final class WatchSession {
     return next;
   }
 
-  /// Puts a response out, whether there is room or not: control responses and the batch that found room.
+  /// Queues a response without checking the limit: a control response, or a batch that has already found room.
   void send(Encoded response) {
     send(response, 0, 0);
   }
@@ -179,7 +178,7 @@ public final class WatchSession {
     return oldest;
   }
 
-  /// Whether the outbox is empty. If not, the hub hears when a response has been taken.
+  /// Whether the outbox is empty. If not, the hub is notified when a response has been taken.
   boolean isEmptyOrAwaits() {
     if (queued.get() > 0) {
       starved = true;
@@ -202,7 +201,7 @@ public final class WatchSession {
         .sum();
   }
 
-  /// Nobody will take what is left.
+  /// Discards the responses that remain in the outbox.
   void forget() {
     long bytes = polledBytes.getAndSet(0);
     for (Queued left = outbox.poll(); left != null; left = outbox.poll()) {
@@ -215,13 +214,13 @@ public final class WatchSession {
     outlet.run();
   }
 
-  /// Whether another batch may be put out, if all streams together have room for it. An empty outbox takes one always.
+  /// Whether this outbox accepts another batch, provided that the shared memory has room. An empty outbox always does.
   boolean hasRoom() {
     if (isBelow(responsesMax)) {
       return true;
     }
     starved = true;
-    // the front may have drained it between the test and the flag
+    // the transport may have drained it between the test and the flag
     return isBelow(responsesMax / 2 + 1);
   }
 
@@ -232,7 +231,7 @@ public final class WatchSession {
             && queuedBytes.get() < Math.min(OUTBOX_BYTES_MAX, room.shareBytes() / OUTBOX_PARTS);
   }
 
-  /// The most bytes a response may have to be put out now. Until the watch loop puts something out, it only grows.
+  /// The largest response that can be queued now. It only grows until the watch loop queues one.
   long fitting() {
     if (!hasRoom()) {
       return 0;

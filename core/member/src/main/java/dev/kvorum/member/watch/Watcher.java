@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /// A cursor with a filter. Owned by the watch loop.
 ///
-/// Everything it asks for below `cursor` has been put into its session's outbox. It is *current* while it hangs in the
-/// hub's tree and is fed by live events, and *behind* while [CatchUp] feeds it from history.
+/// Everything it asks for below `cursor` has been put into its session's outbox. It is *current* (synced) while it is
+/// in the hub's tree and gets live events, and *behind* (unsynced) while [CatchUp] feeds it from history.
 final class Watcher {
   final long id;
   final WatchSession session;
-  /// Who asked for it, and must be allowed to for as long as it lives.
+  /// The user that created the watcher, and must keep read permission for its keys.
   final Login login;
   final byte[] begin;
   final byte @Nullable [] end;
@@ -24,7 +24,7 @@ final class Watcher {
   final boolean prevKv;
   final boolean fragment;
   final boolean progressNotify;
-  /// What it was asked to begin at; 0 for "now".
+  /// The requested start revision; 0 for the current one.
   final long startRevision;
   /// The lowest revision not yet delivered.
   long cursor;
@@ -66,8 +66,7 @@ final class Watcher {
     this.cursor = cursor;
   }
 
-  /// Whether it may be told that it has seen everything up to `revision`. Like etcd, not before the revision it waits
-  /// for has come.
+  /// Whether a progress notification for `revision` may be sent. As in etcd, not before its start revision.
   boolean isAt(long revision) {
     return current && cursor <= revision + 1 && startRevision <= revision;
   }

@@ -114,7 +114,7 @@ class ChecksTest {
           .isEqualTo(new Verdict.Corrupt(List.of(1L)));
     }
 
-    /// Half is no majority, nor is most of those who have answered.
+    /// A majority means more than half of all members, not of those that responded.
     @Test
     void withoutAMajorityTheClusterIsAccused() {
       Verdict cluster = new Verdict.Corrupt(List.of(0L));

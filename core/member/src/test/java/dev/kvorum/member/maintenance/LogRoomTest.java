@@ -31,7 +31,7 @@ class LogRoomTest {
     assertThat(kept).isEqualTo(16);
   }
 
-  /// Who is being brought up to date needs what comes meanwhile; but not at any price.
+  /// A follower that is catching up needs the new entries, but only up to a limit.
   @Test
   void moreIsKeptForWhoIsBroughtUpToDateAndNotWithoutEnd() {
     LogRoom room = new LogRoom(50, 100, () -> 16_000, () -> 64_000, 0);

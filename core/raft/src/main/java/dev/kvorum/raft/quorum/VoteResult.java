@@ -2,7 +2,7 @@ package dev.kvorum.raft.quorum;
 
 /// Where an election stands.
 public enum VoteResult {
-  /// Undecided: those who have not voted can still turn it either way.
+  /// Undecided: the missing votes can still change the result.
   PENDING("VotePending"),
   /// A quorum said no, or so many that yes is out of reach.
   LOST("VoteLost"),

@@ -3,7 +3,7 @@ package dev.kvorum.raft.tracker;
 import dev.kvorum.raft.quorum.IdSet;
 import dev.kvorum.raft.quorum.JointQuorum;
 
-/// Who votes and who learns. Voters of both halves and `learners` do not overlap.
+/// The voters and learners. Voters of both halves and `learners` do not overlap.
 ///
 /// @param learnersNext voters of the outgoing half that become learners when the joint configuration is left: until
 ///     then they may still be needed to vote

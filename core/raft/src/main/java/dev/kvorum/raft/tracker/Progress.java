@@ -187,7 +187,7 @@ public final class Progress {
     return view().toString();
   }
 
-  /// An immutable picture of a progress.
+  /// An immutable copy of a progress.
   ///
   /// @param pendingSnapshot index of the snapshot on its way, 0 when none
   public record View(

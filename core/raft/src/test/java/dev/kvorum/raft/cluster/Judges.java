@@ -83,7 +83,7 @@ final class Judges {
     highestCommit = Math.max(highestCommit, node.committed());
   }
 
-  /// Linearizable reads: the answer covers whatever anybody knew committed when the question was asked.
+  /// Linearizable reads: the read index covers every entry that any node knew to be committed when the read began.
   void sawRead(long askedAt, long answer) {
     assertThat(answer).as("linearizable read").isGreaterThanOrEqualTo(askedAt);
   }

@@ -25,7 +25,7 @@ class RandomClusterTest {
       reads += cluster.answeredReads();
       stuck += cluster.stuckOnRemoval ? 1 : 0;
     }
-    // A judge who saw nothing is no judge.
+    // The checks prove nothing if no entries were committed.
     assertThat(committed).as("entries committed, from seed %d on", first).isGreaterThan(1_000);
     assertThat(stuck).as("clusters stuck on a removed voter, from seed %d on", first).isLessThan(CLUSTERS / 10);
     assertThat(reads).as("reads answered, from seed %d on", first).isGreaterThan(100);

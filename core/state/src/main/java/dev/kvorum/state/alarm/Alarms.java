@@ -14,7 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 
-/// The raised alarms: in memory, and as keys without values in the `alarm` bucket (`backend-schema.md` §5).
+/// The raised alarms: in memory, and as keys without values in the `alarm` bucket.
 ///
 /// Owned by the apply loop.
 public final class Alarms {
@@ -26,7 +26,7 @@ public final class Alarms {
 
   private Alarms() {}
 
-  /// @throws UnappliableException when the bucket holds what is no alarm
+  /// @throws UnappliableException when the bucket has a malformed record
   public static Alarms load(Backend backend) throws IOException {
     Alarms alarms = new Alarms();
     List<Bytes> keys = new ArrayList<>();

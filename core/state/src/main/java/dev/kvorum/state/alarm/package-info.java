@@ -1,4 +1,4 @@
-/// Alarms: what the cluster must not do until an operator has looked. Starting point: [Alarms].
+/// Alarms, which restrict the cluster until they are cleared. Starting point: [Alarms].
 @NullMarked
 package dev.kvorum.state.alarm;
 

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The users and roles: in memory, and in the buckets `auth`, `authUsers` and `authRoles`.
 ///
-/// Every change is refused with nothing done, or raises the revision by one, upon which whoever was recognized before
-/// has to be recognized anew. Only switching authentication on leaves the revision as it is.
+/// A change either fails without effect or raises the auth revision by one, which makes earlier identities stale. Only
+/// AuthEnable leaves the revision unchanged.
 ///
 /// Owned by the apply loop, save for [#view].
 public final class AuthStore {
@@ -43,7 +43,7 @@ public final class AuthStore {
 
   private AuthStore() {}
 
-  /// @throws dev.kvorum.state.backend.UnappliableException when the buckets hold what is no user or role
+  /// @throws dev.kvorum.state.backend.UnappliableException when the buckets have a malformed record
   public static AuthStore load(Backend backend) throws IOException {
     AuthStore store = new AuthStore();
     byte[] enabled = backend.get(BucketName.AUTH, ENABLED);
@@ -76,7 +76,7 @@ public final class AuthStore {
     return view;
   }
 
-  // ---- Questions ----
+  // ---- Queries ----
 
   /// All users, by name.
   public List<String> userNames() {
@@ -170,7 +170,7 @@ public final class AuthStore {
     raiseRevision(batch);
   }
 
-  /// The role `root` may be granted though nobody has added it.
+  /// The role `root` can be granted even if it does not exist.
   private void grant(WriteBatch batch, AuthRequest.UserGrantRole grant) {
     User user = user(grant.user());
     require(grant.role().equals(ROOT) || roles.containsKey(grant.role()), EtcdError.ROLE_NOT_FOUND);
@@ -236,7 +236,7 @@ public final class AuthStore {
     }
   }
 
-  /// As Go reads base64: broken into lines if you like, but whole.
+  /// Decodes base64 as Go does: line breaks are allowed, and padding is required.
   private static Bytes decoded(String hash) {
     String text = hash.replace("\r", "").replace("\n", "");
     require(text.length() % 4 == 0, EtcdError.NO_PASSWORD_USER);

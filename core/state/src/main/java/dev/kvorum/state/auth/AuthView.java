@@ -13,7 +13,7 @@ public final class AuthView {
   private final long revision;
   private final Map<String, User> users;
   private final Map<String, Role> roles;
-  /// Found out when a user first comes; of those there are, so that names made up cannot fill it.
+  /// Computed on a user's first request. Only existing users are cached, so invented names cannot fill it.
   private final ConcurrentHashMap<String, Rights> rights = new ConcurrentHashMap<>();
 
   AuthView(boolean enabled, long revision, Map<String, User> users, Map<String, Role> roles) {
@@ -23,7 +23,7 @@ public final class AuthView {
     this.roles = Map.copyOf(roles);
   }
 
-  /// Whether users and roles count: while they do not, everybody may do everything.
+  /// Whether authentication is enabled. While it is disabled, every request is allowed.
   public boolean isEnabled() {
     return enabled;
   }
@@ -37,7 +37,7 @@ public final class AuthView {
     return users.get(name);
   }
 
-  /// Whoever is `name` now.
+  /// The identity of user `name` at the current auth revision.
   public Identity identity(String name) {
     return new Identity(name, revision);
   }

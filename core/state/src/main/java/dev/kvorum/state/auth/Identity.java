@@ -1,9 +1,9 @@
 package dev.kvorum.state.auth;
 
-/// For whom something is done.
+/// The user on whose behalf a request runs.
 ///
-/// @param user empty for nobody
-/// @param authRevision of the users and roles by which the user was recognized; 0 for nobody
+/// @param user empty for an anonymous caller
+/// @param authRevision the auth revision at which the user was authenticated; 0 for an anonymous caller
 public record Identity(String user, long authRevision) {
   public static final Identity NOBODY = new Identity("", 0);
 

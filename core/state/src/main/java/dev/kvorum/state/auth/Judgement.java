@@ -12,15 +12,14 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Whether somebody may do what a request asks: the one place that knows which keys a request reads and writes.
+/// Checks a user's permissions for a request. Only this class knows which keys a request reads and writes.
 ///
-/// The whole request counts: both branches of a txn and every txn nested in them, the value a key had before where it
-/// is asked for, and the keys that hang on a lease already to which another is to be attached, for its end will delete
-/// them.
-/// Both walks are exhaustive switches, so that a request without a rule does not compile.
+/// The whole request is checked: both branches of a txn, nested txns, and previous values if they are requested.
+/// Attaching a key to a lease needs write permission for the lease's other keys, because its end deletes them. The
+/// switches are exhaustive, so a request without a rule does not compile.
 ///
-/// All members judge an entry when they apply it, by the users and roles of that moment, and must come to the same: the
-/// rules are etcd's to the letter. Before that, a proposer may judge by what it knows.
+/// Every member checks an entry when it applies it, and all must get the same result, so the rules are exactly etcd's.
+/// A proposer may also check earlier, with the users and roles that it has.
 ///
 /// Source: etcd's `server/etcdserver/apply/auth.go`, `server/auth/store.go`.
 public final class Judgement {
@@ -29,13 +28,13 @@ public final class Judgement {
   private final Attached attached;
   private final @Nullable Rights rights;
 
-  /// The keys that hang on leases.
+  /// The keys that are attached to leases.
   @FunctionalInterface
   public interface Attached {
-    /// For who cannot know them.
+    /// For checks without access to the leases. It allows every lease.
     Attached UNKNOWN = (lease, spans) -> true;
 
-    /// @return whether each of the keys of `lease`, of which an unknown one has none, lies in `spans`
+    /// @return whether all keys of `lease` lie in `spans`; true for an unknown lease
     boolean allIn(long lease, KeySpans spans);
   }
 
@@ -46,7 +45,7 @@ public final class Judgement {
     this.rights = view.isEnabled() ? view.rights(who.user()) : null;
   }
 
-  /// What a request is refused for; null when nothing.
+  /// The error for `request`; null when it is allowed.
   public @Nullable EtcdError refusal(Request request) {
     if (!view.isEnabled()) {
       return null;
@@ -64,7 +63,7 @@ public final class Judgement {
       case AuthRequest.RoleGet get -> has(get.role()) ? null : ruling();
       case AuthRequest.Status ignored -> null;
       case AuthRequest.Authenticate ignored -> null;
-      // Who may ask for these is settled before they are proposed.
+      // Access to these is checked before the proposal.
       case Request.Compact ignored -> null;
       case Request.LeaseGrant ignored -> null;
       case Request.LeaseCheckpoint ignored -> null;
@@ -77,7 +76,7 @@ public final class Judgement {
     };
   }
 
-  /// What somebody is refused for who must be root; null when nothing.
+  /// Requires the role `root`. Returns null if the user is allowed.
   public @Nullable EtcdError ruling() {
     if (!view.isEnabled() || isRoot()) {
       return null;
@@ -88,7 +87,7 @@ public final class Judgement {
     return rights == null ? EtcdError.USER_NOT_FOUND : EtcdError.PERMISSION_DENIED;
   }
 
-  /// What somebody is refused for who must be known; null when nothing.
+  /// Requires an authenticated user. Returns null if the user is allowed.
   public @Nullable EtcdError signedIn() {
     return view.isEnabled() && who.isNobody() ? EtcdError.USER_EMPTY : null;
   }
@@ -128,7 +127,7 @@ public final class Judgement {
     return unfit != null || may ? unfit : EtcdError.PERMISSION_DENIED;
   }
 
-  /// Whoever ends a lease, or puts another key under its end, must be allowed to write all that hang on it.
+  /// Revoking a lease, or attaching a key to it, needs write permission for all its keys.
   public @Nullable EtcdError writingKeysOf(long lease) {
     return eachKeyOf(lease, Rights::writable);
   }
@@ -146,7 +145,7 @@ public final class Judgement {
     return attached.allIn(lease, may) ? null : unfit == null ? EtcdError.PERMISSION_DENIED : unfit;
   }
 
-  /// Why whoever asks may do nothing with keys, whichever they are; null when that depends on them.
+  /// The error that denies this user all keys; null if access depends on the keys.
   private @Nullable EtcdError unfit() {
     if (!view.isEnabled()) {
       return null;
@@ -181,7 +180,7 @@ public final class Judgement {
     return refusal == null && delete.prevKv() ? reading(delete.keys()) : refusal;
   }
 
-  /// Which branch runs is nobody's to learn who may not run both.
+  /// Both branches must be allowed, so that an error does not reveal the result of the comparison.
   private @Nullable EtcdError changing(Request.Txn txn) {
     for (Compare compare : txn.compares()) {
       EtcdError refusal = reading(compare.keys());

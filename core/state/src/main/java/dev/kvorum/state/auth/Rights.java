@@ -4,7 +4,7 @@ import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KeySpans;
 import dev.kvorum.state.request.AuthRequest.Permission;
 
-/// What the roles of one user allow together: permissions that touch make one.
+/// The combined permissions of one user's roles. Adjacent ranges are merged.
 final class Rights {
   private final boolean root;
   private final KeySpans readable = new KeySpans();
@@ -14,7 +14,7 @@ final class Rights {
     this.root = root;
   }
 
-  /// Adds a permission; a type that nobody knows allows nothing.
+  /// Adds a permission. An unknown type allows nothing.
   void add(Permission permission) {
     if (permission.type() == Permission.READ || permission.type() == Permission.READ_WRITE) {
       readable.add(permission.keys());
@@ -24,7 +24,7 @@ final class Rights {
     }
   }
 
-  /// Of no use for root, who has none.
+  /// Does not apply to root, which needs no permissions.
   KeySpans readable() {
     return readable;
   }

@@ -13,8 +13,8 @@ import java.util.List;
 /// @param permissions by key; those of one key in the order in which they were granted
 public record Role(String name, List<Permission> permissions) {
 
-  /// Grants `permission`, in place of one for the same keys. etcd looks only at the first one that begins with this
-  /// key, so that a second may stand there twice: members must agree on that, too.
+  /// Grants `permission`, replacing one for the same keys. etcd compares only the first permission that starts at this
+  /// key, so duplicates can occur. All members must reproduce that.
   Role with(Permission permission) {
     List<Permission> more = new ArrayList<>(permissions);
     int at = 0;

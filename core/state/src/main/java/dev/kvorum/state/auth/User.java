@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Somebody who may sign in.
+/// A user account.
 ///
-/// @param passwordHash the bcrypt string; empty for who has no password
+/// @param passwordHash the bcrypt string; empty for a user without a password
 /// @param roles by name, in order
-/// @param options null for users from before there were any: the record must stay as other members have it
+/// @param options null for users that are older than this field; the record must stay the same as on other members
 public record User(String name, Bytes passwordHash, List<String> roles, UserAdd.@Nullable Options options) {
 
   /// Whether this user is known by certificate alone.
@@ -61,7 +61,7 @@ public record User(String name, Bytes passwordHash, List<String> roles, UserAdd.
     }
   }
 
-  /// Without the hash, which must not come into a log.
+  /// Omits the hash, which must not be logged.
   @Override
   public String toString() {
     return "User[name=" + name + ", roles=" + roles + "]";

@@ -1,5 +1,5 @@
-/// Users, roles and what they may do with keys. Begin with [dev.kvorum.state.auth.AuthStore], which changes them, and
-/// [dev.kvorum.state.auth.Judgement], which goes by them.
+/// Users, roles and key permissions. Start at [dev.kvorum.state.auth.AuthStore], which changes them, and
+/// [dev.kvorum.state.auth.Judgement], which checks them.
 @NullMarked
 package dev.kvorum.state.auth;
 

@@ -4,5 +4,5 @@ package dev.kvorum.state.backend;
 ///
 /// @param bytes all pages ever allocated; what etcd calls the database size
 /// @param inUseBytes the same without free pages
-/// @param liveBytes without those either that only wait for a reader of an older state to end
+/// @param liveBytes also without the pages that only readers of older states still use
 public record BackendSize(long bytes, long inUseBytes, long liveBytes) {}

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The backend's file at one moment, read front to back: what Maintenance.Snapshot streams and a follower is sent.
 ///
-/// Opened on the backend loop; then one thread's, which closes it.
+/// Opened on the backend loop; then used and closed by one thread.
 public final class BackendSnapshot implements AutoCloseable {
   private final BoltFile file;
   private final ReadTx tx;

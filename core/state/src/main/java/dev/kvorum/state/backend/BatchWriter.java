@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 
 /// Puts a [WriteBatch] into a write transaction: its changes, and the raft position they bring the file to.
 final class BatchWriter {
-  /// Revisions only ever come behind the last: pages are left nearly full.
+  /// Revisions are only appended, so pages are filled almost completely.
   static final double ASCENDING_FILL = 0.9;
 
   private BatchWriter() {}

@@ -5,7 +5,7 @@ import dev.kvorum.env.Bytes;
 /// The buckets of etcd's schema, in the order they lie in the file (by name, bytewise). All exist in every file we
 /// opened for writing: etcd's ranged reads of a missing one are fatal.
 ///
-/// Source: backend-schema §1.
+/// Source: etcd `server/storage/schema/bucket.go`.
 public enum BucketName {
   ALARM("alarm"),
   AUTH("auth"),

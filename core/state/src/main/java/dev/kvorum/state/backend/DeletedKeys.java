@@ -1,7 +1,6 @@
 package dev.kvorum.state.backend;
 
-/// Deletions of one revision that wait for the backend together, too many to be held one by one. Unchanging, for any
-/// thread.
+/// Pending deletions of one revision that are too many to keep individually. Immutable; any thread.
 public interface DeletedKeys {
   /// How many there are. Their subs follow each other.
   int count();
@@ -9,7 +8,7 @@ public interface DeletedKeys {
   /// Goes through them, in order of their subs.
   Walk walk();
 
-  /// Stands on one after another; one thread's.
+  /// A cursor over the deletions. Not thread-safe.
   interface Walk {
     /// Moves on. @return false at the end
     boolean next();

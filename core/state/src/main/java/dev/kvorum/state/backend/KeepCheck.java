@@ -1,6 +1,6 @@
 package dev.kvorum.state.backend;
 
-/// Says which revisions survive a compaction: a question to the key index instead of a set as large as the store.
+/// Tells which revisions survive a compaction. It queries the key index, to avoid a set as large as the store.
 @FunctionalInterface
 public interface KeepCheck {
   /// @param record the stored `mvccpb.KeyValue`, which names the key the revision belongs to

@@ -34,7 +34,7 @@ public final class Memtable {
 
   Memtable() {}
 
-  /// @param record the stored `mvccpb.KeyValue`, given away
+  /// @param record the stored `mvccpb.KeyValue`, which the caller must not modify afterwards
   void append(long main, int sub, boolean tombstone, byte[] record) {
     add(main, sub, sub, tombstone, record);
     bytes += record.length + RevisionKey.SIZE;

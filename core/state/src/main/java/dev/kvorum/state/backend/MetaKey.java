@@ -2,9 +2,7 @@ package dev.kvorum.state.backend;
 
 import dev.kvorum.env.Bytes;
 
-/// The keys of the `meta` bucket.
-///
-/// Source: backend-schema §2.
+/// The keys of the `meta` bucket (etcd `server/storage/schema/bucket.go`).
 public final class MetaKey {
   /// u64, big-endian: the last raft entry whose effects this file holds.
   public static final Bytes CONSISTENT_INDEX = Bytes.utf8("consistent_index");

@@ -3,7 +3,7 @@ package dev.kvorum.state.backend;
 import dev.kvorum.env.Invariant;
 import org.jspecify.annotations.Nullable;
 
-/// The changes in a [Memtable.Slice], one after another in order of revision. One thread's.
+/// The changes in a [Memtable.Slice], one after another in order of revision. Not thread-safe.
 public final class PendingRows {
   private final Memtable.Slice slice;
   private int row;

@@ -5,10 +5,10 @@ import java.util.zip.CRC32C;
 /// HashKV: CRC-32C over the revisions that every member must have at `rev`, however far its own compaction has got.
 ///
 /// Fed with the rows of the `key` bucket in order. Of those at or below the compacted revision, only what compaction
-/// keeps counts; and a tombstone at the compacted revision itself never does, since etcd before 3.5.16 deleted it.
-/// Rows above `rev` are left out.
+/// keeps counts; and a tombstone at the compacted revision itself never does, since etcd before 3.5.16 deleted it. Rows
+/// above `rev` are left out.
 ///
-/// Source: backend-schema §9.
+/// Source: etcd `server/storage/mvcc/hash.go`.
 public final class RevisionHasher {
   private final CRC32C crc = new CRC32C();
   private final long compactRev;
@@ -39,7 +39,7 @@ public final class RevisionHasher {
     }
   }
 
-  /// When nothing at all is kept, etcd takes the set for missing and leaves nothing out.
+  /// If no revision is kept at all, etcd treats the set as absent and hashes every row.
   private boolean leavesNothingOut(KeepCheck keep) {
     if (!keepsSome && !keepsNone) {
       keepsSome = keep.keepsAnything();

@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 /// A revision as the `key` bucket names it: main (u64, big-endian), `_`, sub (u64, big-endian), and a `t` behind it if
 /// it is a tombstone. 17 or 18 bytes.
 ///
-/// Source: backend-schema §3.
+/// Source: etcd `server/storage/mvcc/revision.go`.
 public final class RevisionKey {
   public static final int SIZE = 17;
   public static final int TOMBSTONE_SIZE = 18;

@@ -7,9 +7,9 @@ import dev.kvorum.env.Invariant;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// A bolt read transaction that many views read through; the last to let go closes it.
+/// A reference-counted bolt read transaction that many views share. The last release closes it.
 ///
-/// Born held once, by whoever made it. From any thread, by compare-and-set: no lock.
+/// The creator holds the first reference. Any thread; lock-free.
 public final class SharedRead {
   private final ReadTx tx;
   private final Bucket keys;

@@ -8,10 +8,8 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// CRC-32C over a whole file: each bucket's name, then its keys and values, in order. A testing aid of etcd's: leases
-/// and such may differ between members by right.
-///
-/// Source: backend-schema §10.
+/// CRC-32C over a whole file: each bucket's name, then its keys and values, in order. etcd uses it for tests only,
+/// because some buckets, such as the leases, may rightly differ between members.
 public final class WholeHash {
   private static final byte[][] LOCAL = {
     MetaKey.TERM.array(), MetaKey.CONSISTENT_INDEX.array(), MetaKey.STORAGE_VERSION.array()

@@ -62,7 +62,7 @@ public final class WriteBatch {
 
   /// One change of a user key; revisions rise.
   ///
-  /// @param record the stored `mvccpb.KeyValue`, given away
+  /// @param record the stored `mvccpb.KeyValue`, which the caller must not modify afterwards
   public void putKey(long main, int sub, boolean tombstone, byte[] record) {
     Invariant.check(!taken, "a batch is written to after it was handed over");
     memtable.append(main, sub, tombstone, record);
@@ -106,7 +106,7 @@ public final class WriteBatch {
     return confState;
   }
 
-  /// Ends the gathering. @return the batch that gathers from here on
+  /// Closes this batch to further writes, and returns the next batch.
   WriteBatch handOver() {
     Invariant.check(!taken, "a batch is handed over twice");
     taken = true;

@@ -6,11 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What one write transaction did to the keys.
+/// The key changes of one write transaction.
 ///
-/// The events of a small one are at hand. A deletion of a million keys would take more memory for its events than the
-/// keys do: those are made when somebody asks, from what waits for the backend, and history has them too
-/// ([KvView#events]).
+/// The events of a small transaction are kept in memory. Those of a large one, such as the deletion of a million keys,
+/// are built on demand from the pending backend writes. They can also be read from the history ([KvView#events]).
 public final class Changes {
   public static final Changes NONE = new Changes(0, 0, List.of(), Memtable.Slice.EMPTY, 0);
 

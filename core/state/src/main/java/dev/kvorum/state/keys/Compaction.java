@@ -82,7 +82,7 @@ public final class Compaction {
     }
   }
 
-  /// Apply loop: renews what the backend loop asks about kept revisions, so that no old index is kept alive.
+  /// Apply loop: refreshes the index view that the backend loop queries, so that no old index stays in memory.
   private void look(IndexView index) {
     keep = index.keepCheck(revision, true);
     if (sweep == null) {
@@ -90,7 +90,7 @@ public final class Compaction {
     }
   }
 
-  /// Apply loop: hears what became durable.
+  /// Apply loop: notes that a batch has become durable.
   void durable(@Nullable WriteBatch batch) {
     if (batch != null && batch == scheduled) {
       scheduled = null;

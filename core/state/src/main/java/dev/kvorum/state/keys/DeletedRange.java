@@ -4,10 +4,10 @@ import dev.kvorum.env.Invariant;
 import dev.kvorum.state.backend.DeletedKeys;
 import org.jspecify.annotations.Nullable;
 
-/// The deletions of one operation, as the index has them: nothing is held but what the index holds anyway.
+/// The deletions of one operation, read from the index so that they need no memory of their own.
 ///
-/// They are all keys of `range` that were deleted at `main` with one of the subs. The index is looked at as it was when
-/// the transaction had ended, so that it keeps no older one alive.
+/// They are the keys of `range` that were deleted at `main` with one of the subs. It uses the index as of the end of
+/// the transaction, so that no older index stays in memory.
 final class DeletedRange implements DeletedKeys {
   private final KeyRange range;
   private final long main;
@@ -22,7 +22,7 @@ final class DeletedRange implements DeletedKeys {
     this.count = count;
   }
 
-  /// Before anybody else sees it.
+  /// Must be called before the range is published.
   void ended(IndexView after) {
     index = after;
   }

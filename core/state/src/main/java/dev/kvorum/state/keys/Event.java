@@ -2,13 +2,12 @@ package dev.kvorum.state.keys;
 
 import dev.kvorum.env.Bytes;
 
-/// One change of one key, as watchers are told of it. What the key held before is asked of a view
-/// ([KvView#previous]), by those who want it.
+/// One change of one key, for watchers. [KvView#previous] returns the key's previous value.
 ///
 /// @param kv encoded `mvccpb.KeyValue`, read-only: of a put as it is stored, of a deletion its key and mod_revision
 /// @param main the revision; all events of a txn share it
 /// @param sub its place in the txn
-/// @param isCreate whether a put made the key anew
+/// @param isCreate whether a put created the key
 public record Event(Type type, Bytes key, byte[] kv, long main, int sub, boolean isCreate) {
   /// In the wire's numbering.
   public enum Type {

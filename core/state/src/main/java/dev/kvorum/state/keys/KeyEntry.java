@@ -5,31 +5,31 @@ import org.jspecify.annotations.Nullable;
 
 /// All the index knows of one user key: its newest revision, and behind it the older ones not yet compacted away.
 ///
-/// Immutable; each change of a key makes a new entry. It is what one is told of a key and how one is changed: the index
-/// keeps the numbers packed ([Leaf]) and makes an entry when asked.
+/// Immutable; each change of a key makes a new entry. The index stores the numbers packed ([Leaf]), and builds an entry
+/// on demand.
 ///
 /// **Positions.** The revisions known are numbered from 0 (oldest) to [#last] (newest).
 ///
 /// **Generations.** A key's life from creation to tombstone is a generation. `created` and `version` belong to it: the
 /// main of its first put, and how many changes it has had. Put 2, put 3, delete 4, put 6 is, by position:
 /// ```
-///  position  revision  created  version
-///  0         2.0       2        1
-///  1         3.0       2        2
-///  2         4.0 t     2        3          tombstone: ends the generation
-///  3         6.0       6        1          newest
+/// position  revision  created  version
+/// 0         2.0       2        1
+/// 1         3.0       2        2
+/// 2         4.0 t     2        3          tombstone: ends the generation
+/// 3         6.0       6        1          newest
 /// ```
 /// Compacted at 3, positions begin at 3.0, still created 2, version 2. Compacted at 4, the tombstone alone remains
 /// before 6.0 (etcd keeps a tombstone at the compacted revision itself, so that a watch from there sees it); compacted
 /// at 5, only 6.0 remains.
 ///
-/// Source: backend-schema §3.1, §3.2; etcd `mvcc/key_index.go`.
+/// Source: etcd `mvcc/key_index.go`.
 ///
 /// @param created the main of the newest generation's first put; 0 when only its tombstone was ever seen
 /// @param version changes in the newest generation, at least 1; negative when the last of them is its tombstone
 /// @param log the older revisions, in its first `last` slots; null when there are none
 /// @param last the position of the newest revision, which is also how many older ones are known
-/// @param lease the slot of the lease the key hangs on ([LeaseBinding]); 0 for none
+/// @param lease the slot of the lease the key is attached to ([LeaseBinding]); 0 for none
 /// @param valueBytes the length of the newest revision's value; 0 for a tombstone
 record KeyEntry(
     long main, int sub, long created, long version, @Nullable RevisionLog log, int last, int lease, int valueBytes) {
@@ -75,7 +75,7 @@ record KeyEntry(
     return new KeyEntry(newMain, newSub, created, -(version + 1), pushed(newMain, newSub), last + 1, 0, 0);
   }
 
-  /// A tombstone found while rebuilding, which may follow another one if files were made by other hands.
+  /// A tombstone found while rebuilding, which may follow another one in files that other tools wrote.
   KeyEntry restoredTombstone(long newMain, int newSub) {
     return isLive()
         ? tombstone(newMain, newSub)

@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// A half-open interval of user keys in byte order, or one key, or everything from a key on.
 ///
 /// etcd says the same with a pair (key, range_end) where an empty end means one key and the single byte 0 means no end.
-/// [#decode] reads that pair at the edge; past it nobody needs to know. An interval whose end is not above its start
-/// is legal and empty.
+/// [#decode] reads that pair at the API boundary. An interval whose end is not above its start is legal and empty.
 public final class KeyRange {
   private static final byte[] ZERO = {0};
   static final KeyRange NONE = new KeyRange(ZERO, ZERO, false);
@@ -55,7 +54,7 @@ public final class KeyRange {
     return prefix.isEmpty() ? ALL : new KeyRange(prefix.array(), null, false);
   }
 
-  /// The wire's pair: empty `rangeEnd` is one key, a single zero byte is "from `key` on" (etcd api.md "key intervals").
+  /// The wire's pair: empty `rangeEnd` is one key, a single zero byte is "from `key` on".
   public static KeyRange decode(Bytes key, Bytes rangeEnd) {
     if (rangeEnd.isEmpty()) {
       return single(key);

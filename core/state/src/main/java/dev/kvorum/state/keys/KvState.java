@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// for readers; the apply loop looks through one of these within a transaction and needs no holding.
 ///
 /// @param pending values not in `read`, oldest first
-/// @param indexIsAhead whether the index has changes of the next revision already, none of which this state has: then
-///     the newest is to be asked for by its number
+/// @param indexIsAhead whether the index has changes of the next revision already, none of which this state has: reads
+///     must then name the revision explicitly
 /// @param compactRevision history below it is gone; -1 when nothing was ever compacted
 /// @param hashes the newest compactions' hashes, by revision
 record KvState(
@@ -79,11 +79,11 @@ record KvState(
     return at < 0 ? null : record(entry.mainAt(at), entry.subAt(at));
   }
 
-  /// Whether the records of `range` can be read without waiting for the disk. Of more than [#AT_HAND_MAX] that are in
-  /// the file it is not asked: they count as not.
+  /// Whether the records of `range` can be read without waiting for the disk. False, without a check, if more than
+  /// [#AT_HAND_MAX] of them are in the file.
   boolean isAtHand(KeyRange range, long revision) throws CorruptionException {
     if (revision > currentRevision || revision > 0 && revision < compactRevision) {
-      return true; // refused without a look
+      return true; // the read will fail without touching the disk
     }
     long rev = forIndex(resolve(revision));
     long firstPending = pending.length == 0 ? Long.MAX_VALUE : pending[0].firstMain();

@@ -67,11 +67,11 @@ public final class KvStore implements AutoCloseable {
     publish();
   }
 
-  /// Rebuilds the index from what `backend` has committed, and takes up a compaction that was interrupted.
+  /// Rebuilds the index from what `backend` has committed, and resumes an interrupted compaction.
   ///
-  /// @param leases hears of each key that hangs on one of them
-  /// @param changesHeldMax what a transaction changes beyond that is not held in memory as events
-  /// @param helpers who may take part in reading the file; it is fine if nobody does
+  /// @param leases is told of each key that is attached to a lease
+  /// @param changesHeldMax a transaction with more changes does not keep them in memory as events
+  /// @param helpers may read parts of the file in parallel; they need not run at all
   public static KvStore open(Backend backend, LeaseBinding leases, int changesHeldMax, Executor helpers)
       throws IOException {
     return open(backend, leases, changesHeldMax, helpers, null);
@@ -98,7 +98,7 @@ public final class KvStore implements AutoCloseable {
 
   // ---- Any thread ----
 
-  /// What was published last, held for the caller, who closes it.
+  /// The last published view. The caller must close it.
   ///
   /// @throws IllegalStateException when the store is closed
   public KvView view() {
@@ -129,14 +129,13 @@ public final class KvStore implements AutoCloseable {
     currentRevision = revision;
   }
 
-  /// Shows readers what has been applied, committed and compacted.
+  /// Publishes what has been applied, committed and compacted to readers.
   public void publish() {
     Invariant.check(open == null, "published inside a transaction");
     replaceView(state(currentRevision, index.view(), false));
   }
 
-  /// Shows readers what there was before `underway`, in the index as it is by now: what that had before need not be
-  /// kept for them any more.
+  /// Publishes the revision before `underway` with the current index, so that the older index nodes can be freed.
   void publishBefore(KvTxn underway) {
     Invariant.check(open == underway, "a transaction that is over shows what was before it");
     replaceView(state(underway.beginRevision(), index.view(), true));
@@ -150,7 +149,7 @@ public final class KvStore implements AutoCloseable {
     }
   }
 
-  /// As the apply loop sees it in the middle of things; valid until the next change.
+  /// The apply loop's view, including unpublished changes. Valid until the next change.
   KvState state(long revision) {
     return state(revision, index.peek(), false);
   }
@@ -163,7 +162,7 @@ public final class KvStore implements AutoCloseable {
     return changesHeldMax;
   }
 
-  /// What the keys take on the heap: all that their revisions need but for their records.
+  /// The heap size of the keys and their revisions, without the records.
   public long heapBytes() {
     return index.leafBytes();
   }

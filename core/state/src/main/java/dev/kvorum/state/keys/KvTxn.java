@@ -7,22 +7,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One write transaction on the keys: everything it changes bears one main revision, with subs in order.
+/// One write transaction on the keys: everything it changes has one main revision, with subs in order.
 ///
 /// It cannot be undone: check first (lease exists, key exists, revisions readable), then change. Reads see its own
 /// changes. A nested txn simply uses the same object. On the apply loop, one at a time, from [KvStore#begin] to [#end].
 ///
-/// **Many deletions.** One request may delete a million keys. Then the index is changed leaf by leaf, and readers are
-/// shown it now and then, as of the revision before, so that the leaves of before can go; what the deletions leave to
-/// be written is read from the index when it is written ([DeletedRange]); and no events are made. So a deletion takes
-/// some bytes a key, whatever it is of.
-///
-/// Source: apply-semantics §3.
+/// **Many deletions.** One request may delete a million keys. Then the index is changed leaf by leaf, and is published
+/// periodically at the previous revision, so that the old leaves can be freed. The tombstones are read from the index
+/// when they are written ([DeletedRange]), and no events are built. A deletion therefore needs only a few bytes for
+/// each key.
 public final class KvTxn {
   /// Keys whose deletions are held one by one take no more than this together.
   private static final long KEY_BYTES_HELD_MAX = 256 * 1024;
 
-  /// Leaves changed before readers are shown the index again.
+  /// The number of changed leaves after which the index is published again.
   private static final int LEAVES_PER_VIEW = 1024;
 
   /// To find a lease's deletions in the index, so many keys at most may be passed for each.
@@ -77,7 +75,7 @@ public final class KvTxn {
   }
 
   /// Throws what [#range] at `revision` would, without reading: 0 is the latest, and anything else must lie within
-  /// history (api.md §3.5, "pre-check").
+  /// history.
   public void checkRevision(long revision) {
     if (revision != 0) {
       state().check(revision);
@@ -94,7 +92,7 @@ public final class KvTxn {
     return now;
   }
 
-  /// Sets `key` to `value`, hanging on `lease`, which exists, or on none (0).
+  /// Sets `key` to `value` and attaches it to `lease`, which must exist, or to none (0).
   public void put(Bytes key, Bytes value, long lease) {
     Invariant.check(!ended, "a transaction is used after its end");
     state = null;
@@ -121,8 +119,8 @@ public final class KvTxn {
     }
   }
 
-  /// @param old the slot of the lease it hung on
-  /// @param slot of the one it hangs on now
+  /// @param old the slot of its previous lease
+  /// @param slot of its new lease
   private void bind(byte[] key, int old, int slot) {
     if (old == slot) {
       return;
@@ -149,7 +147,7 @@ public final class KvTxn {
     return keys.size();
   }
 
-  /// The live keys of a walk; null when they are too many to be held for a while, and their events.
+  /// The live keys of a walk; null when they and their events are too many to keep in memory.
   private @Nullable List<byte[]> few(IndexView.Walk walk) {
     List<byte[]> keys = new ArrayList<>();
     long bytes = 0;
@@ -227,8 +225,8 @@ public final class KvTxn {
     }
   }
 
-  /// They may lie anywhere among all keys, so to find them in the index again takes as long as it is; where that would
-  /// be too long for what they are, their records are held.
+  /// A lease's keys can be spread over the whole index, so finding them again costs a full scan. If that is too
+  /// expensive for their number, their records are kept in memory.
   private void deleteMany(LeaseKeys attached, int slot) {
     state = null;
     events = null;
@@ -254,7 +252,7 @@ public final class KvTxn {
     }
   }
 
-  /// How many keys a walk finds; a long one counts for more.
+  /// The number of keys that a walk finds, with long keys counted more than once.
   private static long weight(IndexView.Walk walk) {
     long weight = 0;
     while (walk.next()) {

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// The key space at one moment, for any thread: immutable, and unaffected by whatever is applied, committed, compacted
 /// or defragmented after it was published.
 ///
-/// Counted: [KvStore#view] hands it out held once for the caller, who closes it. As long as anyone holds it, bolt's
-/// pages of its time are not used again; so hold it for a request or a batch of history, not for a connection's life.
+/// It is reference-counted: the caller of [KvStore#view] must close it. Its bolt pages are not reused while it is open,
+/// so hold it for a request or a batch of history, not for a connection's life.
 ///
 /// Methods taking a revision read the latest at or below 0, and refuse with `COMPACTED` or `FUTURE_REV`
 /// ([dev.kvorum.api.EtcdException]) what lies outside history.
@@ -24,7 +24,7 @@ public final class KvView implements AutoCloseable {
     state.read().retain();
   }
 
-  /// @return false when the last holder has let go: take a newer view
+  /// @return false when the view is already closed; take a newer one
   boolean tryRetain() {
     int now = holders.get();
     while (now > 0) {
@@ -98,7 +98,7 @@ public final class KvView implements AutoCloseable {
     return state.rangeWithin(range, options, bytesMax);
   }
 
-  /// Hears of key values.
+  /// Receives key values.
   @FunctionalInterface
   public interface RecordVisitor {
     /// @param record the encoded key value
@@ -106,9 +106,9 @@ public final class KvView implements AutoCloseable {
     boolean visit(byte[] record) throws CorruptionException;
   }
 
-  /// The key values of `range` there are now, in key order, none of them held.
+  /// Visits the current key values of `range` in key order, without keeping them in memory.
   ///
-  /// @param keysOnly leaves out values and leases, which costs next to nothing then
+  /// @param keysOnly omits values and leases, which avoids reading the records
   public void forEach(KeyRange range, boolean keysOnly, RecordVisitor visitor) throws CorruptionException {
     state.forEach(range, keysOnly, visitor);
   }
@@ -135,21 +135,21 @@ public final class KvView implements AutoCloseable {
     return state.events(from, to, rowsMax, Long.MAX_VALUE, RevisionLimit.NONE, wanted);
   }
 
-  /// The same of all keys, returning also once it has looked at `bytesMax` bytes of records; the revision they end in
-  /// is finished. Or before a revision that has more than `each` allows.
+  /// The same for all keys. It also stops at the end of the revision that reaches `bytesMax` bytes of records, and
+  /// before a revision that exceeds `each`.
   public EventBatch events(long from, long to, int rowsMax, long bytesMax, RevisionLimit each)
       throws CorruptionException {
     return state.events(from, to, rowsMax, bytesMax, each, null);
   }
 
-  /// Hears the changes of a revision.
+  /// Receives the changes of a revision.
   @FunctionalInterface
   public interface ChangeVisitor {
     /// @return whether to go on
     boolean visit(Event event) throws CorruptionException;
   }
 
-  /// All changes of one revision, in order, none of them held.
+  /// Visits the changes of one revision in order, without keeping them in memory.
   ///
   /// @throws dev.kvorum.api.EtcdException `COMPACTED` when it is below the compacted revision
   public void forEachChange(long revision, ChangeVisitor visitor) throws CorruptionException {

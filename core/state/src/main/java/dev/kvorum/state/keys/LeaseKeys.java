@@ -7,10 +7,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// Which keys hang on each lease, packed as the index of all keys is: a lease may have a million.
+/// The keys that are attached to each lease, packed like the key index, because a lease may have a million.
 ///
-/// One tree serves all leases, ordered by slot, then by key: so the keys of a lease lie side by side, in the order in
-/// which every member deletes them, and what they begin with is kept once. Owned by the apply loop.
+/// One tree serves all leases, ordered by slot and then by key. A lease's keys are therefore adjacent, in the order in
+/// which every member deletes them, and common prefixes are stored once. Owned by the apply loop.
 public final class LeaseKeys {
   private static final int SLOT_BYTES = Integer.BYTES;
 
@@ -58,7 +58,7 @@ public final class LeaseKeys {
     return tree.peek().walk(of(slot));
   }
 
-  /// The slot's first keys, which are its no more; none when it has none left.
+  /// Removes and returns the slot's first keys; empty when none are left.
   List<byte[]> take(int slot) {
     IndexView.Walk walk = tree.peek().walk(of(slot));
     List<byte[]> taken = new ArrayList<>();
@@ -75,7 +75,7 @@ public final class LeaseKeys {
     return taken;
   }
 
-  /// Hears keys one by one.
+  /// Receives keys one by one.
   @FunctionalInterface
   public interface Visitor {
     void visit(Bytes key);
@@ -90,8 +90,8 @@ public final class LeaseKeys {
     }
   }
 
-  /// Whether every key of the slot lies in `spans`. Takes as long as there are spans, not keys: from a key that lies in
-  /// one the next to be looked at is the first behind that.
+  /// Whether every key of the slot lies in `spans`. The cost depends on the number of spans, not of keys, because the
+  /// search skips to the end of each matching span.
   public boolean allIn(int slot, KeySpans spans) {
     return allIn(tree.peek(), slot, spans);
   }

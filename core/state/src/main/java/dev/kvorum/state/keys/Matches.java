@@ -2,8 +2,8 @@ package dev.kvorum.state.keys;
 
 import java.util.Arrays;
 
-/// What a step of a range has found in the index, in key order: where the records are or, if values are not asked for,
-/// the records themselves, as far as the index knows them.
+/// The index matches of one step of a range, in key order: the revisions of the records or, if no values are requested,
+/// records built from the index.
 final class Matches {
   private final boolean described;
   private long[] mains = new long[16];
@@ -17,7 +17,7 @@ final class Matches {
     this.described = described;
   }
 
-  /// Adds the key that `walk` stands on, as it has found it to be.
+  /// Adds the key at the current position of `walk`.
   void add(IndexView.Walk walk) {
     if (count == mains.length) {
       mains = Arrays.copyOf(mains, 2 * count);

@@ -10,8 +10,6 @@ package dev.kvorum.state.keys;
 /// @param keysOnly leaves values out (and, unless sorted by value, leases: it is answered from memory)
 /// @param withCount whether [RangeResult#count] must be the number of keys in the whole interval. Without it, counting
 ///     may stop at the limit
-///
-/// Source: api.md §3.1.
 public record RangeOptions(
     long revision,
     long limit,

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// With a sort target other than the key and no order given, etcd cuts first (one above the limit), then sorts what is
 /// left ascending and cuts again. So do we.
 ///
-/// Source: api.md §3.1; etcd `server/etcdserver/txn/range.go`.
+/// Source: etcd `server/etcdserver/txn/range.go`.
 final class RangeQuery {
   private static final byte[][] NOTHING = {};
 

@@ -9,7 +9,7 @@ import java.util.Comparator;
 /// Fetches the records of revisions that the index named, or only their lengths.
 ///
 /// It reads in order of revision, whatever order it was asked in, so that the cursor goes forward only and revisions
-/// written together are found together. One thread's.
+/// written together are found together. Not thread-safe.
 final class RecordFetch {
   /// Fewer are sought one by one.
   private static final int ORDERED_MIN = 8;

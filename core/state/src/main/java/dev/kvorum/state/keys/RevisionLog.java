@@ -38,7 +38,7 @@ final class RevisionLog {
   /// @param version the newest revision's, never negative
   static RevisionLog of(long main, long before, int sub, int bytes, long created, long version) {
     boolean tombstone = (before & 1) != 0;
-    // of a deletion nobody asks when its key was made
+    // the create revision of a deleted key is never read
     RevisionLog log = tombstone ? new RevisionLog(0, 1, 1) : new RevisionLog(created, version - 1, 1);
     log.set(0, main - (before >>> 1), sub, tombstone, bytes);
     return log;

@@ -9,8 +9,8 @@ import dev.kvorum.state.backend.RevisionKey;
 import dev.kvorum.state.backend.SharedRead;
 import org.jspecify.annotations.Nullable;
 
-/// The stored rows of a [KvState] in order of revision, deletions included: bolt's first, then those not yet there.
-/// One thread's.
+/// The stored rows of a [KvState] in order of revision, deletions included: bolt's first, then those not yet there. Not
+/// thread-safe.
 final class RevisionReader {
   private final KvState state;
   private final Cursor cursor;

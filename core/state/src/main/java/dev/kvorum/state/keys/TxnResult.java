@@ -1,6 +1,6 @@
 package dev.kvorum.state.keys;
 
-/// What a write transaction came to.
+/// The result of a write transaction.
 ///
 /// @param revision the store's revision after it: one higher than before if it changed anything
 /// @param changes what it did, all of that revision

@@ -4,7 +4,7 @@ import dev.kvorum.env.Invariant;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Things by time, earliest first, each removable and movable where it stands. A binary heap in an array.
+/// A binary min-heap by time, in an array. A node can be removed or rescheduled in place.
 final class EntryHeap {
   private Node[] nodes = new Node[16];
   private int size;

@@ -1,22 +1,21 @@
 package dev.kvorum.state.lease;
 
-/// The time by which leases end: it stands still while nobody can renew one.
+/// The clock for lease expiry. It stops while leases cannot be renewed.
 ///
-/// A leader tells it each time it has shown that it can take a renewal ([#renewable]), at least twice a second. Where
-/// that fails to come for longer than it takes in a healthy cluster, there was a stall: the process was paused, the
-/// leader's disk hung, or too few members answered. Clients could do nothing for their leases then, so none of that
-/// time counts.
+/// The leader calls [#renewable] at least twice a second, each time it has proved that it can accept renewals. A longer
+/// gap than a healthy cluster needs is a stall: a paused process, a hung disk or a lost quorum. Clients could not renew
+/// during the stall, so that time does not count.
 ///
-/// What is read right after [#renewable] never goes back. In between the clock may have run ahead, into what turns out
-/// to be a stall: so only then is a lease to be ended, renewed or refused.
+/// Readings taken right after [#renewable] never decrease. Other readings may include a stall that is detected later.
+/// So expire, renew or refuse a lease only right after that call.
 ///
-/// Times are arguments, from `Clock.nanos`. Owned by whoever owns the [LeaseExpiry].
+/// Times are arguments, from `Clock.nanos`. It has the same owner as [LeaseExpiry].
 public final class LeaseClock {
   private final long gapNanosMax;
   private long shownNanos;
   private long stalledNanos;
 
-  /// @param gapNanosMax between two signs that renewals can be taken, if they could be all the while
+  /// @param gapNanosMax the longest gap between two calls of [#renewable] that is not a stall
   public LeaseClock(long gapNanosMax) {
     this.gapNanosMax = gapNanosMax;
   }
@@ -26,7 +25,9 @@ public final class LeaseClock {
     shownNanos = nowNanos;
   }
 
-  /// A renewal could be taken now. @return how long none could before, 0 where that was no stall
+  /// Records that a renewal could be accepted now.
+  ///
+  /// @return the length of the stall that has just ended, or 0
   public long renewable(long nowNanos) {
     long gap = nowNanos - shownNanos;
     shownNanos = nowNanos;

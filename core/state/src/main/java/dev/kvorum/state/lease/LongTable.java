@@ -5,8 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A map from lease ids to objects without boxes or entries: a million leases cost 16 bytes each here.
 ///
-/// Open addressing with linear probing, at most half full; removal closes the gap, so there are no graves. Ids are
-/// hashed, for clients choose them. Iteration is in table order, which depends on ids and history: sort what must not.
+/// Open addressing with linear probing, at most half full; removal closes the gap, so there are no tombstones. Ids are
+/// hashed, because clients choose them. Iteration is in table order, which depends on ids and history: sort it where
+/// the order must be deterministic.
 final class LongTable<V> {
   private static final int CAPACITY_MIN = 16;
 

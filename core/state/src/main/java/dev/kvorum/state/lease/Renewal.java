@@ -1,6 +1,6 @@
 package dev.kvorum.state.lease;
 
-/// How a request to keep a lease alive came out, on the member that was asked.
+/// The outcome of a lease renewal on the member that received it.
 public sealed interface Renewal {
   /// @param ttlSeconds the lease lives this long from now
   record Renewed(long ttlSeconds) implements Renewal {}

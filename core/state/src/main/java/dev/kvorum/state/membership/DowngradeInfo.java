@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Whether the cluster is on its way to an older minor version.
+/// Whether a downgrade to an older minor version is enabled.
 ///
 /// @param targetVersion `major.minor.0` while `enabled`, else empty
 public record DowngradeInfo(boolean enabled, String targetVersion) {

@@ -8,7 +8,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
 
-/// Identities of members and clusters, which are hashes of what they were made from (`peer-protocol.md` §8).
+/// Computes member IDs and cluster IDs, with the same hashes as etcd.
 public final class MemberIds {
   private MemberIds() {}
 

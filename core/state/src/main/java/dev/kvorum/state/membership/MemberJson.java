@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The JSON forms of members, to the byte as Go writes them: in the `members` bucket, as the context of configuration
-/// changes in the log, and as a list where members ask each other who there is.
+/// The JSON forms of members, byte for byte as Go writes them: in the `members` bucket, in the context of configuration
+/// changes, and in the member list that peers request.
 public final class MemberJson {
   private MemberJson() {}
 
@@ -34,7 +34,7 @@ public final class MemberJson {
     return members;
   }
 
-  /// The context of a promotion: a member with nothing but its id, and the word.
+  /// The context of a promotion: only the member's ID and the promotion flag.
   public static String encodePromotion(long id) {
     return write(new ClusterMember(id, null, false, "", List.of())).flag("isPromote", true).finish();
   }

@@ -4,10 +4,10 @@ import dev.kvorum.env.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/// A change of who the members are, as a configuration-change entry carries it (`apply-semantics.md` §1.2).
+/// A membership change, as a configuration-change entry carries it.
 ///
-/// @param id the proposer's request id; 0 for those a new cluster begins with
-/// @param nodeId whom it is about
+/// @param id the proposer's request id; 0 for the founding entries
+/// @param nodeId the affected member
 /// @param context JSON; empty for a removal
 public record MembershipChange(long id, Type type, long nodeId, Bytes context) {
 

@@ -1,6 +1,6 @@
 package dev.kvorum.state.membership;
 
-/// What an applied change of membership means for whoever keeps connections to the members.
+/// The effect of an applied membership change on the peer connections.
 public sealed interface MembershipEffect {
   record Added(ClusterMember member) implements MembershipEffect {}
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Raft's configuration as the `meta` bucket keeps it, in etcd's JSON. It is written for etcd's sake: to us it follows
+/// Raft's configuration as the `meta` bucket keeps it, in etcd's JSON. It is written only for etcd; Kvorum derives it
 /// from the members.
 public record StoredConfState(
     List<Long> voters, List<Long> learners, List<Long> votersOutgoing, List<Long> learnersNext, boolean autoLeave) {

@@ -5,8 +5,8 @@ import dev.kvorum.state.schema.Version;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/// What the version monitors decide, as pure functions. The leader asks every 4 s what the cluster's version should be,
-/// every member what its file's should be (`apply-semantics.md` §12).
+/// The decisions of the version monitors, as pure functions. Every 4 s, the leader decides the cluster version, and
+/// each member decides its storage version.
 public final class VersionMonitor {
   private VersionMonitor() {}
 

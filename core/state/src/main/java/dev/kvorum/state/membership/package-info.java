@@ -1,5 +1,5 @@
-/// Who the members are, which of them were removed, and what version the cluster speaks. Starting point: [Membership];
-/// [MembershipChange] is how it changes through the log.
+/// The current and removed members, and the cluster version. Start at [Membership]. A [MembershipChange] changes it
+/// through the log.
 @NullMarked
 package dev.kvorum.state.membership;
 

@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 /// What a log entry asks about users, roles and permissions.
 public sealed interface AuthRequest extends Request {
 
-  /// Changes users or roles, or whether they count.
+  /// Changes users or roles, or switches authentication on or off.
   sealed interface Change extends AuthRequest {}
 
-  /// Asks, and changes nothing.
+  /// A read-only request.
   sealed interface Question extends AuthRequest {}
 
   record Enable() implements Change {}
@@ -22,7 +22,7 @@ public sealed interface AuthRequest extends Request {
   /// @param password empty in a proposal: it was checked before
   /// @param simpleToken the random part of the token, drawn by the proposer so that all members assign the same
   record Authenticate(String name, String password, String simpleToken) implements AuthRequest {
-    /// Without what must not come into a log.
+    /// Omits the secrets, which must not be logged.
     @Override
     public String toString() {
       return "Authenticate[name=" + name + "]";
@@ -41,7 +41,7 @@ public sealed interface AuthRequest extends Request {
       return options != null && options.noPassword();
     }
 
-    /// Without what must not come into a log.
+    /// Omits the secrets, which must not be logged.
     @Override
     public String toString() {
       return "UserAdd[name=" + name + "]";
@@ -54,7 +54,7 @@ public sealed interface AuthRequest extends Request {
 
   /// @param password empty in a proposal
   record UserChangePassword(String name, String password, String hashedPassword) implements Change {
-    /// Without what must not come into a log.
+    /// Omits the secrets, which must not be logged.
     @Override
     public String toString() {
       return "UserChangePassword[name=" + name + "]";

@@ -79,7 +79,7 @@ public sealed interface Request
     }
   }
 
-  /// Reads `[key, rangeEnd)`; see `api.md` §3.1.
+  /// Reads `[key, rangeEnd)`.
   ///
   /// @param rangeEnd empty: the single key; one zero byte: every key from `key` on
   /// @param limit the most keys to return; 0 means all
@@ -122,7 +122,7 @@ public sealed interface Request
       return KeyRange.decode(key, rangeEnd);
     }
 
-    /// The rest, as the key store is asked. An order or target nobody knows counts as none, as in etcd.
+    /// The options for the key store. An unknown order or target counts as none, as in etcd.
     public RangeOptions options() {
       return new RangeOptions(
           revision, limit, sortOrder.toOptions(), sortTarget.toOptions(), countOnly, keysOnly,
@@ -207,9 +207,9 @@ public sealed interface Request
     public static final Unset INSTANCE = new Unset();
   }
 
-  /// Forgets history below `revision`.
+  /// Compacts the history below `revision`.
   ///
-  /// @param physical the client waits until the backend has forgotten too
+  /// @param physical the client waits until the revisions are deleted from the backend
   record Compact(long revision, boolean physical) implements Request {}
 
   /// @param ttl seconds

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// not been upgraded. The only difference between versions so far is the entry that names the version itself, which 3.5
 /// does not have.
 ///
-/// Owned by the apply loop. Source: `backend-schema.md` §8; etcd `server/storage/schema/`.
+/// Owned by the apply loop. Source: etcd `server/storage/schema/`.
 public final class Schema {
   /// Minor versions whose schema we know a step to; 3.5 is where the steps begin.
   private static final List<Version> STEPS = List.of(Version.V3_6, Version.V3_7);
@@ -85,7 +85,7 @@ public final class Schema {
     return plan;
   }
 
-  /// Says that the file has a version without doing anything about it (`etcdutl migrate --force`).
+  /// Records a version without migrating the file (`etcdutl migrate --force`).
   public void record(WriteBatch batch, Version version) {
     if (version.isBelow(Version.V3_6)) {
       recorded = null;

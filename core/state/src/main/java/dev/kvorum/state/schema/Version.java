@@ -16,8 +16,8 @@ public record Version(long major, long minor, long patch, String preRelease) imp
   public static final Version V3_5 = of(3, 5);
   public static final Version V3_6 = of(3, 6);
   public static final Version V3_7 = of(3, 7);
-  /// The oldest that this server shares a cluster with. Members before it tell their names and the cluster's version in
-  /// requests of the v2 store, which is gone: whoever learnt from them would wait for ever.
+  /// The oldest version that may be in the same cluster. Older members publish their names and the cluster version in
+  /// v2 store requests, so a member without that store would wait for ever.
   public static final Version OLDEST_PEER = V3_6;
 
   private static final Pattern SEMVER =

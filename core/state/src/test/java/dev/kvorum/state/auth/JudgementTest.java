@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class JudgementTest {
   private static final Bytes KEY = Bytes.utf8("b");
 
-  /// Who asks for key `b`, and with what rights.
+  /// The user that requests key `b`, and that user's permissions.
   private enum Who {
     NOBODY(null),
     WITHOUT_RIGHTS(null),

@@ -199,7 +199,7 @@ class DefragmentationTest {
     assertWrittenAsAsked();
   }
 
-  /// Both meta pages name the page size, and where the list of free pages lies (bolt-format §3).
+  /// Both meta pages name the page size, and where the list of free pages lies.
   private void assertWrittenAsAsked() throws IOException {
     ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
     for (int meta : new int[] {0, 8192}) {

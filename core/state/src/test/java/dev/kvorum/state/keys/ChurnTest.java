@@ -22,7 +22,7 @@ class ChurnTest {
     random = new Random(seed);
   }
 
-  /// Nobody defragments here: what a compaction deletes makes room for what is put next.
+  /// There is no defragmentation here: new puts reuse the pages that a compaction has freed.
   @SeededTest
   void compactionsMakeRoomForWhatIsPutNext() throws IOException {
     long settled = 0;

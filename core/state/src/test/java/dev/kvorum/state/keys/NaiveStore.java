@@ -83,7 +83,7 @@ final class NaiveStore {
     return new HashSet<>(changed).size() < changed.size();
   }
 
-  /// By backend-schema §9 word by word, over a file that holds every row of `present`.
+  /// A literal implementation of etcd's HashKV, over a file that holds every row of `present`.
   int hash(long rev, long compactRev, @Nullable Set<Revision> present) {
     Set<Revision> keep = keep(rev, false);
     CRC32C crc = new CRC32C();

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.IntToLongFunction;
 
-/// Every lease there can be, its id being its slot, and who hangs on it: once as the store has it, and once plainly.
+/// A lease binding in which every lease exists and its ID is its slot. It tracks the attached keys twice: as the store
+/// does, and in a simple model.
 final class NotedLeases implements LeaseBinding {
   final TreeMap<Bytes, Long> leaseOf = new TreeMap<>();
   final List<String> calls = new ArrayList<>();

@@ -8,7 +8,7 @@ import dev.kvorum.env.InvariantViolation;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
-/// Records byte for byte, as Go's protobuf writes them (backend-schema §3).
+/// Records byte for byte, as Go's protobuf writes them.
 class StoredKvTest {
   private static byte[] hex(String text) {
     return HexFormat.of().parseHex(text.replace(" ", ""));

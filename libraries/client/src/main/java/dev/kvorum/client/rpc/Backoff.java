@@ -3,8 +3,8 @@ package dev.kvorum.client.rpc;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/// How long to wait before the next try: twice as long after each that has failed, up to a second, and drawn, so that
-/// clients which lost the same server do not come back all at once. It is public only for Kvorum's other jars.
+/// Exponential backoff up to a second, with jitter, so that clients that lost the same server do not all return at
+/// once. It is public only for Kvorum's other jars.
 public final class Backoff {
   public static final long NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
   private static final long NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(25);

@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a call says before its messages: gRPC's headers and etcd's.
+/// The request headers of a call: gRPC's and etcd's.
 final class CallHeaders {
   private static final String API_VERSION = "3.7";
 

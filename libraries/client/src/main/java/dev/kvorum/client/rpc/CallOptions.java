@@ -4,12 +4,11 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What goes with a call beside its message.
+/// The options of a call.
 ///
-/// @param patience after which it ends with DEADLINE_EXCEEDED; null for never
+/// @param patience the timeout, after which the call ends with DEADLINE_EXCEEDED; null for none
 /// @param metadata headers to add, in lower case, such as `hasleader`
-/// @param isOnce whether it is made again only if it surely reached nobody, whatever it asks: for callers who must know
-///     what may have been done
+/// @param isOnce whether the call is retried only if it certainly reached no server, whatever its method
 public record CallOptions(@Nullable Duration patience, Map<String, String> metadata, boolean isOnce) {
   public static final CallOptions NONE = new CallOptions(null, Map.of());
 

@@ -5,14 +5,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Where calls go: one server, or the members of a cluster in turn.
 public interface Calls extends AutoCloseable {
-  /// Asks one question. A lease renewal is one, too, although its method is a stream: it is half-closed only after the
+  /// Makes a unary call. A lease renewal is one, too, although its method is a stream: it is half-closed only after the
   /// first response, because etcd's `grpc-proxy` drops the renewal otherwise.
   ///
   /// @param method its path, such as `etcdserverpb.KV/Range`
   /// @return the answer, or a [CallException]
   CompletableFuture<byte[]> ask(String method, byte[] request, CallOptions options);
 
-  /// Opens a stream of questions and answers; a call with one question and many answers is one, too.
+  /// Opens a bidirectional stream. It also serves calls with one request and many responses.
   CallStream open(String method, CallOptions options);
 
   /// Gets a new token for whatever is asked from now on. A call that is refused for its old one does so by itself; this

@@ -1,6 +1,6 @@
 package dev.kvorum.client.rpc;
 
-/// By what a client shows who it is, beside its certificate.
+/// How a client authenticates, other than by its certificate.
 public sealed interface Credentials {
   /// The client logs in, and again when its token has run out.
   record Password(String user, String password) implements Credentials {
@@ -11,7 +11,7 @@ public sealed interface Credentials {
     }
   }
 
-  /// A token that somebody else has got, sent as it is.
+  /// A token that was obtained elsewhere. It is sent unchanged.
   record Token(String token) implements Credentials {
     /// Without the token.
     @Override

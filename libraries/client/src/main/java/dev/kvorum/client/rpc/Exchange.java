@@ -55,7 +55,7 @@ abstract class Exchange implements Comparable<Exchange> {
   /// It has ended. @param why null for OK
   abstract void ended(@Nullable CallException why);
 
-  /// Whether messages lie here that nobody has read, so that the server had better wait.
+  /// Whether so many messages are unread that the server should pause.
   abstract boolean isFull();
 
   /// Whether a lease depends on the call, so that it goes before the application's other calls.

@@ -67,7 +67,7 @@ final class FrameReader {
     flags = in.readUnsignedByte();
     stream = in.readInt() & Integer.MAX_VALUE;
     if (length > buffer.length) {
-      // four letters of "HTTP/1.1 400 …", from whoever speaks nothing newer
+      // the first four bytes of "HTTP/1.1 400 …", from a server without HTTP/2
       throw new ConnectionError(
           Frame.FRAME_SIZE_ERROR,
           lengthAndType == 0x48545450

@@ -9,7 +9,7 @@ import java.util.Map;
 /// Headers as HTTP/2 packs them (HPACK, RFC 7541), without the memory of earlier blocks: we announce a table of no
 /// size, so that each block can be read by itself, and write every header in full.
 final class HeaderBlock {
-  /// The table that everybody has (appendix A), numbered from 1.
+  /// The static table (RFC 7541, appendix A), numbered from 1.
   private static final String[] KNOWN =
       (":authority|:method=GET|:method=POST|:path=/|:path=/index.html|:scheme=http|:scheme=https"
               + "|:status=200|:status=204|:status=206|:status=304|:status=400|:status=404|:status=500"

@@ -5,10 +5,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/// A way for bytes to a server and back, be it TCP, TLS on it, or a unix socket.
+/// A byte stream to a server: TCP, TLS or a unix socket.
 ///
-/// @param encrypted whether nobody on the way can read them
-/// @param below what is closed to end it, at once: TLS would wait until it has said goodbye
+/// @param encrypted whether it uses TLS
+/// @param below the underlying socket, which is closed directly because a TLS shutdown can block
 record Line(InputStream in, OutputStream out, boolean encrypted, Closeable below) implements AutoCloseable {
   @Override
   public void close() {

@@ -135,7 +135,7 @@ final class Question {
     settle(null, new CallException(why.code(), why.text(), reached, cause));
   }
 
-  /// Tells the caller, whose code must not keep the reader of a connection: so from another thread.
+  /// Completes the call on another thread, so that the caller's code cannot block the connection's reader.
   private void settle(byte @Nullable [] response, @Nullable CallException failure) {
     if (settled) {
       return;

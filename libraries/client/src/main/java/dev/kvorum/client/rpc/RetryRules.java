@@ -13,7 +13,7 @@ public final class RetryRules {
 
   private static final long WAIT_NANOS = 25_000_000;
 
-  /// What may be asked twice.
+  /// The methods that are safe to retry.
   private static final Set<String> REPEATABLE =
       Set.of(
           "etcdserverpb.KV/Range",

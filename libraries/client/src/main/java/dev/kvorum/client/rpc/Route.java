@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/// The way to one member: a connection that is made anew whenever it is lost. Guarded by the cluster's lock.
+/// The connection to one member, which is re-established when it is lost. Guarded by the cluster's lock.
 final class Route {
   private static final long WAIT_NANOS = 50_000_000;
   private static final long WAIT_NANOS_MAX = 3_000_000_000L;
@@ -17,7 +17,7 @@ final class Route {
 
   private @Nullable Connection connection;
   private @Nullable IOException failure;
-  /// Numbers the connections, so that what an older one has to say is known for that.
+  /// Numbers the connections, so that events of an older one can be ignored.
   private int attempt;
   private int failures;
   private long readyNanos;
@@ -137,7 +137,7 @@ final class Route {
     }
   }
 
-  /// Connects again: at once after a good connection, else the later the more often it has failed.
+  /// Reconnects: at once after a working connection, and otherwise with backoff.
   private void again(IOException why) {
     report(why);
     failure = why;

@@ -27,20 +27,20 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// What a client has for TLS: whom it believes, and what it shows of itself.
+/// A client's TLS settings: the trusted CAs and the client certificate.
 ///
-/// The files are read for each connection, so that what replaces them counts from the next one on. A pipe is read
-/// only once.
+/// The files are read for each connection, so replaced files apply from the next connection on. A pipe is read only
+/// once.
 ///
-/// @param authorities a PEM file; null for those that this machine trusts
-/// @param certificate a PEM file; null to show none
+/// @param authorities a PEM file; null for the system's CAs
+/// @param certificate a PEM file; null for no client certificate
 /// @param key of the certificate, in PEM as PKCS#8, PKCS#1 or SEC1
-/// @param verifies false to take any server for the right one
+/// @param verifies false to accept any server certificate
 /// @param sslContext the application's replacement for the files, or null
 public record Tls(
     @Nullable Path authorities, @Nullable Path certificate, @Nullable Path key, boolean verifies,
     @Nullable SSLContext sslContext) {
-  /// Shows nothing, and believes whom this machine does.
+  /// No client certificate, and the system's CAs.
   public static final Tls USUAL = new Tls(null, null, null, true);
 
   private static final int PATIENCE_MILLIS = 10_000;
@@ -96,9 +96,9 @@ public record Tls(
     return file == null ? "" : file.toString();
   }
 
-  /// Shakes hands with the server at the other end of `plain`.
+  /// Runs the TLS handshake with the server at the other end of `plain`.
   ///
-  /// @param host what its certificate must speak for
+  /// @param host for which its certificate must be valid
   /// @param triesLibrary false to use the JDK in any case
   /// @return null if the handshake of a [TlsLibrary] has failed, which leaves `plain` unusable
   @Nullable Line secure(Socket plain, String host, boolean triesLibrary) throws IOException {

@@ -77,7 +77,7 @@ final class UnixSocket extends Socket {
     return !channel.isOpen();
   }
 
-  /// Channels have none; whoever needs a limit closes the socket.
+  /// Channels have no read timeout. Close the socket to end a read.
   @Override
   public void setSoTimeout(int millis) throws SocketException {}
 

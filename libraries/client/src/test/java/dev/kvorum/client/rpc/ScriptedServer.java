@@ -31,7 +31,7 @@ final class ScriptedServer implements AutoCloseable {
     return "127.0.0.1:" + entrance.getLocalPort();
   }
 
-  /// The next client, who is to be told everything.
+  /// Accepts the next client, whose responses the test scripts.
   Talk accept() throws IOException {
     Socket socket = entrance.accept();
     socket.setTcpNoDelay(true);

@@ -171,7 +171,7 @@ class UglyServerTest {
         }
         allowed += grantsFor(stream, talk);
       }
-      // nobody else is held back
+      // other calls are not blocked
       CompletableFuture<byte[]> other = ask(READ);
       talk.answer(talk.awaitCall(), "quick");
       assertThat(answerOf(other)).isEqualTo("quick");

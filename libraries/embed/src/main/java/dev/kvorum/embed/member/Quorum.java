@@ -47,7 +47,7 @@ record Quorum(List<HostedMember> members) {
     return leader;
   }
 
-  /// Whether each connected member has replayed its log, and so knows who belongs to the cluster.
+  /// Whether each connected member has replayed its log, and so knows the membership.
   boolean hasReplayed() {
     return connected().stream().allMatch(member -> member.appliedIndex() >= member.committedIndex());
   }

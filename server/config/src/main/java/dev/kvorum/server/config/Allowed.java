@@ -14,9 +14,9 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Says what a setting takes when it was given something else and, where the wish is plain, how to write that.
+/// Describes the valid values of a setting after an invalid one, and suggests a spelling if the intent is clear.
 ///
-/// Only a refusal loads this.
+/// The class is loaded only for a refusal.
 final class Allowed {
   private static final Pattern AMOUNT = Pattern.compile("([0-9]+(?:\\.[0-9]+)?)\\s*([A-Za-zµ]+)");
   private static final Pattern GROUPED =

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// One dash or two mean the same. A value follows `=` or is the next word; a flag of type bool takes one only behind
 /// `=`. A flag may repeat, the last wins. The first word that is no flag, or `--`, ends the flags.
 final class CommandLine {
-  /// What reading came to.
+  /// The result of parsing.
   sealed interface Result {}
 
   /// @param rest words behind the flags

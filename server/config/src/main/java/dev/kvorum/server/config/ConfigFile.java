@@ -66,7 +66,7 @@ final class ConfigFile {
 
   /// Reads `file` over the defaults in `into`.
   ///
-  /// @param notes receives warnings of what counts for nothing
+  /// @param notes receives warnings about ignored settings
   /// @throws ValueException when it cannot be read, is no YAML, or holds a value of a wrong type
   /// @throws PlainException when it holds a bad URL
   static void read(Path file, ConfigValues into, List<Note> notes) throws ValueException, PlainException {
@@ -109,7 +109,7 @@ final class ConfigFile {
   }
 
   private void tellUnknown(String key, Field field) {
-    // what other places refer to is there for them
+    // the key exists only as the target of aliases
     if (UNUSED.contains(key) || field.anchored()) {
       return;
     }

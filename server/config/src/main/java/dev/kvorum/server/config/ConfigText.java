@@ -15,7 +15,7 @@ import java.nio.file.Path;
 
 /// The text of a configuration file, whichever editor saved it: UTF-8, UTF-16 or UTF-32, with or without a mark.
 final class ConfigText {
-  /// No configuration comes near it. What does is another file, or a device that never ends.
+  /// Far above any real configuration. It guards against a wrong file or an endless device.
   static final int BYTES_MAX = 1024 * 1024;
 
   private static final char MARK = '\uFEFF';

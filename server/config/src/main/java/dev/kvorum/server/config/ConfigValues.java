@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The value of every flag while configuration is being read: defaults, overlaid by what somebody gave.
+/// The value of every flag while the configuration is read: the defaults, overridden by the operator's settings.
 final class ConfigValues {
-  /// Where an operator said something.
+  /// The source of a setting.
   enum Source {
     FLAG,
     VARIABLE,
     FILE
   }
 
-  /// What an operator said.
+  /// A setting that the operator gave.
   ///
   /// @param line in the configuration file; 0 elsewhere
   /// @param text as it was written
@@ -59,17 +59,17 @@ final class ConfigValues {
     values.put(name, value);
   }
 
-  /// True when somebody set it, be it to its default.
+  /// True when the flag was set, even to its default.
   boolean isGiven(String name) {
     return given.containsKey(name);
   }
 
-  /// @return null when nobody set it
+  /// @return null when the flag was not set
   @Nullable Given given(String name) {
     return given.get(name);
   }
 
-  /// What its operator calls it: `--name`, `ETCD_NAME`, or `name in line 3`.
+  /// The setting's name as the operator wrote it: `--name`, `ETCD_NAME`, or `name in line 3`.
   String called(String name) {
     Given said = given.get(name);
     Flag flag = table.find(name);

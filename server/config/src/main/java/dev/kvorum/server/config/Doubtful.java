@@ -41,7 +41,7 @@ final class Doubtful {
     }
   }
 
-  /// Words that nobody refuses mean the default.
+  /// An unknown word is accepted and means the default.
   private static String doubtOfWord(Flag flag, String word) {
     return word.isEmpty() || flag.words().contains(word) ? "" : flag.defaultText();
   }

@@ -9,12 +9,12 @@ import java.util.Locale;
 /// @param yamlKey dotted path in the configuration file; empty when it cannot be set there
 /// @param type how its text is read
 /// @param unit what a number counts, such as `milliseconds`; empty where that is plain
-/// @param words the only texts that mean something, in any case of letters; empty when any text does
-/// @param defaultText what it is when nobody sets it; what the help shows when `shownDefault` is empty
+/// @param words the valid values, in any case; empty when any text is valid
+/// @param defaultText the default; the help shows it when `shownDefault` is empty
 /// @param shownDefault for defaults that another setting or the program decides
 /// @param group the heading in the help; empty for hidden flags
 /// @param help what it does, in one or more lines
-/// @param inert true when it is accepted and checked, and has nothing to act on here
+/// @param inert true when it is accepted and checked, and has no effect in Kvorum
 record Flag(
     String name,
     String yamlKey,

@@ -2,12 +2,12 @@ package dev.kvorum.server.config;
 
 import java.util.List;
 
-/// What `etcd gateway start` was told.
+/// The configuration of `etcd gateway start`.
 ///
 /// @param listen `host:port`
 /// @param endpoints `host:port` of each member, as far as they are not looked up
 /// @param domain where they are looked up
-/// @param retryNanos how long a member that could not be reached is left alone
+/// @param retryNanos how long a member that could not be reached is skipped
 public record GatewayConfig(String listen, List<String> endpoints, SrvDomain domain, long retryNanos) {
   /// @param words behind `gateway`
   static StartRequest read(List<String> words) {
@@ -23,7 +23,7 @@ public record GatewayConfig(String listen, List<String> endpoints, SrvDomain dom
                         values.number("retry-delay"))));
   }
 
-  /// People copy URLs.
+  /// Users often paste URLs, so the scheme is removed.
   private static String withoutScheme(String endpoint) {
     int scheme = endpoint.indexOf("://");
     String place = scheme < 0 ? endpoint : endpoint.substring(scheme + 3);

@@ -15,7 +15,7 @@ import java.io.StringReader;
 import java.util.List;
 import java.util.Locale;
 
-/// Checks and reads what was said about logging, which etcd checks before all else.
+/// Validates and reads the logging settings, which etcd checks first.
 final class LogSettings {
   private static final List<String> LEVELS = List.of("debug", "info", "warn", "error", "panic", "fatal");
   private static final String JOURNAL = "systemd/journal";
@@ -23,7 +23,7 @@ final class LogSettings {
 
   private LogSettings() {}
 
-  /// A level that is none: etcd dies of it with exit code 2.
+  /// An unknown log level. etcd exits with code 2.
   static final class UnknownLevelException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -99,7 +99,7 @@ final class LogSettings {
         rotate ? rotation(values.text("log-rotation-config-json")) : LogRotation.NONE);
   }
 
-  /// @throws ValueException when there is an audit log and its rotation is none
+  /// @throws ValueException when there is an audit log and its rotation is invalid
   static Audit audit(ConfigValues values) throws ValueException {
     String path = values.fileName("audit-log-path");
     return path.isEmpty() ? Audit.NONE : new Audit(path, rotation(values.text("audit-log-rotation-config-json")));

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// Finds the names somebody may have meant by one that does not exist.
+/// Suggests existing names for a misspelled one.
 final class Nearest {
   private static final int TOLD_MAX = 3;
   private static final int LENGTH_MAX = 100;
@@ -67,7 +67,7 @@ final class Nearest {
     return told(nearest);
   }
 
-  /// Of many that are equally near none is worth telling.
+  /// Suggests nothing if too many names are equally similar.
   private static List<String> told(List<String> nearest) {
     return nearest.size() > TOLD_MAX ? List.of() : List.copyOf(nearest);
   }

@@ -3,11 +3,11 @@ package dev.kvorum.server.config;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A log line from before there is a log: configuration decides where lines go, and has something to say itself.
+/// A log line that is produced while the configuration is read, before logging is set up.
 ///
 /// @param fields keys and values in turn
 public record Note(Level level, String message, List<Object> fields) {
-  /// How loud. FATAL is the line with which the process ends.
+  /// The severity. FATAL is the last line of the process.
   public enum Level {
     INFO,
     WARN,

@@ -32,10 +32,10 @@ public record ProxyConfig(
   /// @param pingsIdle whether members are pinged also while nothing is asked
   public record Traffic(int requestBytesMax, int answerBytesMax, boolean pingsIdle) {}
 
-  /// Where proxies find each other, to tell clients of all.
+  /// Where proxies register, so that each can list all of them.
   ///
-  /// @param prefix of their keys; empty for nowhere
-  /// @param ttlSeconds how long one is remembered without a sign of life
+  /// @param prefix of their keys; empty for no registration
+  /// @param ttlSeconds of a registration's lease
   public record Resolver(String prefix, long ttlSeconds) {}
 
   /// @param logsCalls whether each call has a line in the log

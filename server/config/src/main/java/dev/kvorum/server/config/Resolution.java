@@ -55,7 +55,8 @@ final class Resolution {
     return config;
   }
 
-  /// A server on every address whose advertised URLs nobody chose tells others the address of its default route.
+  /// A server that listens on all addresses, with the default advertised URLs, advertises the address of its default
+  /// route.
   private void advertiseDefaultHost(DefaultHost defaultHost) {
     boolean peer = wildcard("listen-peer-urls") && untouched("initial-advertise-peer-urls", DEFAULT_PEER_URL);
     boolean client = wildcard("listen-client-urls") && untouched("advertise-client-urls", DEFAULT_CLIENT_URL);

@@ -61,7 +61,7 @@ public record ServerConfig(
       boolean reuseAddress,
       boolean grpcGateway) {}
 
-  /// How a cluster comes to be.
+  /// The settings for founding or joining a cluster.
   ///
   /// @param cluster member name to its peer URLs, in order of names
   /// @param clusterText the same as one text, as given
@@ -99,7 +99,7 @@ public record ServerConfig(
   }
 
   /// @param quotaBytes positive, or negative for no limit
-  /// @param quotaIsDefault true when nobody chose it
+  /// @param quotaIsDefault true when the quota was not set
   /// @param freelistType `map` or `array`
   /// @param batchIntervalGiven true when an operator chose the interval
   public record Backend(
@@ -180,7 +180,7 @@ public record ServerConfig(
   /// @param maxAgeDays and `maxBackups`: 0 keeps all
   public record LogRotation(
       int maxMegabytes, int maxAgeDays, int maxBackups, boolean localTime, boolean compress) {
-    /// What holds where nothing is said; a file is rotated at 100 MB, and all are kept.
+    /// The default: a file is rotated at 100 MB, and all files are kept.
     public static final LogRotation NONE = new LogRotation(100, 0, 0, false, false);
   }
 

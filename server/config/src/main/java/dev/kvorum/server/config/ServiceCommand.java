@@ -10,7 +10,7 @@ import java.util.List;
 /// Reads the command line of a service beside the member: `etcd NAME start FLAGS…`. As with cobra, flags may also
 /// precede `start`.
 record ServiceCommand(String name, FlagTable flags) {
-  /// Makes a start of what the flags say.
+  /// Builds a start request from the flags.
   @FunctionalInterface
   interface Start {
     StartRequest with(ConfigValues values) throws ValueException;

@@ -2,10 +2,10 @@ package dev.kvorum.server.config;
 
 /// A domain whose SRV records name the members of a cluster.
 ///
-/// @param name empty when nobody asks the DNS
-/// @param serviceSuffix of the service's name there; mostly empty
-/// @param isTrusted take whatever the DNS says
-/// @param trustedCaFile who may vouch for the members found; empty for the system's
+/// @param name empty when SRV discovery is off
+/// @param serviceSuffix of the service name; usually empty
+/// @param isTrusted accept the DNS records without checking certificates
+/// @param trustedCaFile the CAs for the discovered members; empty for the system's CAs
 public record SrvDomain(String name, String serviceSuffix, boolean isTrusted, String trustedCaFile) {
   static SrvDomain of(ConfigValues values, String caFlag) {
     return new SrvDomain(

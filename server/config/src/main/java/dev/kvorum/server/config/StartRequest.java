@@ -2,7 +2,7 @@ package dev.kvorum.server.config;
 
 import java.util.List;
 
-/// What a command line and an environment come to.
+/// The result of reading a command line and an environment.
 public sealed interface StartRequest {
   /// Start a member.
   ///

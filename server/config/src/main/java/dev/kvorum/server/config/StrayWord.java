@@ -2,7 +2,7 @@ package dev.kvorum.server.config;
 
 import java.util.List;
 
-/// Why a word may stand where no flag takes it. Only a refusal loads this.
+/// Explains a command-line word that belongs to no flag. The class is loaded only for a refusal.
 final class StrayWord {
   private static final String DASHES = "‐‑‒–—―−";
 
@@ -10,7 +10,7 @@ final class StrayWord {
 
   /// @param words the command line
   /// @param at index of the word that is no flag
-  /// @return a sentence, empty when nothing comes to mind
+  /// @return a sentence, empty when there is no suggestion
   static String hint(List<String> words, int at) {
     String word = words.get(at);
     if (!word.isEmpty() && DASHES.indexOf(word.charAt(0)) >= 0) {

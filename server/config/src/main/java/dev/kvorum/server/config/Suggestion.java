@@ -40,7 +40,7 @@ final class Suggestion {
   private Suggestion() {}
 
   /// @param name without dashes or `ETCD_`; in a configuration file the dotted path of the key
-  /// @return a sentence, empty when nothing comes to mind
+  /// @return a sentence, empty when there is no suggestion
   static String of(String name, Source source) {
     String plain = name.toLowerCase(Locale.ROOT).replace('_', '-');
     String peer = plain.startsWith("peer-transport-security.") ? "peer-" : "";

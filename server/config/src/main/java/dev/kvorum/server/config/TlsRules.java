@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// What URLs, certificates and cipher suites must have to do with each other.
+/// Checks that URLs, certificates and cipher suites are consistent.
 final class TlsRules {
   private static final Set<String> SUITES =
       new TreeSet<>(
@@ -49,7 +49,7 @@ final class TlsRules {
     }
   }
 
-  /// Certificates that no URL asks for are more likely a slip than a wish.
+  /// Certificates without a TLS URL are probably a mistake.
   static void warnOfUnused(Listeners listeners, Tls client, Tls peer, List<Note> notes) {
     for (GoUrl url : listeners.peer()) {
       warnOfUnused(url, "scheme is HTTP", "peer", peer, notes);

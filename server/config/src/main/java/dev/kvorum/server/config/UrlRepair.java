@@ -30,7 +30,7 @@ final class UrlRepair {
     String rest = scheme < 0 ? text.replaceFirst("^https?:/?", "") : text.substring(scheme + 3);
     String host = rest.replaceFirst("[/?#].*$", "");
     if (host.chars().filter(c -> c == ':').count() > 1 && !host.startsWith("[")) {
-      // of an address with colons only its writer knows whether the last part is a port
+      // in an IPv6 address without brackets, the last part may or may not be a port
       host = "[" + host.replaceFirst(":([0-9]+)$", "]:$1");
     }
     String url = (scheme < 0 ? "http" : text.substring(0, scheme)) + "://" + host;

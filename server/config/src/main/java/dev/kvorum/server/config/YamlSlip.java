@@ -2,15 +2,14 @@ package dev.kvorum.server.config;
 
 import java.util.List;
 
-/// Finds what people and editors leave in a file that the eye passes over, near a line that is no YAML. Only a refusal
-/// loads this.
+/// Finds hard-to-see mistakes near a line with a YAML syntax error. The class is loaded only for a refusal.
 final class YamlSlip {
   private static final int LINES_ABOVE = 4;
 
   private YamlSlip() {}
 
   /// @param line where the parser stopped, from 1; the slip may be some lines above
-  /// @return what to do, empty when nothing comes to mind
+  /// @return what to do, empty when there is no suggestion
   static String hint(String text, int line) {
     List<String> lines = text.lines().toList();
     for (int at = Math.max(1, line - LINES_ABOVE); at <= Math.min(line, lines.size()); at++) {

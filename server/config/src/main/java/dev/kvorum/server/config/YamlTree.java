@@ -53,7 +53,7 @@ final class YamlTree {
     this.notes = notes;
   }
 
-  /// @param notes receives warnings of what counts for nothing
+  /// @param notes receives warnings about ignored settings
   /// @return null for an empty document
   /// @throws ValueException when it is not YAML, or past a limit
   static @Nullable YamlNode parse(String text, List<Note> notes) throws ValueException {
@@ -91,8 +91,8 @@ final class YamlTree {
     return null;
   }
 
-  /// Whatever else follows is no YAML, and refused: etcd stops reading there without a word, and the settings below a
-  /// slip of indentation are lost.
+  /// Any other trailing text is invalid YAML and is refused. etcd silently stops reading there, and so loses the
+  /// settings below an indentation mistake.
   private void warnOfMoreDocuments() {
     events.next();
     Event next = events.next();
@@ -130,8 +130,8 @@ final class YamlTree {
     return node;
   }
 
-  /// The node itself again, not a copy; counted all the same, for who walks the tree meets it as often as it stands
-  /// there.
+  /// Returns the anchored node itself, not a copy. It counts towards the size limit again, because a walk of the tree
+  /// visits it once for each alias.
   private YamlNode repeat(String name, int line) throws ValueException {
     Anchored target = anchors.get(name);
     if (target == null) {

@@ -14,8 +14,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// What somebody typed, as the tables of these tests write it down: variables (`ETCD_X=y`), the content of a
-/// configuration file (`file:`, with escapes such as `\n`), and words of a command line.
+/// An operator's input, in the notation of the test tables: variables (`ETCD_X=y`), the content of a configuration file
+/// (`file:`, with escapes such as `\n`), and words of a command line.
 record TypedInput(List<String> parts) {
   /// The rows of a table beside this class, without comments.
   static Stream<List<String>> rows(String table) {

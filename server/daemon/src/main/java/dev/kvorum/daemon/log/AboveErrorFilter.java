@@ -4,7 +4,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 
-/// Lets through what is louder than error, for `--log-level=panic` and `fatal`.
+/// Accepts only events above the level error, for `--log-level=panic` and `fatal`.
 final class AboveErrorFilter extends Filter<ILoggingEvent> {
   private final boolean panicToo;
 

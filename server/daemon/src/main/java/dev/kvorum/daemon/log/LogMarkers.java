@@ -8,10 +8,10 @@ public final class LogMarkers {
   /// The process ends with this line.
   public static final Marker FATAL = MarkerFactory.getMarker("fatal");
 
-  /// We are wrong somewhere, and what was running cannot go on.
+  /// A bug has stopped the running work.
   public static final Marker PANIC = MarkerFactory.getMarker("panic");
 
-  /// Beside one of the others: the message says all, and places in the code would only hide it.
+  /// Used with another marker: omit the stack trace, because the message is sufficient.
   public static final Marker NO_STACK = MarkerFactory.getMarker("no-stack");
 
   private LogMarkers() {}

@@ -69,7 +69,7 @@ public final class Logs {
   }
 
   /// @param level one of [LogLevel#NAMES]
-  /// @return false when it is none, or the log belongs to a program around us
+  /// @return false when the level is unknown, or the log belongs to an embedding program
   public static boolean setLevel(String level) {
     if (!LogLevel.NAMES.contains(level) || !(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
       return false;
@@ -87,7 +87,7 @@ public final class Logs {
     }
   }
 
-  /// Logs what configuration had to say.
+  /// Logs the notes from reading the configuration.
   public static void write(List<Note> notes) {
     for (Note note : notes) {
       LoggingEventBuilder line =
@@ -103,8 +103,7 @@ public final class Logs {
     }
   }
 
-  /// The line with which a process ends that could not start. What the world refused is said in its message; only a
-  /// fault of ours needs the places in the code.
+  /// The last line of a process that could not start. It has a stack trace only for a bug, not for an I/O error.
   public static LoggingEventBuilder fatal(org.slf4j.Logger logger, Throwable failure) {
     LoggingEventBuilder line = logger.atError().addMarker(LogMarkers.FATAL);
     return failure instanceof IOException refusal && !logger.isDebugEnabled()
@@ -112,7 +111,7 @@ public final class Logs {
         : line.setCause(failure);
   }
 
-  /// Writes what is on its way, as far as that goes at once, and closes files. Lines after it are lost.
+  /// Writes the pending lines that can be written at once, and closes the files. Later lines are lost.
   public static void stop() {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
       context.stop();
@@ -192,7 +191,7 @@ public final class Logs {
     };
   }
 
-  /// Libraries speak only at debug, and never past the log.
+  /// Libraries log only at debug, and only through this log.
   private static void quietLibraries(LoggerContext context, String level) {
     boolean debug = level.equals("debug");
     // their own debug would write whole requests, secrets included

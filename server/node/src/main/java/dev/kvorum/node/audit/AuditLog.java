@@ -34,9 +34,8 @@ import org.jspecify.annotations.Nullable;
 ///  "method":"etcdserverpb.KV/Put","key":"foo","code":"OK"}
 /// ```
 ///
-/// Nobody waits for the disk: a thread of its own writes, and while that is held up some megabytes are kept. How many
-/// lines did not fit is a line in their place, and a metric. So what was answered in the last moment before a crash may
-/// be missing.
+/// Requests never wait for the disk: a separate thread writes, with a buffer of some megabytes. The number of dropped
+/// lines is logged in their place, and is a metric. The last requests before a crash may be missing.
 public final class AuditLog implements Witness {
   private static final long END_MILLIS_MAX = 500;
 
@@ -53,14 +52,14 @@ public final class AuditLog implements Witness {
     this.writer = new LineWriter(file, this::lossLine);
   }
 
-  /// Goes on with the file at its path, or begins it.
+  /// Appends to the file, or creates it.
   ///
   /// @throws IOException when it cannot be opened
   public static AuditLog open(Path path, Rotation rotation, Clock clock, MetricsRegistry metrics) throws IOException {
     return new AuditLog(new RotatingFile(path, rotation, clock), clock, metrics);
   }
 
-  /// Writes what is on its way, as far as that goes at once. What comes later is not written.
+  /// Writes the pending lines that can be written at once. Later lines are lost.
   public void end() {
     writer.end(END_MILLIS_MAX);
   }

@@ -1,4 +1,4 @@
-/// Who did what, when, from where, and what came of it (`--audit-log-path`): start at [AuditLog].
+/// The audit log (`--audit-log-path`): the user, time, address and outcome of requests. Start at [AuditLog].
 @NullMarked
 package dev.kvorum.node.audit;
 

@@ -25,7 +25,7 @@ public final class BcryptPasswords implements Passwords {
   private final int cost;
 
   /// @param pool in which nothing else waits
-  /// @param cost each one more doubles the work (`--bcrypt-cost`); what bcrypt does not know is taken for the default
+  /// @param cost `--bcrypt-cost`; each step doubles the work, and an invalid value means the default
   public BcryptPasswords(Executor pool, long cost) {
     this.pool = pool;
     boolean known = cost >= BCrypt.MIN_COST && cost <= BCrypt.MAX_COST;

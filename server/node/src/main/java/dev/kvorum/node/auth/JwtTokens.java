@@ -21,12 +21,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tokens as etcd signs them: JWTs (RFC 7519) with `username`, `revision` and `exp`. Whoever has the keys can check
-/// them, so that all members must be given the same.
+/// etcd's signed tokens: JWTs (RFC 7519) with `username`, `revision` and `exp`. All members must have the same keys.
 ///
-/// @param signing null when there is only a key to verify with
-/// @param lifeSeconds from being signed on
-/// @param genuine tokens whose signature was found right: that takes up to a millisecond, and each call shows one
+/// @param signing null when there is only a verification key
+/// @param lifeSeconds counted from the signing
+/// @param genuine a cache of verified tokens, because every call has a token and a check takes up to a millisecond
 record JwtTokens(
     SignMethod method, @Nullable Key signing, Key verifying, long lifeSeconds, InstantSource clock, Set<String> genuine)
     implements SignedTokens {
@@ -82,7 +81,7 @@ record JwtTokens(
     if (parts.length != PARTS) {
       return refused("token contains an invalid number of segments");
     }
-    // whoever sends a token must not choose how it is checked
+    // the token must not choose its own algorithm
     if (!(decoded(parts[0]).get("alg") instanceof JsonPrimitive alg) || !alg.getAsString().equals(method.text())) {
       return refused("invalid signing method");
     }

@@ -8,10 +8,10 @@ import java.security.PublicKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A key in a PEM file, for whoever signs other things than connections with it.
+/// A key in a PEM file, for uses other than TLS.
 ///
-/// @param signing null when the file holds a public key alone
-/// @param verifying null when it cannot be told from the private one
+/// @param signing null when the file has only a public key
+/// @param verifying null when it cannot be derived from the private key
 public record KeyFile(@Nullable PrivateKey signing, @Nullable PublicKey verifying) {
   /// @param file its content; the first private key counts, else the first block
   /// @throws IOException when it holds no key, or one that cannot be used

@@ -67,7 +67,7 @@ final class PublicKeys {
     }
   }
 
-  /// Mostly the point stands beside the number.
+  /// Most key files include the public point.
   private static @Nullable PublicKey ofCurve(Pem block) throws IOException, GeneralSecurityException {
     Der key = Der.parse(block.content());
     boolean wrapped = block.label().equals("PRIVATE KEY");

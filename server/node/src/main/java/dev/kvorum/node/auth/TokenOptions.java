@@ -24,9 +24,9 @@ public final class TokenOptions {
 
   private TokenOptions() {}
 
-  /// The tokens that `text` asks for; null for those that members remember.
+  /// The tokens that `text` configures; null for simple tokens.
   ///
-  /// @throws IOException in etcd's words, when it asks for none that there are, or keys cannot be read
+  /// @throws IOException with etcd's message, when the token type is unknown or a key cannot be read
   public static @Nullable SignedTokens read(String text) throws IOException {
     List<String> words = List.of(text.split(",", -1));
     Map<String, String> options = options(words.subList(1, words.size()));

@@ -1,4 +1,4 @@
-/// How users prove who they are: passwords with bcrypt, and tokens as `--auth-token` says.
+/// Authentication: bcrypt passwords, and the tokens that `--auth-token` selects.
 @NullMarked
 package dev.kvorum.node.auth;
 

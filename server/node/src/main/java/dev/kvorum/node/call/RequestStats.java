@@ -27,7 +27,7 @@ import org.slf4j.event.Level;
 record RequestStats(Clock clock, long slowNanos, ActivityRecorder activity) {
   private static final Logger LOG = LoggerFactory.getLogger(RequestStats.class);
 
-  /// Made when the first call is told of: it would cost every member's first call some 20 ms.
+  /// Loaded at the first logged call, because it would cost every member's first call about 20 ms.
   private static final class TimeText {
     /// As the times of lines.
     static final DateTimeFormatter FORMAT =

@@ -11,12 +11,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Lines on their way to one output.
+/// Writes log lines to one output asynchronously.
 ///
-/// Whoever logs goes on at once; a thread of its own writes, and waits where the output makes it wait: for the reader
-/// of a pipe, for room on a disk. What fails is tried again, from the byte on that is missing, until it succeeds.
-/// Meanwhile some megabytes of lines are kept, the oldest, since they tell how it began; how many came after them is
-/// said once there is a way again.
+/// Logging never blocks. A separate thread writes, and waits for a full pipe or disk. A failed write is retried from
+/// the first missing byte until it succeeds. Meanwhile the oldest few megabytes of lines are kept, because they show
+/// how the problem began. The number of dropped lines is reported when the output works again.
 public final class LineWriter {
   private static final long PENDING_BYTES_MAX = MemoryPlan.logLineBytesMax(Runtime.getRuntime().maxMemory());
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -88,7 +87,7 @@ public final class LineWriter {
         }
       }
     } catch (IOException closing) {
-      // nobody is left to be told
+      // there is no output left for this error
     }
   }
 

@@ -13,8 +13,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A file that lines are appended to, opened anew after a failure and when its name has come to mean another file: one
-/// that was moved or removed, by `logrotate` for instance, or whose file system has come back.
+/// A file that lines are appended to, reopened after a failure, and when its path names another file, such as after
+/// `logrotate` or a remount.
 ///
 /// Written by one thread at a time, a line at a time.
 public final class LogFile implements WritableByteChannel {

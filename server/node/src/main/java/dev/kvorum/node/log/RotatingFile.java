@@ -29,11 +29,11 @@ import java.util.zip.GZIPOutputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A log file that is put aside when it is full: `etcd.log` becomes `etcd-2026-01-31T09-15-04.123.log`, and old ones
-/// are removed by number and age, or gzipped, as `lumberjack` does it for etcd.
+/// A log file that is rotated when it is full: `etcd.log` becomes `etcd-2026-01-31T09-15-04.123.log`, and old ones are
+/// removed by number and age, or gzipped, as `lumberjack` does it for etcd.
 ///
-/// Written by one thread at a time, a line at a time. A line stays in one file. While a full file cannot be put aside,
-/// it is gone on with.
+/// Written by one thread at a time, a line at a time. A line stays in one file. If the rotation fails, writing
+/// continues in the full file.
 public final class RotatingFile implements WritableByteChannel {
   private static final Logger LOG = LoggerFactory.getLogger(RotatingFile.class);
   private static final long MEGABYTE = 1024 * 1024;

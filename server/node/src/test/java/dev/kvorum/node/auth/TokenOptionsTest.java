@@ -104,7 +104,8 @@ class TokenOptionsTest {
     }
   }
 
-  /// Who could say how his token is checked would have it checked with the public key as a secret, or not at all.
+  /// An attacker that could choose the algorithm would have the token checked with the public key as a secret, or not
+  /// at all.
   @Test
   void aTokenDoesNotChooseHowItIsChecked() throws Exception {
     SignedTokens tokens = tokens(pair("RS256", "RSA", null));

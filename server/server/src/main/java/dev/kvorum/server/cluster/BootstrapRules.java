@@ -8,11 +8,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/// What must fit together before the first start of a member, in etcd's words; later starts go by the data directory
+/// Validates the settings for a member's first start, with etcd's messages. Later starts use the data directory
 /// instead.
 ///
-/// @param config what was asked for
-/// @param founding also of a cluster that runs: what it says of this member must be what the member says
+/// @param founding also used for a running cluster, whose entry for this member must match the member's settings
 record BootstrapRules(ServerConfig config, FoundingRules founding) {
   /// @param cluster peer URLs by the name of their member: as given, or as discovered
   /// @param urls compares them
@@ -35,7 +34,7 @@ record BootstrapRules(ServerConfig config, FoundingRules founding) {
     }
   }
 
-  /// @param learners there are already
+  /// @param learners the current number of learners
   void requireRoomForLearners(long learners) throws IOException {
     if (learners > config.maxLearners()) {
       throw new IOException("membership: too many learner members in cluster");

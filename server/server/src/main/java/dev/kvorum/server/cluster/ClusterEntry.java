@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// How a server comes to its cluster when it starts for the first time, by its flags and by what others say: etcd's
+/// Decides how a server enters its cluster at the first start, from its flags and the peers' responses. It makes etcd's
 /// checks in etcd's order.
 public final class ClusterEntry implements FirstStart {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterEntry.class);
   private static final long JOINING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// Founders mostly start together: whoever does not answer at once is not there yet.
+  /// Founders usually start together, so a peer that does not respond quickly has not started yet.
   private static final long FOUNDING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ServerConfig config;
@@ -41,8 +41,8 @@ public final class ClusterEntry implements FirstStart {
   private final Dialling dialling;
   private final long requestTimeoutNanos;
 
-  /// @param loop on which others are asked
-  /// @param requestTimeoutNanos how long a member may take for what it asks its cluster
+  /// @param loop for requests to peers
+  /// @param requestTimeoutNanos the member's request timeout
   public ClusterEntry(ServerConfig config, EventLoop loop, Dialling dialling, long requestTimeoutNanos) {
     this.config = config;
     this.loop = loop;
@@ -62,10 +62,10 @@ public final class ClusterEntry implements FirstStart {
     return !config.discovery().endpoints().isEmpty();
   }
 
-  /// Who the cluster consists of, as far as that is known without its members.
+  /// The cluster's members according to the configuration or the DNS, without asking any member.
   private Map<String, List<GoUrl>> named() throws IOException {
     if (discovers()) {
-      return Map.of(config.name(), config.listeners().advertisePeer()); // the others are yet to come
+      return Map.of(config.name(), config.listeners().advertisePeer()); // discovery adds the others later
     }
     return config.discovery().srv().isEmpty()
         ? config.bootstrap().cluster()
@@ -102,8 +102,8 @@ public final class ClusterEntry implements FirstStart {
     }
   }
 
-  /// Whether a member with that id has served clients before. What it knew is lost, its votes above all: it must not
-  /// begin anew under the same id.
+  /// Whether a member with this ID has served clients before. It has lost its state, including its votes, so it must
+  /// not start again under the same ID.
   private static boolean knows(RemoteCluster cluster, long id) {
     return cluster.members().stream().anyMatch(member -> member.id() == id && !member.clientUrls().isEmpty());
   }
@@ -140,7 +140,7 @@ public final class ClusterEntry implements FirstStart {
     return others;
   }
 
-  /// @return what the first says that says anything; null when nobody does
+  /// @return the first usable response; null when there is none
   private static @Nullable RemoteCluster ask(
       PeerInquiry inquiry, List<GoUrl> urls, long timeoutNanos, boolean isExpected) throws InterruptedIOException {
     for (GoUrl url : urls) {

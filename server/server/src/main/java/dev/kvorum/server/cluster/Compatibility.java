@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Whether a running cluster speaks a version that this member can speak, too.
+/// Checks that this member supports the version of a running cluster.
 ///
-/// One member that says so is enough, for others may be down; one that says otherwise is too much.
+/// One compatible response is enough, because other members may be down. One incompatible response fails the check.
 ///
-/// @param timeoutNanos for each question
+/// @param timeoutNanos for each request
 record Compatibility(PeerInquiry inquiry, long timeoutNanos) {
   private static final Logger LOG = LoggerFactory.getLogger(Compatibility.class);
 

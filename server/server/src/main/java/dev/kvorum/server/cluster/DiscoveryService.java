@@ -36,11 +36,11 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Another etcd in which the founders of a cluster meet: each puts its peer URLs there, and waits until as many have
-/// come as the cluster is to have members (`--discovery-token`, `--discovery-endpoints`).
+/// Discovery through another etcd cluster (`--discovery-token`, `--discovery-endpoints`). Each founder registers its
+/// peer URLs there, and waits until the expected number of members has registered.
 ///
-/// Keys lie below `/_etcd/registry/<token>`: `_config/size`, written by who ordered the cluster, and `members/<id>`
-/// with `name=url,name=url`. Who comes late finds the cluster full. Source: etcd's `v3discovery`.
+/// The keys are below `/_etcd/registry/<token>`: `_config/size`, which the operator writes, and `members/<id>` with
+/// `name=url,name=url`. A surplus member finds the cluster full. Source: etcd's `v3discovery`.
 final class DiscoveryService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiscoveryService.class);
   private static final String RANGE = "etcdserverpb.KV/Range";
@@ -80,11 +80,11 @@ final class DiscoveryService implements AutoCloseable {
     return Cluster.onDemand(client, Duration.ofNanos(settings.dialTimeoutNanos()), threads);
   }
 
-  /// Who has come so far.
+  /// The members that have registered so far.
   ///
-  /// @param size how many the cluster is to have
-  /// @param members in the order in which they came
-  /// @param revision as of which
+  /// @param size the expected number of members
+  /// @param members in the order of registration
+  /// @param revision at which they were read
   private record Registry(int size, List<KeyValue> members, long revision) {
     boolean isComplete() {
       return members.size() >= size;
@@ -101,7 +101,7 @@ final class DiscoveryService implements AutoCloseable {
   /// @param member its id in hexadecimal
   /// @param urls `name=url,name=url`
   /// @return the same of all founders: what `--initial-cluster` would say
-  /// @throws IOException when the cluster is full, or was never ordered
+  /// @throws IOException when the cluster is full, or its size was never set
   String join(String member, String urls) throws IOException {
     ByteString key = ByteString.copyFromUtf8(membersPrefix + "/" + member);
     requireRoom(key);
@@ -171,7 +171,7 @@ final class DiscoveryService implements AutoCloseable {
     return ByteString.copyFromUtf8(membersPrefix + "0");
   }
 
-  /// Waits until something has happened among the members since `revision`, or may have.
+  /// Waits until the registered members may have changed since `revision`.
   private void awaitChange(long revision) throws IOException {
     if (!awaitEvent(revision)) {
       pause(1);
@@ -209,7 +209,8 @@ final class DiscoveryService implements AutoCloseable {
     return untilItWorks("cluster status check", RANGE, request, RangeResponse.parser());
   }
 
-  /// Asks one endpoint after another, ever more patiently: the service may start later than its members.
+  /// Retries on one endpoint after another, with backoff, because the discovery service may start later than the
+  /// members.
   private <A> A untilItWorks(String what, String method, MessageLite request, Parser<A> parser) throws IOException {
     while (true) {
       try {

@@ -15,13 +15,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The members of a running cluster, found again in what `--initial-cluster` says: names are given there, ids were
-/// given by the cluster, and peer URLs bring them together.
+/// Matches the members of a running cluster to the names in `--initial-cluster`, by their peer URLs.
 ///
 /// @param ids by name
 /// @param urls by id
 record NamedMembers(Map<String, Long> ids, Map<Long, List<GoUrl>> urls) {
-  /// @throws IOException when they are not the same
+  /// @throws IOException when the two lists differ
   static NamedMembers of(RemoteCluster running, Map<String, List<GoUrl>> configured, UrlComparison comparison)
       throws IOException {
     if (running.members().size() != configured.size()) {
@@ -62,7 +61,7 @@ record NamedMembers(Map<String, Long> ids, Map<Long, List<GoUrl>> urls) {
     return urls;
   }
 
-  /// With the whole cluster, as Go prints it: who has mixed up two clusters sees it there.
+  /// The message includes the whole cluster in Go's format, which reveals a mix-up of two clusters.
   private static IOException invalid(RemoteCluster running, String why) {
     StringBuilder members = new StringBuilder();
     for (ClusterMember member : running.members()) {
@@ -83,7 +82,7 @@ record NamedMembers(Map<String, Long> ids, Map<Long, List<GoUrl>> urls) {
     return "[" + String.join(" ", texts) + "]";
   }
 
-  /// @throws IOException when no member is where `name` is said to be
+  /// @throws IOException when no member has the URLs of `name`
   long idOf(String name) throws IOException {
     Long id = ids.get(name);
     if (id == null) {
@@ -92,7 +91,7 @@ record NamedMembers(Map<String, Long> ids, Map<Long, List<GoUrl>> urls) {
     return id;
   }
 
-  /// Where the others are.
+  /// The URLs of the other members.
   Map<Long, List<GoUrl>> withoutMember(long id) {
     Map<Long, List<GoUrl>> others = new LinkedHashMap<>(urls);
     others.remove(id);

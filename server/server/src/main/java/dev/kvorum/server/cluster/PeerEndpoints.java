@@ -28,8 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;
 
-/// Answers what other members ask, raft apart: the peer port's side of [PeerApi], as etcd answers.
-/// [PeerHttpApi] is the other end.
+/// The server side of [PeerApi] on the peer port, compatible with etcd. [PeerHttpApi] is the client side.
 public final class PeerEndpoints implements HttpHandler {
   static final String CLUSTER_ID = "X-Etcd-Cluster-Id";
   static final String MEMBERS = "/members";
@@ -203,7 +202,7 @@ public final class PeerEndpoints implements HttpHandler {
     return LeaseInternalResponse.newBuilder().setLeaseTimeToLiveResponse(response).build();
   }
 
-  /// A client whose request another member passes on is known by its token alone.
+  /// A forwarded request identifies its client only by the token.
   private static Caller caller(HttpExchange exchange) {
     HttpQuery query = exchange.query();
     return new Caller(query.headers().get("Authorization"), null, exchange.remote().toString(), query.home());

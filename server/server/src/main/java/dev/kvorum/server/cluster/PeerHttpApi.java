@@ -26,9 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/// Asks another member what [PeerEndpoints] answers there, or etcd itself.
+/// The client side of [PeerApi], for [PeerEndpoints] or etcd.
 ///
-/// A refusal comes as the member gave it; `UNAVAILABLE` when nothing came in time, or nothing that makes sense.
+/// A member's error is passed on unchanged. A timeout or a malformed response gives `UNAVAILABLE`.
 public final class PeerHttpApi implements PeerApi {
   private static final int ANSWER_BYTES_MAX = 1 << 20;
 
@@ -41,7 +41,7 @@ public final class PeerHttpApi implements PeerApi {
   private final long shareNanos;
 
   /// @param urls of the member, tried one after another; not empty
-  /// @param clusterId the asker's, 0 while it has none: members of another do not compare hashes with it
+  /// @param clusterId this member's, or 0 while it has none; members of another cluster refuse hash requests
   /// @param timeoutNanos for each question, shared by the URLs
   public PeerHttpApi(PeerClient client, List<GoUrl> urls, long clusterId, long timeoutNanos) {
     this.client = client;
@@ -50,16 +50,16 @@ public final class PeerHttpApi implements PeerApi {
     this.shareNanos = timeoutNanos / urls.size();
   }
 
-  /// What is asked, and what becomes of the answer.
+  /// A request and the parser of its response.
   ///
-  /// @param request the question under one of the member's URLs
+  /// @param request builds the request for one of the member's URLs
   private record Question<A>(
       Function<GoUrl, PeerRequest> request,
       int bytesMax,
       Function<PeerAnswer, EtcdException> refusal,
       Reading<A> reading) {}
 
-  /// Makes sense of an answer.
+  /// Parses a response.
   @FunctionalInterface
   private interface Reading<A> {
     A read(PeerAnswer answer) throws IOException;

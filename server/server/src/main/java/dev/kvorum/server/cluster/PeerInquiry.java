@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/// Asks members of a cluster to which this one does not belong yet, and waits for what they say.
+/// Blocking requests to the members of a cluster that this member has not joined yet.
 record PeerInquiry(PeerClient client) {
   /// @param timeoutNanos positive
   /// @throws IOException when there was no answer, or a refusal

@@ -10,7 +10,7 @@ import dev.kvorum.state.schema.Version;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// The JSON in which members speak of versions and hashes, written as Go does: of a hash, what is zero is left out.
+/// The JSON of the version and hash requests, in Go's format. A hash omits fields that are zero.
 final class PeerJson {
   private PeerJson() {}
 

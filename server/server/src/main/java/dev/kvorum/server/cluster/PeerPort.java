@@ -12,10 +12,10 @@ import dev.kvorum.server.peer.PeerHeaders;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// All that other members want of this one.
+/// The handlers of the peer port.
 ///
-/// It answers before there is a member, if only that there is none: founders ask each other who is there, and would
-/// wait for each other's silence.
+/// It responds even before the member exists, if only with an error. Founders query each other at the start, and would
+/// otherwise wait for each other's timeouts.
 public final class PeerPort implements HttpHandler {
   private final HttpHandler raft;
   private volatile @Nullable PeerEndpoints questions;
@@ -30,7 +30,7 @@ public final class PeerPort implements HttpHandler {
     whileStarting = methods;
   }
 
-  /// The member is there.
+  /// Starts to serve the member's endpoints.
   public void open(PeerService member) {
     questions = new PeerEndpoints(member);
   }

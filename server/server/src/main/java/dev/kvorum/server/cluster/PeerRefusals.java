@@ -9,12 +9,11 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// How one question between members is refused: the statuses and texts that etcd's members act upon, read at one end
-/// and written at the other.
+/// Maps the errors of one peer request to etcd's HTTP statuses and texts, and back.
 ///
-/// @param known the first that fits counts
-/// @param unknown answers any other refusal
-/// @param prefix of what is said about an answer that nobody knows
+/// @param known the first match counts
+/// @param unknown the response for any other error
+/// @param prefix of the error message for an unknown response
 record PeerRefusals(List<Known> known, Function<EtcdException, HttpAnswer> unknown, String prefix) {
   private static final EtcdError BEHIND = EtcdError.TIMEOUT_WAIT_APPLIED_INDEX;
   private static final String BEHIND_TEXT = "waiting for node to catch up its applied index has timed out";
@@ -81,7 +80,7 @@ record PeerRefusals(List<Known> known, Function<EtcdException, HttpAnswer> unkno
         .orElseGet(() -> unknown.apply(why));
   }
 
-  /// What the member asked meant by an answer other than 200.
+  /// The error for a response whose status is not 200.
   EtcdException of(PeerAnswer answer) {
     Stream<EtcdError> meant = known.stream().filter(one -> one.fits(answer)).map(Known::error);
     return meant

@@ -7,7 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/// Gathers the body of a question, which is a few bytes; a long one is refused.
+/// Reads the small body of a peer request, and refuses a large one.
 final class SmallBody implements HttpExchange.BodyReader {
   private static final int BYTES_MAX = 64 << 10;
 
@@ -32,7 +32,7 @@ final class SmallBody implements HttpExchange.BodyReader {
     piece.readBytes(bytes).release();
     if (gathered.size() + bytes.length > BYTES_MAX) {
       refuse(413, "request body too large");
-      return; // and no more is asked for: it might never end
+      return; // stop reading, because the body might never end
     }
     gathered.writeBytes(bytes);
     next.run();

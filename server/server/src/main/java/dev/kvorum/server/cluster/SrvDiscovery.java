@@ -16,11 +16,11 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds who founds a cluster in the DNS (`--discovery-srv`): each SRV record of `_etcd-server-ssl._tcp` and
+/// Finds a cluster's founding members in the DNS (`--discovery-srv`): each SRV record of `_etcd-server-ssl._tcp` and
 /// `_etcd-server._tcp` in the domain is a member's peer URL.
 ///
-/// This member is found among them by the address it advertises. The others' names are not known yet, and numbers take
-/// their places; each member makes its own name known once it serves.
+/// This member is identified by its advertised address. The others get numbers as names, until each publishes its own
+/// name.
 final class SrvDiscovery {
   private static final Logger LOG = LoggerFactory.getLogger(SrvDiscovery.class);
 
@@ -31,13 +31,13 @@ final class SrvDiscovery {
     this(SrvRecords.SYSTEM, InetAddress::getByName);
   }
 
-  /// @param server whom to ask, as [SrvRecords#find] takes it
+  /// @param server the DNS server, as [SrvRecords#find] takes it
   SrvDiscovery(String server, UrlComparison.Names names) {
     this.server = server;
     this.names = names;
   }
 
-  /// @throws IOException when there is nobody, or this member is not among them
+  /// @throws IOException when there are no records, or none for this member
   Map<String, List<GoUrl>> cluster(ServerConfig config) throws IOException {
     Map<String, GoUrl> own = new HashMap<>();
     for (GoUrl url : config.listeners().advertisePeer()) {
@@ -73,7 +73,7 @@ final class SrvDiscovery {
     return cluster;
   }
 
-  /// Puts `url` under its member's name; one that leads nowhere is passed over.
+  /// Adds `url` under its member's name. A URL that does not resolve is skipped.
   private void add(
       GoUrl url, String self, Map<String, GoUrl> own, Map<String, List<GoUrl>> cluster, List<String> failures) {
     GoUrl advertised;

@@ -1,7 +1,7 @@
-/// How a member comes to its cluster, and what members ask each other besides raft.
+/// Founding and joining a cluster, and the peer requests other than Raft messages.
 ///
-/// Start at [ClusterEntry] for the first start of a member; at [PeerEndpoints] and [PeerHttpApi] for the two ends of a
-/// question.
+/// Start at [ClusterEntry] for a member's first start, and at [PeerEndpoints] and [PeerHttpApi] for the two sides of a
+/// request.
 @NullMarked
 package dev.kvorum.server.cluster;
 

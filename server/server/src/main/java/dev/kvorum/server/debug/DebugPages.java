@@ -15,10 +15,10 @@ import javax.management.ObjectName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Everything below `/debug/`.
+/// The pages below `/debug/`.
 ///
-/// `vars` is for everybody, as in etcd. The rest is there with `--enable-pprof`: at the paths where a Go program shows
-/// its profiles, the JVM's counterparts, which its own tools read; and `log-level`, to change it while the member runs.
+/// `vars` is always served, as in etcd. `--enable-pprof` adds the JVM's profiles, in the JVM's formats, at Go's pprof
+/// paths, and `log-level`, which changes the level at run time.
 public final class DebugPages implements HttpHandler {
   /// The system property in which the process `etcd` names its main class. The pages show the words that follow this
   /// name on the JVM's command line. They show nothing of the command line of a program that embeds a server.
@@ -104,7 +104,7 @@ public final class DebugPages implements HttpHandler {
     }
   }
 
-  /// On a thread of its own: others are served on the connection's.
+  /// Renders the page on its own thread, so that it does not block the connection's loop.
   private static void apart(HttpExchange exchange, Page page) {
     HttpQuery query = exchange.query();
     EventLoops.startBlocking(query.home(), "debug-page", () -> exchange.answer(get(query, page)));

@@ -13,12 +13,12 @@ import jdk.jfr.Configuration;
 import jdk.jfr.Recording;
 import org.jspecify.annotations.Nullable;
 
-/// What the JVM records of itself for some seconds: a JVM's kind of profile and trace. One at a time.
+/// A JFR recording of some seconds, which replaces Go's profiles and traces. One at a time.
 final class FlightRecording {
   /// Older events go first.
   private static final long BYTES_MAX = 32L << 20;
 
-  /// Command lines, variables and the texts of exceptions may hold passwords, and anybody may ask for a recording.
+  /// Command lines, variables and the texts of exceptions may hold passwords, and the page needs no authentication.
   private static final List<String> INDISCREET =
       List.of(
           "jdk.InitialEnvironmentVariable", "jdk.InitialSystemProperty", "jdk.JVMInformation", "jdk.SystemProcess",
@@ -61,7 +61,7 @@ final class FlightRecording {
     }
   }
 
-  /// Nobody waits for it any more.
+  /// Cancels the recording, because its client has gone.
   void giveUp() {
     givenUp.countDown();
   }

@@ -1,4 +1,4 @@
-/// What somebody looks at who wants to know what a member is doing: start at [DebugPages].
+/// The debug pages, which show what a running member does. Start at [DebugPages].
 @NullMarked
 package dev.kvorum.server.debug;
 

@@ -10,13 +10,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What a failpoint is to do, as gofail writes it: terms in a row, the first that still applies is done.
+/// What a failpoint is to do, as gofail writes it: a list of terms, of which the first that still applies runs.
 ///
 /// ```text
 /// panic        sleep("10s")   sleep(100)   return("disk is gone")   off   print
 /// 10.0%panic   1*panic        3*off->panic
 /// ```
-/// Used by whatever threads come by.
+/// Thread-safe.
 final class Terms {
   private static final Pattern TERM =
       Pattern.compile("(?:(\\d+(?:\\.\\d+)?)%|(\\d+)\\*)?(off|panic|sleep|return|print|break)(?:\\((.*)\\))?");
@@ -54,7 +54,7 @@ final class Terms {
     this.terms = terms;
   }
 
-  /// @throws IllegalArgumentException when `text` is none
+  /// @throws IllegalArgumentException when `text` is malformed
   static Terms parse(String text) {
     List<Term> terms = new ArrayList<>();
     for (String one : text.strip().split("->")) {

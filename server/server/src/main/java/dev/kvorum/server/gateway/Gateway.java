@@ -9,15 +9,14 @@ import dev.kvorum.server.http.WebSockets;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Serves what is asked under `/v3/`.
+/// Serves the requests under `/v3/`.
 ///
-/// @param calls where requests go
 /// @param usersSignIn whether authentication is on
-/// @param others answers what is asked elsewhere
+/// @param others handles all other paths
 public record Gateway(RpcDispatcher calls, BooleanSupplier usersSignIn, HttpHandler others) implements HttpHandler {
   private static final String ROOT = "/v3/";
 
-  /// The name in etcd 3.3; clients of that time still come.
+  /// The prefix in etcd 3.3, which old clients still use.
   private static final String BETA = "/v3beta/";
 
   private static final String NAME_IGNORED =
@@ -32,7 +31,8 @@ public record Gateway(RpcDispatcher calls, BooleanSupplier usersSignIn, HttpHand
     } else if (!path.startsWith(ROOT)) {
       others.handle(exchange);
     } else if (exchange.certificateName() != null && usersSignIn.getAsBoolean()) {
-      exchange.answer(HttpAnswer.error(400, NAME_IGNORED)); // he would be somebody else than he thinks
+      // the request would run as a different user than the client expects
+      exchange.answer(HttpAnswer.error(400, NAME_IGNORED));
     } else {
       new WebSockets(one -> serve(one, path, null)).handle(exchange);
     }

@@ -13,11 +13,12 @@ import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// What a call answers, on its way into an HTTP response.
+/// Writes a call's responses to an HTTP response.
 ///
-/// A single answer is the body. Of many, each is a line `{"result":…}`, and a failure is a line `{"error":…}`.
+/// A single answer is the body. In a stream, each response is a line `{"result":…}`, and a failure is a line
+/// `{"error":…}`.
 ///
-/// On the connection's loop, but for [#isReady].
+/// On the connection's loop, except [#isReady].
 final class GatewayAnswers {
   /// Of headers that stand for gRPC's.
   static final String METADATA = "Grpc-Metadata-";
@@ -31,7 +32,7 @@ final class GatewayAnswers {
   private final Descriptor type;
   private final boolean isStream;
   private final Runnable onReady;
-  /// Null until something has left.
+  /// Null until the first bytes have been sent.
   private volatile @Nullable HttpStream stream;
   /// The single answer, until the call is known to have succeeded.
   private @Nullable ByteBuf whole;
@@ -96,7 +97,7 @@ final class GatewayAnswers {
     return out == null || out.isWritable();
   }
 
-  /// There will be no more, and all is well.
+  /// Ends the response successfully.
   void succeed() {
     HttpStream out = stream;
     if (whole != null) {
@@ -139,7 +140,7 @@ final class GatewayAnswers {
     if (out == null) {
       exchange.answer(isStream ? HttpAnswer.of(code.httpStatus(), JSON, line) : refusal(code, text));
     } else if (parts != null) {
-      out.cut(); // or half an answer would pass for a whole one
+      out.cut(); // otherwise a partial response would look complete
     } else {
       out.write(Unpooled.copiedBuffer(line, StandardCharsets.UTF_8));
       out.end();

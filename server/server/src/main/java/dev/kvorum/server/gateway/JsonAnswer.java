@@ -13,12 +13,11 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/// Writes one encoded message as JSON, as Go's `protojson` does with the names of the `.proto` files: 64-bit numbers as
-/// texts, bytes in base64, and nothing of what has its default.
+/// Writes one encoded message as JSON, like Go's `protojson` with the names of the `.proto` files: 64-bit numbers as
+/// strings, bytes in base64, and no default values.
 ///
-/// It goes over the fields as they are encoded, and makes no objects of them: so an answer too large to be held is
-/// written as it comes, in runs of whole fields. That the elements of a list follow each other, all our encoders see
-/// to.
+/// It walks the encoded fields without building objects, so a large response can be written in runs of whole fields. It
+/// relies on our encoders to write the elements of a list consecutively.
 final class JsonAnswer {
   private final Descriptor type;
   private boolean isEmpty = true;

@@ -5,15 +5,14 @@ import dev.kvorum.api.GrpcCode;
 import io.netty.util.ByteProcessor;
 import java.util.BitSet;
 
-/// Follows a JSON text byte by byte, through any number of pieces, to where its first value ends.
+/// An incremental JSON scanner, which finds the end of the first value across any number of chunks.
 ///
-/// A stream of requests has no other mark between them. What is no JSON is refused in the words of Go's
-/// `encoding/json`, which people look up.
+/// A request stream has no other delimiter. Invalid JSON is refused with the messages of Go's `encoding/json`.
 final class JsonGrammar implements ByteProcessor {
-  /// As there.
+  /// As in Go.
   private static final int DEPTH_MAX = 10_000;
 
-  /// Where in a text one may be, and how a byte is refused that does not belong there.
+  /// The scanner's states, each with the error text for an unexpected byte.
   private enum Place {
     VALUE("looking for beginning of value"),
     FIRST_ELEMENT("looking for beginning of value"),
@@ -68,14 +67,14 @@ final class JsonGrammar implements ByteProcessor {
     return begun;
   }
 
-  /// Whether the text may end here: only numbers do not say so themselves.
+  /// Whether the text may end here. Only a number has no closing character.
   boolean mayEnd() {
     return depth == 0 && place.isWholeNumber();
   }
 
-  /// Takes the next byte of the text.
+  /// Consumes the next byte.
   ///
-  /// @return false with the last of the value; of a number, the one behind it
+  /// @return false at the value's last byte; for a number, at the byte after it
   @Override
   public boolean process(byte next) {
     int c = next & 0xff;

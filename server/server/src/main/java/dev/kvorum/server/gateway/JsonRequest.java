@@ -19,11 +19,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Turns the JSON form of a request into the message it stands for.
+/// Converts a JSON request to its protobuf message.
 ///
-/// It takes what Go's `protojson` takes, and refuses the rest in its words: names in both spellings, enums by name or
-/// number, 64-bit numbers as texts or numbers, bytes in either alphabet of base64, padded or not, and fields nobody
-/// knows. (protobuf's own `JsonFormat` also takes texts that are no JSON, and fields that come twice.)
+/// It accepts what Go's `protojson` accepts, and refuses the rest with the same errors. That includes both spellings of
+/// names, enums by name or number, 64-bit numbers as strings or numbers, both base64 alphabets with or without padding,
+/// and unknown fields. protobuf's `JsonFormat` would also accept invalid JSON and duplicate fields.
 final class JsonRequest {
   /// As deep as protobuf reads messages.
   private static final int DEPTH_MAX = 100;
@@ -31,7 +31,7 @@ final class JsonRequest {
   /// In a text, what follows a number does not count, unless it is part of the same word.
   private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]+)?(?![-+.\\w])");
 
-  /// The longest number that is looked at: to read one takes time that grows with its square.
+  /// The maximum length of a number, because parsing takes quadratic time.
   private static final int NUMBER_LENGTH_MAX = 100;
 
   private static final int DIGITS_MAX = 20;
@@ -124,7 +124,7 @@ final class JsonRequest {
     next();
   }
 
-  /// Null for an enum's name that nobody knows: it counts as an unknown field.
+  /// Returns null for an unknown enum name, which counts as an unknown field.
   private @Nullable Object value(FieldDescriptor field, int depth) {
     if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
       return message(field.getMessageType(), depth + 1);
@@ -165,7 +165,7 @@ final class JsonRequest {
     return number != null && number.bitLength() <= bits && (signed || number.signum() >= 0) ? number : null;
   }
 
-  /// The whole number that stands there, as one or as a text, however it is written.
+  /// Parses an integer in any notation, given as a number or as a string.
   private static @Nullable BigInteger number(String token) {
     Matcher written = NUMBER.matcher(token);
     if (token.length() > NUMBER_LENGTH_MAX || !token.equals(token.strip()) || !written.lookingAt()) {
@@ -181,7 +181,7 @@ final class JsonRequest {
     }
   }
 
-  /// Line ends do not count, but for the length by which a text is taken to be padded.
+  /// Line breaks are ignored, except in the length that decides whether the text is padded.
   private static @Nullable ByteString bytes(String lines) {
     String text = lines.replace("\r", "").replace("\n", "");
     if (lines.length() % 4 == 0 ? text.length() % 4 != 0 : text.endsWith("=")) {
@@ -195,7 +195,7 @@ final class JsonRequest {
     }
   }
 
-  /// A broken text is refused wherever it stands, and before anything else that is wrong with it.
+  /// A malformed string is refused in any position, before any other error.
   private Kind next() {
     try {
       Kind kind = in.next();

@@ -87,9 +87,9 @@ final class JsonTokens {
     return new String(json, start, end - start, StandardCharsets.UTF_8);
   }
 
-  /// What a text says.
+  /// The value of a string token.
   ///
-  /// @throws CharacterCodingException when that is not UTF-8, or half a character
+  /// @throws CharacterCodingException when it is not UTF-8, or has an unpaired surrogate
   String text() throws CharacterCodingException {
     ByteBuffer quoted = ByteBuffer.wrap(json, start, end - start);
     String text = StandardCharsets.UTF_8.newDecoder().decode(quoted).toString();

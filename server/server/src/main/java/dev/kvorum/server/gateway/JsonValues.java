@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
-/// Cuts a request's body, however it comes, into the JSON values that follow each other in it.
+/// Splits a request body, which arrives in arbitrary chunks, into consecutive JSON values.
 final class JsonValues {
   private ByteBuf unread = Unpooled.EMPTY_BUFFER;
   /// How much of it [#grammar] has seen.
@@ -44,9 +44,9 @@ final class JsonValues {
     return seenBytes;
   }
 
-  /// What is left when nothing more will come; null when that is nothing.
+  /// The last value at the end of the body; null when there is none.
   ///
-  /// @throws EtcdException when something was to follow
+  /// @throws EtcdException when the value is incomplete
   byte @Nullable [] last() {
     if (!grammar.hasBegun()) {
       return null;

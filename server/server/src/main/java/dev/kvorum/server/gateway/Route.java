@@ -20,7 +20,7 @@ import java.util.Objects;
 ///
 /// @param method `package.Service/Method`
 record Route(String method, Descriptor request, Descriptor answer) {
-  /// All that etcd has, and then Kvorum's own. `RangeStream` came without one.
+  /// etcd's routes, and then Kvorum's own. etcd has no route for `RangeStream`.
   private static final String PATHS =
       """
       etcdserverpb.KV/Range                     /v3/kv/range
@@ -84,7 +84,7 @@ record Route(String method, Descriptor request, Descriptor answer) {
       inspectpb.Diagnosis/Backups               /v3/inspect/backups
       """;
 
-  /// Made with the first request: most servers never see one, and descriptors take their time.
+  /// Loaded at the first request, because descriptors are slow to build and most servers never need them.
   private static final class Table {
     static final Map<String, Route> BY_PATH = Map.copyOf(read());
 

@@ -1,6 +1,5 @@
-/// The API as JSON over HTTP, under `/v3/`, for whoever has no gRPC: etcd's own is made by `grpc-gateway`, and this
-/// answers as that does. Start at [dev.kvorum.server.gateway.Gateway]; a request becomes an ordinary call
-/// ([dev.kvorum.node.call.Call]), so what holds for calls holds here.
+/// The API as JSON over HTTP under `/v3/`, compatible with etcd's `grpc-gateway`. Start at
+/// [dev.kvorum.server.gateway.Gateway]. Each request becomes an ordinary [dev.kvorum.node.call.Call].
 @NullMarked
 package dev.kvorum.server.gateway;
 

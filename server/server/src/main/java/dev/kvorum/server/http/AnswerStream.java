@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the answer to one request, as long as somebody reads it.
+/// Writes the response to one request, for as long as the client reads it.
 final class AnswerStream implements HttpStream {
   private final Channel channel;
   private final Patience stall;
@@ -43,10 +43,10 @@ final class AnswerStream implements HttpStream {
   private @Nullable DirectOutput direct;
   private @Nullable Runnable whenWritable;
 
-  /// Hears that the whole answer has left.
+  /// Notified when the whole response has been sent.
   @FunctionalInterface
   interface WhenWhole {
-    /// @param persistent whether the connection can be used on
+    /// @param persistent whether the connection can be reused
     void left(boolean persistent);
   }
 
@@ -94,7 +94,7 @@ final class AnswerStream implements HttpStream {
       if (version.equals(HttpVersion.HTTP_1_1)) {
         headers.put("Transfer-Encoding", "chunked");
       } else {
-        beLast(); // the end of the connection is that of the answer
+        beLast(); // closing the connection marks the end of the response
       }
     }
     writeHead(head.status());
@@ -192,7 +192,7 @@ final class AnswerStream implements HttpStream {
   public void whenWritable(Runnable then) {
     flush();
     if (isWritable()) {
-      channel.eventLoop().execute(then); // not at once: who writes and waits in turns would call himself without end
+      channel.eventLoop().execute(then); // deferred, because a writer that waits again would recurse without end
     } else {
       whenWritable = then;
     }

@@ -1,8 +1,8 @@
 package dev.kvorum.server.http;
 
-/// Sends clients to the path they meant, as Go's servers do: `//health` to `/health`.
+/// Redirects to the normalized path, as Go's servers do: `//health` to `/health`.
 ///
-/// @param then answers who is there already
+/// @param then handles requests whose path is already normalized
 public record CleanPaths(HttpHandler then) implements HttpHandler {
   @Override
   public void handle(HttpExchange exchange) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// Tells browsers that pages from the origins in `--cors` may read the answers, in etcd's headers.
 ///
 /// @param origins `*` among them for all
-/// @param then answers everything but questions about that
+/// @param then handles all requests except preflights
 public record Cors(List<String> origins, HttpHandler then) implements HttpHandler {
   @Override
   public void handle(HttpExchange exchange) {

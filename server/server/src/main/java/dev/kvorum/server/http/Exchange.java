@@ -23,12 +23,12 @@ final class Exchange implements HttpExchange {
   private final Runnable toWebSocket;
   private final List<Runnable> whenClosed = new ArrayList<>();
   private final List<Runnable> whenOver = new ArrayList<>();
-  /// The client sends the body once it is told that somebody wants it.
+  /// The client sends the body only after `100 Continue`.
   private boolean holdsBodyBack;
   private boolean closed;
   private boolean over;
 
-  /// @param toWebSocket has the client go on in a WebSocket
+  /// @param toWebSocket upgrades the connection to a WebSocket
   Exchange(Channel channel, HttpQuery query, RequestBody body, AnswerStream answer, Runnable toWebSocket) {
     this.channel = channel;
     this.query = query;
@@ -88,7 +88,7 @@ final class Exchange implements HttpExchange {
     return answer.begin(head);
   }
 
-  /// Nobody can tell whether a body that was held back will come still.
+  /// A withheld body may or may not still arrive, so the connection cannot be reused.
   private void settleBody() {
     if (holdsBodyBack) {
       answer.beLast();
@@ -113,7 +113,7 @@ final class Exchange implements HttpExchange {
     }
   }
 
-  /// This exchange ends unanswered; what the client says from now on is the body of another.
+  /// Ends this exchange without a response. Further input is the body of a new exchange.
   void toWebSocket() {
     toWebSocket.run();
   }
@@ -135,7 +135,7 @@ final class Exchange implements HttpExchange {
     over();
   }
 
-  /// The answer has left, or will not.
+  /// The response has been sent or abandoned.
   void over() {
     over = true;
     whenOver.forEach(Runnable::run);

@@ -39,7 +39,7 @@ final class HealthChecks {
     this.ready = List.of(corruption, serializable, linearizable, voter);
   }
 
-  /// Hands on null when all is well, else why not.
+  /// Reports null when the check passes, and otherwise the reason.
   @FunctionalInterface
   private interface Probe {
     void run(Caller caller, Consumer<@Nullable String> done);

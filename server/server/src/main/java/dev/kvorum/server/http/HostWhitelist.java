@@ -5,11 +5,11 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Answers who asks for one of the names in `--host-whitelist` only: a web page may have its own name lead here
-/// ("DNS rebinding", CVE-2018-5702). Over TLS it would have to show a certificate, too: there all names will do.
+/// Serves only requests for a host in `--host-whitelist`, against DNS rebinding (CVE-2018-5702). Over TLS every host is
+/// allowed, because the certificate prevents the attack.
 ///
-/// @param names with `*` among them, or none at all, any will do
-/// @param then answers whom it lets through
+/// @param names any host is allowed if the list is empty or contains `*`
+/// @param then handles the allowed requests
 public record HostWhitelist(List<String> names, HttpHandler then) implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(HostWhitelist.class);
   private static final String REFUSAL =

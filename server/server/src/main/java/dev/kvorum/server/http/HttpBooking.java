@@ -12,17 +12,17 @@ import io.netty.channel.ChannelPromise;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
 
-/// Books the heads of requests in the memory budget as their bytes come, before they are whole; one that finds no room
-/// is answered 503 and its connection closed. One connection's, and first in its pipeline. Bodies come in pieces: who
-/// gathers one books it.
+/// Charges request headers to the memory budget as their bytes arrive. If the budget is full, it responds with 503 and
+/// closes the connection. It is the first handler of a connection's pipeline. A body is charged by the code that
+/// buffers it.
 ///
-/// An ordinary request is covered by what a connection takes anyway: however full the budget is, health checks are
-/// answered. The same goes for what one read brings of the next request while one is being answered; more is not read.
+/// The connection's base charge covers an ordinary request, so health checks work even with a full budget. It also
+/// covers the one read of the next request that is allowed during a response.
 final class HttpBooking extends ChannelDuplexHandler implements MemoryHolder {
   private static final int COVERED_BYTES = 16 * 1024;
 
-  /// Between two pieces of a body stand their sizes, behind the last its trailers: the codec keeps them until they are
-  /// whole. Two reads of a socket bring as much, and nobody means it.
+  /// Limits the chunk sizes and trailers of a body, which the codec buffers until they are complete. It equals two
+  /// socket reads, far more than a real request needs.
   private static final int BETWEEN_PIECES_BYTES_MAX = 128 * 1024;
 
   private static final String REFUSAL =
@@ -44,7 +44,7 @@ final class HttpBooking extends ChannelDuplexHandler implements MemoryHolder {
     this.requestBytesMax = requestBytesMax;
   }
 
-  /// Says what comes from now on; of a body, with each piece.
+  /// Sets which part of a request is read next. For a body, it is called for each chunk.
   void reads(Reading next) {
     if (next == Reading.HEAD) {
       release();

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Answers the requests of one connection, one after the other; last in its pipeline, behind a codec.
+/// Serves the requests of one connection in order. It is the last handler of the pipeline, after a codec.
 ///
-/// Nothing is read before there is use for it. While a request is being answered the next may come, and no more: else
-/// nobody would notice that the client goes.
+/// It reads only on demand. During a response it reads at most the next request, because only a read detects that the
+/// client has closed the connection.
 final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadAhead.Taker, Drainable, MemoryHolder {
   private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
@@ -50,7 +50,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
     AHEAD
   }
 
-  /// @param watch hears what is being read
+  /// @param watch is told which part of a request is being read
   HttpConnection(Channel channel, HttpHandler handler, HttpDeadlines deadlines, Consumer<Reading> watch) {
     this.channel = channel;
     this.handler = handler;
@@ -120,7 +120,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
     }
     boolean hasBody = HttpUtil.isTransferEncodingChunked(request) || HttpUtil.getContentLength(request, 0L) > 0;
     if (exchange == current && !hasBody) {
-      input.ask(); // the end of the request, of which codecs tell apart
+      input.ask(); // codecs report the end of a request separately
     }
   }
 
@@ -154,7 +154,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
     }
   }
 
-  /// What the client says from now on is the body of a request that it might have posted instead.
+  /// Treats further input as the body of an equivalent POST request.
   private void toWebSocket(HttpRequest asked) {
     input.release();
     begin(WebSocketCodec.handshake(channel, asked));
@@ -173,7 +173,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
     }
   }
 
-  // ---- What comes of the client ----
+  // ---- Input ----
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
@@ -229,7 +229,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
     context.fireUserEventTriggered(event);
   }
 
-  /// Who asked for a whole answer may have it still. Who was being told something without an end has left.
+  /// After a half-close, a complete request still gets its response. A streaming response ends.
   @Override
   public void inputEnded() {
     if (current == null || !current.body().isWhole() || current.stream().isUnderWay()) {

@@ -2,14 +2,14 @@ package dev.kvorum.server.http;
 
 import java.util.concurrent.TimeUnit;
 
-/// How long a port waits for who speaks HTTP to it, in nanoseconds.
+/// The HTTP timeouts of a port, in nanoseconds.
 ///
 /// @param keepsIdle whether a connection may wait for its next request without a limit
 /// @param headNanos for a request's headers: from their first byte if `keepsIdle`, otherwise from the previous answer
 /// @param silenceNanos for the next piece of a request's body
-/// @param stallNanos for a client to take anything of its answer
+/// @param stallNanos for a client to read any part of its response
 public record HttpDeadlines(boolean keepsIdle, long headNanos, long silenceNanos, long stallNanos) {
-  /// Etcd's deadline for headers, and its peers' for silence.
+  /// etcd's timeout for request headers, and for a silent peer.
   private static final long HEAD_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   public static final HttpDeadlines OF_CLIENTS =

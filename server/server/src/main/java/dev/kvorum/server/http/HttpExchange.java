@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// One request and its answer, both in pieces if need be: a peer's stream never ends, and a database has gigabytes.
+/// One request and its response. Both can be streamed, for peer streams and database transfers.
 ///
-/// All methods but [#answer] are called on the connection's loop (`query().home()`), and so are all that hear of it.
+/// All methods except [#answer], and all callbacks, run on the connection's loop (`query().home()`).
 public interface HttpExchange {
   HttpQuery query();
 
@@ -16,16 +16,15 @@ public interface HttpExchange {
   /// Whether it came over TLS.
   boolean isSecure();
 
-  /// The common name in the certificate that its client has shown; null when there is none, or such names sign nobody
-  /// in.
+  /// The common name of the client certificate; null when there is none, or certificate authentication is off.
   @Nullable String certificateName();
 
-  /// Begins to hand over the request's body. At most once; without it the body is passed over.
+  /// Starts to deliver the request body. Call it at most once. Otherwise the body is discarded.
   void read(BodyReader reader);
 
-  /// Takes a body as fast as it can, and no faster.
+  /// Receives a body, with back-pressure.
   interface BodyReader {
-    /// @param piece the reader's to release
+    /// @param piece must be released by the reader
     /// @param next to be run once there is room for another piece
     void piece(ByteBuf piece, Runnable next);
 
@@ -34,7 +33,7 @@ public interface HttpExchange {
     /// No more will come: the connection is lost, or nothing came for too long.
     void broken(IOException why);
 
-    /// Whether the client may be silent for as long as it likes: what it says next may depend on what it hears.
+    /// Whether the client may be silent without a timeout, because its next request may depend on a response.
     default boolean isPatient() {
       return false;
     }
@@ -57,6 +56,7 @@ public interface HttpExchange {
   /// Runs `then` when the connection is gone before the answer is whole; at once if it is already.
   void whenClosed(Runnable then);
 
-  /// Runs `then` when nothing needs to be held for it any more: its answer has left, or the connection is gone.
+  /// Runs `then` when the response has been sent or the connection is closed, so that the request's memory can be
+  /// released.
   void whenOver(Runnable then);
 }

@@ -9,10 +9,9 @@ import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.util.List;
 
-/// What speaks HTTP on a connection, to the same handler in each version.
+/// Serves HTTP/1.1 and HTTP/2 on a connection with the same handler.
 ///
-/// @param handler answers the requests
-/// @param memory in which their heads are booked
+/// @param memory to which request headers are charged
 public record HttpFront(HttpHandler handler, MemoryBudget memory, HttpDeadlines deadlines) {
   /// The request's first line and its headers, each; as etcd.
   private static final int HEAD_BYTES_MAX = 1 << 20;

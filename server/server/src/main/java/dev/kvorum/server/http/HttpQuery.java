@@ -25,8 +25,8 @@ public record HttpQuery(
     HttpHeaders headers,
     @Nullable String redirect,
     Executor home) {
-  /// A target may have a megabyte. To take all of that apart would hold up everybody on the connection's loop, raft
-  /// among them, for half a second; what is longer than this, nobody means.
+  /// A request target can be a megabyte long. Parsing all of it would block the connection's loop, including Raft
+  /// traffic, for half a second. Real requests stay below these limits.
   private static final int PARAMETERS_MAX = 1_000;
 
   private static final int CLEANED_LENGTH_MAX = 16 * 1024;
@@ -47,7 +47,7 @@ public record HttpQuery(
         home);
   }
 
-  /// Whether `request` says what it wants, as far as its method demands it.
+  /// Whether `request` has the target that its method requires.
   static boolean namesPath(HttpRequest request) {
     String path = pathOf(withoutHost(request.uri()));
     try {
@@ -91,7 +91,7 @@ public record HttpQuery(
     return path.endsWith("/") && !parts.isEmpty() ? clean + "/" : clean;
   }
 
-  /// What cannot be read of them is passed over, as in Go, and what comes after the first thousand.
+  /// Skips malformed parameters, as Go does, and all after the first thousand.
   private static Map<String, List<String>> parameters(String query) {
     Map<String, List<String>> all = new HashMap<>();
     List<String> parts = Arrays.asList(query.split("&", PARAMETERS_MAX + 1)); // all that is left is the last of them

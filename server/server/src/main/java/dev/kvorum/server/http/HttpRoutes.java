@@ -96,7 +96,7 @@ public final class HttpRoutes implements HttpHandler {
     try {
       workers.execute(render);
     } catch (RejectedExecutionException full) {
-      render.run(); // now of all times somebody wants to see
+      render.run(); // the page is needed most under overload
     }
   }
 

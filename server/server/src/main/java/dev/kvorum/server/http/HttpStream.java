@@ -12,17 +12,17 @@ public interface HttpStream {
 
   void flush();
 
-  /// Whether the client has kept up so far; else whoever has more to say waits for [#whenWritable].
+  /// Whether the client has kept up. If not, wait for [#whenWritable] before writing more.
   boolean isWritable();
 
-  /// Flushes, and runs `then` once the client has caught up; the latest alone is heard. A client that takes nothing for
-  /// long is cut off.
+  /// Flushes, and runs `then` when the client has caught up. A later call replaces the callback. A client that reads
+  /// nothing for too long is disconnected.
   void whenWritable(Runnable then);
 
   /// The answer is whole.
   void end();
 
-  /// The answer will never be whole: the connection is closed, so that nobody takes it for complete.
+  /// Aborts the response by closing the connection, so that the client cannot take it for complete.
   void cut();
 
   /// A way to write chunks from other threads; null if the connection has none.

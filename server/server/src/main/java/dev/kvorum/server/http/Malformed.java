@@ -6,11 +6,11 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpRequest;
 import org.jspecify.annotations.Nullable;
 
-/// What is no request, and how Go's servers say so. Whatever follows on such a connection cannot be trusted either.
+/// Refuses malformed requests as Go's servers do. The connection cannot be used afterwards.
 final class Malformed {
   private Malformed() {}
 
-  /// @return null when `request` is one
+  /// @return null when `request` is well-formed
   static @Nullable HttpAnswer refusal(HttpRequest request) {
     if (request.decoderResult().isFailure()) {
       return request.decoderResult().cause() instanceof TooLongFrameException

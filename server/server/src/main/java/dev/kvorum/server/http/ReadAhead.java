@@ -7,10 +7,10 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// What came of a connection before anybody had use for it. One read may bring hundreds of requests; they are handed on
-/// one by one, as they are asked for, and no more is read before they are gone.
+/// Queues a connection's decoded messages until they are requested. One read can contain hundreds of requests. They are
+/// passed on one at a time, and the next read waits until the queue is empty.
 ///
-/// (Netty's `FlowControlHandler` does the same by calling itself for each: as deep as there are messages.)
+/// Netty's `FlowControlHandler` does the same, but recurses once for each message.
 final class ReadAhead {
   /// What a parsed request or a piece takes besides its content.
   private static final long MESSAGE_BYTES = 256;
@@ -24,10 +24,10 @@ final class ReadAhead {
   private boolean ended;
 
   interface Taker {
-    /// @param message the taker's to release
+    /// @param message must be released by the taker
     void take(HttpObject message);
 
-    /// The client has said that nothing more will come. Heard whenever one asks for more.
+    /// The client has closed its output. Reported at each further request for input.
     void inputEnded();
   }
 
@@ -36,7 +36,7 @@ final class ReadAhead {
     this.taker = taker;
   }
 
-  /// Has the next message handed on, once.
+  /// Requests one more message.
   void ask() {
     asked = true;
     handOn();
@@ -66,7 +66,7 @@ final class ReadAhead {
     }
   }
 
-  /// Reads, if what was asked for is not there.
+  /// Reads from the socket if the requested message is not queued.
   void readOn() {
     if (!asked || handingOn) {
       return;

@@ -8,7 +8,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// A request's body on its way to its reader: the connection is asked for a piece when there is room for it.
+/// Passes a request body to its reader. It requests the next chunk only when the reader has room.
 final class RequestBody {
   private final Runnable ask;
   private final Patience silence;
@@ -17,8 +17,8 @@ final class RequestBody {
   private boolean over;
   private long passedOverBytes;
 
-  /// @param ask has the connection bring the next piece
-  /// @param silence begins whenever it is asked
+  /// @param ask requests the next chunk from the connection
+  /// @param silence restarted at each such request
   RequestBody(Runnable ask, Patience silence) {
     this.ask = ask;
     this.silence = silence;
@@ -73,7 +73,7 @@ final class RequestBody {
     }
   }
 
-  /// Has the rest brought for nobody. @return false when there is too much of it
+  /// Discards the rest of the body. Returns false when there is too much of it.
   boolean passOver() {
     over = true;
     if (!whole && passedOverBytes <= LingeringClose.DISCARDED_BYTES_MAX) {

@@ -32,8 +32,8 @@ import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
 import io.netty.util.ReferenceCountUtil;
 
-/// Makes a WebSocket look like a request that is being posted: what comes in frames is its body, and the lines of the
-/// answer leave as messages. Before an [HttpConnection], which goes on as before.
+/// Presents a WebSocket as a POST request: incoming frames are its body, and each line of the response is sent as a
+/// message. It sits before an unchanged [HttpConnection].
 final class WebSocketCodec extends ChannelDuplexHandler {
   private static final String BEARER = "Bearer";
 
@@ -47,9 +47,9 @@ final class WebSocketCodec extends ChannelDuplexHandler {
 
   private WebSocketCodec() {}
 
-  /// Shakes hands on `channel`, whose client has `asked` for it.
+  /// Completes the WebSocket handshake for the request `asked`.
   ///
-  /// @return the request that it is taken for
+  /// @return the equivalent POST request
   static HttpRequest handshake(Channel channel, HttpRequest asked) {
     channel.pipeline().addBefore(channel.pipeline().context(HttpConnection.class).name(), null, new WebSocketCodec());
     WebSocketServerHandshaker13 handshaker =
@@ -91,7 +91,7 @@ final class WebSocketCodec extends ChannelDuplexHandler {
     switch (message) {
       case PingWebSocketFrame ping -> context.writeAndFlush(new PongWebSocketFrame(ping.content()));
       case CloseWebSocketFrame close -> context.writeAndFlush(close).addListener(ChannelFutureListener.CLOSE);
-      case LastHttpContent end -> end.release(); // the end of the request that asked for all this
+      case LastHttpContent end -> end.release(); // the end of the upgrade request
       case HttpContent piece -> context.fireChannelRead(piece);
       default -> ReferenceCountUtil.release(message);
     }
@@ -110,7 +110,7 @@ final class WebSocketCodec extends ChannelDuplexHandler {
       }
       case HttpContent part -> context.write(frame(part.content()), promise);
       default -> {
-        ReferenceCountUtil.release(message); // a head, for which there is no place
+        ReferenceCountUtil.release(message); // a WebSocket has no response headers
         promise.setSuccess();
       }
     }

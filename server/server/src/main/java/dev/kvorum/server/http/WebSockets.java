@@ -4,10 +4,10 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 
-/// Lets clients talk in a WebSocket to what is served to those who post, as etcd's proxy does: each message is a piece
-/// of the body, and each line of the answer is a message. Browsers cannot write a body while they read the answer.
+/// Serves POST endpoints over a WebSocket, as etcd's proxy does. Each incoming message is a chunk of the body, and each
+/// line of the response is a message. Browsers cannot stream a request while they read the response.
 ///
-/// @param then answers both
+/// @param then handles both WebSocket and plain requests
 public record WebSockets(HttpHandler then) implements HttpHandler {
   private static final String VERSION = "13";
 

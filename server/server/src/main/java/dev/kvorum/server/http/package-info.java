@@ -1,5 +1,4 @@
-/// HTTP, in pieces: requests that are answered as they come, answers that never end. Start at [HttpHandler], and at
-/// [HttpConnection] for how a connection is kept.
+/// Streaming HTTP. Start at [HttpHandler] for requests, and at [HttpConnection] for the handling of a connection.
 @NullMarked
 package dev.kvorum.server.http;
 

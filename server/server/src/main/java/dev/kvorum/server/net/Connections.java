@@ -11,11 +11,11 @@ import jdk.net.ExtendedSocketOptions;
 
 /// The open connections of some listeners. Any thread.
 ///
-/// The kernel is told to look after silent peers as etcd has it: one that is gone without a word is noticed after two
-/// minutes and a half, not after two hours. And no more are accepted than leave the member the descriptors it needs for
-/// its files: a log that cannot begin its next segment stops the member.
+/// TCP keepalive has etcd's settings, so a dead peer is detected after two and a half minutes instead of two hours. The
+/// number of connections is limited to leave descriptors for files, because a member stops if it cannot create a WAL
+/// segment.
 public final class Connections {
-  /// etcd's share for everything that is no client's connection.
+  /// The descriptors that etcd reserves for everything except client connections.
   private static final int DESCRIPTORS_KEPT = 150;
 
   private static final int SILENT_SECONDS = 30;
@@ -109,8 +109,8 @@ public final class Connections {
     }
   }
 
-  /// Closes all of them, and any that comes still, whatever is being said on them. Clients take a lost connection for
-  /// "unavailable", where they would take a stream that is reset for a cancelled one.
+  /// Closes all connections, and any later ones, at once. Clients treat a lost connection as "unavailable", but a reset
+  /// stream as "cancelled".
   public void cutAll() {
     ended = true;
     cutOpen();

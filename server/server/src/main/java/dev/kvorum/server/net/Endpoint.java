@@ -2,7 +2,7 @@ package dev.kvorum.server.net;
 
 import java.io.IOException;
 
-/// Where a member serves clients. Names are looked up anew for each connection: members move.
+/// Where a member serves clients. The name is resolved for each connection, because addresses change.
 ///
 /// @param host a name or an address, without brackets
 public record Endpoint(String host, int port) {
@@ -24,7 +24,7 @@ public record Endpoint(String host, int port) {
         return new Endpoint(host, port);
       }
     } catch (NumberFormatException noPort) {
-      // said below
+      // reported below
     }
     throw new IOException("address " + place + ": missing port in address");
   }

@@ -5,7 +5,7 @@ import io.netty.channel.Channel;
 /// What a connection has to pass before it is served.
 @FunctionalInterface
 public interface Entrance {
-  /// Lets everybody in at once, and everybody read what is said.
+  /// Accepts every connection at once, without TLS.
   Entrance OPEN = (connection, serve) -> serve.run();
 
   /// Called on the connection's loop when it has been accepted, with an empty pipeline.

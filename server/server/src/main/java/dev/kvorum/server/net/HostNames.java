@@ -10,9 +10,8 @@ import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Names of hosts to addresses. Owned by one loop, which never waits for them: the system's resolver may take many
-/// seconds when name servers are down. Whoever asks for a name that is being looked up shares the answer, so that there
-/// is at most one thread a name.
+/// Resolves host names. Owned by one loop, which never blocks, because the system's resolver can take many seconds.
+/// Concurrent look-ups of one name share a thread and its result.
 public final class HostNames {
   private final EventLoop loop;
   private final Map<String, Promise<InetAddress[]>> underway = new HashMap<>();
@@ -21,7 +20,7 @@ public final class HostNames {
     this.loop = loop;
   }
 
-  /// @return heard of on the loop
+  /// @return completes on the loop
   public Future<InetAddress[]> addressesOf(String host) {
     InetAddress address =
         host.isEmpty() ? InetAddress.getLoopbackAddress() : NetUtil.createInetAddressFromIpAddressString(host);

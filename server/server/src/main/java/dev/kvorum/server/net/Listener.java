@@ -16,10 +16,9 @@ import java.net.StandardSocketOptions;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// A port, or a unix socket, that is listened on. It is taken once, before anything else is done, and given back at the
-/// end.
+/// A listening port or unix socket. It is bound once, at the very start, and released at the end.
 ///
-/// Whoever connects before [#serve] waits in the kernel's queue: a member that starts is slow to answer, not absent.
+/// Connections before [#serve] wait in the kernel's backlog, so a starting member appears slow and not absent.
 public final class Listener {
   private final Connections connections;
   private final Channel socket;
@@ -58,16 +57,16 @@ public final class Listener {
             : wanted;
   }
 
-  /// Takes an address; port 0 for a free one.
+  /// Binds an address; port 0 for a free one.
   ///
-  /// @param connections to which each is added
-  /// @throws IOException when it cannot be had
+  /// @param connections to which each accepted connection is added
+  /// @throws IOException when the bind fails
   public static Listener bind(InetSocketAddress address, EventLoops loops, Connections connections)
       throws IOException {
     return new Listener(address, loops, connections, false);
   }
 
-  /// Takes an address, be it a file's.
+  /// Binds a TCP address or a unix socket.
   ///
   /// @param shared whether other processes may listen on the same port (`SO_REUSEPORT`)
   public static Listener bind(SocketAddress address, EventLoops loops, Connections connections, boolean shared)
@@ -75,7 +74,7 @@ public final class Listener {
     return new Listener(address, loops, connections, shared);
   }
 
-  /// With the port that the kernel chose, if it had the choice. A unix socket has none: whoever made it knows its file.
+  /// The bound address, with the port that the kernel chose for port 0. Not for unix sockets.
   public InetSocketAddress address() {
     return (InetSocketAddress) address;
   }
@@ -93,15 +92,15 @@ public final class Listener {
     socket.config().setAutoRead(true);
   }
 
-  /// Accepts no more. The address may be taken for a moment still.
+  /// Stops accepting. The address may stay bound for a moment.
   public void refuse() {
     socket.close().awaitUninterruptibly();
   }
 
-  /// Accepts no more, and has given the address back.
+  /// Stops accepting, and returns when the address is released.
   public void stop() {
     refuse();
-    // a selector keeps a closed socket, and its address, until it next selects: which it has done once this is due
+    // a selector releases a closed socket only at its next select, which has happened when this task runs
     socket.eventLoop().schedule(() -> {}, 1, TimeUnit.MILLISECONDS).awaitUninterruptibly();
   }
 

@@ -5,10 +5,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Notices when what a connection waits for does not come in time. On the connection's loop.
+/// A timeout for a connection that waits for its peer. On the connection's loop.
 ///
-/// Waits begin and end with every piece, and hardly one of them is long: so a timer that is set stays set, and looks
-/// whether there is anything to complain about when it goes off.
+/// A wait begins and ends with every chunk, and few are long. So the timer is not rescheduled for each wait: when it
+/// fires, it checks whether the current wait has expired.
 public final class Patience {
   private final EventExecutor loop;
   private final long nanos;
@@ -17,7 +17,7 @@ public final class Patience {
   private long sinceNanos;
   private @Nullable Future<?> timer;
 
-  /// @param lost what to do then
+  /// @param lost runs when the timeout expires
   public Patience(EventExecutor loop, long nanos, Runnable lost) {
     this.loop = loop;
     this.nanos = nanos;
@@ -28,7 +28,7 @@ public final class Patience {
     return waiting;
   }
 
-  /// Begins to wait, anew if it did already.
+  /// Starts or restarts the timeout.
   public void begin() {
     waiting = true;
     sinceNanos = loop.ticker().nanoTime();

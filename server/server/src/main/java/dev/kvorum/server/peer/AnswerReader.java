@@ -4,12 +4,12 @@ import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.http.HttpStream;
 import io.netty.handler.codec.http.HttpHeaders;
 
-/// Hears an answer as it comes, and no faster than it asks for more. On the client's loop.
+/// Receives a streamed response, with back-pressure. On the client's loop.
 ///
-/// [#ended] or [#broken] comes last, once; neither does after the call was cancelled.
+/// The last call is [#ended] or [#broken], unless the request was cancelled.
 public interface AnswerReader extends HttpExchange.BodyReader {
-  /// The request is on its way. A body that was announced to come in pieces goes to `body`; who writes it stops when
-  /// the answer has ended or is broken: members may refuse before they have heard all.
+  /// The request has been sent. A chunked body is written to `body`. The writer must stop when the response ends or
+  /// fails, because a member may refuse before it has read the whole body.
   default void connected(HttpStream body) {}
 
   void head(int status, HttpHeaders headers);

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 
 /// The stream for appends, etcd's "msgapp v2".
 ///
-/// Most appends go on where the one before ended. Both ends remember that place, so that only the entries and the
-/// commit index need to be said:
+/// Most appends continue where the previous one ended. Both ends remember that position, so only the entries and the
+/// commit index are sent:
 ///
 /// ```text
 /// 00                                                     a heartbeat of the link

@@ -10,14 +10,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A stream that another member has asked this one for, and what waits to be written to it.
+/// An outgoing stream that a peer has opened, with its queue of messages.
 ///
 /// Messages come from the raft loop. The raft loop writes a few small messages itself if the connection has a
 /// [DirectOutput]. The connection's loop writes all others, and sends together what gathers during one of its turns.
 final class AttachedStream {
   private static final int MESSAGES_MAX = 4096;
 
-  /// How much is encoded before it is looked whether the connection takes more.
+  /// The bytes that are encoded between two checks of the connection's writability.
   private static final int BATCH_BYTES = 64 << 10;
 
   /// The most that the raft loop writes itself.
@@ -41,7 +41,7 @@ final class AttachedStream {
   /// @param home the connection's loop
   /// @param waitingBytesMax of the messages that the connection has not taken yet
   /// @param sentBytes to count in
-  /// @param onLoss hears on that loop that messages may have been lost with the stream
+  /// @param onLoss called on that loop when messages may have been lost with the stream
   AttachedStream(
       StreamEncoder encoder, HttpStream stream, Executor home, long waitingBytesMax, Counter sentBytes,
       Runnable onLoss) {
@@ -111,7 +111,7 @@ final class AttachedStream {
   }
 
   private void send() {
-    woken.set(false); // whoever adds from here on wakes this loop again
+    woken.set(false); // the next enqueued message wakes this loop again
     if (closed) {
       end();
       return;
@@ -139,7 +139,7 @@ final class AttachedStream {
     }
   }
 
-  /// Shows the other side that this one is there, unless it has more to read than it takes. Any thread.
+  /// Sends a link heartbeat, unless the connection is congested. Any thread.
   void beat() {
     onLoop(
         () -> {
@@ -166,6 +166,6 @@ final class AttachedStream {
   void end() {
     closed = true;
     waiting.clear();
-    onLoss.run(); // whether all that was written has arrived, nobody knows
+    onLoss.run(); // messages that were written may be lost
   }
 }

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A received database on its way to disk.
+/// Writes a received database to disk.
 ///
-/// Owned by the loop that brings it, which never waits for the disk: that is written elsewhere, one batch after
-/// another, and while it is behind no more is asked for than makes the next. Unless it is kept, nothing stays of it.
+/// Owned by the receiving loop, which never blocks. Workers write one batch at a time, and the loop reads ahead by at
+/// most one batch. The file is deleted unless [#keep] succeeds.
 final class DatabaseFile {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseFile.class);
 
@@ -35,7 +35,7 @@ final class DatabaseFile {
   private boolean busy;
   private boolean over;
 
-  /// Of whichever worker is at it.
+  /// Used only by the current worker.
   private SnapStore.@Nullable Receipt file;
 
   /// Opens the file, on a worker.
@@ -44,7 +44,7 @@ final class DatabaseFile {
     SnapStore.Receipt open() throws IOException;
   }
 
-  /// Hears that the file will last, and how long the disk took for that.
+  /// Called when the file is durable, with the time that the sync took.
   @FunctionalInterface
   interface Kept {
     void accept(long sizeBytes, long syncNanos);
@@ -58,7 +58,7 @@ final class DatabaseFile {
   /// @param digest the checksum that the sender has given, or null
   /// @param workers may wait for the disk
   /// @param home the loop that owns this
-  /// @param onFailure heard there, once; nothing else is afterwards
+  /// @param onFailure called once on that loop; no other callback follows
   DatabaseFile(
       Opening opening, @Nullable String digest, Executor workers, Executor home, Consumer<IOException> onFailure) {
     this.opening = opening;
@@ -87,7 +87,7 @@ final class DatabaseFile {
     }
   }
 
-  /// Makes it last, once all is written.
+  /// Makes the file durable after all writes.
   void keep(Kept kept) {
     onKept = kept;
     if (!busy && !over) {
@@ -95,7 +95,7 @@ final class DatabaseFile {
     }
   }
 
-  /// Leaves nothing of it, unless it was kept.
+  /// Deletes the file, unless it was kept.
   void discard() {
     if (!over) {
       over = true;

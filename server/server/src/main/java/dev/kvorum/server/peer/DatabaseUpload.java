@@ -23,10 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// A snapshot on its way to another member: its message, and the whole database behind it.
+/// Uploads a snapshot message and its database to another member.
 ///
-/// Owned by the client's loop. The file is read elsewhere, piece by piece, and each only once the connection has taken
-/// the one before. Once the connection stands, the only deadline is the member's, which watches [#sentBytes].
+/// Owned by the client's loop. A worker reads the next chunk of the file when the connection has taken the previous
+/// one. After the connect, the only deadline is the member's, which watches [#sentBytes].
 final class DatabaseUpload implements SnapshotTransfer {
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseUpload.class);
 

@@ -25,7 +25,7 @@ final class DialFailure {
     return new IOException("dial " + NetworkAddress.text(address) + ": " + reason, why);
   }
 
-  /// Whether nobody listens at an address whose machine answers.
+  /// Whether the host is up but refused the connection.
   static boolean isRefusal(IOException failure) {
     return failure.getCause() instanceof ConnectException
         && String.valueOf(failure.getMessage()).endsWith("connection refused");

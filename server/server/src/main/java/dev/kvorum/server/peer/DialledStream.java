@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// A stream that this member asks another for, and reads. It is asked for again for as long as the link lasts.
+/// An incoming stream that this member opens to a peer. It is reopened for as long as the link exists.
 ///
 /// Owned by the client's loop.
 final class DialledStream {
@@ -37,7 +37,7 @@ final class DialledStream {
   private final UrlPicker urls;
   private final PeerStatus status;
   private final Counter receivedBytes;
-  /// Where nobody listened, as far as that is all there is to tell of the other member.
+  /// The URLs that refused the connection, since the last result of any other kind.
   private final Set<GoUrl> deserted = new HashSet<>();
   private Cancellable call = () -> {};
   private boolean stopped;
@@ -69,14 +69,14 @@ final class DialledStream {
     call.cancel();
   }
 
-  /// One answer to the question for the stream.
+  /// One attempt to open the stream.
   private final class Attempt implements AnswerReader {
     private final GoUrl url;
     private final long begunNanos = System.nanoTime();
     private final CompletableFuture<PeerAnswer> refusal = new CompletableFuture<>();
     private final WholeAnswer refused = new WholeAnswer(REFUSAL_BYTES_MAX, refusal, none -> {});
     private HttpHeaders headers = new DefaultHttpHeaders();
-    private @Nullable StreamDecoder decoder; // once the stream stands
+    private @Nullable StreamDecoder decoder; // set when the stream is established
 
     Attempt(GoUrl url) {
       this.url = url;
@@ -111,7 +111,7 @@ final class DialledStream {
       try {
         receivedBytes.add(piece.readableBytes());
         decoder.decode(piece, local::receive);
-        status.reached(); // whatever has failed on another way
+        status.reached(); // even if another channel has failed
         next.run();
       } catch (WireFormatException e) {
         local.metrics().peerReceivedFailures.labels(MemberIds.toHex(remote)).increment();
@@ -121,7 +121,7 @@ final class DialledStream {
       }
     }
 
-    /// What else it says is of no use.
+    /// Abandons the rest of the response.
     private void giveUp(Exception why) {
       call.cancel();
       broken(new IOException(why.getMessage(), why));
@@ -171,7 +171,7 @@ final class DialledStream {
       return PostOutcome.precondition(text);
     }
 
-    /// Whether the other member is out of reach shows when it is asked again: it may only have replaced the stream.
+    /// Only the next attempt shows whether the peer is unreachable. It may just have replaced the stream.
     @Override
     public void broken(IOException why) {
       if (decoder == null) {
@@ -192,7 +192,7 @@ final class DialledStream {
     }
   }
 
-  /// Who listens at none of its addresses, though their machines answer, has ended.
+  /// A member whose addresses all refuse connections has stopped.
   private void lookWhetherEnded(GoUrl url, IOException why) {
     if (!DialFailure.isRefusal(why)) {
       deserted.clear();

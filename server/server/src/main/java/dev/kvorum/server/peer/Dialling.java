@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 public record Dialling(@Nullable ClientTls tls, @Nullable InetAddress from) {
   public static final Dialling PLAIN = new Dialling(null, null);
 
-  /// With the gate `SetMemberLocalAddr`, the first address in the advertised peer URLs that means something to other
-  /// machines. On one with several, the kernel may choose another, which the member's certificate does not name.
+  /// With the gate `SetMemberLocalAddr`, the first non-loopback address in the advertised peer URLs. On a host with
+  /// several addresses, the kernel might choose one that the member's certificate does not name.
   public static @Nullable InetAddress localAddress(ServerConfig config) {
     if (!config.gates().isOn(Gate.SetMemberLocalAddr)) {
       return null;

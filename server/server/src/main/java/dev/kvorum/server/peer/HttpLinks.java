@@ -29,11 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// The links of a member to the others over HTTP, as etcd's members have them.
+/// A member's links to its peers, over etcd's HTTP peer protocol.
 ///
-/// What goes out begins here; what comes in, at [#handler], which the peer port serves. The members this one knows have
-/// a [PeerLink] each. Others may know more: who has been added while this one was behind calls, and must be answered
-/// before this one has read of it. Such strangers have a [Pipeline] each, until they turn out to be members.
+/// Outgoing traffic starts here. Incoming traffic arrives at [#handler] on the peer port. Each known member has a
+/// [PeerLink]. A member that was added while this one lagged must be answered before its addition is applied here. Such
+/// a *stranger* has a [Pipeline] until then.
 public final class HttpLinks implements PeerLinks {
   private static final Logger LOG = LoggerFactory.getLogger(HttpLinks.class);
 
@@ -51,8 +51,8 @@ public final class HttpLinks implements PeerLinks {
   private volatile @Nullable LocalEnd local;
 
   /// @param memory its plan limits the messages
-  /// @param loops on which members are asked
-  /// @param apis how they are asked other things than raft's
+  /// @param loops for outgoing connections
+  /// @param apis creates the clients for requests other than Raft messages
   public HttpLinks(
       World world,
       MemoryBudget memory,
@@ -68,7 +68,7 @@ public final class HttpLinks implements PeerLinks {
     this.metrics = metrics;
   }
 
-  /// Somebody whom this member can answer, and no more.
+  /// A peer that is not yet known as a member. This member can only send messages to it.
   private record Stranger(PeerClient client, Pipeline pipeline) {}
 
   /// What is served under `/raft` on the peer port.
@@ -92,9 +92,10 @@ public final class HttpLinks implements PeerLinks {
     return Objects.requireNonNull(local, "started first");
   }
 
-  // ---- Who there is
+  // ---- Membership
 
-  /// Only a removal ends a link: who starts learns of the members one by one, and needs them all before that.
+  /// Only a removal ends a link, because a starting member learns of its peers one by one and needs them all before
+  /// that.
   @Override
   public void members(MembershipView view) {
     LocalEnd end = local();
@@ -170,7 +171,7 @@ public final class HttpLinks implements PeerLinks {
     return line.addKeyValue("local-member-id", end.hexId());
   }
 
-  /// Somebody of this cluster has called whom this member has not heard of, and says where it can be reached.
+  /// An unknown member of this cluster has called, and has given its URLs.
   private void met(long id, List<String> texts) {
     LocalEnd end = local();
     if (end.member().isRemoved(id) || strangers.size() >= STRANGERS_MAX) {

@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This member, as all its links have it in common: the way in for what arrives, until the links are stopped, and how
-/// it introduces itself. Any thread.
+/// The local side that all links share: it delivers incoming traffic to the member until the links stop, and supplies
+/// the identifying headers. Any thread.
 final class LocalEnd {
   private static final Logger LOG = LoggerFactory.getLogger(LocalEnd.class);
 
@@ -84,8 +84,8 @@ final class LocalEnd {
     return memory.ofPeers();
   }
 
-  /// The longest message that is read from a stream. Streams are few, and are not booked: requests that fill the memory
-  /// wait for what comes this way. It is more than this member would take from a client.
+  /// The longest message that is read from a stream, which is more than this member accepts from a client. Streams are
+  /// few and are not charged, because the requests that fill the budget wait for their messages.
   int streamedBytesMax() {
     return (int) Math.min(StreamDecoder.MESSAGE_BYTES_MAX, memory.plan().peerMessageBytesMax());
   }
@@ -99,7 +99,7 @@ final class LocalEnd {
     return metrics;
   }
 
-  /// Somebody has posted what tells no sender. By his machine, for his port is another each time.
+  /// Counts a message without a readable sender. The label is the host only, because the port changes each time.
   void countUnreadable(SocketAddress from) {
     String machine = from instanceof InetSocketAddress address ? address.getHostString() : from.toString();
     metrics.peerReceivedFailures.labels(machine).increment();
@@ -119,9 +119,9 @@ final class LocalEnd {
     return stopped;
   }
 
-  // ---- What the member hears
+  // ---- Delivery to the member
 
-  /// Raft takes it for granted that entries follow each other, and would stop this member if they did not.
+  /// Raft assumes consecutive entries, and would stop this member otherwise.
   void receive(Message message) {
     boolean isLinkHeartbeat = message instanceof Message.Heartbeat && message.from() == 0 && message.to() == 0;
     if (stopped || isLinkHeartbeat) {

@@ -91,10 +91,10 @@ final class MessageReceipt implements HttpExchange.BodyReader {
     answer(HttpAnswer.error(status, answer));
   }
 
-  /// What to answer to who must not be listened to; null when `message` may come in.
+  /// The response to a message that must be rejected; null when `message` is accepted.
   ///
-  /// To a message for another member etcd answers with the status of a removal, by which a sender that has only
-  /// mistaken an address ends for good. So ours is another.
+  /// etcd rejects a message for another member with the status of a removal, which stops a sender that only has a wrong
+  /// address. Kvorum uses a different status.
   static @Nullable HttpAnswer refusal(LocalEnd local, Message message) {
     if (local.member().isRemoved(message.from())) {
       LOG.atWarn()

@@ -6,7 +6,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// Lets the first answer through, and no other. Any thread.
+/// Passes on only the first response. Any thread.
 final class OneAnswer<A> implements Reply<A> {
   private final Reply<A> reply;
   private final AtomicBoolean answered = new AtomicBoolean();

@@ -3,9 +3,9 @@ package dev.kvorum.server.peer;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 
-/// The part of a stream that is being waited for, of a length known before it comes.
+/// Buffers the next part of a stream, whose length is known in advance.
 ///
-/// Its memory grows with what has come, not with what was announced. Not thread-safe.
+/// The buffer grows with the received bytes, not with the announced length. Not thread-safe.
 final class Part {
   private static final int KEPT_BYTES = 1 << 20;
 

@@ -7,9 +7,9 @@ import java.util.List;
 /// Makes a [PeerApi] that puts its questions to another member.
 @FunctionalInterface
 public interface PeerApis {
-  /// @param client for this member alone; it answers on one loop
+  /// @param client for this member only; it responds on one loop
   /// @param urls of the member, the one in use first; never empty
-  /// @param clusterId of both
-  /// @param timeoutNanos after which nobody waits for the answer any more
+  /// @param clusterId of both members
+  /// @param timeoutNanos for each request
   PeerApi to(PeerClient client, List<GoUrl> urls, long clusterId, long timeoutNanos);
 }

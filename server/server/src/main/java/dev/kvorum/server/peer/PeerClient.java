@@ -48,9 +48,8 @@ import org.jspecify.annotations.Nullable;
 /// client.ask(PeerRequest.get(url, "/members"), timeoutNanos, answerBytesMax).thenAccept(answer -> …);
 /// ```
 ///
-/// Any thread may ask. All that is heard is heard on the client's one loop, which must not be blocked. A connection is
-/// kept for the next question for as long as other members keep theirs open. Nothing is asked twice by itself: a
-/// proposal that came twice would happen twice.
+/// Any thread may send requests. All callbacks run on the client's loop and must not block. Idle connections are
+/// reused. Requests are never retried, because a repeated proposal would be applied twice.
 public final class PeerClient implements AutoCloseable {
   /// Shorter than the 5 s after which etcd closes a silent connection: one that is being closed must not be taken.
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(4_500);
@@ -78,12 +77,12 @@ public final class PeerClient implements AutoCloseable {
   private final Map<String, Deque<PeerConnection>> idle = new HashMap<>();
   private boolean closed;
 
-  /// How long another member may take, each time anew.
+  /// The timeouts of a request. Progress restarts them.
   ///
-  /// @param dialNanos until a connection stands, names looked up
+  /// @param dialNanos to resolve the name and connect
   /// @param handshakeNanos for the TLS handshake after that; never more than 10 s, as in etcd
-  /// @param writeNanos without taking anything of the request
-  /// @param readNanos without saying anything, once the request is whole
+  /// @param writeNanos while the peer reads nothing of the request
+  /// @param readNanos while the peer sends nothing, after the whole request
   public record Deadlines(long dialNanos, long handshakeNanos, long writeNanos, long readNanos) {
     /// The handshake may take as long as an answer may be silent.
     public Deadlines(long dialNanos, long writeNanos, long readNanos) {
@@ -124,7 +123,7 @@ public final class PeerClient implements AutoCloseable {
     return answer;
   }
 
-  /// As above, for as long as the other side goes on taking and saying something.
+  /// As above, but it times out only when the peer makes no progress.
   public CompletableFuture<PeerAnswer> ask(PeerRequest request, Deadlines deadlines, int answerBytesMax) {
     return ask(request, deadlines, answerBytesMax, whole -> {});
   }
@@ -149,9 +148,9 @@ public final class PeerClient implements AutoCloseable {
     return answer;
   }
 
-  /// Asks, and hands over the answer as it comes.
+  /// Sends a request and streams the response.
   ///
-  /// @return ends the call at once; `reader` hears no more
+  /// @return cancels the call at once; `reader` gets no further calls
   /// @throws RejectedExecutionException once the loop has ended
   public Cancellable open(PeerRequest request, Deadlines deadlines, AnswerReader reader) {
     Call call = new Call(request, deadlines, reader);

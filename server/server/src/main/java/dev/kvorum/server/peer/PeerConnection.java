@@ -37,13 +37,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// As [HttpStream] it is the body of the request under way.
 final class PeerConnection extends ChannelInboundHandlerAdapter implements HttpStream {
-  /// How often in a deadline it is looked whether that has passed.
+  /// The number of timeout checks within one timeout.
   private static final int LOOKS = 4;
 
   private static final Runnable NOTHING = () -> {};
 
   private final Channel channel;
-  /// Of the answer, come before its reader had room.
+  /// Response chunks that arrived before the reader had room.
   private final Deque<HttpContent> ahead = new ArrayDeque<>();
 
   private Deadlines deadlines = new Deadlines(0, 0, 0);
@@ -276,7 +276,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements HttpS
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (TlsFailure.isOne(cause)) {
-      fail(TlsFailure.of(cause)); // a refusal may come once we have begun to speak
+      fail(TlsFailure.of(cause)); // a TLS rejection can arrive after the request has begun
       return;
     }
     String why = cause instanceof ClosedChannelException ? "connection lost" : String.valueOf(cause.getMessage());
@@ -291,14 +291,14 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements HttpS
     }
   }
 
-  /// Ends the exchange that `answerReader` hears, if it is not over.
+  /// Ends the exchange of `answerReader`, if it is still running.
   void abandon(AnswerReader answerReader) {
     if (reader == answerReader) {
       close();
     }
   }
 
-  /// Nothing is heard any more.
+  /// Closes the connection without further callbacks.
   void close() {
     release();
     channel.close();

@@ -4,7 +4,7 @@ import dev.kvorum.state.schema.Version;
 import io.netty.handler.codec.http.HttpHeaders;
 import org.jspecify.annotations.Nullable;
 
-/// The headers by which members introduce themselves, and what is asked of them.
+/// The headers that identify a member to its peers, and their validation.
 public final class PeerHeaders {
   static final String FROM = "X-Server-From";
   static final String VERSION = "X-Server-Version";
@@ -13,7 +13,7 @@ public final class PeerHeaders {
   public static final String URLS = "X-Peerurls";
   static final String TO = "X-Raft-To";
 
-  /// Members before 2.1 do not say theirs.
+  /// Members older than 2.1 send no version.
   private static final String SILENT_VERSION = "2.0.0";
 
   static final String INCOMPATIBLE_VERSION = "incompatible version";
@@ -21,9 +21,9 @@ public final class PeerHeaders {
 
   private PeerHeaders() {}
 
-  /// Why nothing is to be taken from who sent `headers`, in etcd's words; null when all is well.
+  /// etcd's error text for rejecting the sender of `headers`; null when the sender is accepted.
   ///
-  /// A member of a higher version is welcome: it knows how to speak to this one, or would not try.
+  /// A newer version is accepted, because the newer member is responsible for compatibility.
   static @Nullable String refusal(HttpHeaders headers, String clusterId) {
     Version minCluster = version(headers, MIN_CLUSTER_VERSION);
     if (isTooOld(headers) || minCluster == null || Version.SERVER.majorMinor().isBelow(minCluster.majorMinor())) {
@@ -32,7 +32,7 @@ public final class PeerHeaders {
     return clusterId.equals(headers.get(CLUSTER_ID)) ? null : CLUSTER_ID_MISMATCH;
   }
 
-  /// Whether nothing is to be taken from who sent `headers`, in a request or in an answer, for its version.
+  /// Whether the sender of this request or response has a version that is too old.
   static boolean isTooOld(HttpHeaders headers) {
     Version remote = version(headers, VERSION);
     return remote == null || remote.majorMinor().isBelow(Version.OLDEST_PEER);

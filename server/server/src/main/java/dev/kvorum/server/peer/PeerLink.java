@@ -22,14 +22,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// Everything between this member and one other.
+/// The link between this member and one peer.
 ///
-/// Each of the two asks the other for two streams and reads them; so this one writes to the streams that the other has
-/// asked for, and posts what has to go out while there are none. Whatever this side asks is asked on one loop.
+/// Each side opens two streams and reads them. So this member writes to the streams that the peer has opened, and uses
+/// POST requests while there are none. All outgoing requests run on one loop.
 final class PeerLink {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 
-  /// How many heartbeats a stream is worth within the time that its reader waits for one.
+  /// The number of link heartbeats within one read timeout of the peer.
   private static final int BEATS = 3;
 
   private final LocalEnd local;
@@ -47,7 +47,7 @@ final class PeerLink {
   private final Counter sentBytes;
   private volatile boolean stopped;
 
-  /// @param loop where it asks
+  /// @param loop for outgoing requests
   /// @param urls not empty
   PeerLink(LocalEnd local, long remote, List<GoUrl> urls, EventLoop loop, PeerApis apis) {
     this.local = local;
@@ -91,7 +91,7 @@ final class PeerLink {
     }
   }
 
-  /// @return whether these are others than before
+  /// @return whether the URLs have changed
   boolean update(List<GoUrl> latest) {
     return urls.update(latest);
   }
@@ -143,10 +143,10 @@ final class PeerLink {
     };
   }
 
-  /// The other member has asked for a stream: from now on messages go there, and no longer to the one it had.
+  /// The peer has opened a stream, which replaces its previous one.
   ///
   /// @param home the connection's loop
-  /// @return hears on that loop when the connection is gone
+  /// @return to be run on that loop when the connection closes
   Runnable attach(StreamKind kind, HttpStream stream, Executor home) {
     AttachedStream latest =
         new AttachedStream(

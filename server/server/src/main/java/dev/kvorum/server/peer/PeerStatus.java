@@ -52,7 +52,7 @@ final class PeerStatus {
         .log("peer became inactive (message send to peer failed)");
   }
 
-  /// The link ends; there is no more to say about it.
+  /// Ends the link. Later changes are not logged.
   void end() {
     ended = true;
     if (activeSince.getAndSet(PeerLinks.INACTIVE) != PeerLinks.INACTIVE) {

@@ -8,9 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Bytes in the order in which they are to be sent: short parts gathered in buffers, long ones as they are.
-///
-/// What is sent in few pieces costs few calls; what is long enough is not worth copying for that.
+/// A sequence of bytes to send. Short parts are copied into buffers, to save writes. Long parts are passed by
+/// reference.
 final class Pieces {
   private static final int BUFFER_BYTES_MIN = 8 << 10;
   private static final int BUFFER_BYTES_MAX = 64 << 10;

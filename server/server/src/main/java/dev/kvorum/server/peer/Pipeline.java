@@ -7,8 +7,8 @@ import dev.kvorum.wal.MessageCodec;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// Messages to one member as requests of their own, a few at a time: for as long as no stream stands, and for members
-/// that are known only from what they sent.
+/// Sends messages to one member as separate POST requests, a few at a time. It is used while there is no stream, and
+/// for peers that are not yet known as members.
 ///
 /// Owned by the client's loop.
 final class Pipeline {

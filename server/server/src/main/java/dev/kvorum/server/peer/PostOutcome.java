@@ -2,7 +2,7 @@ package dev.kvorum.server.peer;
 
 import java.io.IOException;
 
-/// What a member meant by its answer to a posted message or database.
+/// The meaning of a peer's response to a posted message or database.
 enum PostOutcome {
   TAKEN,
   REFUSED,
@@ -10,8 +10,8 @@ enum PostOutcome {
   /// This member is no longer one of the cluster.
   REMOVED;
 
-  /// The status alone does not say so: etcd has the same for what went to the wrong member, and proxies for what they
-  /// let nobody do.
+  /// The status alone does not prove a removal: etcd also uses it for a message to the wrong member, and proxies use it
+  /// for denied requests.
   private static final String REMOVAL = "removed member";
 
   static PostOutcome of(PeerAnswer answer) {
@@ -36,7 +36,7 @@ enum PostOutcome {
         });
   }
 
-  /// What a member that asks for another cluster or version means by its refusal.
+  /// The error for a refusal because of a different cluster ID or version.
   static String precondition(String text) {
     return switch (text) {
       case PeerHeaders.INCOMPATIBLE_VERSION, PeerHeaders.CLUSTER_ID_MISMATCH -> text;

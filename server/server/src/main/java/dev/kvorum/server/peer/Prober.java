@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// Measures how far another member is, and how far its clock is off: for people only. Owned by the client's loop.
+/// Measures a peer's round-trip time and clock difference, for monitoring only. Owned by the client's loop.
 final class Prober {
   private static final Logger LOG = LoggerFactory.getLogger(Prober.class);
 

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What other members ask of raft: everything under `/raft` on the peer port.
+/// Serves everything under `/raft` on the peer port.
 ///
-/// A member of Go's etcd ends for good when it is told that it was removed. So it is told so only when it was.
+/// An etcd member stops permanently when it is told that it was removed, so only a removed member gets that response.
 final class RaftHandler implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(RaftHandler.class);
 
@@ -26,8 +26,8 @@ final class RaftHandler implements HttpHandler {
   private final LongFunction<@Nullable PeerLink> links;
   private final BiConsumer<Long, List<String>> onStranger;
 
-  /// @param links answers null for who is no member of the cluster, as far as this one knows
-  /// @param onStranger hears who else belongs to the cluster, and where it says that it can be reached
+  /// @param links returns null for an ID that is not a known member
+  /// @param onStranger receives the ID and URLs of an unknown member of this cluster
   RaftHandler(
       LocalEnd local, LongFunction<@Nullable PeerLink> links, BiConsumer<Long, List<String>> onStranger) {
     this.local = local;

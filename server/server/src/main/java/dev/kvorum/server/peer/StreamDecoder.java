@@ -10,8 +10,8 @@ interface StreamDecoder {
   /// etcd's limit for a message.
   int MESSAGE_BYTES_MAX = 512 << 20;
 
-  /// Takes all of `piece`, whatever it ends in the middle of, and hands on each message that is whole with it.
+  /// Consumes all of `piece`, which may end inside a message, and passes on each complete message.
   ///
-  /// @throws WireFormatException for what no member writes; the stream makes no sense afterwards
+  /// @throws WireFormatException for malformed input; the stream is unusable afterwards
   void decode(ByteBuf piece, Consumer<Message> out) throws WireFormatException;
 }

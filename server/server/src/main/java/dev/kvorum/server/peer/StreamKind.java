@@ -48,8 +48,8 @@ enum StreamKind {
     };
   }
 
-  /// @param remote who writes the stream
-  /// @param local who reads it
+  /// @param remote the ID of the sending member
+  /// @param local the ID of the receiving member
   /// @param bytesMax of one message
   StreamDecoder decoder(long remote, long local, int bytesMax) {
     return switch (this) {

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Which of a member's URLs is used: the same one until it fails. Any thread; those who find the same fault at once
-/// move on by one together.
+/// Picks one of a member's URLs, and keeps it until it fails. Any thread; concurrent reports of one failure advance by
+/// only one URL.
 final class UrlPicker {
   private static final Logger LOG = LoggerFactory.getLogger(UrlPicker.class);
 

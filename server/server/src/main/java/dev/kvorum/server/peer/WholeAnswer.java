@@ -45,7 +45,7 @@ final class WholeAnswer implements AnswerReader {
       }
       piece.readBytes(body, piece.readableBytes());
     } catch (IOException e) {
-      answer.completeExceptionally(e); // memory does not fail
+      answer.completeExceptionally(e); // writing to memory cannot fail
     } finally {
       piece.release();
     }

@@ -1,6 +1,6 @@
-/// How members reach each other over HTTP: raft's messages, databases, and questions.
+/// The peer transport over HTTP: Raft messages, databases and other requests.
 ///
-/// Start at [PeerClient] for the asking side, and at `HttpLinks` for raft's.
+/// Start at [PeerClient] for outgoing requests, and at `HttpLinks` for Raft.
 @NullMarked
 package dev.kvorum.server.peer;
 

@@ -24,10 +24,10 @@ import java.util.concurrent.Executor;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
-/// A connection on its way through a [TlsEntrance]. On its loop, but for what takes long.
+/// Takes one connection through a [TlsEntrance]. It runs on the connection's loop, except for slow work.
 ///
-/// Nothing is spent on it before its first byte has come. Then the handshake, then whatever is to be known of the
-/// client; what it says meanwhile is kept for who serves it.
+/// It allocates nothing before the first byte. It then runs the handshake and checks the client. Data that arrives
+/// meanwhile is buffered for the next handler.
 final class Admission extends ChannelInboundHandlerAdapter {
   /// With which each handshake begins.
   private static final byte HANDSHAKE_RECORD = 22;
@@ -83,7 +83,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// People type `http` for `https`. A gRPC client could not read what we say.
+  /// Helps users that type `http` for `https`. A gRPC client could not read the response.
   private void refusePlain(ByteBuf said) {
     String begin = said.toString(StandardCharsets.US_ASCII);
     if (begin.matches("(?s)(GET|HEAD|POST|PUT|DELETE|OPTIONS) .*")) {
@@ -122,7 +122,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
       return;
     }
     handshake = prepared;
-    prepared.setHandshakeTimeoutMillis(0); // the time runs already
+    prepared.setHandshakeTimeoutMillis(0); // the deadline is already running
     connection.pipeline().addFirst(prepared);
     List<Object> heard = List.copyOf(kept);
     kept.clear();
@@ -145,7 +145,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
     }
   }
 
-  // ---- Who it is ----
+  // ---- The client's identity ----
 
   private void identify(ChannelHandlerContext context) {
     X509Certificate shown = certificate();
@@ -153,7 +153,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
       letIn(context);
       return;
     }
-    if (shown.getNotAfter().toInstant().isBefore(Instant.now())) { // since the session began that is resumed
+    if (shown.getNotAfter().toInstant().isBefore(Instant.now())) { // a resumed session can outlive its certificate
       refuse(new RefusedCertificate(shown, new CertificateException("x509: certificate has expired")));
       return;
     }
@@ -161,7 +161,7 @@ final class Admission extends ChannelInboundHandlerAdapter {
       ClientCertificate.note(connection, shown);
     }
     if (!(connection.remoteAddress() instanceof InetSocketAddress from)) {
-      letIn(context); // by a unix socket, which is at home
+      letIn(context); // a unix socket has no address to check
       return;
     }
     ClientAddress address = new ClientAddress(SubjectNames.of(shown), from.getAddress().getHostAddress());

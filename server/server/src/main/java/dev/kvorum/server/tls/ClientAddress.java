@@ -18,12 +18,12 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Whether a certificate speaks for the address that its owner connects from. A certificate that names no hosts may be
-/// used anywhere.
+/// Checks that a client certificate is valid for the client's address. A certificate that names no hosts is valid
+/// anywhere.
 ///
-/// @param address in numbers
+/// @param address numeric
 record ClientAddress(SubjectNames names, String address) {
-  /// Whether that is so as far as can be seen without asking name servers.
+  /// Whether the certificate matches without a DNS look-up.
   boolean isNamed() {
     return names.isEmpty() || names.cover(address);
   }

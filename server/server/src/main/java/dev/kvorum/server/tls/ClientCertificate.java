@@ -16,7 +16,7 @@ public final class ClientCertificate {
     connection.attr(NAME).set(SubjectNames.commonName(certificate));
   }
 
-  /// Its common name; null when there is none, or certificates sign nobody in: that takes `--client-cert-auth`.
+  /// The common name; null without a certificate, or without `--client-cert-auth`.
   public static @Nullable String nameOf(Channel connection) {
     return connection.attr(NAME).get();
   }

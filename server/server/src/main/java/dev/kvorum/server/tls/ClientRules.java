@@ -6,10 +6,10 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/// Whom among those that an authority vouches for we let in.
+/// Restricts which of the clients with a trusted certificate are accepted.
 ///
-/// @param names of which the common name must be one; empty for any
-/// @param hosts of which the certificate must speak for one; empty for any
+/// @param names the allowed common names; empty for any
+/// @param hosts the certificate must be valid for one of them; empty for any
 record ClientRules(List<String> names, List<String> hosts) {
   static ClientRules of(Tls tls) {
     return new ClientRules(tls.allowedNames(), tls.allowedHostnames());

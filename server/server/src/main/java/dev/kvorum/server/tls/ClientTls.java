@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
-/// TLS on connections that we dial: what we show, and whom we believe. Any thread.
+/// TLS for outgoing connections: the client certificate and the trusted CAs. Any thread.
 public final class ClientTls {
   /// As etcd.
   private static final long HANDSHAKE_SECONDS = 10;
@@ -32,9 +32,9 @@ public final class ClientTls {
   private final Handshakes handshakes;
   private final ContextCache contexts = new ContextCache();
 
-  /// @param files null when there is nothing to show; when they name no authorities, the machine's are believed
-  /// @param rules which etcd has the certificates of servers fulfil, too
-  /// @param serverName what certificates must speak for; empty for the host that is dialled
+  /// @param files null for no client certificate; if they name no CAs, the system's CAs are trusted
+  /// @param rules which etcd also applies to server certificates
+  /// @param serverName for which certificates must be valid; empty for the dialled host
   ClientTls(
       @Nullable TlsFiles files,
       ClientRules rules,
@@ -48,10 +48,10 @@ public final class ClientTls {
     this.handshakes = handshakes;
   }
 
-  /// Shakes hands on a connection that has just been made.
+  /// Runs the TLS handshake on a new connection.
   ///
   /// @param host that was dialled
-  /// @return heard of on the connection's loop; it fails with what [dev.kvorum.api.tls.TlsFailure] understands
+  /// @return completes on the connection's loop; [dev.kvorum.api.tls.TlsFailure] understands its failures
   public Future<Channel> secure(Channel connection, String host) {
     Promise<Channel> secured = connection.eventLoop().newPromise();
     Executor thread = handshakes.next();
@@ -107,7 +107,7 @@ public final class ClientTls {
     return contexts.get(List.of(shown, trusted), () -> make(shown, trusted));
   }
 
-  /// @param trusted null when anybody is believed: nobody vouches for certificates that members make themselves
+  /// @param trusted null to accept any certificate, as self-signed members need
   private SslContext make(@Nullable Identity shown, @Nullable Authorities trusted) throws IOException {
     ProcessTls.beforeHandshakes();
     Verifier.Rule rule = trusted == null ? (chain, host) -> {} : (chain, host) -> check(chain, host, trusted);

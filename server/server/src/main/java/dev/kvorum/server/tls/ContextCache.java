@@ -5,8 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A context for handshakes, made anew when what it was made of has changed. With it go the sessions that clients could
-/// have resumed. Any thread.
+/// Caches a TLS context, and rebuilds it when its inputs change, which also drops the resumable sessions. Any thread.
 final class ContextCache {
   private volatile @Nullable Made last;
 

@@ -20,10 +20,10 @@ import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The work of all handshakes of some servers, on threads of its own: a flood of them slows only handshakes.
+/// Runs the TLS handshakes of some servers on separate threads, so that a flood slows only handshakes.
 ///
-/// The newest goes first: in a flood the others are late already, or belong to it. Clients who say no more are in
-/// nobody's way; when there are too many, the oldest is cut off.
+/// The newest handshake runs first, because in a flood the older ones are late already or part of the flood. Silent
+/// clients block no thread. When there are too many, the oldest is disconnected.
 public final class Handshakes {
   private static final Logger LOG = LoggerFactory.getLogger(Handshakes.class);
   private static final long IDLE_SECONDS = 10;
@@ -76,15 +76,15 @@ public final class Handshakes {
     threads.shutdownNow();
   }
 
-  /// For all that there is to be done in a new handshake, step by step.
+  /// The executor for the steps of a new handshake.
   Executor next() {
     long number = numbers.incrementAndGet();
     return task -> threads.execute(new Step(number, task));
   }
 
-  /// Counts a handshake whose other side we do not know.
+  /// Counts a handshake with an unauthenticated peer.
   ///
-  /// @return to be run once it is over, one way or another
+  /// @return to be run when the handshake ends, successfully or not
   Runnable opened(Channel connection) {
     long number = numbers.incrementAndGet();
     open.put(number, connection);

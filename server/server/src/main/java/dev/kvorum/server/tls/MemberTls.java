@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The TLS of one member: how others come in, by each kind of port, and how it dials other members.
+/// A member's TLS, for each kind of port and for connections to peers.
 ///
-/// All files are read at the start, where what is wrong with them is an error, and again when they have changed.
+/// All files are read at the start, where an invalid file is an error, and again when they change.
 public final class MemberTls {
   private static final Logger LOG = LoggerFactory.getLogger(MemberTls.class);
 
@@ -98,9 +98,9 @@ public final class MemberTls {
         .log("starting with " + kind + " TLS");
   }
 
-  /// To a port for other members. They are told of no HTTP/2: the streams between members are HTTP/1.1.
+  /// For a peer port. It does not offer HTTP/2, because peer streams use HTTP/1.1.
   ///
-  /// @param urls of that port; with `http` and `https` among them, it takes both
+  /// @param urls of that port; with `http` and `https` among them, it accepts both
   public Entrance peers(Collection<GoUrl> urls) {
     boolean atHome = !config.security().peerSkipClientSanVerification();
     return entrance(urls, ofPeers, config.security().peer(), "peer", atHome, List.of());
@@ -164,7 +164,7 @@ public final class MemberTls {
   /// For connections to other members.
   public ClientTls dialling() {
     Tls peer = config.security().peer();
-    // members that DNS names vouch for the domain, not for their hosts, unless they have an authority of their own
+    // with SRV discovery and no peer CA, certificates must be valid for the domain and not for the host
     String serverName = peer.trustedCaFile().isEmpty() ? config.discovery().srv() : "";
     return new ClientTls(ofPeers, ClientRules.of(peer), protocols, serverName, handshakes);
   }

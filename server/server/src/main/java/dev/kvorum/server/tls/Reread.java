@@ -15,10 +15,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What some files say, read again once they have changed. Any thread.
+/// A value that is parsed from files, and reloaded when they change. Any thread.
 ///
-/// Files are replaced one after the other, and are there half for a moment. What cannot be used is warned of, once, and
-/// the last that could stays in force.
+/// Files are replaced one by one, so they can be inconsistent for a moment. Invalid content is logged once, and the
+/// last valid value stays in use.
 final class Reread<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Reread.class);
 
@@ -42,10 +42,10 @@ final class Reread<T> {
     T read(List<byte[]> contents) throws IOException;
   }
 
-  /// @param stamps by which is seen that a file has changed; empty when it may have without that being seen
-  /// @param contents that were read last, good or not
-  /// @param value of the last good ones
-  /// @param complaint about them, empty when they are good
+  /// @param stamps detect a change of a file; empty when a change could go undetected
+  /// @param contents as last read, valid or not
+  /// @param value of the last valid contents
+  /// @param complaint about the last contents; empty when they are valid
   private record Reading<T>(List<Map<String, Object>> stamps, List<byte[]> contents, T value, String complaint) {}
 
   /// @throws IOException when they cannot be used, and says which they are

@@ -21,8 +21,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The certificates that were taken back, by their numbers alone: as in etcd, a list counts for every authority, and
-/// also when it is out of date.
+/// The serial numbers of revoked certificates. As in etcd, a list applies to every CA, even when it has expired.
 record RevokedSerials(Set<BigInteger> serials) {
   private static final Logger LOG = LoggerFactory.getLogger(RevokedSerials.class);
 
@@ -61,7 +60,7 @@ record RevokedSerials(Set<BigInteger> serials) {
     }
   }
 
-  /// @throws CertificateException when one of `chain` was taken back
+  /// @throws CertificateException when one of `chain` was revoked
   void check(List<X509Certificate> chain) throws CertificateException {
     for (X509Certificate certificate : chain) {
       if (serials.contains(certificate.getSerialNumber())) {

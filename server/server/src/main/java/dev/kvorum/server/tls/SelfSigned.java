@@ -32,8 +32,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A certificate of our own making, and its key, in files where etcd has them and of the form it gives them. Either
-/// takes up what the other has left.
+/// A self-signed certificate and its key, in etcd's files and format. etcd and Kvorum can use each other's files.
 ///
 /// @param certificate X.509 in PEM
 /// @param key SEC1 in PEM
@@ -158,7 +157,7 @@ record SelfSigned(Path certificate, Path key) {
       // what the key may be used for: signatures, encipherment of keys, revocation lists
       extension("2.5.29.15", true, Der.bits(1, (byte) 0b1010_0010)),
       extension("2.5.29.37", false, usage),
-      // it is an authority: its own
+      // it is its own CA
       extension("2.5.29.19", true, Der.of(Der.SEQUENCE, new Der(Der.BOOLEAN, new byte[] {-1}))),
       extension("2.5.29.14", false, new Der(Der.OCTET_STRING, digest.digest())),
       extension("2.5.29.17", false, Der.of(Der.SEQUENCE, names(hosts)))

@@ -25,17 +25,17 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/// Finds out whether somebody is who he is said to be, before others are led to him.
+/// Verifies a server's certificate before clients are directed to that server.
 public final class ServerCheck {
   private static final int PATIENCE_MILLIS = 5_000;
 
   private ServerCheck() {}
 
-  /// Shakes hands with a server, and leaves. Blocks.
+  /// Runs a handshake with a server and disconnects. Blocks.
   ///
-  /// @param name for which he must have a certificate
-  /// @param authorities the file of those who may have signed it; empty for the system's
-  /// @throws IOException when he has none, or is not there
+  /// @param name for which the certificate must be valid
+  /// @param authorities the file of trusted CAs; empty for the system's CAs
+  /// @throws IOException when the server is unreachable or has no such certificate
   public static void check(String host, int port, String name, String authorities, EventLoopGroup loops)
       throws IOException {
     Authorities trusted = authorities.isEmpty() ? Authorities.ofSystem() : TlsFiles.authorities(authorities).get();

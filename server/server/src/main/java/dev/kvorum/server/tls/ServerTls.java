@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a port shows to those who connect, and asks of them.
+/// The certificate that a port presents, and its requirements for clients.
 final class ServerTls {
   private final TlsFiles files;
   private final ClientRules rules;

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// Lets those in who speak TLS and show what they have to. [Admission] does it for one connection.
+/// Accepts TLS connections that meet the port's requirements. [Admission] handles one connection.
 final class TlsEntrance implements Entrance {
   private static final Logger LOG = LoggerFactory.getLogger(TlsEntrance.class);
 
@@ -22,10 +22,10 @@ final class TlsEntrance implements Entrance {
   private final Handshakes handshakes;
   private final Options options;
 
-  /// @param endpoint as the log calls it, `client` or `peer`
-  /// @param plainToo lets those in as well who speak no TLS
-  /// @param atHome whoever shows a certificate must be at an address that it speaks for
-  /// @param signsIn whoever shows a certificate is the user that it names
+  /// @param endpoint the name in the log, `client` or `peer`
+  /// @param plainToo also accept connections without TLS
+  /// @param atHome a client certificate must be valid for the client's address
+  /// @param signsIn a client certificate's common name authenticates the user
   record Options(String endpoint, boolean plainToo, boolean atHome, boolean signsIn) {}
 
   TlsEntrance(ServerTls tls, Handshakes handshakes, Options options) {
@@ -52,7 +52,7 @@ final class TlsEntrance implements Entrance {
     return new MeasuredSslHandler(tls.current().newEngine(connection.alloc()), thread);
   }
 
-  /// Says who was not let in, and why.
+  /// Logs a rejected connection with the reason.
   void refused(Channel connection, String serverName, Throwable why) {
     LoggingEventBuilder line =
         LOG.atLevel(TlsFailure.isEnd(why) ? Level.DEBUG : Level.WARN)

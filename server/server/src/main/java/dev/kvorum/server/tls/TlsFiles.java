@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the files say that belong to one kind of port. Each may read them, when they have changed.
+/// The TLS files of one kind of port. Each supplier may read its files again when they have changed.
 ///
-/// @param shown to those who connect
-/// @param shownToServers when we connect
-/// @param trusted to vouch for others; null when nobody was named
-/// @param revoked null when there is no list
-/// @param selfSigned nobody vouches for the members of this cluster
+/// @param shown the certificate for incoming connections
+/// @param shownToServers the certificate for outgoing connections
+/// @param trusted the CAs; null when none is configured
+/// @param revoked null when there is no revocation list
+/// @param selfSigned whether the members use self-signed certificates
 record TlsFiles(
     Supplier<Identity> shown,
     Supplier<Identity> shownToServers,
@@ -45,7 +45,7 @@ record TlsFiles(
         false);
   }
 
-  /// Of a certificate that we made ourselves: whoever comes is let in, as in etcd.
+  /// For a self-signed certificate. Every peer is accepted, as in etcd.
   static TlsFiles selfSigned(SelfSigned made) throws IOException {
     Supplier<Identity> shown = identity(made.certificate().toString(), made.key().toString());
     return new TlsFiles(shown, shown, null, null, true);
@@ -71,7 +71,7 @@ record TlsFiles(
             })::current;
   }
 
-  /// It is shown nevertheless, as in etcd: whoever trusts it may not look at the time.
+  /// A certificate outside its validity period is still used, as in etcd, because peers may not check the time.
   private static void warnOfTime(String file, X509Certificate certificate) {
     Instant now = Instant.now();
     if (now.isBefore(certificate.getNotBefore().toInstant()) || now.isAfter(certificate.getNotAfter().toInstant())) {

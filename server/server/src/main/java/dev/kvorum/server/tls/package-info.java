@@ -1,5 +1,5 @@
-/// TLS as etcd has it: certificates, keys, authorities and revocation lists from files that may change at any time, who
-/// is let in, and how other members are dialled. Start at [MemberTls].
+/// etcd's TLS: certificates, keys, CAs and revocation lists from files that may change at any time, the checks of
+/// clients, and connections to peers. Start at [MemberTls].
 @NullMarked
 package dev.kvorum.server.tls;
 

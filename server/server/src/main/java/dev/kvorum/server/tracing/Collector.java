@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Where spans are sent. When it ceases to take them the log says so, once.
+/// Exports spans to the collector. A failure is logged once, until an export succeeds again.
 final class Collector implements SpanExporter {
   private static final Logger LOG = LoggerFactory.getLogger(Collector.class);
   /// A gRPC target: a host, a port or both, optionally after `dns:///`.

@@ -10,7 +10,7 @@ import io.opentelemetry.context.Context;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// The span of one call, and within it that of what it asks: on a stream, each until the next is asked.
+/// The span of one call, with a child span for each request. On a stream, a request's span ends at the next request.
 ///
 /// Owned by the call's loop.
 final class TracedCall implements CallObserver {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /// Sends a span for each call that its caller traces, or that the sampling rate picks, to a collector (OTLP by gRPC).
 ///
-/// Nobody waits for the collector: spans queue up to a bound, and are dropped past it.
+/// Calls never wait for the collector. Spans are dropped when their queue is full.
 public final class Tracing implements CallTracer {
   private static final Logger LOG = LoggerFactory.getLogger(Tracing.class);
   private static final double MILLION = 1e6;
@@ -45,7 +45,7 @@ public final class Tracing implements CallTracer {
     this.tracer = provider.get("go.etcd.io/etcd");
   }
 
-  /// An address that is none is told in the log, and nothing is traced: that is no reason not to serve.
+  /// An invalid address is logged and disables tracing, but does not stop the server.
   public static CallTracer start(ServerConfig.Tracing config) {
     try {
       return new Tracing(config, new Collector(config.address()));
@@ -79,7 +79,7 @@ public final class Tracing implements CallTracer {
     INSTANCE;
 
     @Override
-    @Deprecated // and yet to be implemented by all
+    @Deprecated // deprecated, but still abstract
     public Iterable<String> keys(Call call) {
       return W3CTraceContextPropagator.getInstance().fields();
     }

@@ -28,7 +28,7 @@ class ClusterEntryTest {
 
   private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
 
-  /// Bound, but nobody listens.
+  /// Bound, but not listening.
   private final Socket silent = new Socket();
 
   @BeforeEach

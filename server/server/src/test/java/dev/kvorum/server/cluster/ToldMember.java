@@ -93,7 +93,7 @@ final class ToldMember implements PeerService {
     return clusterId;
   }
 
-  // ---- Raft's side, which nobody asks here
+  // ---- Raft's side, which these tests do not use
 
   @Override
   public boolean isRemoved(long member) {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Bodies and answers larger than memory, over real sockets: who sends waits for who reads.
+/// Bodies and responses larger than memory, over real sockets, with back-pressure.
 class HttpInPiecesTest {
   private static final int PIECE = 64 * 1024;
   private static final long LARGE = 200L << 20;

@@ -110,7 +110,7 @@ class PeerClientTest {
     assertThat(callers).hasSize(1);
   }
 
-  /// Who joins a cluster must not be sent to another one.
+  /// A joining member must not be redirected to another cluster.
   @Test
   void aRedirectIsAnAnswerAndNotFollowed() throws Exception {
     port.serve(exchange -> exchange.answer(HttpAnswer.redirect("/elsewhere", true)));

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the peer port answers to members, and to whoever else calls: status, headers and body as etcd's.
+/// The peer port's responses to members and to other callers. Status, headers and body are etcd's.
 class RaftHandlerTest {
   private static final long SELF = 0x1fe5fea60ea7a394L;
   private static final long PEER = 0x2bb1d0f680a7b5c5L;
@@ -123,7 +123,7 @@ class RaftHandlerTest {
     return new Message.Heartbeat(to, from, 2, 6, Bytes.EMPTY);
   }
 
-  // ---- Who may speak
+  // ---- Accepted senders
 
   @Test
   void whoeverIsNotOfThisClusterOrThisAgeIsTurnedAway() throws Exception {
@@ -168,7 +168,7 @@ class RaftHandlerTest {
     PeerAnswer removed = ask(post("/raft", MessageCodec.encode(heartbeat(SELF, REMOVED))));
     expect(removed, 403, "{\"message\":\"cannot process message from removed member\"}");
     assertThat(removed.headers().get("Content-Type")).isEqualTo("application/json");
-    // etcd says 403 here too, and ends members who only took a wrong address
+    // etcd says 403 here too, which stops members that only have a wrong address
     expect(
         ask(post("/raft", MessageCodec.encode(heartbeat(7, PEER)))),
         412,

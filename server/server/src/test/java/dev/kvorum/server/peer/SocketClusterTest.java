@@ -56,7 +56,7 @@ class SocketClusterTest {
     }
   }
 
-  /// With a log so short that whoever misses much is sent the database.
+  /// With a log so short that a lagging member needs a snapshot.
   private TestMember start(int at, TestPort port) throws Exception {
     return start(at, port, 0);
   }

@@ -70,7 +70,7 @@ class AdmissionTest {
     loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 
-  /// Tells everyone his name.
+  /// Responds to each client with its certificate's name.
   private static void greet(ChannelPipeline pipeline) {
     String name = Objects.requireNonNullElse(ClientCertificate.nameOf(pipeline.channel()), "nobody");
     pipeline.writeAndFlush(Unpooled.copiedBuffer(name + "\n", StandardCharsets.UTF_8));

@@ -62,7 +62,7 @@ class HeaderBlockTest {
   void refusesWhatIsMalformed() {
     for (String hex :
         new String[] {
-          "be", // an entry that nobody has told us
+          "be", // an entry that the server never sent
           "80",
           "00", "0005616263", // cut short
           "00ffffffffffffff", // a length beyond everything

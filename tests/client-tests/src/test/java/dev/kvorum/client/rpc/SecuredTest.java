@@ -88,7 +88,7 @@ class SecuredTest {
     range(url.toString(), right);
     range(url.toString().replace("https://", ""), right);
     range(url.toString().replace("127.0.0.1", "localhost"), right);
-    // whoever asks for it believes anybody
+    // verification can be switched off
     Tls careless = new Tls(null, file("client.pem"), file("client-key.pem"), false);
     range(url.toString(), careless);
   }

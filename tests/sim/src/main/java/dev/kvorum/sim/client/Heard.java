@@ -2,7 +2,7 @@ package dev.kvorum.sim.client;
 
 import dev.kvorum.api.EtcdException;
 
-/// What became of a question.
+/// The outcome of a request.
 sealed interface Heard {
   record Answered(byte[] bytes) implements Heard {}
 
@@ -11,7 +11,7 @@ sealed interface Heard {
   /// It never reached a member.
   record NotAsked() implements Heard {}
 
-  /// Nothing, in time.
+  /// No response arrived in time.
   record Nothing() implements Heard {}
 
   Heard NOT_ASKED = new NotAsked();

@@ -4,13 +4,13 @@ import dev.kvorum.env.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One lease's life as its owner saw it. Its key is nobody else's.
+/// The history of one lease as its owner saw it. No other client uses its key.
 public final class Leasing {
   final long id;
   final Bytes key;
   /// As granted.
   long ttlNanos;
-  /// When the renewals (and the grant) that were acknowledged were asked for, in order.
+  /// The request times of the grant and of the acknowledged renewals, in order.
   final List<Long> renewalsAskedNanos = new ArrayList<>();
   /// The responses to its renewals, in order.
   final List<Renewed> responses = new ArrayList<>();
@@ -38,7 +38,7 @@ public final class Leasing {
     return ttlNanos;
   }
 
-  /// When the newest renewal that was acknowledged, of those asked for by `nanos`, was asked for.
+  /// The request time of the newest acknowledged renewal that was requested by `nanos`.
   public long renewedAskedNanos(long nanos) {
     return renewalsAskedNanos.stream().mapToLong(Long::longValue).filter(asked -> asked <= nanos).max().orElseThrow();
   }

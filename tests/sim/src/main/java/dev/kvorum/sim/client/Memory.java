@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// All that the clients of one run have heard.
+/// All responses that the clients of one run have received.
 public final class Memory {
   private final List<Operation> operations = new ArrayList<>();
   private final List<Operation> serializable = new ArrayList<>();
@@ -26,14 +26,14 @@ public final class Memory {
     return operations;
   }
 
-  /// The same, with what is under way as the story ends: that, too, may have happened.
+  /// The same, including the requests in flight at the end of the run, which may have taken effect.
   public List<Operation> operationsAtTheEnd() {
     List<Operation> all = new ArrayList<>(operations);
     all.addAll(underWay.values());
     return all;
   }
 
-  /// A request is on its way. @return what to [#settle] it by
+  /// Records a request in flight, and returns the ticket for [#settle].
   long ask(int client, Request request, long nowNanos) {
     long ticket = tickets++;
     if (!isRead(request)) {
@@ -42,7 +42,7 @@ public final class Memory {
     return ticket;
   }
 
-  /// It is known what there is to remember of it.
+  /// The request is no longer in flight.
   void settle(long ticket) {
     underWay.remove(ticket);
   }
@@ -64,7 +64,7 @@ public final class Memory {
     return leases;
   }
 
-  /// The newest revision that anybody was told of.
+  /// The newest revision in any response.
   public long newestRevision() {
     long newest = 1;
     for (Operation operation : operations) {

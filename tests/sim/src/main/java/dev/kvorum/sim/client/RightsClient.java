@@ -12,10 +12,10 @@ import dev.kvorum.state.request.Request;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// Somebody who switches authentication on, gives users a right and takes it again, and has them try: from the moment
-/// that he was told so, the right must be there, or gone, on every member.
+/// Enables authentication, grants and revokes a user's permission, and tests it. Once a change is acknowledged, it must
+/// be in force on every member.
 ///
-/// Each user is new, and forgotten with the first change of which nobody knows whether it came about: it may still.
+/// Each user is new, and is abandoned after a change with an unknown outcome, which could still be applied.
 public final class RightsClient {
   private static final long TIMEOUT_NANOS = 10_000_000_000L;
   private static final int TRIES = 4;
@@ -88,7 +88,7 @@ public final class RightsClient {
     }
   }
 
-  /// Whether it certainly came about, now or before.
+  /// Whether the request has certainly been applied, now or earlier.
   private boolean isDone(AuthRequest request) {
     Node node = cluster.anyUp(random);
     if (node == null) {

@@ -7,8 +7,8 @@ import dev.kvorum.sim.world.Scheduler;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/// An operator who moves leadership about: mostly by asking the leader for some member, now and then the wrong one for
-/// the wrong one.
+/// An operator that transfers the leadership: usually a valid request to the leader, and sometimes with a wrong
+/// recipient or target.
 public final class TransferClient {
   private static final long TIMEOUT_NANOS = 10_000_000_000L;
 
@@ -54,7 +54,7 @@ public final class TransferClient {
     scheduler.trace().event(scheduler.now(), "transfer", asked.name() + " to " + heir.name() + " " + came);
   }
 
-  /// Once more, when all is well: `heir`, a voter, leads in the end. @return whether it does in time
+  /// In the recovery phase: transfers the leadership to the voter `heir`, and returns whether it leads in time.
   public boolean insist(Node heir, long withinNanos) {
     long deadline = scheduler.now() + withinNanos;
     while (scheduler.now() < deadline) {

@@ -5,7 +5,7 @@ import dev.kvorum.env.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One watcher over all its streams, and all it was told.
+/// One watcher across all its streams, with all responses that it received.
 public final class Watching {
   private final String name;
   private final Bytes key;
@@ -15,10 +15,10 @@ public final class Watching {
   private final boolean noDelete;
   private final boolean fragment;
   private final List<Stream> streams = new ArrayList<>();
-  /// What it asks for next; 0 until it has heard where "now" is.
+  /// The next revision to request; 0 until the current revision is known.
   long next;
 
-  /// One stream: where it was asked to begin, and what came.
+  /// One stream: its start revision and its responses.
   public static final class Stream {
     final String member;
     final long from;
@@ -29,7 +29,7 @@ public final class Watching {
       this.from = from;
     }
 
-    /// Who told.
+    /// The member that sent it.
     public String member() {
       return member;
     }
@@ -88,7 +88,7 @@ public final class Watching {
     return streams;
   }
 
-  /// The revision up to which it has been told everything.
+  /// The revision up to which all events were delivered.
   public long toldUpTo() {
     return next - 1;
   }

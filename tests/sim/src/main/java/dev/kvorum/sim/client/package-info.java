@@ -1,7 +1,7 @@
-/// Clients: what they ask, and what they remember of the answers for the judges.
+/// The simulated clients, and their records of responses for the judges.
 ///
-/// Starting point: [Caller], which asks one thing of one member over a network that loses things; [Memory], where all
-/// that was heard is kept.
+/// Start at [Caller], which sends one request to one member over a lossy network, and at [Memory], which keeps all
+/// responses.
 @NullMarked
 package dev.kvorum.sim.client;
 

@@ -13,18 +13,18 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
-/// Holds the configuration that each member's raft goes by against those that the log comes to, one after another: a
-/// member may pass over some, as a snapshot does, but never goes back while it lives.
+/// Checks each member's Raft configuration against the sequence of configurations in the log. A member may skip some,
+/// as with a snapshot, but never goes back until it restarts.
 public final class ConfigurationJudge {
   private final BiConsumer<String, String> found;
   private final List<ConfState> configurations = new ArrayList<>();
   private long newestIndex;
 
-  /// By member: which of the configurations it has come to in this life of it.
+  /// By member: the position in that sequence that it has reached since its start.
   private final Map<String, Integer> reached = new HashMap<>();
 
-  /// @param found hears the promise that was broken, and how
-  /// @param founders all of whom vote from the beginning; empty if the first member to start tells them
+  /// @param found receives the violated property and the details
+  /// @param founders the initial voters; empty if the first member to start reports them
   public ConfigurationJudge(BiConsumer<String, String> found, List<Long> founders) {
     this.found = found;
     configurations.add(configuration(new TreeSet<>(founders), new TreeSet<>()));
@@ -68,12 +68,12 @@ public final class ConfigurationJudge {
     return configuration(voters, learners);
   }
 
-  /// `member` starts, on what it finds: it may have been further.
+  /// `member` starts, possibly with an older configuration than before.
   public void starts(String member) {
     reached.remove(member);
   }
 
-  /// From now on `member`'s raft goes by `now`.
+  /// `member`'s Raft uses `now` from now on.
   public void goesBy(String member, ConfState now) {
     int before = reached.getOrDefault(member, 0);
     ConfState same = configuration(new TreeSet<>(now.voters()), new TreeSet<>(now.learners()));
@@ -83,7 +83,7 @@ public final class ConfigurationJudge {
     boolean founding =
         before == 0 && same.learners().isEmpty() && configurations.getFirst().voters().containsAll(same.voters());
     if (founding) {
-      return; // who is added learns of the founders one after another
+      return; // an added member learns of the founders one by one
     }
     for (int at = before; at < configurations.size(); at++) {
       if (configurations.get(at).equals(same)) {

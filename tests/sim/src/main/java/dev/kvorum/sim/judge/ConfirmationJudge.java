@@ -23,7 +23,7 @@ public final class ConfirmationJudge {
 
   private record Round(long term, Bytes context) {}
 
-  /// @param found hears the promise that was broken, and how
+  /// @param found receives the violated property and the details
   public ConfirmationJudge(BiConsumer<String, String> found, LongSupplier nowNanos, int founders) {
     this.found = found;
     this.nowNanos = nowNanos;

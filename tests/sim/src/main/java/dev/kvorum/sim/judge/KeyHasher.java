@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// What HashKV must be, computed from the history alone (`backend-schema.md` §9).
+/// The expected HashKV, computed from the history alone.
 final class KeyHasher {
   private KeyHasher() {}
 
-  /// Of what is as old as the compaction only that counts which is still there at `revision`.
+  /// Revisions up to the compaction count only if they are still in force at `revision`.
   ///
-  /// @param compacted -1 when nothing was
-  /// @return null where etcd's answer depends on how far a compaction has got: it keeps nothing at all
+  /// @param compacted -1 when nothing was compacted
+  /// @return null when the compaction keeps nothing, because etcd's hash then depends on the compaction's progress
   static @Nullable Integer hash(Store end, long compacted, long revision) {
     List<List<Change>> history = end.history();
     Map<Bytes, Change> kept = new HashMap<>();

@@ -22,11 +22,11 @@ import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// *Equal state*, of whole databases: files that hold all of the log up to the same entry have the same records, in
-/// every bucket, whosever they are and however they came to be.
+/// *Equal state*, for whole databases: files at the same applied index have the same records in every bucket, on every
+/// member.
 ///
-/// Two things are each member's own: when it gets to carry out a compaction, so that keys are compared where none is
-/// left to do, and how new its storage's version is.
+/// Two things may differ between members. One is the progress of a compaction, so keys are compared only when none is
+/// pending. The other is the storage version.
 public final class StateJudge {
   private static final Path FILE = Path.of("/judge/db");
   private static final Set<Bytes> OWN = Set.of(MetaKey.FINISHED_COMPACT_REV, MetaKey.STORAGE_VERSION);
@@ -41,7 +41,7 @@ public final class StateJudge {
   /// @param hash of all records
   private record Held(int records, int hash, String by) {}
 
-  /// @param found hears the promise that was broken, and how
+  /// @param found receives the violated property and the details
   public StateJudge(BiConsumer<String, String> found) {
     this.found = found;
   }
@@ -53,10 +53,10 @@ public final class StateJudge {
     return holds(by, disk, FILE);
   }
 
-  /// `by` has this file.
+  /// Checks a file of member `by`.
   ///
-  /// @return the entry up to which it holds everything; 0 where it has none yet
-  /// @throws IOException where it does not open: that is for others to judge
+  /// @return its applied index; 0 if it has none yet
+  /// @throws IOException if the file does not open, which other judges check
   public long holds(String by, SimDisk disk, Path file) throws IOException {
     try (Bolt bolt = Bolt.open(disk, file, BoltOptions.reading()); ReadTx tx = bolt.beginRead()) {
       Bucket meta = bucket(tx, BucketName.META);
@@ -76,7 +76,7 @@ public final class StateJudge {
     }
   }
 
-  /// How often two files of the same entry were held against each other, bucket by bucket.
+  /// The number of comparisons between two files at the same index.
   public long compared() {
     return compared;
   }

@@ -1,7 +1,7 @@
-/// The judges: each holds what it hears against one promise, by its name.
+/// The judges, each of which checks named properties.
 ///
-/// Starting point: [Judges], who calls those that go by what clients heard, once a story is over. The others listen to
-/// members while it goes on, and say at once what they find.
+/// Start at [Judges], which checks the clients' history after a run. The other judges observe the members during the
+/// run, and report a violation at once.
 @NullMarked
 package dev.kvorum.sim.judge;
 

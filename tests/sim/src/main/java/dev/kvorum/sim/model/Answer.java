@@ -14,7 +14,7 @@ import dev.kvorum.state.request.Request;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a client hears. `revision` is the header's; inside a txn it is 0, for it says nothing there.
+/// A response. `revision` is the header's; inside a txn it is 0.
 public sealed interface Answer {
   long NO_REVISION = -1;
 

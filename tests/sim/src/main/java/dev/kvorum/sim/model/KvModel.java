@@ -12,8 +12,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What each operation does to a [Store] and answers: etcd's rules (`apply-semantics.md` §3, `api.md` §3) once more,
-/// with nothing in mind but to be plainly right.
+/// The effect of each operation on a [Store], and its response. It is a second implementation of etcd's rules, written
+/// only to be obviously correct.
 public final class KvModel {
   private KvModel() {}
 

@@ -21,7 +21,7 @@ public final class Store {
   final TreeSet<Long> leases;
   private final List<Change> changes;
   private final @Nullable Store before;
-  /// Of how the keys came to be, and of the leases.
+  /// A hash of the keys' history, and one of the leases.
   private final long keyPrint;
   private final long leasePrint;
 
@@ -103,7 +103,7 @@ public final class Store {
     return new Store(revision, at, keys, leases, changes, before, keyPrint, leasePrint);
   }
 
-  /// The same, had nothing been compacted: a store knows all of its history.
+  /// The same store without its compaction. A store keeps all of its history.
   public Store unforgetting() {
     return withCompacted(-1);
   }

@@ -1,7 +1,7 @@
-/// What etcd's key space is, written down a second time and as simply as possible, to judge the real one by.
+/// A second, minimal implementation of etcd's key space, against which the real one is checked.
 ///
-/// Starting point: [Store], the state; [Answer], what a client hears; [Linearizer], which finds the order of operations
-/// that explains what all clients heard, or shows that there is none.
+/// Start at [Store] for the state, [Answer] for a response, and [Linearizer], which searches for an order of operations
+/// that explains all responses.
 @NullMarked
 package dev.kvorum.sim.model;
 

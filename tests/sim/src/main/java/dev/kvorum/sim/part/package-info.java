@@ -1,4 +1,4 @@
-/// One part of a member, alone with its disk: the log, and the database. What a cluster comes to once in a thousand
-/// stories, it comes to many times in one.
+/// Crash tests of the WAL and of the database, each alone on a disk. They reach rare crash states far more often than a
+/// cluster run does.
 @org.jspecify.annotations.NullMarked
 package dev.kvorum.sim.part;

@@ -50,7 +50,7 @@ public final class LatentDisk implements Disk {
     }
   }
 
-  /// Hears of all that the process changes, as it does; it may kill it there.
+  /// Called for each change that the process makes on the disk. It may kill the process there.
   public interface Witness {
     Witness NONE =
         new Witness() {
@@ -98,7 +98,7 @@ public final class LatentDisk implements Disk {
     slowNanos = nanos;
   }
 
-  /// It stalls no more. A leader whose disk stalls is soon none, and the next gives all leases their time again.
+  /// Ends the stalls. A leader with a stalling disk is soon replaced, and the next leader resets all leases' TTLs.
   public void beFair() {
     stalls = false;
     hangNanos = 0;
@@ -139,7 +139,7 @@ public final class LatentDisk implements Disk {
     }
   }
 
-  /// The log waits out a worker that zeroes blocks ahead of it, spinning: nobody else would get to run.
+  /// The WAL spins while a worker writes zeros ahead of it, which would block the simulator's only thread.
   private boolean isWriteAhead(Deed deed) {
     Strand current = scheduler.current();
     return current != null
@@ -283,7 +283,7 @@ public final class LatentDisk implements Disk {
         ByteBuffer zeros = ZEROS.slice(0, src.remaining());
         if (src.mismatch(zeros) < 0) {
           scheduler.spend(src.remaining() / 2);
-          src.position(src.limit()); // zeros into a new file of zeros: half of the simulator's time went there
+          src.position(src.limit()); // skip zeros written to a new file, which took half of the simulator's time
           return;
         }
       }

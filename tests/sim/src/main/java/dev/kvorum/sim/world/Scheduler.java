@@ -7,11 +7,11 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The one scheduler of a simulated world: time, and whose turn it is.
+/// The scheduler of a simulated world, which controls time and the order of execution.
 ///
-/// What is to happen hangs in a queue by its time; time jumps from one to the next. Whoever becomes runnable is due
-/// after a delay drawn from the seed, so the order in which runnable loops run is the seed's. Code runs as [Strand]s,
-/// which use time ([#spend]) and let others go on meanwhile ([#sleep]). One thread; nothing here may ask another clock.
+/// Events wait in a queue by time, and time jumps from one to the next. A task that becomes runnable starts after a
+/// delay drawn from the seed. Code runs as [Strand]s, which use time ([#spend]) and yield to others ([#sleep]). It runs
+/// on one thread and must not read another clock.
 public final class Scheduler {
   private final PriorityQueue<Event> queue = new PriorityQueue<>();
   private final SplittableRandom random;
@@ -65,9 +65,9 @@ public final class Scheduler {
     return event;
   }
 
-  /// Begins a strand of its own that runs `body`.
+  /// Starts a strand that runs `body`.
   ///
-  /// @param host the process it belongs to and dies with; null when it belongs to nobody
+  /// @param host the process that it belongs to and dies with; null for none
   public Strand spawn(@Nullable SimHost host, String name, Runnable body) {
     Strand strand = new Strand(host, name, body);
     resumeAfter(strand, jitter());
@@ -135,7 +135,7 @@ public final class Scheduler {
     Coroutine.suspend();
   }
 
-  /// Puts the running strand aside until somebody resumes it.
+  /// Suspends the running strand until it is resumed.
   void suspend() {
     running();
     spentNanos = 0;

@@ -40,7 +40,7 @@ public final class SimClock implements Clock {
     return wallMillis() - wallOffsetMillis + wallOffsetMillisMax;
   }
 
-  /// Somebody sets the wall clock.
+  /// Changes the wall clock.
   public void jump(long millis) {
     wallOffsetMillis += millis;
     wallOffsetMillisMax = Math.max(wallOffsetMillisMax, wallOffsetMillis);

@@ -54,7 +54,7 @@ public final class SimLoops implements Loops {
     return running == null ? network : running;
   }
 
-  /// Who hears of a worker's task that fails.
+  /// Sets the handler for the failures of workers' tasks.
   public void onFailure(Consumer<RuntimeException> witness) {
     onFailure = witness;
   }

@@ -4,9 +4,9 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Everything that happens in a simulated world, folded into one number, and told as text if somebody listens.
+/// Hashes all events of a simulated world into one number, and optionally prints them.
 ///
-/// Two runs did the same if and only if (but for a chance of 2⁻⁶⁴) their [#hash] is the same.
+/// Two runs are identical if and only if their [#hash] is the same, except with a probability of 2⁻⁶⁴.
 public final class Trace {
   private static final long MIX = 0x9E3779B97F4A7C15L;
 
@@ -19,7 +19,7 @@ public final class Trace {
     this.sink = sink;
   }
 
-  /// One event: when, who, what, and two numbers that tell it from others.
+  /// Records one event: its time, its actor, its kind, and two numbers that identify it.
   public void event(long atNanos, String who, String what, long a, long b) {
     events++;
     fold(atNanos);
@@ -32,7 +32,7 @@ public final class Trace {
     }
   }
 
-  /// One event told in full: `what` counts to its last letter.
+  /// Records one event, and hashes its whole text.
   public void event(long atNanos, String who, Object what) {
     events++;
     fold(atNanos);
@@ -50,7 +50,7 @@ public final class Trace {
     return sink != null;
   }
 
-  /// A line that counts for nothing: what a program logs.
+  /// Prints a line that is not hashed, such as a member's log output.
   public void aside(long atNanos, String who, String text) {
     if (sink != null) {
       sink.accept("%15.6f %-12s | %s".formatted(atNanos / 1e6, who, text));

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// How long a cluster is without a leader, of whom raft alone would take a second at least to notice that it is gone.
+/// Measures the time without a leader. Plain Raft would take at least a second to detect the loss.
 class VacancyTest {
   private static Node leader(Cluster cluster) {
     return cluster.nodes().stream().filter(Stage::leads).findFirst().orElseThrow();

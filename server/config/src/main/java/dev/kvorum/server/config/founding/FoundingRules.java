@@ -44,7 +44,7 @@ public record FoundingRules(
     }
   }
 
-  /// What we tell others must be what the cluster is told about us.
+  /// The advertised peer URLs must match this member's entry in the initial cluster.
   private void requireAdvertised() throws IOException {
     List<GoUrl> told = cluster.getOrDefault(name, List.of());
     @Nullable String difference = urls.difference(advertised, told);

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compares URLs by where they lead: a member may be known by its name here, and by its address there.
+/// Compares URLs by their resolved addresses, because one may have a name and the other an address.
 ///
-/// Names are looked up only if the texts differ, and for a while: in Kubernetes a member starts before its name is
+/// Names are looked up only if the texts differ, and with retries: in Kubernetes a member starts before its name is
 /// known.
 public final class UrlComparison {
   private static final Logger LOG = LoggerFactory.getLogger(UrlComparison.class);
@@ -32,7 +32,7 @@ public final class UrlComparison {
     InetAddress find(String host) throws UnknownHostException;
   }
 
-  /// All comparisons of one start share its patience.
+  /// All comparisons of one start share one timeout.
   public UrlComparison() {
     this(InetAddress::getByName, RETRY_MILLIS, PATIENCE_NANOS);
   }
@@ -43,7 +43,7 @@ public final class UrlComparison {
     this.deadlineNanos = System.nanoTime() + patienceNanos;
   }
 
-  /// What keeps `these` from leading where `those` lead; null when nothing does.
+  /// Why `these` and `those` are not the same addresses; null when they are.
   public @Nullable String difference(List<GoUrl> these, List<GoUrl> those) {
     if (these.size() != those.size()) {
       return "len(" + quoted(these) + ") != len(" + quoted(those) + ")";
