@@ -20,6 +20,7 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
   private final EventExecutor home;
   private final ServerCall<byte[], byte[]> client;
   private final Metadata headers;
+  private final ReadAhead requests;
   private final Map<Long, Follower> followers = new HashMap<>();
   private long nextId;
   /// Whether the next request waits until the client has read the pending responses.
@@ -32,6 +33,8 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
     this.home = home;
     this.client = client;
     this.headers = headers;
+    this.requests = new ReadAhead(client, home, this::asked);
+    home.execute(requests::read);
   }
 
   Metadata headers() {
@@ -51,7 +54,7 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
 
   @Override
   public void onMessage(byte[] message) {
-    home.execute(() -> asked(message));
+    requests.add(message);
   }
 
   private void asked(byte[] message) {
@@ -76,7 +79,7 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
   private void readOn() {
     requestsWait = !client.isReady();
     if (!requestsWait) {
-      client.request(1);
+      requests.read();
     }
   }
 

@@ -39,10 +39,8 @@ final class JoinedWatches implements ServerCallHandler<byte[], byte[]> {
 
   @Override
   public ServerCall.Listener<byte[]> startCall(ServerCall<byte[], byte[]> client, Metadata headers) {
-    ClientWatches stream = new ClientWatches(this, home, client, headers);
     client.sendHeaders(new Metadata());
-    client.request(1);
-    return stream;
+    return new ClientWatches(this, home, client, headers);
   }
 
   /// Subscribes `follower` to the keys of `asked`.

@@ -131,22 +131,27 @@ final class SharedLeases implements ServerCallHandler<byte[], byte[]> {
     private final Metadata headers;
     private final Standing standing;
     private final RenewalStream<LeaseKeepAliveRequest> renewals;
+    private final ReadAhead requests;
 
     ClientStream(ServerCall<byte[], byte[]> client, Metadata headers) {
       this.client = client;
       this.headers = headers;
       this.standing = Standing.of(headers);
       this.renewals = new RenewalStream<>(this, home, System::nanoTime, memory);
+      this.requests = new ReadAhead(client, home, this::handle);
     }
 
     @Override
     public void onMessage(byte[] message) {
+      requests.add(message);
+    }
+
+    private void handle(byte[] message) {
       try {
-        LeaseKeepAliveRequest request = RenewalStream.parse(message);
-        home.execute(() -> renewals.add(request));
+        renewals.add(RenewalStream.parse(message));
       } catch (InvalidProtocolBufferException e) {
-        EtcdException why = EtcdException.of(GrpcCode.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage());
-        home.execute(() -> renewals.endRequests(why));
+        renewals.endRequests(
+            EtcdException.of(GrpcCode.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage()));
       }
     }
 
@@ -157,7 +162,7 @@ final class SharedLeases implements ServerCallHandler<byte[], byte[]> {
 
     @Override
     public void onHalfClose() {
-      home.execute(() -> renewals.endRequests(null));
+      requests.end(() -> renewals.endRequests(null));
     }
 
     @Override
@@ -179,7 +184,7 @@ final class SharedLeases implements ServerCallHandler<byte[], byte[]> {
 
     @Override
     public void read() {
-      client.request(1);
+      requests.read();
     }
 
     @Override
