@@ -102,21 +102,7 @@ public final class AuthService {
       return;
     }
     credentials.passwords().hash(
-        password, then(hash -> hashed.accept(Base64.getEncoder().encodeToString(hash.array())), reply));
-  }
-
-  private static <A> Reply<A> then(Consumer<A> next, Reply<Encoded> reply) {
-    return new Reply<>() {
-      @Override
-      public void complete(A answer) {
-        next.accept(answer);
-      }
-
-      @Override
-      public void refuse(EtcdException why) {
-        reply.refuse(why);
-      }
-    };
+        password, Reply.of(hash -> hashed.accept(Base64.getEncoder().encodeToString(hash.array())), reply::refuse));
   }
 
   // ---- Signing in ----
@@ -149,7 +135,7 @@ public final class AuthService {
             reply.refuse(EtcdException.of(EtcdError.AUTH_FAILED));
           }
         };
-    credentials.passwords().check(request.getPassword(), user.passwordHash(), then(checked, reply));
+    credentials.passwords().check(request.getPassword(), user.passwordHash(), Reply.of(checked, reply::refuse));
   }
 
   private static @Nullable EtcdError unfit(AuthView known, @Nullable User user) {

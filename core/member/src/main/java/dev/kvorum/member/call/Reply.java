@@ -19,17 +19,12 @@ public interface Reply<T> {
 
   /// Takes an answer that `reply` is to have as a message.
   static <A> Reply<A> asMessage(Reply<Encoded> reply, Function<A, MessageLite> message) {
-    return new Reply<>() {
-      @Override
-      public void complete(A answer) {
-        reply.complete(Encoded.wrap(message.apply(answer).toByteArray()));
-      }
+    return of(answer -> reply.complete(Encoded.wrap(message.apply(answer).toByteArray())), reply::refuse);
+  }
 
-      @Override
-      public void refuse(EtcdException why) {
-        reply.refuse(why);
-      }
-    };
+  /// Takes the answer or the refusal on the thread that gives it.
+  static <A> Reply<A> of(Consumer<A> complete, Consumer<EtcdException> refuse) {
+    return on(Runnable::run, complete, refuse);
   }
 
   /// Hands the answer or the refusal over to `loop`.

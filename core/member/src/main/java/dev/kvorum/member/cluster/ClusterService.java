@@ -216,21 +216,17 @@ public final class ClusterService {
   }
 
   private Reply<List<ClusterMember>> counted(Reply<List<ClusterMember>> reply) {
-    return new Reply<>() {
-      @Override
-      public void complete(List<ClusterMember> members) {
-        meters.learnerPromoted();
-        reply.complete(members);
-      }
-
-      @Override
-      public void refuse(EtcdException why) {
-        if (why.error() != EtcdError.NOT_LEADER) { // the leader counts a forwarded promotion
-          meters.learnerNotPromoted(why.text());
-        }
-        reply.refuse(why);
-      }
-    };
+    return Reply.of(
+        members -> {
+          meters.learnerPromoted();
+          reply.complete(members);
+        },
+        why -> {
+          if (why.error() != EtcdError.NOT_LEADER) { // the leader counts a forwarded promotion
+            meters.learnerNotPromoted(why.text());
+          }
+          reply.refuse(why);
+        });
   }
 
   private void promoteIfReady(long id, Status status, Reply<List<ClusterMember>> reply) {

@@ -95,18 +95,7 @@ public final class ElectionService {
       elected.run();
       return;
     }
-    Consumer<EtcdException> refuse =
-        why -> {
-          calls.forget(place.leaving(), caller);
-          reply.refuse(why);
-        };
-    Turn turn = new Turn(calls, watches, caller, place, NOT_LEADER, header -> elected.run(), refuse);
-    reply.whenLeft(
-        () -> {
-          turn.end();
-          calls.forget(place.leaving(), caller);
-        });
-    turn.await();
+    new Turn(calls, watches, caller, place, NOT_LEADER, header -> elected.run(), reply).await();
   }
 
   /// Changes the leader's value.

@@ -56,17 +56,8 @@ record InnerCalls(KvService kv, LeaseService leases) {
 
   private static <A> Reply<Encoded> reply(
       Caller caller, Rpc.Parse<A> parse, Consumer<A> then, Consumer<EtcdException> refuse) {
-    return new Reply<>() {
-      @Override
-      public void complete(Encoded answer) {
-        caller.home().execute(() -> then.accept(parsed(parse, answer)));
-      }
-
-      @Override
-      public void refuse(EtcdException why) {
-        caller.home().execute(() -> refuse.accept(why.asInnerCall()));
-      }
-    };
+    return Reply.on(
+        caller.home(), answer -> then.accept(parsed(parse, answer)), why -> refuse.accept(why.asInnerCall()));
   }
 
   static <A> A parsed(Rpc.Parse<A> parse, Encoded answer) {

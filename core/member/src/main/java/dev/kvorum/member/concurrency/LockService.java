@@ -49,24 +49,7 @@ public final class LockService {
       answer(place, joined.header(), caller, reply);
       return;
     }
-    Turn turn =
-        new Turn(
-            calls,
-            watches,
-            caller,
-            place,
-            EXPIRED,
-            header -> answer(place, header, caller, reply),
-            why -> {
-              calls.forget(place.leaving(), caller);
-              reply.refuse(why);
-            });
-    reply.whenLeft(
-        () -> {
-          turn.end();
-          calls.forget(place.leaving(), caller);
-        });
-    turn.await();
+    new Turn(calls, watches, caller, place, EXPIRED, header -> answer(place, header, caller, reply), reply).await();
   }
 
   private void answer(Place place, ResponseHeader header, Caller caller, Reply<Encoded> reply) {

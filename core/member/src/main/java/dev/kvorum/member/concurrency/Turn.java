@@ -7,6 +7,7 @@ import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.concurrency.Queue.Place;
 import dev.kvorum.member.watch.WatchHub;
 import dev.kvorum.state.request.Request;
@@ -24,13 +25,14 @@ final class Turn {
   private final Place place;
   private final EtcdException lost;
   private final Consumer<ResponseHeader> come;
-  private final Consumer<EtcdException> refuse;
+  private final Reply<?> reply;
   private final Changes changes;
   private long followed = OWN + 1;
   private boolean over;
 
   /// @param lost the error if the caller's key is deleted
   /// @param come called when the caller's key is the oldest
+  /// @param reply gets the refusal. If the caller is refused or leaves, the key is deleted
   Turn(
       InnerCalls calls,
       WatchHub watches,
@@ -38,17 +40,18 @@ final class Turn {
       Place place,
       EtcdException lost,
       Consumer<ResponseHeader> come,
-      Consumer<EtcdException> refuse) {
+      Reply<?> reply) {
     this.calls = calls;
     this.caller = caller;
     this.place = place;
     this.lost = lost;
     this.come = come;
-    this.refuse = refuse;
+    this.reply = reply;
     this.changes = new Changes(watches, caller, () -> true, this::told);
   }
 
   void await() {
+    reply.whenLeft(this::leave);
     own(
         answer -> {
           changes.follow(OWN, place.key(), Bytes.EMPTY, answer.getHeader().getRevision());
@@ -113,13 +116,18 @@ final class Turn {
 
   private void fail(EtcdException why) {
     if (!over) {
-      end();
-      refuse.accept(why);
+      leave();
+      reply.refuse(why);
     }
   }
 
+  private void leave() {
+    end();
+    calls.forget(place.leaving(), caller);
+  }
+
   /// Stops waiting.
-  void end() {
+  private void end() {
     over = true;
     changes.close();
   }

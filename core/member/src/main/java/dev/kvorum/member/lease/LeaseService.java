@@ -170,20 +170,14 @@ public final class LeaseService {
   /// Passes on the keys of a lease if `caller` may read them all. The check uses the keys in the response, because the
   /// leader may know more keys than this member.
   private Reply<PeerApi.LeaseTimes> toReader(long id, Caller caller, Reply<PeerApi.LeaseTimes> reply) {
-    return new Reply<>() {
-      @Override
-      public void complete(PeerApi.LeaseTimes times) {
-        Judgement.Attached told = (lease, spans) -> times.keys().stream().allMatch(spans::contains);
-        if (!refused(judge(caller, told).readingKeysOf(id), reply)) {
-          reply.complete(times);
-        }
-      }
-
-      @Override
-      public void refuse(EtcdException why) {
-        reply.refuse(why);
-      }
-    };
+    return Reply.of(
+        times -> {
+          Judgement.Attached told = (lease, spans) -> times.keys().stream().allMatch(spans::contains);
+          if (!refused(judge(caller, told).readingKeysOf(id), reply)) {
+            reply.complete(times);
+          }
+        },
+        reply::refuse);
   }
 
   /// The caller's permissions, including the keys of leases. Only on the apply loop, which owns those keys.

@@ -210,17 +210,7 @@ public final class PeerEndpoints implements HttpHandler {
 
   private static <A> Reply<A> answering(
       HttpExchange exchange, PeerRefusals refusals, Function<A, HttpAnswer> answer) {
-    return new Reply<>() {
-      @Override
-      public void complete(A said) {
-        exchange.answer(answer.apply(said));
-      }
-
-      @Override
-      public void refuse(EtcdException why) {
-        exchange.answer(refusals.answer(why));
-      }
-    };
+    return Reply.of(said -> exchange.answer(answer.apply(said)), why -> exchange.answer(refusals.answer(why)));
   }
 
   private static HttpAnswer json(String text) {

@@ -18,18 +18,7 @@ record PeerInquiry(PeerClient client) {
   <A> A ask(GoUrl url, long timeoutNanos, PeerQuestion<A> question) throws IOException {
     CompletableFuture<A> said = new CompletableFuture<>();
     question.ask(
-        new PeerHttpApi(client, List.of(url), 0, timeoutNanos),
-        new Reply<>() {
-          @Override
-          public void complete(A answer) {
-            said.complete(answer);
-          }
-
-          @Override
-          public void refuse(EtcdException why) {
-            said.completeExceptionally(why);
-          }
-        });
+        new PeerHttpApi(client, List.of(url), 0, timeoutNanos), Reply.of(said::complete, said::completeExceptionally));
     try {
       return said.get();
     } catch (ExecutionException e) {
