@@ -132,11 +132,6 @@ public final class NativeText {
     return printable == null ? text : printable.toString();
   }
 
-  /// Whether the JVM by itself hands `text` to another process as the bytes that it stands for.
-  public static boolean survivesTheJvm(String text) {
-    return IS_UTF_8 ? !holdsBytes(text) : isAscii(text);
-  }
-
   private static boolean holdsBytes(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (isByte(text, i)) {

@@ -111,36 +111,11 @@ public record RaftConfig(
     /// What etcd's server runs with.
     public static final Rules ETCD = new Rules(true, true, ReadOnlyOption.SAFE, false, false, false, false);
 
-    /// Plain Raft, nothing optional: the raft library's defaults.
-    public static final Rules PLAIN = new Rules(false, false, ReadOnlyOption.SAFE, false, false, false, false);
-
-    public Rules withCheckQuorum(boolean on) {
-      return new Rules(
-          on,
-          preVote,
-          readOnlyOption,
-          asyncStorageWrites,
-          disableProposalForwarding,
-          disableConfChangeValidation,
-          stepDownOnRemoval);
-    }
-
     public Rules withPreVote(boolean on) {
       return new Rules(
           checkQuorum,
           on,
           readOnlyOption,
-          asyncStorageWrites,
-          disableProposalForwarding,
-          disableConfChangeValidation,
-          stepDownOnRemoval);
-    }
-
-    public Rules withReadOnlyOption(ReadOnlyOption option) {
-      return new Rules(
-          checkQuorum,
-          preVote,
-          option,
           asyncStorageWrites,
           disableProposalForwarding,
           disableConfChangeValidation,
@@ -156,33 +131,6 @@ public record RaftConfig(
           disableProposalForwarding,
           disableConfChangeValidation,
           stepDownOnRemoval);
-    }
-
-    public Rules withDisableProposalForwarding(boolean on) {
-      return new Rules(
-          checkQuorum,
-          preVote,
-          readOnlyOption,
-          asyncStorageWrites,
-          on,
-          disableConfChangeValidation,
-          stepDownOnRemoval);
-    }
-
-    public Rules withDisableConfChangeValidation(boolean on) {
-      return new Rules(
-          checkQuorum, preVote, readOnlyOption, asyncStorageWrites, disableProposalForwarding, on, stepDownOnRemoval);
-    }
-
-    public Rules withStepDownOnRemoval(boolean on) {
-      return new Rules(
-          checkQuorum,
-          preVote,
-          readOnlyOption,
-          asyncStorageWrites,
-          disableProposalForwarding,
-          disableConfChangeValidation,
-          on);
     }
   }
 }

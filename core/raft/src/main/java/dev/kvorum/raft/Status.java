@@ -20,10 +20,6 @@ public record Status(
     return hardState.term();
   }
 
-  public long vote() {
-    return hardState.vote();
-  }
-
   public long commit() {
     return hardState.commit();
   }

@@ -125,7 +125,7 @@ class RestartTest {
     assertThatThrownBy(
             () ->
                 RaftConfig.of(1, 10, 1, log, random)
-                    .withRules(RaftConfig.Rules.PLAIN.withReadOnlyOption(ReadOnlyOption.LEASE_BASED)))
+                    .withRules(new RulesBuilder().withReadOnlyOption(ReadOnlyOption.LEASE_BASED).build()))
         .isInstanceOf(InvariantViolation.class);
   }
 }

@@ -25,7 +25,7 @@ final class Solo {
       log.setHardState(new HardState(term, 0, 0));
     }
     RaftConfig plain =
-        RaftConfig.of(1, 10, 1, log, new SplittableRandom(1)).withRules(RaftConfig.Rules.PLAIN);
+        RaftConfig.of(1, 10, 1, log, new SplittableRandom(1)).withRules(new RulesBuilder().build());
     RaftConfig chosen = config.apply(plain);
     async = chosen.rules().asyncStorageWrites();
     node = new RawNode(chosen);
@@ -58,8 +58,8 @@ final class Solo {
     return new Solo(ids(3), List.of(), term, entryTerms, c -> c);
   }
 
-  static UnaryOperator<RaftConfig> rules(UnaryOperator<RaftConfig.Rules> change) {
-    return config -> config.withRules(change.apply(config.rules()));
+  static UnaryOperator<RaftConfig> rules(UnaryOperator<RulesBuilder> change) {
+    return config -> config.withRules(change.apply(new RulesBuilder()).build());
   }
 
   static UnaryOperator<RaftConfig> limits(RaftConfig.Limits limits) {

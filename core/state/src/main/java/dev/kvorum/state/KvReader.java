@@ -21,12 +21,8 @@ public final class KvReader {
 
   /// A txn for which [Request.Txn#readOnly] holds.
   ///
-  /// @throws dev.kvorum.api.EtcdException `COMPACTED` or `FUTURE_REV`, for the branch that would run
-  public static Response.Txn txn(KvView view, Request.Txn txn) throws CorruptionException {
-    return txn(view, txn, use -> {});
-  }
-
   /// @param used gets the store operations that the txn ran, before the response or error
+  /// @throws dev.kvorum.api.EtcdException `COMPACTED` or `FUTURE_REV`, for the branch that would run
   public static Response.Txn txn(KvView view, Request.Txn txn, Consumer<KvUse> used) throws CorruptionException {
     Invariant.check(txn.readOnly(), "a txn that writes must go through the log");
     KvReads reads = KvReads.of(view);

@@ -53,12 +53,4 @@ public record StateOptions(
   public StateOptions withLeaseTtlMinSeconds(long value) {
     return new StateOptions(quota, value, learnersMax, persistCheckpoints, bolt, failpoints, changesHeldMax);
   }
-
-  public StateOptions withFailpoints(Failpoints value) {
-    return new StateOptions(quota, leaseTtlMinSeconds, learnersMax, persistCheckpoints, bolt, value, changesHeldMax);
-  }
-
-  public StateOptions withChangesHeldMax(int value) {
-    return new StateOptions(quota, leaseTtlMinSeconds, learnersMax, persistCheckpoints, bolt, failpoints, value);
-  }
 }

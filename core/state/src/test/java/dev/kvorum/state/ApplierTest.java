@@ -257,7 +257,7 @@ class ApplierTest {
     Request.Txn readOnly = new Request.Txn(List.of(compare), List.of(get("a")), List.of());
     rig.state.keys().publish();
     try (var view = rig.state.keys().view()) {
-      Response.Txn read = KvReader.txn(view, readOnly);
+      Response.Txn read = KvReader.txn(view, readOnly, use -> {});
       assertThat(read.succeeded()).isEqualTo(expected);
       assertThat(read.responses()).hasSize(expected ? 1 : 0);
       assertThat(read.revision()).isEqualTo(5);
@@ -343,12 +343,12 @@ class ApplierTest {
       for (var expected : Map.of(3L, EtcdError.COMPACTED, -1L, EtcdError.COMPACTED, 7L,
           EtcdError.FUTURE_REV).entrySet()) {
         Request.Txn txn = txn(get("a"), Request.Range.at(b("a"), Bytes.EMPTY, expected.getKey()));
-        assertThatThrownBy(() -> KvReader.txn(view, txn))
+        assertThatThrownBy(() -> KvReader.txn(view, txn, use -> {}))
             .isInstanceOfSatisfying(
                 EtcdException.class, refusal -> assertThat(refusal.error()).isEqualTo(expected.getValue()));
       }
       Request.Txn readable = txn(Request.Range.at(b("a"), Bytes.EMPTY, 4));
-      assertThat(KvReader.txn(view, readable).responses()).hasSize(1);
+      assertThat(KvReader.txn(view, readable, use -> {}).responses()).hasSize(1);
     }
   }
 

@@ -94,11 +94,6 @@ final class RecordReader {
     return Arrays.copyOfRange(window, dataStart, dataEnd);
   }
 
-  /// Where in its segment the current record begins.
-  long recordOffset() {
-    return recordOffset;
-  }
-
   /// Where in the current segment the last valid record ends.
   long validOffset() {
     return validOffset;

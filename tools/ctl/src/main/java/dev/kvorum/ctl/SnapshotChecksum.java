@@ -2,8 +2,8 @@ package dev.kvorum.ctl;
 
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.ToolException;
+import dev.kvorum.env.Digests;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /// Whether a snapshot came over whole: its last 32 bytes are the SHA-256 of all before them.
@@ -13,17 +13,9 @@ final class SnapshotChecksum {
   /// Pages are a multiple of it, whatever their size.
   private static final int SECTOR_BYTES = 512;
 
-  private final MessageDigest digest;
+  private final MessageDigest digest = Digests.sha256();
   /// The newest bytes, which may turn out to be the checksum.
   private byte[] last = {};
-
-  SnapshotChecksum() {
-    try {
-      digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has it", e);
-    }
-  }
 
   void add(byte[] next) {
     if (next.length >= BYTES) {

@@ -6,6 +6,7 @@ import dev.kvorum.bolt.SnapshotReader;
 import dev.kvorum.cli.Progress;
 import dev.kvorum.cli.Terminal;
 import dev.kvorum.env.ByteSize;
+import dev.kvorum.env.Digests;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.FailureReason;
@@ -17,7 +18,6 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.LoggerFactory;
@@ -73,7 +73,7 @@ record SnapshotFile(Path path, boolean isTrusted) {
     try (Backend backend = Backend.open(disk, db, BoltOptions.reading());
         BackendSnapshot pages = backend.openSnapshot();
         DiskFile target = disk.open(path, Disk.OpenMode.CREATE_NEW)) {
-      MessageDigest digest = sha256();
+      MessageDigest digest = Digests.sha256();
       OutputStream out = FileStreams.writing(target);
       for (ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES); pages.read(chunk) >= 0; chunk.clear()) {
         digest.update(chunk.array(), 0, chunk.position());
@@ -162,7 +162,7 @@ record SnapshotFile(Path path, boolean isTrusted) {
   private void read(DiskFile source, PageSink sink, String verb, Terminal terminal) throws IOException {
     long size = source.size();
     long end = hasChecksum(size) ? size - CHECKSUM_BYTES : size;
-    MessageDigest digest = sha256();
+    MessageDigest digest = Digests.sha256();
     AtomicLong done = new AtomicLong();
     try (Progress _ = Progress.show(terminal, () -> verb + ByteSize.text(done.get()) + " of " + ByteSize.text(end))) {
       ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
@@ -196,13 +196,5 @@ record SnapshotFile(Path path, boolean isTrusted) {
       text.append(text.length() > 1 ? " " : "").append(b & 0xff);
     }
     return text.append(']').toString();
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has it", e);
-    }
   }
 }

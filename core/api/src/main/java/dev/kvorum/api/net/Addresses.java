@@ -65,7 +65,12 @@ public final class Addresses {
 
   /// `host:port`, with brackets around an IPv6 address.
   public static String join(String host, int port) {
-    return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
+    return bracketed(host) + ":" + port;
+  }
+
+  /// `host` as a URL has it: an IPv6 address in brackets.
+  public static String bracketed(String host) {
+    return host.indexOf(':') < 0 ? host : "[" + host + "]";
   }
 
   /// The same addresses with IPv4 and IPv6 alternating, beginning with the first address (RFC 8305, section 4).

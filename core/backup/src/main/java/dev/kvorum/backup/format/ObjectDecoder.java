@@ -1,5 +1,6 @@
 package dev.kvorum.backup.format;
 
+import dev.kvorum.env.Digests;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,7 +54,7 @@ final class ObjectDecoder {
   }
 
   private void inflate(Inflater inflater, OutputStream content) throws IOException, DataFormatException {
-    MessageDigest digest = ObjectEncoder.sha256();
+    MessageDigest digest = Digests.sha256();
     CRC32 crc = new CRC32();
     ByteBuffer plain = ByteBuffer.allocate(BUFFER_BYTES + ObjectEncoder.DIGEST_BYTES);
     while (!inflater.finished()) {

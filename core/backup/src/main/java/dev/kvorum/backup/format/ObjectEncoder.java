@@ -1,5 +1,6 @@
 package dev.kvorum.backup.format;
 
+import dev.kvorum.env.Digests;
 import dev.kvorum.env.store.ObjectStore;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -7,7 +8,6 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.random.RandomGenerator;
 import java.util.zip.CRC32;
 import java.util.zip.Deflater;
@@ -30,7 +30,7 @@ final class ObjectEncoder extends OutputStream {
   private final OutputStream out;
   private final @Nullable Encryption encryption;
   private final Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
-  private final MessageDigest digest = sha256();
+  private final MessageDigest digest = Digests.sha256();
   private final CRC32 crc = new CRC32();
   private final ByteBuffer chunk = ByteBuffer.allocate(Encryption.CHUNK_BYTES);
 
@@ -56,14 +56,6 @@ final class ObjectEncoder extends OutputStream {
       out.flush();
     } finally {
       encoder.deflater.end();
-    }
-  }
-
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
     }
   }
 

@@ -2,15 +2,13 @@ package dev.kvorum.member.access;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
-import dev.kvorum.env.Invariant;
+import dev.kvorum.env.Digests;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Login;
 import dev.kvorum.state.auth.AuthView;
 import dev.kvorum.state.auth.Judgement;
 import dev.kvorum.state.request.Request;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -197,11 +195,7 @@ public final class Admission {
 
   /// Identifies a token in the log without revealing it.
   private static String fingerprint(String token) {
-    try {
-      byte[] hash = MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(hash, 0, FINGERPRINT_BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw Invariant.unreachable("every JDK has SHA-256");
-    }
+    byte[] hash = Digests.sha256().digest(token.getBytes(StandardCharsets.UTF_8));
+    return HexFormat.of().formatHex(hash, 0, FINGERPRINT_BYTES);
   }
 }

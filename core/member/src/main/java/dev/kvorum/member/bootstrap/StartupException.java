@@ -9,8 +9,4 @@ public sealed class StartupException extends IOException permits DamagedDataExce
   public StartupException(String message) {
     super(message);
   }
-
-  public StartupException(String message, Throwable cause) {
-    super(message, cause);
-  }
 }

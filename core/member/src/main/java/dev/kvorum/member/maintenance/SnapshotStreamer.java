@@ -8,6 +8,7 @@ import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.etcdserverpb.SnapshotResponse;
 import dev.kvorum.env.ByteSize;
 import dev.kvorum.env.Clock;
+import dev.kvorum.env.Digests;
 import dev.kvorum.member.call.PacedAnswer;
 import dev.kvorum.member.call.StreamReply;
 import dev.kvorum.member.metrics.Meters;
@@ -15,7 +16,6 @@ import dev.kvorum.state.backend.BackendSnapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.Executor;
@@ -39,7 +39,7 @@ final class SnapshotStreamer {
   private final Meters meters;
   private final long begunNanos;
   private final long sizeBytes;
-  private final MessageDigest digest;
+  private final MessageDigest digest = Digests.sha256();
   private final PacedAnswer pace;
   private String version = "";
 
@@ -51,11 +51,6 @@ final class SnapshotStreamer {
     this.sizeBytes = file.sizeBytes();
     this.reply = reply;
     this.pace = new PacedAnswer(workers, this::sendOn, () -> reply.isReady() || reply.isCancelled(), this::refuse);
-    try {
-      this.digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e); // every Java platform has it
-    }
   }
 
   void start() {

@@ -58,11 +58,6 @@ public final class MetricFamily<M extends Metric> {
     return series.size() < SERIES_MAX ? series.computeIfAbsent(key, absent -> maker.get()) : maker.get();
   }
 
-  /// Takes the series with these label values off the page; absent is fine.
-  public void remove(String... values) {
-    series.remove(Arrays.asList(values));
-  }
-
   public boolean isEmpty() {
     return series.isEmpty();
   }

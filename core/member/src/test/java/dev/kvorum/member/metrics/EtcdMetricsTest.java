@@ -23,8 +23,6 @@ class EtcdMetricsTest {
     Counter ready = metrics.healthchecks.labels("readyz", "linearizable_read", "success");
     ready.increment();
     assertThat(metrics.healthchecks.labels("readyz", "linearizable_read", "success").value()).isEqualTo(1);
-    metrics.healthchecks.remove("readyz", "linearizable_read", "success");
-    assertThat(metrics.healthchecks.isEmpty()).isTrue();
   }
 
   @Test

@@ -121,14 +121,14 @@ final class Theatre implements Script.Player {
           default -> throw new IllegalArgumentException("invalid read-only option \"" + d.string("read-only", "") + "\"");
         };
     RaftConfig.Rules rules =
-        RaftConfig.Rules.PLAIN
-            .withCheckQuorum(d.flag("checkquorum") || readOnly == ReadOnlyOption.LEASE_BASED)
-            .withPreVote(d.flag("prevote"))
-            .withReadOnlyOption(readOnly)
-            .withAsyncStorageWrites(d.flag("async-storage-writes"))
-            .withDisableProposalForwarding(d.flag("disable-proposal-forwarding"))
-            .withDisableConfChangeValidation(d.flag("disable-conf-change-validation"))
-            .withStepDownOnRemoval(d.flag("step-down-on-removal"));
+        new RaftConfig.Rules(
+            d.flag("checkquorum") || readOnly == ReadOnlyOption.LEASE_BASED,
+            d.flag("prevote"),
+            readOnly,
+            d.flag("async-storage-writes"),
+            d.flag("disable-proposal-forwarding"),
+            d.flag("disable-conf-change-validation"),
+            d.flag("step-down-on-removal"));
     return config -> config.withLimits(limits).withRules(rules).withLog(stage);
   }
 

@@ -44,10 +44,6 @@ public final class Changes {
     return deletes;
   }
 
-  public boolean isEmpty() {
-    return puts + deletes == 0;
-  }
-
   /// Whether there are so few that [#events] costs nothing.
   public boolean isHeld() {
     return held != null;

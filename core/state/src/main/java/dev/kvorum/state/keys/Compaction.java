@@ -68,10 +68,6 @@ public final class Compaction {
     return nextKey == null;
   }
 
-  boolean recordsHash() {
-    return hashes;
-  }
-
   /// Apply loop: compacts up to `leavesMax` leaves of the index.
   void indexStep(KeyIndex index, int leavesMax) {
     for (int i = 0; i < leavesMax && nextKey != null; i++) {

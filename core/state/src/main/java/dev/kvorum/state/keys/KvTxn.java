@@ -58,12 +58,6 @@ public final class KvTxn {
     return entry == null || !entry.isLive() ? null : now.record(entry.main(), entry.sub());
   }
 
-  /// Whether `key` is present as this transaction sees it.
-  public boolean has(Bytes key) {
-    KeyEntry entry = state().index().find(key.array());
-    return entry != null && entry.isLive();
-  }
-
   /// @throws dev.kvorum.api.EtcdException `COMPACTED` or `FUTURE_REV`
   public RangeResult range(KeyRange range, RangeOptions options) throws CorruptionException {
     return state().range(range, options);

@@ -20,15 +20,13 @@ final class RevisionLog {
 
   final long baseCreated;
   final long baseVersion;
-  private final int capacity;
   private final int[] slots;
   private int @Nullable [] subs;
 
   RevisionLog(long baseCreated, long baseVersion, int capacity) {
     this.baseCreated = baseCreated;
     this.baseVersion = baseVersion;
-    this.capacity = Math.max(capacity, CAPACITY_MIN);
-    this.slots = new int[this.capacity * SLOT_INTS];
+    this.slots = new int[Math.max(capacity, CAPACITY_MIN) * SLOT_INTS];
   }
 
   /// The one older revision that a leaf's row keeps, behind which stands a revision at `main`.
@@ -47,7 +45,7 @@ final class RevisionLog {
   /// This log with one more revision in slot `count`, or a larger copy of it when it is full.
   RevisionLog append(int count, long main, int sub, boolean tombstone, int bytes) {
     RevisionLog log = this;
-    if (count == capacity) {
+    if (count * SLOT_INTS == slots.length) {
       log = new RevisionLog(baseCreated, baseVersion, count + (count >> 1) + 1);
       log.copy(this, 0, count);
     }
@@ -66,7 +64,7 @@ final class RevisionLog {
     System.arraycopy(source.slots, from * SLOT_INTS, slots, 0, (to - from) * SLOT_INTS);
     int[] sourceSubs = source.subs;
     if (sourceSubs != null) {
-      int[] own = new int[capacity];
+      int[] own = new int[slots.length / SLOT_INTS];
       System.arraycopy(sourceSubs, from, own, 0, to - from);
       subs = own;
     }
@@ -80,7 +78,7 @@ final class RevisionLog {
     if (sub != 0 || subs != null) {
       // A reader that sees the fresh array early reads zeros, which is what its slots hold.
       if (subs == null) {
-        subs = new int[capacity];
+        subs = new int[slots.length / SLOT_INTS];
       }
       subs[slot] = sub;
     }
@@ -137,6 +135,6 @@ final class RevisionLog {
   /// Bytes on the heap, as a compressed-pointer JVM lays them out.
   long heapBytes() {
     int[] array = subs;
-    return 40 + 16 + 12L * capacity + (array == null ? 0 : 16 + 4L * array.length);
+    return 40 + 16 + 4L * slots.length + (array == null ? 0 : 16 + 4L * array.length);
   }
 }

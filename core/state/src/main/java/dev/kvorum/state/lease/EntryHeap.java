@@ -23,10 +23,6 @@ final class EntryHeap {
     }
   }
 
-  int size() {
-    return size;
-  }
-
   void clear() {
     for (int i = 0; i < size; i++) {
       nodes[i].index = -1;

@@ -1,10 +1,8 @@
 package dev.kvorum.state.membership;
 
-import dev.kvorum.env.Invariant;
+import dev.kvorum.env.Digests;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
 
@@ -30,7 +28,7 @@ public final class MemberIds {
   public static long ofCluster(List<Long> memberIds) {
     ByteBuffer bytes = ByteBuffer.allocate(8 * memberIds.size());
     memberIds.stream().sorted(Long::compareUnsigned).forEach(bytes::putLong);
-    return firstLong(sha1().digest(bytes.array()));
+    return firstLong(Digests.sha1().digest(bytes.array()));
   }
 
   /// As etcd prints ids and names bucket entries: lower-case hex without padding.
@@ -54,18 +52,10 @@ public final class MemberIds {
   }
 
   private static long hash(String text) {
-    return firstLong(sha1().digest(text.getBytes(StandardCharsets.UTF_8)));
+    return firstLong(Digests.sha1().digest(text.getBytes(StandardCharsets.UTF_8)));
   }
 
   private static long firstLong(byte[] digest) {
     return ByteBuffer.wrap(digest).getLong();
-  }
-
-  private static MessageDigest sha1() {
-    try {
-      return MessageDigest.getInstance("SHA-1");
-    } catch (NoSuchAlgorithmException e) {
-      throw Invariant.unreachable("every JDK has SHA-1");
-    }
   }
 }

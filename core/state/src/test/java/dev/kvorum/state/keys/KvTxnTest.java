@@ -70,7 +70,7 @@ class KvTxnTest {
     assertThat(txn.range(KeyRange.all(), RangeOptions.LATEST.at(2)).count()).isEqualTo(1);
     assertThat(StoredKv.decode(txn.get(utf8("b"))).value()).isEqualTo(utf8("2"));
     assertThat(txn.deleteRange(KeyRange.all())).isEqualTo(2);
-    assertThat(txn.has(utf8("b"))).isFalse();
+    assertThat(txn.get(utf8("b"))).isNull();
     assertThat(txn.get(utf8("a"))).isNull();
     txn.end();
   }

@@ -1,5 +1,6 @@
 package dev.kvorum.client.rpc;
 
+import dev.kvorum.api.net.Addresses;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +95,7 @@ record Endpoint(String text, String host, int port, @Nullable String path, Secur
       return "localhost";
     }
     String name = host.isEmpty() ? "localhost" : host;
-    return (name.indexOf(':') < 0 ? name : "[" + name + "]") + (port < 0 ? "" : ":" + port);
+    return Addresses.bracketed(name) + (port < 0 ? "" : ":" + port);
   }
 
   @Override

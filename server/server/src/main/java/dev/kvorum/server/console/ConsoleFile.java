@@ -1,8 +1,7 @@
 package dev.kvorum.server.console;
 
+import dev.kvorum.env.Digests;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,10 +36,6 @@ record ConsoleFile(String contentType, byte[] content, String etag, String polic
   }
 
   private static String sha256(byte[] bytes) {
-    try {
-      return Base64.getEncoder().encodeToString(MessageDigest.getInstance("SHA-256").digest(bytes));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JVM has SHA-256", e);
-    }
+    return Base64.getEncoder().encodeToString(Digests.sha256().digest(bytes));
   }
 }

@@ -1,5 +1,6 @@
 package dev.kvorum.server.net;
 
+import dev.kvorum.api.net.Addresses;
 import java.io.IOException;
 
 /// Where a member serves clients. The name is resolved for each connection, because addresses change.
@@ -31,6 +32,6 @@ public record Endpoint(String host, int port) {
 
   @Override
   public String toString() {
-    return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
+    return Addresses.join(host, port);
   }
 }

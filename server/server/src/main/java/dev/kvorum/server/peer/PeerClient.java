@@ -95,11 +95,6 @@ public final class PeerClient implements AutoCloseable {
     }
   }
 
-  /// For members that are reached over plain HTTP.
-  public PeerClient(EventLoop loop) {
-    this(loop, Dialling.PLAIN);
-  }
-
   public PeerClient(EventLoop loop, Dialling dialling) {
     this.loop = loop;
     this.dialling = dialling;

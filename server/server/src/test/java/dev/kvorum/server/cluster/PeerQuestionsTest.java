@@ -23,6 +23,7 @@ import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.Entrance;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.net.Listener;
+import dev.kvorum.server.peer.Dialling;
 import dev.kvorum.server.peer.PeerAnswer;
 import dev.kvorum.server.peer.PeerClient;
 import dev.kvorum.server.peer.PeerRequest;
@@ -49,7 +50,7 @@ class PeerQuestionsTest {
       new ClusterMember(-5, List.of("http://a:2380"), true, "ä", List.of("http://a:2379"));
 
   private final EventLoops loops = new EventLoops(1);
-  private final PeerClient client = new PeerClient(loops.next());
+  private final PeerClient client = new PeerClient(loops.next(), Dialling.PLAIN);
   private final ToldMember member = new ToldMember(CLUSTER);
   private Listener listener;
   private GoUrl url;

@@ -33,7 +33,7 @@ class PeerClientTest {
   private static final int MANY = 1 << 20;
 
   private final EventLoops loops = new EventLoops(2);
-  private final PeerClient client = new PeerClient(loops.next());
+  private final PeerClient client = new PeerClient(loops.next(), Dialling.PLAIN);
   private TestPort port;
 
   @BeforeEach

@@ -67,7 +67,7 @@ class RaftHandlerTest {
   private final MemoryBudget memory = new MemoryBudget(1 << 30);
   private final MemoryBudget ofPeers = memory.ofPeers();
   private final EtcdMetrics metrics = new EtcdMetrics();
-  private final PeerClient client = new PeerClient(loops.next());
+  private final PeerClient client = new PeerClient(loops.next(), Dialling.PLAIN);
   private StubMember member;
   private HttpLinks links;
   private TestPort port;
@@ -211,7 +211,7 @@ class RaftHandlerTest {
   @Test
   void nonsenseIsCountedByTheMachineThatItComesFrom() throws Exception {
     for (String path : List.of("/raft", "/raft/snapshot")) {
-      try (PeerClient another = new PeerClient(loops.next())) {
+      try (PeerClient another = new PeerClient(loops.next(), Dialling.PLAIN)) {
         another.ask(post(path, new byte[] {1, 2, 3}), PATIENCE, 1 << 20).get(20, TimeUnit.SECONDS);
       }
     }

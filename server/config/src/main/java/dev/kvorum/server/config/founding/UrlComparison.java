@@ -83,7 +83,7 @@ public final class UrlComparison {
     while (true) {
       try {
         String address = Addresses.text(names.find(url.host()));
-        return url.scheme() + "://" + (address.contains(":") ? "[" + address + "]" : address) + ":" + url.port();
+        return url.scheme() + "://" + Addresses.bracketed(address) + ":" + url.port();
       } catch (UnknownHostException e) {
         LOG.atWarn()
             .addKeyValue("url", url.text())
