@@ -7,7 +7,7 @@ import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.lease.LeaseClients;
 import dev.kvorum.member.watch.WatcherScan;
-import dev.kvorum.state.auth.Judgement;
+import dev.kvorum.state.auth.PermissionCheck;
 import dev.kvorum.state.lease.LeasesView;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
@@ -28,7 +28,7 @@ public final class ClientView {
     return replica.headers.at(revision);
   }
 
-  public Judgement rightsOf(Caller caller) {
+  public PermissionCheck rightsOf(Caller caller) {
     return admission.judge(caller);
   }
 

@@ -19,15 +19,15 @@ import dev.kvorum.member.cluster.ClusterService;
 import dev.kvorum.member.cluster.DowngradeService;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.ReadIndex;
+import dev.kvorum.member.host.AuditListener;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.HealingStep;
-import dev.kvorum.member.host.Surroundings;
-import dev.kvorum.member.host.Witness;
+import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.kv.KvService;
 import dev.kvorum.member.lease.LeaseService;
 import dev.kvorum.member.maintenance.MaintenanceService;
-import dev.kvorum.member.maintenance.Upkeep;
+import dev.kvorum.member.maintenance.StorageJobs;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.member.watch.WatchHub;
 import dev.kvorum.state.alarm.AlarmMember;
@@ -59,7 +59,7 @@ public final class Member {
   private final MemoryBudget memory;
   private final Replica replica;
   private final Admission admission;
-  private final Witness witness;
+  private final AuditListener audit;
   private final Failpoints failpoints;
   private final KvService kv;
   private final LeaseService leases;
@@ -71,81 +71,81 @@ public final class Member {
   private final boolean fresh;
   private final AtomicBoolean stopped = new AtomicBoolean();
 
-  private Member(Surroundings around, MemberConfig config, Startup.Result started, Extension.Factory extensions) {
+  private Member(MemberContext context, MemberConfig config, Startup.Result started, Extension.Factory extensions) {
     Bootstrap boot = started.boot();
-    World world = around.world();
+    World world = context.world();
     this.config = config;
     this.fresh = boot.fresh();
-    this.memory = around.memory();
-    this.witness = around.witness();
+    this.memory = context.memory();
+    this.audit = context.audit();
     this.failpoints = world.failpoints();
-    Replica own = new Replica(around, config, boot, started.check());
+    Replica own = new Replica(context, config, boot, started.check());
     this.replica = own;
     AppliedState state = own.state;
     Headers headers = own.headers;
     ReadIndex readIndex = own.raftLoop.readIndex();
-    Upkeep upkeep = own.upkeep;
+    StorageJobs jobs = own.jobs;
     this.admission =
         new Admission(
-            state::rights, own.tokens, around.credentials().signed(), own.applyLoop::appliedIndex,
+            state::rights, own.tokens, context.credentials().signed(), own.applyLoop::appliedIndex,
             this::hasLeader, readIndex::await);
     this.kv =
         new KvService(
-            world, config, own.proposals, readIndex, own.quota, state::view, admission, headers, upkeep.compaction(),
+            world, config, own.proposals, readIndex, own.quota, state::view, admission, headers, jobs.compaction(),
             own.times, memory);
     this.leases =
         new LeaseService(
-            world, config, around.links(), own.leaderCalls, state, own.applyLoop, own.raftLoop, own.proposals,
+            world, config, context.links(), own.leaderCalls, state, own.applyLoop, own.raftLoop, own.proposals,
             own.quota, own.leaseKeeper, headers, memory);
     leases.serve(own.peerMethods);
     this.maintenance =
         new MaintenanceService(
             world, config, state, own.versions::storage, own.applyLoop, own.raftLoop, own.backendLoop, own.proposals,
-            upkeep.commits(), upkeep.defragmentation(), headers, own.keyHasher, own.damage, around.meters());
+            jobs.commits(), jobs.defragmentation(), headers, own.keyHasher, own.damage, context.meters());
     this.cluster =
         new ClusterService(
-            world, config, own.raftLoop, own.applyLoop, own.proposals, own.leaderCalls, around.links(),
-            state::membership, headers, around.meters());
+            world, config, own.raftLoop, own.applyLoop, own.proposals, own.leaderCalls, context.links(),
+            state::membership, headers, context.meters());
     this.auth =
         new AuthService(
-            readIndex, own.proposals, state::rights, around.credentials(), state::currentRevision, headers);
+            readIndex, own.proposals, state::rights, context.credentials(), state::currentRevision, headers);
     this.downgrades =
         new DowngradeService(readIndex, own.proposals, state::membership, state::currentRevision, headers);
     this.peers = new Peers(config, own, boot.snapStore(), admission, leases, cluster);
-    MemberView view = new MemberView(around, config, own, peers, admission);
-    own.extensions = extensions.create(view, new MemberActions(own, around.lifecycle()));
+    MemberView view = new MemberView(context, config, own, peers, admission);
+    own.extensions = extensions.create(view, new MemberActions(own, context.lifecycle()));
   }
 
   /// Starts a member as etcd does, without extensions.
   ///
   /// @param firstStart determines how this member enters its cluster, if it has never started
-  public static Member start(Surroundings around, MemberConfig config, FirstStart firstStart) throws IOException {
-    return start(around, config, Startup.of(firstStart), Extension.Factory.NONE);
+  public static Member start(MemberContext context, MemberConfig config, FirstStart firstStart) throws IOException {
+    return start(context, config, Startup.of(firstStart), Extension.Factory.NONE);
   }
 
   /// Opens the directory, recovers, and starts the loops.
   ///
   /// @throws dev.kvorum.member.bootstrap.StartupException when configuration and directory do not fit together
   /// @throws IOException when the disk fails, the data is damaged, or `startup` finds no cluster
-  public static Member start(Surroundings around, MemberConfig config, Startup startup, Extension.Factory extensions)
+  public static Member start(MemberContext context, MemberConfig config, Startup startup, Extension.Factory extensions)
       throws IOException {
-    HealingLog log = new HealingLog(around.world().clock(), around.lifecycle());
-    MemoryBudget memory = around.memory();
+    HealingLog log = new HealingLog(context.world().clock(), context.lifecycle());
+    MemoryBudget memory = context.memory();
     memory.join();
     try {
       long inflight = Math.min(config.raft().limits().inflightBytesMax(), memory.plan().inflightBytesMax());
       MemberConfig bounded = config.withRaft(raft -> raft.withLimits(raft.limits().withInflightBytes(inflight)));
-      Startup.Result started = startup.open(around.world(), bounded, log);
+      Startup.Result started = startup.open(context.world(), bounded, log);
       Bootstrap boot = started.boot();
       LOG.atInfo().addKeyValue("current-rev", boot.machine().keys().currentRevision()).log("kvstore restored");
       LOG.info("bootstrap successfully");
-      Member member = new Member(around, bounded, started, extensions);
+      Member member = new Member(context, bounded, started, extensions);
       member.replica.start(boot.log(), member.peers, boot.fresh());
       return member;
     } catch (IOException | RuntimeException e) {
       memory.leave();
       if (DamagedDataException.isDamage(e)) {
-        String remedy = new MemberDirectory(around.world().disk(), config).damageRemedy();
+        String remedy = new MemberDirectory(context.world().disk(), config).damageRemedy();
         log.report(HealingStep.DAMAGE_FOUND, String.valueOf(e.getMessage()), "the member does not start; " + remedy);
       }
       throw e;
@@ -155,8 +155,8 @@ public final class Member {
   // ---- Services ----
 
   /// Receives the outcome of each call through [dev.kvorum.member.RpcTable].
-  Witness witness() {
-    return witness;
+  AuditListener audit() {
+    return audit;
   }
 
   /// The access checks. Clients reach them through [dev.kvorum.member.RpcTable].

@@ -54,6 +54,6 @@ public final class MemberActions {
 
   /// Both callbacks run on the apply loop.
   public void defragment(Runnable done, Consumer<EtcdException> refused) {
-    replica.upkeep.defragmentation().run(done, refused);
+    replica.jobs.defragmentation().run(done, refused);
   }
 }

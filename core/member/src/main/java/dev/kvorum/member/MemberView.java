@@ -13,7 +13,7 @@ import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.RaftStatus;
 import dev.kvorum.member.host.HealingLog;
-import dev.kvorum.member.host.Surroundings;
+import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerLinks;
@@ -28,14 +28,14 @@ import java.util.function.Consumer;
 
 /// What an [Extension] may read of its member, and ask the other members. Any thread, unless a method says otherwise.
 public final class MemberView {
-  private final Surroundings context;
+  private final MemberContext context;
   private final MemberConfig config;
   private final Replica replica;
   private final PeerApi ownAnswers;
   private final StorageView storage;
   private final ClientView clients;
 
-  MemberView(Surroundings context, MemberConfig config, Replica replica, PeerApi ownAnswers, Admission admission) {
+  MemberView(MemberContext context, MemberConfig config, Replica replica, PeerApi ownAnswers, Admission admission) {
     this.context = context;
     this.config = config;
     this.replica = replica;

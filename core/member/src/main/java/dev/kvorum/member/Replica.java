@@ -28,7 +28,7 @@ import dev.kvorum.member.corruption.RestoreCheck;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.Lifecycle;
-import dev.kvorum.member.host.Surroundings;
+import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.kv.QuotaGuard;
 import dev.kvorum.member.lease.LeaseKeeper;
 import dev.kvorum.member.maintenance.AutoCompactor;
@@ -36,7 +36,7 @@ import dev.kvorum.member.maintenance.BackendLoop;
 import dev.kvorum.member.maintenance.ChecksumReports;
 import dev.kvorum.member.maintenance.KeyHasher;
 import dev.kvorum.member.maintenance.SnapshotSending;
-import dev.kvorum.member.maintenance.Upkeep;
+import dev.kvorum.member.maintenance.StorageJobs;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.PeerService;
@@ -82,7 +82,7 @@ final class Replica {
   final ApplyLoop applyLoop;
   final BackendLoop backendLoop;
   final RaftLoop raftLoop;
-  final Upkeep upkeep;
+  final StorageJobs jobs;
   final SnapshotSending snapshotSending;
   final Proposals proposals;
   final QuotaGuard quota;
@@ -101,7 +101,7 @@ final class Replica {
   volatile List<Extension> extensions = List.of();
 
   private final MemberConfig config;
-  private final Surroundings around;
+  private final MemberContext context;
   private final AutoCompactor autoCompactor;
   private final CorruptionChecks corruption;
   private final RestoreCheck restoreCheck;
@@ -109,49 +109,49 @@ final class Replica {
   private final AtomicBoolean halted = new AtomicBoolean();
   private volatile boolean ready;
 
-  Replica(Surroundings around, MemberConfig config, Bootstrap boot, Startup.Check startCheck) {
-    World world = around.world();
-    PeerLinks links = around.links();
+  Replica(MemberContext context, MemberConfig config, Bootstrap boot, Startup.Check startCheck) {
+    World world = context.world();
+    PeerLinks links = context.links();
     long memberId = boot.memberId();
     this.config = config;
-    this.around = around;
+    this.context = context;
     this.startCheck = startCheck;
-    this.healingLog = new HealingLog(world.clock(), around.lifecycle());
+    this.healingLog = new HealingLog(world.clock(), context.lifecycle());
     this.machine = boot.machine();
     this.state = new AppliedState(machine, memberId);
     this.membershipLog = new MembershipLog(boot.clusterId(), memberId);
     this.waiters = new Waiters(world.clock(), config.requestTimeoutNanos());
-    this.tokens = new SimpleTokens(world.clock(), around.credentials().tokenNanos());
-    this.times = new RequestTimes(world.clock(), config.requests().slowNanos(), around.meters());
+    this.tokens = new SimpleTokens(world.clock(), context.credentials().tokenNanos());
+    this.times = new RequestTimes(world.clock(), config.requests().slowNanos(), context.meters());
     RequestIds ids = new RequestIds(memberId, world.clock().wallMillis());
 
     this.logLoop =
-        new LogLoop(world, config, boot.wal(), boot.snapStore(), boot.snapshotIndex(), around.meters(), this::halt);
+        new LogLoop(world, config, boot.wal(), boot.snapStore(), boot.snapshotIndex(), context.meters(), this::halt);
     this.applyLoop =
         new ApplyLoop(
             world, machine, waiters, new Effects(), times, boot.snapshotIndex(), boot.snapshotTerm(), this::halt);
     this.backendLoop =
-        new BackendLoop(world, config, machine.backend(), around.meters(), this::halt);
-    this.upkeep =
-        new Upkeep(
+        new BackendLoop(world, config, machine.backend(), context.meters(), this::halt);
+    this.jobs =
+        new StorageJobs(
             world, config, machine, applyLoop, backendLoop, logLoop, boot.snapStore(), new LogInMemory(),
-            around.memory(), around.meters(), memberId, boot.snapshotIndex());
+            context.memory(), context.meters(), memberId, boot.snapshotIndex());
     this.snapshotSending =
-        new SnapshotSending(world, machine, applyLoop, backendLoop, upkeep.commits(), links, damage);
+        new SnapshotSending(world, machine, applyLoop, backendLoop, jobs.commits(), links, damage);
     this.raftLoop =
         new RaftLoop(
-            around, config, boot.node(), boot.log(), logLoop, applyLoop, snapshotSending, ids, waiters,
-            upkeep.memory(), this::haltRaft);
+            context, config, boot.node(), boot.log(), logLoop, applyLoop, snapshotSending, ids, waiters,
+            jobs.memory(), this::haltRaft);
 
     this.headers = new Headers(boot.clusterId(), memberId, () -> raftLoop.status().term());
-    this.proposals = new Proposals(config, ids, waiters, raftLoop, applyLoop, upkeep.memory(), times, state::rights);
+    this.proposals = new Proposals(config, ids, waiters, raftLoop, applyLoop, jobs.memory(), times, state::rights);
     this.quota = new QuotaGuard(new Quota(config.backend().quotaBytes()), machine, memberId);
     this.leaderCalls = new LeaderCalls(world, config, raftLoop, applyLoop, links);
     this.leaseKeeper =
         new LeaseKeeper(
-            world, config, applyLoop, proposals, raftLoop.readIndex(), around.meters(), leaseExpiry(world));
+            world, config, applyLoop, proposals, raftLoop.readIndex(), context.meters(), leaseExpiry(world));
     this.autoCompactor = new AutoCompactor(world.clock(), config.compaction().auto(), applyLoop, proposals);
-    this.keyHasher = new KeyHasher(state, world, around.meters());
+    this.keyHasher = new KeyHasher(state, world, context.meters());
     this.restoreCheck =
         new RestoreCheck(
             world, config, applyLoop.loop(), memberId, boot.founds(), state, raftLoop.readIndex(), keyHasher, links,
@@ -159,10 +159,10 @@ final class Replica {
     Readiness readiness =
         new Readiness(
             world.failpoints(), config, applyLoop, proposals, raftLoop::status, membershipLog,
-            restoreCheck::begin, () -> upkeep.afterBacklog(() -> restoreCheck.beforeServing(this::becomeReady)));
+            restoreCheck::begin, () -> jobs.afterBacklog(() -> restoreCheck.beforeServing(this::becomeReady)));
     this.versions =
         new Versions(
-            config, applyLoop, machine, proposals, links, upkeep.snapshots(), upkeep.commits(), memberId, readiness);
+            config, applyLoop, machine, proposals, links, jobs.snapshots(), jobs.commits(), memberId, readiness);
     this.corruption =
         new CorruptionChecks(
             new ClusterHashes(
@@ -171,7 +171,7 @@ final class Replica {
     this.roster = new Roster(state, boot.joined(), links, this::retire);
     this.watchHub =
         new WatchHub(
-            world, state::view, state::rights, headers, around.meters().watches(), around.memory(),
+            world, state::view, state::rights, headers, context.meters().watches(), context.memory(),
             config.requests().bytesMax() + WatchHub.FRAGMENT_OVERHEAD_BYTES, config.requests().progressNanos(),
             config.batches(), machine.keys().currentRevision(), damage::isFound,
             failure -> halt("watch loop", failure));
@@ -185,10 +185,10 @@ final class Replica {
     membershipLog.recovered(state.membership());
     membershipLog.starting(config, state.membership());
     tellClusterVersion();
-    around.tap().logBegins(log.firstIndex() - 1, log.term(log.firstIndex() - 1));
-    around.tap().logged(log.entries(log.firstIndex(), log.lastIndex() + 1, RaftConfig.UNLIMITED));
-    around.links().start(service);
-    around.links().members(roster.reachable());
+    context.tap().logBegins(log.firstIndex() - 1, log.term(log.firstIndex() - 1));
+    context.tap().logged(log.entries(log.firstIndex(), log.lastIndex() + 1, RaftConfig.UNLIMITED));
+    context.links().start(service);
+    context.links().members(roster.reachable());
     if (config.corruption().initial() && !fresh) {
       corruption.beforeServing(this::takePart, why -> halt("the initial corruption check", why));
     } else {
@@ -199,7 +199,7 @@ final class Replica {
   /// Starts to take part in Raft.
   private void takePart() {
     applyLoop.loop().execute(() -> extensions.forEach(Extension::start));
-    upkeep.start();
+    jobs.start();
     leaseKeeper.start();
     autoCompactor.start();
     logLoop.start();
@@ -212,7 +212,7 @@ final class Replica {
   private void becomeReady() {
     ready = true;
     applyLoop.loop().execute(() -> extensions.forEach(Extension::ready));
-    around.lifecycle().ready();
+    context.lifecycle().ready();
   }
 
   /// Whether clients may be served. Any thread.
@@ -245,7 +245,7 @@ final class Replica {
     leaderCalls.end();
     // A member on an old volume learns at its next start whether it has a successor.
     boolean mayBeOutdated = startCheck.isUnconfirmed() && !ready && !state.isRemoved();
-    Lifecycle lifecycle = around.lifecycle();
+    Lifecycle lifecycle = context.lifecycle();
     // the delay lets pending messages leave, above all the acknowledgement of this removal
     applyLoop.loop().schedule(REMOVED_NANOS, mayBeOutdated ? lifecycle::restartRequired : lifecycle::removed);
   }
@@ -253,7 +253,7 @@ final class Replica {
   private void tellClusterVersion() {
     Version version = state.clusterVersion();
     if (version != null) {
-      around.meters().clusterVersion(version.major() + "." + version.minor());
+      context.meters().clusterVersion(version.major() + "." + version.minor());
     }
   }
 
@@ -271,9 +271,9 @@ final class Replica {
       raftLoop.stop(); // refuses new and waiting requests at once
       waiters.refuseAll(EtcdError.STOPPED);
       if (recordDamage() && startCheck.replacesData(config)) {
-        around.lifecycle().restartRequired();
+        context.lifecycle().restartRequired();
       } else {
-        around.lifecycle().halted(what, cause);
+        context.lifecycle().halted(what, cause);
       }
     }
   }
@@ -287,7 +287,7 @@ final class Replica {
       return false;
     }
     try {
-      new MemberDirectory(around.world().disk(), config).markDamaged(finding);
+      new MemberDirectory(context.world().disk(), config).markDamaged(finding);
       return true;
     } catch (IOException e) {
       LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to record the damage");
@@ -297,8 +297,8 @@ final class Replica {
 
   // ---- Events between the loops ----
 
-  /// Raft's log in memory, as [Upkeep] sees it.
-  private final class LogInMemory implements Upkeep.RaftLog {
+  /// Raft's log in memory, as [StorageJobs] sees it.
+  private final class LogInMemory implements StorageJobs.RaftLog {
     @Override
     public void prune(long index, long applied, ConfState confState) {
       raftLoop.compactLog(index, applied, confState);
@@ -316,7 +316,7 @@ final class Replica {
     public void handle(Effect effect) {
       switch (effect) {
         case Effect.RaiseNoSpace ignored -> raiseNoSpace(() -> {});
-        case Effect.CompactionScheduled ignored -> upkeep.compactionScheduled();
+        case Effect.CompactionScheduled ignored -> jobs.compactionScheduled();
         case Effect.LeaseGranted ignored -> leaseKeeper.handle(effect);
         case Effect.LeaseRevoked ignored -> leaseKeeper.handle(effect);
         case Effect.LeaseCheckpointed ignored -> leaseKeeper.handle(effect);
@@ -340,7 +340,7 @@ final class Replica {
           versions.handle(changed);
           tellClusterVersion();
           if (changed.lowered()) {
-            upkeep.snapshots().force(); // an older member could not read the log before it
+            jobs.snapshots().force(); // an older member could not read the log before it
           }
         }
       }
@@ -360,7 +360,7 @@ final class Replica {
 
     @Override
     public void applied(Entry entry, ApplyOutcome outcome) {
-      around.tap().applied(entry, outcome);
+      context.tap().applied(entry, outcome);
       tellApplied(entry, outcome.changes());
     }
 
@@ -388,20 +388,20 @@ final class Replica {
 
     @Override
     public void turnEnded(long index, long bytes) {
-      upkeep.turnEnded(index, bytes);
+      jobs.turnEnded(index, bytes);
     }
 
     @Override
     public void install(Snapshot snapshot, Consumer<StateMachine> loaded) {
       tell(snapshot, "applying snapshot");
-      around.meters().installingSnapshot(true);
-      upkeep.replace(snapshot.index(), loaded);
+      context.meters().installingSnapshot(true);
+      jobs.replace(snapshot.index(), loaded);
     }
 
     @Override
     public void installed(Snapshot snapshot) {
-      upkeep.replaced(snapshot.index());
-      leaseKeeper.replaced(leaseExpiry(around.world()));
+      jobs.replaced(snapshot.index());
+      leaseKeeper.replaced(leaseExpiry(context.world()));
       tokens.clear(); // the snapshot may hide changes that invalidated tokens
       rightsChanged(state.rights());
       state.publishAlarms();
@@ -410,13 +410,13 @@ final class Replica {
       versions.replaced();
       extensions.forEach(Extension::stateReplaced);
       tellClusterVersion();
-      around.meters().installingSnapshot(false);
+      context.meters().installingSnapshot(false);
       tell(snapshot, "applied snapshot");
     }
 
     private void tell(Snapshot snapshot, String message) {
       LOG.atInfo()
-          .addKeyValue("current-snapshot-index", upkeep.snapshots().lastIndex())
+          .addKeyValue("current-snapshot-index", jobs.snapshots().lastIndex())
           .addKeyValue("current-applied-index", applyLoop.appliedIndex())
           .addKeyValue("incoming-leader-snapshot-index", snapshot.index())
           .addKeyValue("incoming-leader-snapshot-term", snapshot.term())
@@ -453,14 +453,14 @@ final class Replica {
   void stop(long timeoutNanos) throws IOException, InterruptedException {
     raftLoop.stop();
     boolean ended = raftLoop.awaitStopped(timeoutNanos);
-    around.links().stop();
+    context.links().stop();
     waiters.refuseAll(EtcdError.STOPPED);
     logLoop.stop();
     applyLoop.stop();
     boolean applied = applyLoop.awaitStopped(timeoutNanos);
     if (applied && !halted.get()) {
       flushBackend();
-      upkeep.stampIndexFile();
+      jobs.stampIndexFile();
     }
     backendLoop.stop();
     boolean written = backendLoop.awaitStopped(timeoutNanos);
@@ -477,7 +477,7 @@ final class Replica {
       }
     } finally {
       if (applied && written) {
-        upkeep.end();
+        jobs.end();
         machine.close();
       }
     }

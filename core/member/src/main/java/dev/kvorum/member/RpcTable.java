@@ -47,7 +47,7 @@ import dev.kvorum.member.access.Access;
 import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.concurrency.ElectionService;
 import dev.kvorum.member.concurrency.LockService;
-import dev.kvorum.member.host.Witness;
+import dev.kvorum.member.host.AuditListener;
 import dev.kvorum.member.lease.RenewalStream;
 import dev.kvorum.member.rpc.DamageGuard;
 import dev.kvorum.member.rpc.Rpc;
@@ -68,12 +68,12 @@ public final class RpcTable {
 
   private final List<Rpc<?>> methods = new ArrayList<>();
   private final Admission admission;
-  private final Witness witness;
+  private final AuditListener audit;
   private final DamageGuard guard;
 
   private RpcTable(Member member) {
     this.admission = member.admission();
-    this.witness = member.witness();
+    this.audit = member.audit();
     this.guard = new DamageGuard(member.damage());
     keys(member);
     leases(member);
@@ -99,7 +99,7 @@ public final class RpcTable {
     unary("KV/Txn", BY_CONTENT, RequestCodec::decodeTxn, kv::txn);
     unary("KV/Compact", ROOT, CompactionRequest::parseFrom, kv::compact);
     methods.add(
-        new Rpc.Watch(full("Watch/Watch"), WatchRequest::parseFrom, admission, witness, member.watches()));
+        new Rpc.Watch(full("Watch/Watch"), WatchRequest::parseFrom, admission, audit, member.watches()));
   }
 
   private void leases(Member member) {
@@ -196,7 +196,7 @@ public final class RpcTable {
 
   /// Adds a method that a damaged member serves, too, because it returns no keys or values.
   public <Q> void unaryWithoutData(String name, Access access, Rpc.Parse<Q> parse, Rpc.Handler<Q> handler) {
-    methods.add(new Rpc.Unary<>(full(name), false, parse, request -> access, admission, witness, handler));
+    methods.add(new Rpc.Unary<>(full(name), false, parse, request -> access, admission, audit, handler));
   }
 
   /// @param name `package.Service/Method`
@@ -207,14 +207,14 @@ public final class RpcTable {
   private <Q> void unary(String name, Function<Q, Access> access, Rpc.Parse<Q> parse, Rpc.Handler<Q> handler) {
     boolean isAlwaysServed = name.startsWith("Cluster/") || SERVED_WHEN_DAMAGED.contains(name);
     Rpc.Handler<Q> guarded = isAlwaysServed ? handler : guard.unary(handler);
-    methods.add(new Rpc.Unary<>(full(name), false, parse, access, admission, witness, guarded));
+    methods.add(new Rpc.Unary<>(full(name), false, parse, access, admission, audit, guarded));
   }
 
   private <Q> void repeated(String name, Access access, Rpc.Parse<Q> parse, Rpc.Handler<Q> handler) {
-    methods.add(new Rpc.Unary<>(full(name), true, parse, request -> access, admission, witness, guard.unary(handler)));
+    methods.add(new Rpc.Unary<>(full(name), true, parse, request -> access, admission, audit, guard.unary(handler)));
   }
 
   private <Q> void stream(String name, Access access, Rpc.Parse<Q> parse, Rpc.StreamHandler<Q> handler) {
-    methods.add(new Rpc.Stream<>(full(name), parse, access, admission, witness, guard.stream(handler)));
+    methods.add(new Rpc.Stream<>(full(name), parse, access, admission, audit, guard.stream(handler)));
   }
 }

@@ -45,7 +45,7 @@ public final class StorageView {
 
   /// On the apply loop.
   public boolean isDefragmenting() {
-    return replica.upkeep.defragmentation().isRunning();
+    return replica.jobs.defragmentation().isRunning();
   }
 
   /// On the apply loop.
@@ -57,6 +57,6 @@ public final class StorageView {
   ///
   /// @param opened gets the database with exactly the entries that are applied now, on [#diskLoop], and must close it
   public void openSnapshot(Consumer<BackendSnapshot> opened) {
-    replica.upkeep.commits().openSnapshot(opened);
+    replica.jobs.commits().openSnapshot(opened);
   }
 }

@@ -29,7 +29,7 @@ import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.Lifecycle;
-import dev.kvorum.member.host.Surroundings;
+import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.state.request.Request;
 import java.io.IOException;
@@ -152,7 +152,7 @@ public final class LiveMember implements AutoCloseable {
           }
         };
     Member started =
-        Member.start(new Surroundings(world, memory, links, lifecycle), config, Startup.of(firstStart), extensions);
+        Member.start(new MemberContext(world, memory, links, lifecycle), config, Startup.of(firstStart), extensions);
     LiveMember live = new LiveMember(started, halts, leadersLost, healing, world);
     boolean serves = ready.await(DEADLINE_SECONDS, TimeUnit.SECONDS) && halts.isEmpty();
     if (!serves) {

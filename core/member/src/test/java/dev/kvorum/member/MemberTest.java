@@ -22,7 +22,7 @@ import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.Lifecycle;
-import dev.kvorum.member.host.Surroundings;
+import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.watch.WatchSession;
 import dev.kvorum.state.request.AuthRequest;
@@ -247,8 +247,8 @@ class MemberTest {
     MemoryBudget memory = new MemoryBudget(LiveMember.MEMORY_BYTES);
     World real = RealWorld.create(2);
     World world = new World(clock, real.disk(), real.loops(), real.random());
-    Surroundings around = new Surroundings(world, memory, PeerLinks.toNobody(), lifecycle);
-    Member started = Member.start(around, config, FirstStart.founding(config));
+    MemberContext context = new MemberContext(world, memory, PeerLinks.toNobody(), lifecycle);
+    Member started = Member.start(context, config, FirstStart.founding(config));
     assertThat(ready.await(30, TimeUnit.SECONDS)).as("ready within 30 s; failures %s", failures).isTrue();
     return started;
   }

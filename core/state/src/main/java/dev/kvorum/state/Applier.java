@@ -12,7 +12,7 @@ import dev.kvorum.state.alarm.AlarmType;
 import dev.kvorum.state.alarm.Alarms;
 import dev.kvorum.state.auth.AuthStore;
 import dev.kvorum.state.auth.Identity;
-import dev.kvorum.state.auth.Judgement;
+import dev.kvorum.state.auth.PermissionCheck;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.UnappliableException;
 import dev.kvorum.state.backend.WriteBatch;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// 1. An entry the db holds already (at or below its consistent index) changes nothing.
 /// 2. What no member could take stops this one, before anything is touched ([UnappliableException]).
 /// 3. The entry's index goes into the batch that its writes go into: after a crash the db holds both or neither.
-/// 4. Who may not ask for it is refused, by the users and roles of this moment ([Judgement]).
+/// 4. Who may not ask for it is refused, by the users and roles of this moment ([PermissionCheck]).
 /// 5. Alarms refuse what they forbid: CORRUPT before NOSPACE.
 /// 6. The request is carried out whole, or refused with nothing done. A refused entry is consumed like any other.
 /// 7. The quota is looked at: what went past it *was* carried out (members' files differ in size, their state may not),
@@ -99,7 +99,7 @@ public final class Applier {
     }
     checkAppliable(request);
     backend.batch().applied(index, term);
-    EtcdError forbidden = auth.view().isEnabled() ? judgement(header).refusal(request) : null;
+    EtcdError forbidden = auth.view().isEnabled() ? permissions(header).refusal(request) : null;
     if (forbidden == null) {
       forbidden = forbidden(request);
     }
@@ -169,8 +169,8 @@ public final class Applier {
     }
   }
 
-  private Judgement judgement(RequestHeader header) {
-    return new Judgement(auth.view(), new Identity(header.username(), header.authRevision()), leases);
+  private PermissionCheck permissions(RequestHeader header) {
+    return new PermissionCheck(auth.view(), new Identity(header.username(), header.authRevision()), leases);
   }
 
   /// What the raised alarms refuse this request for; null when nothing.

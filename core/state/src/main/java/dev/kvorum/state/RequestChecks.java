@@ -63,7 +63,7 @@ public final class RequestChecks {
     if (TxnOverlaps.find(txn.success()) || TxnOverlaps.find(txn.failure())) {
       return EtcdError.DUPLICATE_KEY;
     }
-    return TxnVanishing.find(txn) ? EtcdError.KEY_NOT_FOUND : null;
+    return TxnDeletedKeys.find(txn) ? EtcdError.KEY_NOT_FOUND : null;
   }
 
   private static @Nullable EtcdError txnShape(Request.Txn txn, int budget) {

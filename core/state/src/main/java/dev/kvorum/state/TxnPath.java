@@ -68,20 +68,20 @@ final class TxnPath {
       case VERSION, CREATE, MOD, UNKNOWN -> true;
       case VALUE, LEASE -> false;
     };
-    Judgement judgement = new Judgement(compare);
-    reads.forEach(compare.keys(), fromIndex, judgement);
-    return judgement.anyKey
-        ? judgement.holds
+    GuardCheck check = new GuardCheck(compare);
+    reads.forEach(compare.keys(), fromIndex, check);
+    return check.anyKey
+        ? check.holds
         : compare.target() != Compare.Target.VALUE && compare.result().holds(Long.compare(0, compare.number()));
   }
 
   /// Evaluates a guard key by key, until a key fails it.
-  private static final class Judgement implements KvView.RecordVisitor {
+  private static final class GuardCheck implements KvView.RecordVisitor {
     private final Compare compare;
     private boolean anyKey;
     private boolean holds;
 
-    Judgement(Compare compare) {
+    GuardCheck(Compare compare) {
       this.compare = compare;
     }
 

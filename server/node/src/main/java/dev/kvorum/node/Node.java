@@ -12,11 +12,11 @@ import dev.kvorum.member.Member;
 import dev.kvorum.member.access.Credentials;
 import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.bootstrap.Startup;
+import dev.kvorum.member.host.AuditListener;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.HealingEvent;
+import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.host.RaftTap;
-import dev.kvorum.member.host.Surroundings;
-import dev.kvorum.member.host.Witness;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.node.audit.AuditLog;
@@ -110,14 +110,15 @@ public final class Node implements AutoCloseable {
           new HealingReports(environment.world(), settings.member(), environment.metrics().registry(), audit);
       MemberObserver observer =
           new MemberObserver(environment.metrics(), environment.onHalt(), reports.andThen(onHealing));
-      Surroundings around =
-          new Surroundings(
+      MemberContext context =
+          new MemberContext(
               environment.world(), environment.memory(), environment.links(), credentials(settings.auth(), environment),
-              observer, observer, RaftTap.NONE, audit == null ? Witness.NONE : audit);
+              observer, observer, RaftTap.NONE, audit == null ? AuditListener.NONE : audit);
       Extension.Factory extensions = extensions(settings, environment);
       member =
           DataDirectoryLock.whenFree(
-              environment.world().disk(), settings, () -> Member.start(around, settings.member(), startup, extensions));
+              environment.world().disk(), settings,
+              () -> Member.start(context, settings.member(), startup, extensions));
       return new Node(settings, environment, audit, observer, member);
     } catch (IOException | RuntimeException e) {
       end(member, environment.tracer(), audit);

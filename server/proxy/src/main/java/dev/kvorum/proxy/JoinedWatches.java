@@ -28,7 +28,7 @@ final class JoinedWatches implements ServerCallHandler<byte[], byte[]> {
   private final Map<Subject, SharedWatch> shared = new HashMap<>();
 
   /// The watched keys, and the metadata of the watching client.
-  private record Subject(Standing standing, WatchCreateRequest keys) {}
+  private record Subject(ClientMetadata metadata, WatchCreateRequest keys) {}
 
   JoinedWatches(Members members, Rewriting rewriting, EtcdMetrics metrics, EventExecutor home) {
     this.members = members;
@@ -46,12 +46,12 @@ final class JoinedWatches implements ServerCallHandler<byte[], byte[]> {
   /// Subscribes `follower` to the keys of `asked`.
   void join(Follower follower, WatchCreateRequest asked) {
     WatchCreateRequest keys = asked.toBuilder().clearWatchId().build();
-    Standing standing = Standing.of(follower.stream().headers());
-    if (asked.getStartRevision() != 0 || asked.getFragment() || standing.token() != null) {
+    ClientMetadata metadata = ClientMetadata.of(follower.stream().headers());
+    if (asked.getStartRevision() != 0 || asked.getFragment() || metadata.token() != null) {
       open(follower, keys);
       return;
     }
-    Subject subject = new Subject(standing, keys);
+    Subject subject = new Subject(metadata, keys);
     SharedWatch watch = shared.get(subject);
     if (watch == null) {
       watch = new SharedWatch(this, keys, call(), rewriting, () -> shared.remove(subject));

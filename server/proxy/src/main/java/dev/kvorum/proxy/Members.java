@@ -29,7 +29,7 @@ final class Members {
   private final EventLoops loops;
   private final AtomicInteger turn = new AtomicInteger();
   private final Set<WaitingCall> waiting = ConcurrentHashMap.newKeySet();
-  private volatile List<Way> ways = List.of();
+  private volatile List<UpstreamChannel> upstreams = List.of();
   private List<String> endpoints = List.of();
   private boolean closed;
 
@@ -52,19 +52,19 @@ final class Members {
     if (closed || wanted.equals(endpoints)) {
       return;
     }
-    List<Way> opened = new ArrayList<>();
-    List<Way> unused = opened;
+    List<UpstreamChannel> opened = new ArrayList<>();
+    List<UpstreamChannel> unused = opened;
     try {
       for (String endpoint : wanted) {
-        opened.add(Way.to(endpoint, config, loops));
+        opened.add(UpstreamChannel.to(endpoint, config, loops));
       }
-      unused = ways;
-      ways = List.copyOf(opened);
+      unused = upstreams;
+      upstreams = List.copyOf(opened);
       endpoints = wanted;
       LOG.atInfo().addKeyValue("endpoints", wanted).log(message);
-      loops.execute(() -> opened.forEach(way -> way.observe(() -> waiting.forEach(this::lead))));
+      loops.execute(() -> opened.forEach(upstream -> upstream.observe(() -> waiting.forEach(this::lead))));
     } finally {
-      unused.forEach(way -> way.channel().shutdown());
+      unused.forEach(upstream -> upstream.channel().shutdown());
     }
   }
 
@@ -95,9 +95,9 @@ final class Members {
   /// Starts a call to one member.
   ClientCall<byte[], byte[]> call(MethodDescriptor<byte[], byte[]> method, CallOptions options) {
     CallOptions bounded = options.withMaxOutboundMessageSize(config.traffic().requestBytesMax());
-    Way way = next();
-    if (way.isConnected()) {
-      return way.channel().newCall(method, bounded);
+    UpstreamChannel upstream = next();
+    if (upstream.isConnected()) {
+      return upstream.channel().newCall(method, bounded);
     }
     WaitingCall call = new WaitingCall(method, bounded, loops, waiting::remove);
     waiting.add(call);
@@ -108,10 +108,10 @@ final class Members {
   /// Routes a waiting call to a connected member. If waiting is pointless, it uses a failed one, so that the call gets
   /// its error.
   private void lead(WaitingCall call) {
-    Way way = next();
-    boolean waits = call.isPatient() || !ways.stream().allMatch(Way::hasFailed);
-    if ((way.isConnected() || !waits) && waiting.remove(call)) {
-      call.goBy(way);
+    UpstreamChannel upstream = next();
+    boolean waits = call.isPatient() || !upstreams.stream().allMatch(UpstreamChannel::hasFailed);
+    if ((upstream.isConnected() || !waits) && waiting.remove(call)) {
+      call.startOn(upstream);
     }
   }
 
@@ -159,29 +159,29 @@ final class Members {
   }
 
   /// A connected channel if there is one, and otherwise one that may connect soon.
-  private Way next() {
-    List<Way> all = ways;
+  private UpstreamChannel next() {
+    List<UpstreamChannel> all = upstreams;
     int from = Math.floorMod(turn.getAndIncrement(), all.size());
-    Way hopeful = null;
+    UpstreamChannel hopeful = null;
     for (int i = 0; i < all.size(); i++) {
-      Way way = all.get((from + i) % all.size());
-      if (way.isConnected()) {
-        return way;
+      UpstreamChannel upstream = all.get((from + i) % all.size());
+      if (upstream.isConnected()) {
+        return upstream;
       }
-      if (hopeful == null && !way.hasFailed()) {
-        hopeful = way;
+      if (hopeful == null && !upstream.hasFailed()) {
+        hopeful = upstream;
       }
     }
     return hopeful == null ? all.get(from) : hopeful;
   }
 
   /// The same member for as long as it is reachable, so that repeated scrapes come from one member.
-  Way first() {
-    return ways.stream().filter(Way::isConnected).findFirst().orElseGet(this::next);
+  UpstreamChannel first() {
+    return upstreams.stream().filter(UpstreamChannel::isConnected).findFirst().orElseGet(this::next);
   }
 
   synchronized void close() {
     closed = true;
-    ways.forEach(way -> way.channel().shutdownNow());
+    upstreams.forEach(upstream -> upstream.channel().shutdownNow());
   }
 }

@@ -50,7 +50,7 @@ final class SharedLeases implements ServerCallHandler<byte[], byte[]> {
   /// For running renewals, the requests that wait for the next one.
   private final Map<Renewal, List<Waiter>> following = new LinkedHashMap<>();
 
-  private record Renewal(Standing standing, LeaseKeepAliveRequest request) {}
+  private record Renewal(ClientMetadata metadata, LeaseKeepAliveRequest request) {}
 
   private record Waiter(Metadata headers, Reply<Encoded> reply) {}
 
@@ -129,14 +129,14 @@ final class SharedLeases implements ServerCallHandler<byte[], byte[]> {
       implements RenewalStream.Transport<LeaseKeepAliveRequest> {
     private final ServerCall<byte[], byte[]> client;
     private final Metadata headers;
-    private final Standing standing;
+    private final ClientMetadata metadata;
     private final RenewalStream<LeaseKeepAliveRequest> renewals;
     private final ReadAhead requests;
 
     ClientStream(ServerCall<byte[], byte[]> client, Metadata headers) {
       this.client = client;
       this.headers = headers;
-      this.standing = Standing.of(headers);
+      this.metadata = ClientMetadata.of(headers);
       this.renewals = new RenewalStream<>(this, home, System::nanoTime, memory);
       this.requests = new ReadAhead(client, home, this::handle);
     }
@@ -179,7 +179,7 @@ final class SharedLeases implements ServerCallHandler<byte[], byte[]> {
 
     @Override
     public void renew(LeaseKeepAliveRequest request, Reply<Encoded> reply) {
-      add(new Renewal(standing, request), new Waiter(headers, reply));
+      add(new Renewal(metadata, request), new Waiter(headers, reply));
     }
 
     @Override

@@ -30,10 +30,10 @@ final class WaitingCall extends DelayedClientCall<byte[], byte[]> {
   }
 
   /// Starts the call in the root context, so that it is not cancelled with the call that this thread is serving.
-  void goBy(Way way) {
+  void startOn(UpstreamChannel upstream) {
     Context.ROOT.run(
         () -> {
-          Runnable sayAll = setCall(way.channel().newCall(method, options));
+          Runnable sayAll = setCall(upstream.channel().newCall(method, options));
           if (sayAll != null) {
             sayAll.run();
           }

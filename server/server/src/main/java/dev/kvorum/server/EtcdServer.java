@@ -195,7 +195,7 @@ public final class EtcdServer {
     PeerPort port = new PeerPort(links.handler());
     servePeers(config, listeners, tls, port, environment.budget().ofPeers());
     CallTracer tracer = config.tracing().enabled() ? Tracing.start(config.tracing()) : CallTracer.NONE;
-    NodeEnvironment around =
+    NodeEnvironment nodeEnvironment =
         new NodeEnvironment(
             world, environment.budget(), environment.hashing(), metrics, links, tracer, onHalt::halted,
             tls.certificates(world.loops().workers(), environment.peers()));
@@ -205,10 +205,10 @@ public final class EtcdServer {
       StartupPages pages = new StartupPages(metrics.registry(), world.loops().workers());
       listeners.metrics().serve(tls::http, ClientServices.httpOnly(config, environment.budget(), pages));
       try (PeerClient client = new PeerClient(environment.peers().next(), dialling)) {
-        node = Node.start(settings, around, new HttpStartupLinks(port, client), pages::show);
+        node = Node.start(settings, nodeEnvironment, new HttpStartupLinks(port, client), pages::show);
       }
     } else {
-      node = Node.start(settings, around, firstStart.apply(dialling));
+      node = Node.start(settings, nodeEnvironment, firstStart.apply(dialling));
     }
     port.open(node.member().peers());
     return node;

@@ -38,7 +38,7 @@ final class Listeners {
   private final Port metrics;
 
   /// An address, and the URLs that name it: mostly one, but `http` and `https` may share it.
-  private record Door(Listener listener, List<GoUrl> urls) {
+  private record Binding(Listener listener, List<GoUrl> urls) {
     /// For the log: the port, or the file of a unix socket.
     String name() {
       return listener.isPort() ? NetUtil.toSocketAddressString(listener.address()) : urls.getFirst().address();
@@ -46,20 +46,20 @@ final class Listeners {
   }
 
   /// The addresses of one service, in the configured order.
-  record Port(List<Door> doors, Connections connections) {
+  record Port(List<Binding> bindings, Connections connections) {
     /// @param entrance chosen by the URLs of an address
     void serve(Function<List<GoUrl>, Entrance> entrance, Consumer<ChannelPipeline> service) {
-      doors.forEach(door -> door.listener.serve(entrance.apply(door.urls), service));
+      bindings.forEach(binding -> binding.listener.serve(entrance.apply(binding.urls), service));
     }
 
     /// Says that clients are served.
     void log(String traffic) {
-      for (Door door : doors) {
+      for (Binding binding : bindings) {
         LOG.info("ready to serve client requests");
-        for (GoUrl url : door.urls) {
+        for (GoUrl url : binding.urls) {
           LOG.atInfo()
               .addKeyValue("traffic", traffic)
-              .addKeyValue("address", door.name())
+              .addKeyValue("address", binding.name())
               .log(
                   url.isSecure()
                       ? "serving client traffic securely"
@@ -70,15 +70,15 @@ final class Listeners {
 
     /// Of its ports; unix sockets are not among them.
     List<InetSocketAddress> addresses() {
-      return doors.stream().map(Door::listener).filter(Listener::isPort).map(Listener::address).toList();
+      return bindings.stream().map(Binding::listener).filter(Listener::isPort).map(Listener::address).toList();
     }
 
     /// Of its ports, with the numbers that were bound.
     List<URI> urls() {
       List<URI> urls = new ArrayList<>();
-      for (Door door : doors) {
-        if (door.listener.isPort()) {
-          door.urls.forEach(url -> urls.add(URI.create((url.isSecure() ? "https://" : "http://") + door.name())));
+      for (Binding binding : bindings) {
+        if (binding.listener.isPort()) {
+          binding.urls.forEach(url -> urls.add(URI.create((url.isSecure() ? "https://" : "http://") + binding.name())));
         }
       }
       return urls;
@@ -86,12 +86,12 @@ final class Listeners {
 
     /// All of them, for the log.
     List<String> names() {
-      return doors.stream().map(Door::name).toList();
+      return bindings.stream().map(Binding::name).toList();
     }
 
     /// Stops accepting connections.
     void refuse() {
-      doors.forEach(door -> door.listener.refuse());
+      bindings.forEach(binding -> binding.listener.refuse());
     }
   }
 
@@ -118,18 +118,18 @@ final class Listeners {
       String free = url.port().equals("0") ? url.text() : ""; // each such URL gets a port of its own
       byAddress.computeIfAbsent(url.address() + free, none -> new ArrayList<>()).add(url);
     }
-    List<Door> doors = new ArrayList<>();
+    List<Binding> bindings = new ArrayList<>();
     for (List<GoUrl> same : byAddress.values()) {
       SocketAddress address = addressOf(same.getFirst());
       try {
         Listener bound = Listener.bind(address, loops, connections, shared);
         all.add(bound);
-        doors.add(new Door(bound, same));
+        bindings.add(new Binding(bound, same));
       } catch (IOException e) {
         throw FailureText.cannotListen(address, e);
       }
     }
-    return new Port(doors, connections);
+    return new Port(bindings, connections);
   }
 
   private static SocketAddress addressOf(GoUrl url) throws IOException {

@@ -21,7 +21,7 @@ import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.Lifecycle;
-import dev.kvorum.member.host.Surroundings;
+import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.peer.PeerLinks;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -130,11 +130,11 @@ class SlownessTest {
           }
         };
     World world = new World(clock, slow(Disk.class, real.disk(), syncs), real.loops(), real.random());
-    Surroundings around = new Surroundings(world, new MemoryBudget(64 << 20), PeerLinks.toNobody(), lifecycle);
+    MemberContext context = new MemberContext(world, new MemoryBudget(64 << 20), PeerLinks.toNobody(), lifecycle);
     MemberConfig config =
         MemberSettings.of(TestServer.config(directory, flags))
             .withLog(log -> log.withWal(log.wal().withUnsafeNoSync(false)));
-    Member member = Member.start(around, config, FirstStart.founding(config));
+    Member member = Member.start(context, config, FirstStart.founding(config));
     ready.get(30, TimeUnit.SECONDS);
     return member;
   }

@@ -7,7 +7,7 @@ import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.ToolException;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disk;
-import dev.kvorum.member.bootstrap.Genesis;
+import dev.kvorum.member.bootstrap.FoundingLog;
 import dev.kvorum.member.bootstrap.Origin;
 import dev.kvorum.server.config.ClusterText;
 import dev.kvorum.server.config.GoUrl;
@@ -91,9 +91,9 @@ final class Restore {
       draft.create();
       Path db = draft.snapDir().resolve("db");
       state.writeDatabase(db);
-      Genesis genesis = new Genesis(founder);
-      refound(db, genesis);
-      genesis.write(disk, draft.walDir(), draft.snapDir());
+      FoundingLog foundingLog = new FoundingLog(founder);
+      refound(db, foundingLog);
+      foundingLog.write(disk, draft.walDir(), draft.snapDir());
       draft.finish();
       logMembers(founder);
       describe(source, dataDir, walDir).log("restored snapshot");
@@ -137,14 +137,14 @@ final class Restore {
     }
   }
 
-  private void refound(Path db, Genesis genesis) throws IOException {
+  private void refound(Path db, FoundingLog foundingLog) throws IOException {
     try (Refounding state = Refounding.begin(disk, db, boltOptions())) {
       LOG.info("Trimming membership information from the backend...");
-      state.members(genesis.founder().members());
+      state.members(foundingLog.founder().members());
       if (call.number("bump-revision") != 0) {
         skip(state, call.number("bump-revision"));
       }
-      state.position(genesis.index(), genesis.term());
+      state.position(foundingLog.index(), foundingLog.term());
       state.commit();
     }
   }

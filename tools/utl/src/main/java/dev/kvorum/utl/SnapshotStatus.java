@@ -73,7 +73,7 @@ record SnapshotStatus(int hash, long revision, int keys, long bytes, String vers
   }
 
   /// Counts along.
-  private static final class Keys implements WholeHash.Witness {
+  private static final class Keys implements WholeHash.RowVisitor {
     private final Path file;
     private final Set<Bytes> present = new HashSet<>();
     private long revision;

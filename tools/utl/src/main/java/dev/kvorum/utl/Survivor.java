@@ -2,7 +2,7 @@ package dev.kvorum.utl;
 
 import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.env.Disk;
-import dev.kvorum.member.apply.Rehearsal;
+import dev.kvorum.member.apply.DryRun;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.StateOptions;
@@ -48,7 +48,7 @@ record Survivor(long id, MembershipView members, long revision) {
   }
 
   private static Survivor after(WalReading.Contents log, StateMachine machine) throws IOException {
-    Rehearsal.play(machine, log.entries());
+    DryRun.play(machine, log.entries());
     return new Survivor(
         log.metadata().nodeId(), machine.membership().view(), machine.keys().currentRevision());
   }

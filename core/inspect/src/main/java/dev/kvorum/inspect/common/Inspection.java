@@ -13,7 +13,7 @@ import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerMethod;
 import dev.kvorum.member.peer.Survey;
-import dev.kvorum.state.auth.Judgement;
+import dev.kvorum.state.auth.PermissionCheck;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.membership.ClusterMember;
@@ -81,7 +81,7 @@ public final class Inspection {
     return rightsOf(caller).readableParts(keys);
   }
 
-  public Judgement rightsOf(Caller caller) {
+  public PermissionCheck rightsOf(Caller caller) {
     return local.clients().rightsOf(caller);
   }
 

@@ -12,7 +12,7 @@ import dev.kvorum.inspect.common.Inspection;
 import dev.kvorum.member.call.Login;
 import dev.kvorum.state.auth.AuthView;
 import dev.kvorum.state.auth.Identity;
-import dev.kvorum.state.auth.Judgement;
+import dev.kvorum.state.auth.PermissionCheck;
 import dev.kvorum.state.lease.Lease;
 import dev.kvorum.state.lease.LeasesView;
 import java.nio.ByteBuffer;
@@ -103,7 +103,7 @@ final class LeasePage {
   /// @throws EtcdException if the user has to sign in again
   private boolean mayReadKeys(Lease lease) {
     EtcdError refusal =
-        new Judgement(rights, user, (id, spans) -> leases.allIn(lease, spans)).readingKeysOf(lease.id());
+        new PermissionCheck(rights, user, (id, spans) -> leases.allIn(lease, spans)).readingKeysOf(lease.id());
     if (refusal != null && refusal != EtcdError.PERMISSION_DENIED) {
       throw EtcdException.of(refusal);
     }

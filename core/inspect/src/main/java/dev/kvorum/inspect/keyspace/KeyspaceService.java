@@ -16,7 +16,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.inspect.common.Inspection;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
-import dev.kvorum.state.auth.Judgement;
+import dev.kvorum.state.auth.PermissionCheck;
 import dev.kvorum.state.keys.KeyChange;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
@@ -80,7 +80,7 @@ public final class KeyspaceService {
   }
 
   public void access(AccessRequest request, Caller caller, Reply<Encoded> reply) {
-    Judgement rights = inspection.rightsOf(caller);
+    PermissionCheck rights = inspection.rightsOf(caller);
     AccessResponse.Builder access =
         AccessResponse.newBuilder()
             .setHeader(inspection.header())

@@ -19,7 +19,7 @@ import dev.kvorum.state.RequestHeader;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.StateOptions;
 import dev.kvorum.state.auth.AuthView;
-import dev.kvorum.state.auth.Judgement;
+import dev.kvorum.state.auth.PermissionCheck;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.lease.LeasesView;
@@ -264,7 +264,7 @@ class PagesTest {
   private LocksResponse page(LocksRequest request, long stepsMax, LeasesView leases, long revision) throws IOException {
     state.keys().publish();
     AuthView rights = state.auth().view();
-    Judgement user = new Judgement(rights, login.in(rights), Judgement.Attached.UNKNOWN);
+    PermissionCheck user = new PermissionCheck(rights, login.in(rights), PermissionCheck.Attached.UNKNOWN);
     try (KvView view = state.view()) {
       return new LockPage(new LockKeys(view, leases, revision), request, stepsMax).read(user::readableParts).build();
     }

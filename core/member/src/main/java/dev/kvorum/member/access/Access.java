@@ -1,7 +1,7 @@
 package dev.kvorum.member.access;
 
 import dev.kvorum.api.EtcdError;
-import dev.kvorum.state.auth.Judgement;
+import dev.kvorum.state.auth.PermissionCheck;
 import org.jspecify.annotations.Nullable;
 
 /// The callers that may use a method while authentication is enabled.
@@ -16,7 +16,7 @@ public enum Access {
   ROOT;
 
   /// Returns null if the caller is allowed.
-  @Nullable EtcdError refusal(Judgement who) {
+  @Nullable EtcdError refusal(PermissionCheck who) {
     return switch (this) {
       case ANYBODY, BY_CONTENT -> null;
       case SIGNED_IN -> who.signedIn();

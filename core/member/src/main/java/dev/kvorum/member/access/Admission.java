@@ -6,7 +6,7 @@ import dev.kvorum.env.Digests;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Login;
 import dev.kvorum.state.auth.AuthView;
-import dev.kvorum.state.auth.Judgement;
+import dev.kvorum.state.auth.PermissionCheck;
 import dev.kvorum.state.request.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -65,9 +65,9 @@ public final class Admission {
   }
 
   /// The caller's current rights, without regard to the keys of leases.
-  public Judgement judge(Caller caller) {
+  public PermissionCheck judge(Caller caller) {
     AuthView now = rights.get();
-    return new Judgement(now, caller.login().in(now), Judgement.Attached.UNKNOWN);
+    return new PermissionCheck(now, caller.login().in(now), PermissionCheck.Attached.UNKNOWN);
   }
 
   /// Whether authentication is disabled.

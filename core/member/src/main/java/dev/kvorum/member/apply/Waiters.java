@@ -40,18 +40,18 @@ public final class Waiters {
 
   /// Chooses the timeout error for a request that has waited since `sinceNanos`.
   @FunctionalInterface
-  public interface Blame {
+  public interface TimeoutReason {
     EtcdError since(long sinceNanos);
   }
 
   /// Refuses the waiters that have timed out. Their entries may still be applied.
-  public void refuseLate(Blame blame) {
+  public void refuseLate(TimeoutReason reason) {
     long now = clock.nanos();
     for (Iterator<java.util.Map.Entry<Long, Parked>> all = parked.entrySet().iterator(); all.hasNext(); ) {
       java.util.Map.Entry<Long, Parked> one = all.next();
       long deadline = one.getValue().deadlineNanos();
       if (now - deadline >= 0) {
-        refuse(one.getKey(), EtcdException.of(blame.since(deadline - timeoutNanos)));
+        refuse(one.getKey(), EtcdException.of(reason.since(deadline - timeoutNanos)));
       }
     }
   }

@@ -300,7 +300,7 @@ public record Bootstrap(
     HardState hardState = log.hardState();
     List<Entry> entries = log.entries();
     MemberDirectory directory = new MemberDirectory(world.disk(), config);
-    if (Genesis.isWholeLog(start, entries) && machine.membership().view().members().size() > 1) {
+    if (FoundingLog.isWholeLog(start, entries) && machine.membership().view().members().size() > 1) {
       directory.markRestoreUnchecked();
     } else if (directory.read() instanceof State.Refused) {
       throw directory.refusedRestore();

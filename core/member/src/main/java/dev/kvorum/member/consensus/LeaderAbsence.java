@@ -3,8 +3,9 @@ package dev.kvorum.member.consensus;
 /// Decides when clients are told that this member has no leader. Owned by the raft loop.
 ///
 /// An etcd follower believes in a dead leader for one to two election timeouts, and the next leader is elected right
-/// after that. A Kvorum follower forgets a dead leader at once ([Vacancy]), just when that leader's clients reconnect.
-/// The error `no leader` would end their watches, so the member first gives the election one election timeout.
+/// after that. A Kvorum follower forgets a dead leader at once ([FastElection]), just when that leader's clients
+/// reconnect. The error `no leader` would end their watches, so the member first gives the election one election
+/// timeout.
 final class LeaderAbsence {
   /// After this many election timeouts without a leader, the streams that require one are ended.
   private static final int LOST_ELECTIONS = 3;

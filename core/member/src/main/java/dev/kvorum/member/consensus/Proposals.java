@@ -19,7 +19,7 @@ import dev.kvorum.state.RequestCodec;
 import dev.kvorum.state.RequestHeader;
 import dev.kvorum.state.auth.AuthView;
 import dev.kvorum.state.auth.Identity;
-import dev.kvorum.state.auth.Judgement;
+import dev.kvorum.state.auth.PermissionCheck;
 import dev.kvorum.state.membership.MembershipChange;
 import dev.kvorum.state.request.Request;
 import java.util.function.Consumer;
@@ -145,7 +145,7 @@ public final class Proposals {
   }
 
   private static @Nullable EtcdError refusal(AuthView users, Request toNobody) {
-    return new Judgement(users, Identity.NOBODY, Judgement.Attached.UNKNOWN).refusal(toNobody);
+    return new PermissionCheck(users, Identity.NOBODY, PermissionCheck.Attached.UNKNOWN).refusal(toNobody);
   }
 
   private static RequestHeader header(long id, Identity who) {

@@ -15,8 +15,8 @@ import dev.kvorum.member.apply.Waiters;
 import dev.kvorum.member.call.RequestTrace;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.Lifecycle;
+import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.host.RaftTap;
-import dev.kvorum.member.host.Surroundings;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.raft.ConfChange;
 import dev.kvorum.raft.ConfState;
@@ -77,7 +77,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final ProposalQueue proposals;
   private final ForwardedProposals forwarded;
   private final Standby standby;
-  private final Vacancy vacancy;
+  private final FastElection fastElection;
   private final LeaderAbsence leaderAbsence;
   private final LeadershipLog leadershipLog;
   private final RepeatedAcks repeatedAcks = new RepeatedAcks();
@@ -105,7 +105,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private record ProposedChange(ConfChange change, long id) {}
 
   public RaftLoop(
-      Surroundings around,
+      MemberContext context,
       MemberConfig config,
       RawNode node,
       MemoryLog log,
@@ -116,22 +116,22 @@ public final class RaftLoop implements ApplyLoop.Source {
       Waiters waiters,
       StateMemory stateMemory,
       Halt halt) {
-    this.world = around.world();
+    this.world = context.world();
     this.config = config;
     this.node = node;
     this.log = log;
     this.logLoop = logLoop;
     this.applyLoop = applyLoop;
-    this.links = around.links();
-    this.lifecycle = around.lifecycle();
-    this.tap = around.tap();
+    this.links = context.links();
+    this.lifecycle = context.lifecycle();
+    this.tap = context.tap();
     this.snapshots = snapshots;
     this.waiters = waiters;
     this.appends = new AppendTimes(world.clock());
     this.leaderAbsence = new LeaderAbsence(config.raft().electionTicks(), lifecycle::leaderLost);
     this.leadershipLog = new LeadershipLog(node.id());
     this.timeoutCause = new TimeoutCause(config, node, links);
-    this.heartbeats = new Heartbeats(world.clock(), config.raft().tickNanos(), around.meters()::heartbeatLate);
+    this.heartbeats = new Heartbeats(world.clock(), config.raft().tickNanos(), context.meters()::heartbeatLate);
     this.whenDurable = done -> loop().executeShort(() -> persisted(done));
     this.fence =
         new ConfChangeFence(
@@ -145,12 +145,12 @@ public final class RaftLoop implements ApplyLoop.Source {
             .loops()
             .loop("raft", ProposalQueue.PROPOSALS_MAX, this::afterBatch, failure -> halt.because("raft loop", failure));
     int electionTicks = config.raft().electionTicks();
-    this.backlog = new WriteBacklog(node, around.memory(), stateMemory);
-    this.proposals = new ProposalQueue(node, backlog, around.memory(), waiters, world.clock(), electionTicks);
-    this.forwarded = new ForwardedProposals(node, backlog, around.memory(), electionTicks);
+    this.backlog = new WriteBacklog(node, context.memory(), stateMemory);
+    this.proposals = new ProposalQueue(node, backlog, context.memory(), waiters, world.clock(), electionTicks);
+    this.forwarded = new ForwardedProposals(node, backlog, context.memory(), electionTicks);
     this.standby = new Standby(node, links, world.clock());
-    this.vacancy = new Vacancy(node, config.raft(), loop, standby);
-    this.readIndex = new ReadIndex(world.clock(), config, this, applyLoop, ids, around.meters());
+    this.fastElection = new FastElection(node, config.raft(), loop, standby);
+    this.readIndex = new ReadIndex(world.clock(), config, this, applyLoop, ids, context.meters());
   }
 
   public void start() {
@@ -317,7 +317,7 @@ public final class RaftLoop implements ApplyLoop.Source {
 
   private void step(Message message) {
     if (message instanceof Message.VoteRequest request) {
-      vacancy.asked(request);
+      fastElection.asked(request);
     }
     if (!(message instanceof Message.Append append)) {
       node.step(message);
@@ -333,7 +333,7 @@ public final class RaftLoop implements ApplyLoop.Source {
 
   /// The process of `member` has ended. Any thread.
   public void ended(long member) {
-    loop.execute(() -> vacancy.gone(member));
+    loop.execute(() -> fastElection.gone(member));
   }
 
   /// How sending a snapshot to `member` ended. Any thread.
@@ -502,7 +502,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private void tick() {
     if (!isLogStalled() || soleVoter || !node.isLeader()) {
       resigning = false;
-      vacancy.beforeTick();
+      fastElection.beforeTick();
       node.tick();
     } else if (!resigning) {
       resigning = true;

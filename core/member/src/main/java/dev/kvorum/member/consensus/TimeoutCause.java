@@ -8,7 +8,7 @@ import dev.kvorum.raft.RawNode;
 import java.util.List;
 
 /// Why a proposal was not answered in time, as far as this member can tell. Owned by the raft loop.
-final class TimeoutCause implements Waiters.Blame {
+final class TimeoutCause implements Waiters.TimeoutReason {
   private final MemberConfig config;
   private final RawNode node;
   private final PeerLinks links;

@@ -1,4 +1,4 @@
-/// The dependencies and listeners of a member. Start at [Surroundings].
+/// The dependencies and listeners of a member. Start at [MemberContext].
 @NullMarked
 package dev.kvorum.member.host;
 

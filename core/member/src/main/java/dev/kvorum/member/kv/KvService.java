@@ -115,7 +115,7 @@ public final class KvService {
       return;
     }
     long keys = keysAtMost(view, request);
-    if (keys <= KEYS_INLINE_MAX && AtHand.isAll(view, request)) {
+    if (keys <= KEYS_INLINE_MAX && ResidencyCheck.isAll(view, request)) {
       try (view) {
         read(view, request, caller, reply);
       }
@@ -302,7 +302,7 @@ public final class KvService {
     if (view == null) {
       return;
     }
-    if (AnswerSize.keysAtMost(view, request) > KEYS_INLINE_MAX || !AtHand.isAll(view, request)) {
+    if (AnswerSize.keysAtMost(view, request) > KEYS_INLINE_MAX || !ResidencyCheck.isAll(view, request)) {
       onWorker(view, caller, reply, () -> readTxn(view, request, caller, reply));
     } else {
       try (view) {
@@ -409,7 +409,7 @@ public final class KvService {
     if (view == null) {
       return;
     }
-    if (AnswerSize.keysAtMost(view, request) > KEYS_INLINE_MAX || !AtHand.isAll(view, request)) {
+    if (AnswerSize.keysAtMost(view, request) > KEYS_INLINE_MAX || !ResidencyCheck.isAll(view, request)) {
       onWorker(view, caller, reply, () -> proposeCharged(view, request, caller, reply));
     } else {
       try (view) {

@@ -34,7 +34,7 @@ import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.state.auth.AuthView;
-import dev.kvorum.state.auth.Judgement;
+import dev.kvorum.state.auth.PermissionCheck;
 import dev.kvorum.state.lease.Lease;
 import dev.kvorum.state.lease.Leases;
 import dev.kvorum.state.request.Request;
@@ -172,7 +172,7 @@ public final class LeaseService {
   private Reply<PeerApi.LeaseTimes> toReader(long id, Caller caller, Reply<PeerApi.LeaseTimes> reply) {
     return Reply.of(
         times -> {
-          Judgement.Attached told = (lease, spans) -> times.keys().stream().allMatch(spans::contains);
+          PermissionCheck.Attached told = (lease, spans) -> times.keys().stream().allMatch(spans::contains);
           if (!refused(judge(caller, told).readingKeysOf(id), reply)) {
             reply.complete(times);
           }
@@ -181,13 +181,13 @@ public final class LeaseService {
   }
 
   /// The caller's permissions, including the keys of leases. Only on the apply loop, which owns those keys.
-  private Judgement judge(Caller caller) {
+  private PermissionCheck judge(Caller caller) {
     return judge(caller, applyLoop.machine().leases());
   }
 
-  private Judgement judge(Caller caller, Judgement.Attached attached) {
+  private PermissionCheck judge(Caller caller, PermissionCheck.Attached attached) {
     AuthView now = state.rights();
-    return new Judgement(now, caller.login().in(now), attached);
+    return new PermissionCheck(now, caller.login().in(now), attached);
   }
 
   private static boolean refused(@Nullable EtcdError why, Reply<?> reply) {
@@ -316,9 +316,9 @@ public final class LeaseService {
               LeaseLeasesResponse.Builder answer =
                   LeaseLeasesResponse.newBuilder()
                       .setHeader(headers.at(applyLoop.machine().keys().currentRevision()));
-              Judgement judgement = judge(caller);
+              PermissionCheck check = judge(caller);
               for (long id : keeper.expiry().idsByExpiry()) {
-                if (refused(judgement.readingKeysOf(id), reply)) {
+                if (refused(check.readingKeysOf(id), reply)) {
                   return;
                 }
                 answer.addLeases(LeaseStatus.newBuilder().setID(id));

@@ -1,4 +1,4 @@
-/// The storage jobs and the Maintenance RPCs. Start at [Upkeep].
+/// The storage jobs and the Maintenance RPCs. Start at [StorageJobs].
 @NullMarked
 package dev.kvorum.member.maintenance;
 

@@ -9,14 +9,14 @@ import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.call.StreamReply;
-import dev.kvorum.member.host.Witness;
+import dev.kvorum.member.host.AuditListener;
 import dev.kvorum.member.watch.WatchHub;
 import dev.kvorum.member.watch.WatchSession;
 import java.io.IOException;
 import java.util.function.Function;
 
 /// One method of the API: its name, request parser, access rule and handler. Every transport uses `call`, which
-/// authenticates the caller first and reports the outcome to a [Witness].
+/// authenticates the caller first and reports the outcome to an [AuditListener].
 ///
 /// @param <Q> the request
 public sealed interface Rpc<Q> {
@@ -52,7 +52,7 @@ public sealed interface Rpc<Q> {
       Parse<Q> parse,
       Function<Q, Access> access,
       Admission admission,
-      Witness witness,
+      AuditListener audit,
       Handler<Q> handler)
       implements Rpc<Q> {
     public void call(Q request, Caller caller, Reply<Encoded> reply) {
@@ -64,26 +64,28 @@ public sealed interface Rpc<Q> {
             caller,
             known -> answer(request, known, reply),
             (known, why) -> {
-              witness.refused(new Witness.Asked(name, request, known), why);
+              audit.refused(new AuditListener.Asked(name, request, known), why);
               reply.refuse(why);
             });
       }
     }
 
     private void answer(Q request, Caller known, Reply<Encoded> reply) {
-      Reply<Encoded> witnessed =
-          witness == Witness.NONE ? reply : new WitnessedReply(witness, new Witness.Asked(name, request, known), reply);
+      Reply<Encoded> audited =
+          audit == AuditListener.NONE
+              ? reply
+              : new AuditedReply(audit, new AuditListener.Asked(name, request, known), reply);
       try {
-        handler.call(request, known, witnessed);
+        handler.call(request, known, audited);
       } catch (EtcdException refusal) {
-        witnessed.refuse(refusal);
+        audited.refuse(refusal);
       }
     }
   }
 
   /// One request, many answers.
   record Stream<Q>(
-      String name, Parse<Q> parse, Access access, Admission admission, Witness witness, StreamHandler<Q> handler)
+      String name, Parse<Q> parse, Access access, Admission admission, AuditListener audit, StreamHandler<Q> handler)
       implements Rpc<Q> {
     public void call(Q request, Caller caller, StreamReply<Encoded> reply) {
       admission.admit(
@@ -91,28 +93,28 @@ public sealed interface Rpc<Q> {
           caller,
           known -> answer(request, known, reply),
           (known, why) -> {
-            witness.refused(new Witness.Asked(name, request, known), why);
+            audit.refused(new AuditListener.Asked(name, request, known), why);
             reply.refuse(why);
           });
     }
 
     private void answer(Q request, Caller known, StreamReply<Encoded> reply) {
-      if (witness == Witness.NONE) {
+      if (audit == AuditListener.NONE) {
         handler.call(request, known, reply);
         return;
       }
-      StreamReply<Encoded> witnessed =
-          new WitnessedStream(witness, new Witness.Asked(name, request, known), reply);
+      StreamReply<Encoded> audited =
+          new AuditedStream(audit, new AuditListener.Asked(name, request, known), reply);
       try {
-        handler.call(request, known, witnessed);
+        handler.call(request, known, audited);
       } catch (EtcdException refusal) {
-        witnessed.refuse(refusal);
+        audited.refuse(refusal);
       }
     }
   }
 
   /// A bidirectional stream. A watcher's permissions are checked at its creation and whenever permissions change.
-  record Watch(String name, Parse<WatchRequest> parse, Admission admission, Witness witness, WatchHub hub)
+  record Watch(String name, Parse<WatchRequest> parse, Admission admission, AuditListener audit, WatchHub hub)
       implements Rpc<WatchRequest> {
     /// @param outlet see [WatchHub#open]
     public WatchSession open(Runnable outlet) {
@@ -125,12 +127,12 @@ public sealed interface Rpc<Q> {
           Access.BY_CONTENT,
           caller,
           known -> {
-            Witness.Asked asked = new Witness.Asked(name, request, known);
-            session.create(request, known.login(), forbidden -> witness.refused(asked, forbidden));
+            AuditListener.Asked asked = new AuditListener.Asked(name, request, known);
+            session.create(request, known.login(), forbidden -> audit.refused(asked, forbidden));
             done.run();
           },
           (known, refusal) -> {
-            witness.refused(new Witness.Asked(name, request, known), refusal);
+            audit.refused(new AuditListener.Asked(name, request, known), refusal);
             session.refuse(refusal);
             done.run();
           });

@@ -18,12 +18,12 @@ import java.util.function.Supplier;
 /// Brings watchers that are behind up to the live revision, one bounded window of history at a time.
 ///
 /// A pass takes the lowest cursor among those whose stream has room, has a [HistoryWindow] read from there on a worker,
-/// and gives the events to all whose cursor lies in the window, each as much as [WatchRoom] has room for. Who was served
-/// goes to the back. Who could not be, since not even its next revision finds room, ends the pass, and the next one
-/// waits for that room: so large responses have their turn as well as small ones. Meanwhile, *small passes* serve the
-/// watchers whose next response is small, so that stalled clients do not delay them. A revision that no window holds is
-/// read as a [LargeRevision] for those who have come to it. Owned by the watch loop; the worker sees only an immutable
-/// view and what to read.
+/// and gives the events to all whose cursor lies in the window, each as much as [WatchBudget] has room for. Who was
+/// served goes to the back. Who could not be, since not even its next revision finds room, ends the pass, and the next
+/// one waits for that room: so large responses have their turn as well as small ones. Meanwhile, *small passes* serve
+/// the watchers whose next response is small, so that stalled clients do not delay them. A revision that no window
+/// holds is read as a [LargeRevision] for those who have come to it. Owned by the watch loop; the worker sees only an
+/// immutable view and what to read.
 final class CatchUp {
   private static final long WINDOW_BYTES_MAX = 4L << 20;
   private static final long WINDOW_BYTES_MIN = 16 * 1024;
@@ -39,7 +39,7 @@ final class CatchUp {
   private final Executor workers;
   private final Loop loop;
   private final Supplier<KvView> views;
-  private final WatchRoom room;
+  private final WatchBudget room;
   private final int revisionsMax;
   private final RevisionLimit eachMax;
   private final Set<Watcher> behind = new LinkedHashSet<>();
@@ -56,7 +56,7 @@ final class CatchUp {
       Executor workers,
       Loop loop,
       Supplier<KvView> views,
-      WatchRoom room,
+      WatchBudget room,
       int revisionsMax,
       int changesMax) {
     this.hub = hub;

@@ -18,7 +18,7 @@ import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.config.BatchSizes;
 import dev.kvorum.member.metrics.WatchMetrics;
 import dev.kvorum.state.auth.AuthView;
-import dev.kvorum.state.auth.Judgement;
+import dev.kvorum.state.auth.PermissionCheck;
 import dev.kvorum.state.keys.Event;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
@@ -61,7 +61,7 @@ public final class WatchHub {
   private final WatchResponses responses;
   private final WatchMetrics metrics;
   private final MemoryBudget memory;
-  private final WatchRoom room;
+  private final WatchBudget room;
   private final CatchUp catchUp;
   private final long progressNotifyNanos;
   private final BatchSizes batches;
@@ -107,7 +107,7 @@ public final class WatchHub {
     this.rights = rights;
     this.metrics = metrics;
     this.memory = memory;
-    this.room = new WatchRoom(memory, this::drained);
+    this.room = new WatchBudget(memory, this::drained);
     this.responses = new WatchResponses(headers, fragmentBytesMax);
     this.progressNotifyNanos = progressNotifyNanos;
     this.batches = batches;
@@ -420,7 +420,7 @@ public final class WatchHub {
   }
 
   private static @Nullable EtcdError refusal(AuthView rights, Login login, KeyRange keys) {
-    return new Judgement(rights, login.in(rights), Judgement.Attached.UNKNOWN).reading(keys);
+    return new PermissionCheck(rights, login.in(rights), PermissionCheck.Attached.UNKNOWN).reading(keys);
   }
 
   /// Deals with a request of `session`, on the loop. The front may wait to hear that there is room for another.

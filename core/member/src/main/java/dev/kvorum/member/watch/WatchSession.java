@@ -37,7 +37,7 @@ public final class WatchSession {
   private static final int UNANSWERED_MAX = 256;
 
   private final WatchHub hub;
-  private final WatchRoom room;
+  private final WatchBudget room;
   private final int responsesMax;
   private final Runnable outlet;
   private final BooleanSupplier dropsResponses;
@@ -62,7 +62,7 @@ public final class WatchSession {
 
   /// @param responsesMax in the outbox, beyond which no more events are put there
   /// @param outlet called from the watch loop when there is something to [#poll]; must not block
-  WatchSession(WatchHub hub, WatchRoom room, int responsesMax, Runnable outlet, BooleanSupplier dropsResponses) {
+  WatchSession(WatchHub hub, WatchBudget room, int responsesMax, Runnable outlet, BooleanSupplier dropsResponses) {
     this.hub = hub;
     this.room = room;
     this.responsesMax = responsesMax;

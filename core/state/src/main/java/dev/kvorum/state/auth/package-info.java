@@ -1,5 +1,5 @@
 /// Users, roles and key permissions. Start at [dev.kvorum.state.auth.AuthStore], which changes them, and
-/// [dev.kvorum.state.auth.Judgement], which checks them.
+/// [dev.kvorum.state.auth.PermissionCheck], which checks them.
 @NullMarked
 package dev.kvorum.state.auth;
 

@@ -19,7 +19,7 @@ public final class WholeHash {
 
   /// Sees the rows of the `key` bucket as they are hashed.
   @FunctionalInterface
-  public interface Witness {
+  public interface RowVisitor {
     void see(byte[] revision, byte[] record) throws CorruptionException;
   }
 
@@ -29,11 +29,11 @@ public final class WholeHash {
   }
 
   /// As `etcdutl snapshot status`: all there is.
-  public static int all(ReadTx tx, Witness keys) throws CorruptionException {
+  public static int all(ReadTx tx, RowVisitor keys) throws CorruptionException {
     return of(tx, false, keys);
   }
 
-  private static int of(ReadTx tx, boolean skipLocal, Witness keys) throws CorruptionException {
+  private static int of(ReadTx tx, boolean skipLocal, RowVisitor keys) throws CorruptionException {
     CRC32C crc = new CRC32C();
     Cursor names = tx.cursor();
     for (boolean more = names.first(); more; more = names.next()) {
@@ -48,7 +48,7 @@ public final class WholeHash {
     return (int) crc.getValue();
   }
 
-  private static void update(CRC32C crc, Bucket bucket, boolean skipLocal, @Nullable Witness witness)
+  private static void update(CRC32C crc, Bucket bucket, boolean skipLocal, @Nullable RowVisitor visitor)
       throws CorruptionException {
     Cursor cursor = bucket.cursor();
     for (boolean more = cursor.first(); more; more = cursor.next()) {
@@ -59,8 +59,8 @@ public final class WholeHash {
       byte[] value = cursor.value();
       crc.update(key);
       crc.update(value);
-      if (witness != null) {
-        witness.see(key, value);
+      if (visitor != null) {
+        visitor.see(key, value);
       }
     }
   }

@@ -5,7 +5,7 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Invariant;
-import dev.kvorum.state.auth.Judgement;
+import dev.kvorum.state.auth.PermissionCheck;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BucketName;
 import dev.kvorum.state.backend.UnappliableException;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// own and decide nothing that others see.
 ///
 /// Owned by the apply loop. Source: `apply-semantics.md` §6, `backend-schema.md` §4.
-public final class Leases implements LeaseBinding, Judgement.Attached {
+public final class Leases implements LeaseBinding, PermissionCheck.Attached {
   /// 285 years, in seconds.
   public static final long TTL_MAX_SECONDS = 9_000_000_000L;
 

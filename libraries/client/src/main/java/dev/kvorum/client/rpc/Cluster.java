@@ -59,7 +59,7 @@ public final class Cluster implements Calls {
   /// Calls that no member can take yet.
   private final TreeSet<Exchange> waiting = new TreeSet<>();
   /// Those that rest between two attempts.
-  private final Set<Question> resting = new LinkedHashSet<>();
+  private final Set<UnaryCall> resting = new LinkedHashSet<>();
   private final Set<Connection> connections = new LinkedHashSet<>();
   /// See [#deadline].
   private @Nullable Future<?> emptyTask;
@@ -113,12 +113,12 @@ public final class Cluster implements Calls {
 
   @Override
   public CompletableFuture<byte[]> ask(String method, byte[] request, CallOptions options) {
-    return new Question(this, method, request, options).ask();
+    return new UnaryCall(this, method, request, options).ask();
   }
 
   @Override
   public CallStream open(String method, CallOptions options) {
-    return new Conversation(this, method, options).open();
+    return new StreamingCall(this, method, options).open();
   }
 
   @Override
@@ -191,7 +191,7 @@ public final class Cluster implements Calls {
     try {
       closed = true;
       refuseWaiting(exchange -> true, closing(false));
-      List.copyOf(resting).forEach(Question::attempt); // so that they end now
+      List.copyOf(resting).forEach(UnaryCall::attempt); // so that they end now
       routes.forEach(Route::close);
       for (Connection connection : List.copyOf(connections)) {
         connection.cancelAll();
@@ -217,10 +217,10 @@ public final class Cluster implements Calls {
     }
   }
 
-  /// Has `question` make its next attempt after a while; at once if the client is closed before, so that it ends.
-  void rest(Question question, long nanos) {
-    resting.add(question);
-    after(nanos, question::attempt);
+  /// Has `call` make its next attempt after a while; at once if the client is closed before, so that it ends.
+  void rest(UnaryCall call, long nanos) {
+    resting.add(call);
+    after(nanos, call::attempt);
   }
 
   /// Hands waiting calls to members that can take them.
@@ -279,8 +279,8 @@ public final class Cluster implements Calls {
     }
   }
 
-  void wake(Question question) {
-    resting.remove(question);
+  void wake(UnaryCall call) {
+    resting.remove(call);
   }
 
   void forget(Exchange exchange) {

@@ -88,7 +88,7 @@ final class Allowed {
       case DURATION -> repairs.add(Allowed::duration);
       case URLS -> repairs.add(UrlRepair::list);
       case GATES -> repairs.add(Suggestion::gates);
-      default -> repairs.add(text -> String.join("", Nearest.bySpelling(text, words(flag))));
+      default -> repairs.add(text -> String.join("", SimilarNames.bySpelling(text, words(flag))));
     }
     for (UnaryOperator<String> repair : repairs) {
       String text = repair.apply(bare);

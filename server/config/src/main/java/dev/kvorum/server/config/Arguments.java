@@ -68,7 +68,7 @@ public final class Arguments {
       }
       tellDeprecated(effective);
       ConfigCheck.run(effective, !file.isEmpty(), notes);
-      Doubtful.warn(effective, notes);
+      SuspiciousValues.warn(effective, notes);
       if (!file.isEmpty()) {
         notes.add(Note.info(LOADED, "path", file));
         tellIgnored();

@@ -87,7 +87,7 @@ final class Suggestion {
       if (elsewhere != null && !elsewhere.isHidden()) {
         return List.of(called(elsewhere, source));
       }
-      List<String> siblings = pick(Nearest.byWords(typed, siblings(parent).keySet()), siblings(parent));
+      List<String> siblings = pick(SimilarNames.byWords(typed, siblings(parent).keySet()), siblings(parent));
       if (!siblings.isEmpty()) {
         return siblings;
       }
@@ -97,8 +97,8 @@ final class Suggestion {
     // strangers' variables begin with ETCD_, too
     return pick(
         source == Source.VARIABLE
-            ? Nearest.bySpelling(typed, names.keySet())
-            : Nearest.byWords(typed, names.keySet()),
+            ? SimilarNames.bySpelling(typed, names.keySet())
+            : SimilarNames.byWords(typed, names.keySet()),
         names);
   }
 
@@ -128,7 +128,7 @@ final class Suggestion {
     List<String> repaired = new ArrayList<>();
     for (String pair : text.split("[,\\s]+")) {
       String[] parts = pair.split("[=:]", 2);
-      List<String> near = Nearest.bySpelling(parts[0], known);
+      List<String> near = SimilarNames.bySpelling(parts[0], known);
       Boolean state = parts.length < 2 ? Boolean.TRUE : YamlWords.truth(parts[1]);
       if (near.size() != 1 || state == null) {
         return "";

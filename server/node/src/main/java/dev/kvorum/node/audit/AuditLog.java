@@ -8,8 +8,8 @@ import dev.kvorum.api.Pb;
 import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
 import dev.kvorum.env.log.JsonText;
 import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.host.AuditListener;
 import dev.kvorum.member.host.HealingEvent;
-import dev.kvorum.member.host.Witness;
 import dev.kvorum.member.metrics.Counter;
 import dev.kvorum.member.metrics.MetricsRegistry;
 import dev.kvorum.node.log.LineWriter;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Requests never wait for the disk: a separate thread writes, with a buffer of some megabytes. The number of dropped
 /// lines is logged in their place, and is a metric. The last requests before a crash may be missing.
-public final class AuditLog implements Witness {
+public final class AuditLog implements AuditListener {
   private static final long END_MILLIS_MAX = 500;
 
   private static final DateTimeFormatter TIME =

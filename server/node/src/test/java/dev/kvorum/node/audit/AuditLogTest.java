@@ -8,7 +8,7 @@ import dev.kvorum.api.etcdserverpb.AuthenticateRequest;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Login;
-import dev.kvorum.member.host.Witness.Asked;
+import dev.kvorum.member.host.AuditListener.Asked;
 import dev.kvorum.member.metrics.Counter;
 import dev.kvorum.member.metrics.MetricsRegistry;
 import dev.kvorum.node.log.Rotation;

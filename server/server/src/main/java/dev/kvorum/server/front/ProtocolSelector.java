@@ -1,7 +1,7 @@
 package dev.kvorum.server.front;
 
 import dev.kvorum.server.net.Connections;
-import dev.kvorum.server.net.Patience;
+import dev.kvorum.server.net.IdleTimeout;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
@@ -23,14 +23,14 @@ final class ProtocolSelector extends ByteToMessageDecoder {
 
   private final Consumer<ChannelPipeline> http1;
   private final Consumer<ChannelPipeline> http2;
-  private final Patience timeout;
+  private final IdleTimeout timeout;
 
   /// @param http1 adds the handlers that read the connection from its first byte
   /// @param http2 adds the handlers that read what follows the preface
   ProtocolSelector(Channel channel, Consumer<ChannelPipeline> http1, Consumer<ChannelPipeline> http2) {
     this.http1 = http1;
     this.http2 = http2;
-    this.timeout = new Patience(channel.eventLoop(), SILENCE_NANOS, () -> Connections.cut(channel));
+    this.timeout = new IdleTimeout(channel.eventLoop(), SILENCE_NANOS, () -> Connections.cut(channel));
   }
 
   @Override

@@ -1,7 +1,7 @@
 package dev.kvorum.server.http;
 
 import dev.kvorum.server.net.Connections;
-import dev.kvorum.server.net.Patience;
+import dev.kvorum.server.net.IdleTimeout;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// Writes the response to one request, for as long as the client reads it.
 final class AnswerStream implements HttpStream {
   private final Channel channel;
-  private final Patience stall;
+  private final IdleTimeout stall;
   private final WhenWhole whenWhole;
   private final HttpVersion version;
   private final boolean headOnly;
@@ -51,7 +51,7 @@ final class AnswerStream implements HttpStream {
   }
 
   /// @param stall waits for the client to read
-  AnswerStream(Channel channel, HttpRequest request, Patience stall, WhenWhole whenWhole) {
+  AnswerStream(Channel channel, HttpRequest request, IdleTimeout stall, WhenWhole whenWhole) {
     this.channel = channel;
     this.stall = stall;
     this.whenWhole = whenWhole;
@@ -144,7 +144,7 @@ final class AnswerStream implements HttpStream {
         && !headOnly
         && afterChunks != null
         && headers.containsKey("Transfer-Encoding")
-        && channel.pipeline().first() instanceof HttpBooking
+        && channel.pipeline().first() instanceof HeaderCharge
         && channel.unsafe() instanceof AbstractNioChannel.NioUnsafe nio
         && nio.ch() instanceof SocketChannel socket) {
       Consumer<ByteBuf> writeFramed =

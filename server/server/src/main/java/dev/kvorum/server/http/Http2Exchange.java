@@ -4,7 +4,7 @@ import dev.kvorum.server.http2.HeaderBlock;
 import dev.kvorum.server.http2.Http2Stream;
 import dev.kvorum.server.http2.StreamListener;
 import dev.kvorum.server.net.EventLoops;
-import dev.kvorum.server.net.Patience;
+import dev.kvorum.server.net.IdleTimeout;
 import dev.kvorum.server.tls.ClientCertificate;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -35,7 +35,7 @@ final class Http2Exchange implements HttpExchange, StreamListener {
   private final Http2Stream stream;
   private final HttpRequest request;
   private final RequestCharge charge;
-  private final Patience bodyTimeout;
+  private final IdleTimeout bodyTimeout;
   private final RequestBody body;
   private final Http2Response response;
   private final List<Runnable> whenClosed = new ArrayList<>();
@@ -54,7 +54,7 @@ final class Http2Exchange implements HttpExchange, StreamListener {
     this.stream = stream;
     this.request = request;
     this.charge = charge;
-    this.bodyTimeout = new Patience(channel.eventLoop(), deadlines.silenceNanos(), this::stopWaitingForBody);
+    this.bodyTimeout = new IdleTimeout(channel.eventLoop(), deadlines.silenceNanos(), this::stopWaitingForBody);
     this.body = new RequestBody(this::wantPiece, bodyTimeout);
     boolean headOnly = request.method().equals(HttpMethod.HEAD);
     this.response = new Http2Response(stream, channel.eventLoop(), headOnly, deadlines, this::discardBody);

@@ -3,7 +3,7 @@ package dev.kvorum.server.http;
 import dev.kvorum.api.Encoded;
 import dev.kvorum.server.http2.HeaderBlock;
 import dev.kvorum.server.http2.Http2Stream;
-import dev.kvorum.server.net.Patience;
+import dev.kvorum.server.net.IdleTimeout;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.DateFormatter;
@@ -24,7 +24,7 @@ final class Http2Response implements HttpStream {
   private final Http2Stream stream;
   private final EventExecutor loop;
   private final boolean headOnly;
-  private final Patience stallTimeout;
+  private final IdleTimeout stallTimeout;
   private final Runnable onEnd;
   private final Map<String, String> headers = new LinkedHashMap<>();
   private boolean begun;
@@ -36,7 +36,7 @@ final class Http2Response implements HttpStream {
     this.stream = stream;
     this.loop = loop;
     this.headOnly = headOnly;
-    this.stallTimeout = new Patience(loop, deadlines.stallNanos(), this::checkProgress);
+    this.stallTimeout = new IdleTimeout(loop, deadlines.stallNanos(), this::checkProgress);
     this.onEnd = onEnd;
   }
 

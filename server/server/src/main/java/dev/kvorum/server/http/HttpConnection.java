@@ -2,9 +2,9 @@ package dev.kvorum.server.http;
 
 import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.Drainable;
+import dev.kvorum.server.net.IdleTimeout;
 import dev.kvorum.server.net.LingeringClose;
 import dev.kvorum.server.net.MemoryHolder;
-import dev.kvorum.server.net.Patience;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -32,9 +32,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
   private final Consumer<Reading> watch;
   private final ReadAhead input;
   private final boolean keepsIdle;
-  private final Patience forHead;
-  private final Patience forBody;
-  private final Patience forReader;
+  private final IdleTimeout forHead;
+  private final IdleTimeout forBody;
+  private final IdleTimeout forReader;
   private @Nullable Exchange current;
   /// The answer to [#current] has left.
   private boolean answered;
@@ -58,9 +58,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
     this.input = new ReadAhead(channel, this);
     this.keepsIdle = deadlines.keepsIdle();
     Runnable cut = () -> Connections.cut(channel);
-    this.forHead = new Patience(channel.eventLoop(), deadlines.headNanos(), cut);
-    this.forBody = new Patience(channel.eventLoop(), deadlines.silenceNanos(), cut);
-    this.forReader = new Patience(channel.eventLoop(), deadlines.stallNanos(), cut);
+    this.forHead = new IdleTimeout(channel.eventLoop(), deadlines.headNanos(), cut);
+    this.forBody = new IdleTimeout(channel.eventLoop(), deadlines.silenceNanos(), cut);
+    this.forReader = new IdleTimeout(channel.eventLoop(), deadlines.stallNanos(), cut);
   }
 
   @Override

@@ -30,11 +30,11 @@ public record HttpFront(HttpHandler handler, MemoryBudget memory, HttpDeadlines 
 
   /// Makes `pipeline` serve HTTP/1.1.
   public void addTo(ChannelPipeline pipeline) {
-    HttpBooking booking = new HttpBooking(memory, 2 * HEAD_BYTES_MAX);
+    HeaderCharge charge = new HeaderCharge(memory, 2 * HEAD_BYTES_MAX);
     PacedWrites output = new PacedWrites();
-    HttpConnection connection = new HttpConnection(pipeline.channel(), handler, deadlines, booking::reads);
-    List.of(booking, output, connection).forEach(holder -> ConnectionMemory.add(pipeline.channel(), holder));
-    pipeline.addLast(booking, output, new HttpServerCodec(DECODING), connection);
+    HttpConnection connection = new HttpConnection(pipeline.channel(), handler, deadlines, charge::reads);
+    List.of(charge, output, connection).forEach(holder -> ConnectionMemory.add(pipeline.channel(), holder));
+    pipeline.addLast(charge, output, new HttpServerCodec(DECODING), connection);
   }
 
   /// Returns the handler of the plain HTTP requests of an HTTP/2 connection.

@@ -1,8 +1,8 @@
 package dev.kvorum.server.http;
 
 import dev.kvorum.server.http.HttpExchange.BodyReader;
+import dev.kvorum.server.net.IdleTimeout;
 import dev.kvorum.server.net.LingeringClose;
-import dev.kvorum.server.net.Patience;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.io.IOException;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Passes a request body to its reader. It requests the next chunk only when the reader has room.
 final class RequestBody {
   private final Runnable ask;
-  private final Patience silence;
+  private final IdleTimeout silence;
   private @Nullable BodyReader reader;
   private boolean whole;
   private boolean over;
@@ -19,7 +19,7 @@ final class RequestBody {
 
   /// @param ask requests the next chunk from the connection
   /// @param silence restarted at each such request
-  RequestBody(Runnable ask, Patience silence) {
+  RequestBody(Runnable ask, IdleTimeout silence) {
     this.ask = ask;
     this.silence = silence;
   }

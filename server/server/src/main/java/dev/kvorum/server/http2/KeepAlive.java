@@ -1,7 +1,7 @@
 package dev.kvorum.server.http2;
 
 import dev.kvorum.server.net.Connections;
-import dev.kvorum.server.net.Patience;
+import dev.kvorum.server.net.IdleTimeout;
 import io.netty.channel.Channel;
 
 /// Pings a silent client, and closes its connection if it stays silent.
@@ -10,14 +10,14 @@ import io.netty.channel.Channel;
 /// resume its watches.
 final class KeepAlive {
   private final FrameWriter frames;
-  private final Patience beforePing;
-  private final Patience afterPing;
+  private final IdleTimeout beforePing;
+  private final IdleTimeout afterPing;
   private boolean hasTimeout = true;
 
   KeepAlive(Channel channel, FrameWriter frames, Http2Options options) {
     this.frames = frames;
-    this.afterPing = new Patience(channel.eventLoop(), options.pingTimeoutNanos(), () -> Connections.cut(channel));
-    this.beforePing = new Patience(channel.eventLoop(), options.pingAfterNanos(), this::ping);
+    this.afterPing = new IdleTimeout(channel.eventLoop(), options.pingTimeoutNanos(), () -> Connections.cut(channel));
+    this.beforePing = new IdleTimeout(channel.eventLoop(), options.pingAfterNanos(), this::ping);
   }
 
   void onInput() {

@@ -8,11 +8,11 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 /// over a slow link has nothing to say, so the timeout waits for [such output][Drainable#hasOnlyOutputLeft].
 final class SilenceTimeout extends ChannelInboundHandlerAdapter {
   private final Channel connection;
-  private final Patience silence;
+  private final IdleTimeout silence;
 
   private SilenceTimeout(Channel connection, long nanos) {
     this.connection = connection;
-    this.silence = new Patience(connection.eventLoop(), nanos, this::expire);
+    this.silence = new IdleTimeout(connection.eventLoop(), nanos, this::expire);
   }
 
   /// Starts the timeout. On the connection's loop.

@@ -33,7 +33,7 @@ final class DatabaseReceipt implements HttpExchange.BodyReader {
   private final EtcdMetrics metrics;
   private final long begunNanos = System.nanoTime();
   private final MessageStreamCodec.Decoder decoder = new MessageStreamCodec.Decoder(MESSAGE_BYTES_MAX);
-  private final Booking booking;
+  private final MessageCharge charge;
   private @Nullable Transfer transfer;
   private boolean answered;
 
@@ -47,7 +47,7 @@ final class DatabaseReceipt implements HttpExchange.BodyReader {
     this.local = local;
     this.exchange = exchange;
     this.metrics = local.metrics();
-    this.booking = new Booking(local.memory());
+    this.charge = new MessageCharge(local.memory());
   }
 
   @Override
@@ -71,7 +71,7 @@ final class DatabaseReceipt implements HttpExchange.BodyReader {
       int readable = piece.readableBytes();
       Message message = decoder.decodeOne(piece);
       messageBytes += readable - piece.readableBytes();
-      if (!booking.growTo(messageBytes)) {
+      if (!charge.growTo(messageBytes)) {
         refuse("0", HttpAnswer.error(503, MessageReceipt.NO_MEMORY));
       } else if (message instanceof Message.InstallSnapshot snapshot) {
         begin(snapshot);
@@ -136,7 +136,7 @@ final class DatabaseReceipt implements HttpExchange.BodyReader {
 
   private void answer(HttpAnswer answer) {
     answered = true;
-    booking.release();
+    charge.release();
     exchange.answer(answer);
   }
 

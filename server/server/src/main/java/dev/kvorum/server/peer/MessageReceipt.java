@@ -26,13 +26,13 @@ final class MessageReceipt implements HttpExchange.BodyReader {
   private final LocalEnd local;
   private final HttpExchange exchange;
   private final ByteBuf body = Unpooled.buffer();
-  private final Booking booking;
+  private final MessageCharge charge;
   private boolean answered;
 
   MessageReceipt(LocalEnd local, HttpExchange exchange) {
     this.local = local;
     this.exchange = exchange;
-    this.booking = new Booking(local.memory());
+    this.charge = new MessageCharge(local.memory());
   }
 
   @Override
@@ -41,7 +41,7 @@ final class MessageReceipt implements HttpExchange.BodyReader {
     if (length > BODY_BYTES_MAX - body.readableBytes()) {
       piece.release();
       refuse(413, "raft message too large", "longer than " + BODY_BYTES_MAX + " bytes");
-    } else if (!booking.growTo(body.readableBytes() + length)) {
+    } else if (!charge.growTo(body.readableBytes() + length)) {
       piece.release();
       refuse(503, NO_MEMORY, "the memory for peers' requests is full");
     } else {
@@ -78,7 +78,7 @@ final class MessageReceipt implements HttpExchange.BodyReader {
 
   private void answer(HttpAnswer answer) {
     answered = true;
-    booking.release();
+    charge.release();
     exchange.answer(answer);
   }
 

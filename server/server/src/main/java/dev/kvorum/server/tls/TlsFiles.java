@@ -41,7 +41,7 @@ record TlsFiles(
         authorities(tls),
         tls.crlFile().isEmpty()
             ? null
-            : new Reread<>(paths(tls.crlFile()), contents -> RevokedSerials.of(contents.getFirst()))::current,
+            : new ReloadedFiles<>(paths(tls.crlFile()), contents -> RevokedSerials.of(contents.getFirst()))::current,
         false);
   }
 
@@ -62,7 +62,7 @@ record TlsFiles(
   }
 
   private static Supplier<Identity> identity(String certificate, String key) throws IOException {
-    return new Reread<>(
+    return new ReloadedFiles<>(
             paths(certificate, key),
             contents -> {
               Identity identity = Identity.of(contents.get(0), contents.get(1));
@@ -95,7 +95,7 @@ record TlsFiles(
   }
 
   static Supplier<Authorities> authorities(String file) throws IOException {
-    return new Reread<>(paths(file), contents -> Authorities.of(contents.getFirst()))::current;
+    return new ReloadedFiles<>(paths(file), contents -> Authorities.of(contents.getFirst()))::current;
   }
 
   private static List<Path> paths(String... names) throws IOException {

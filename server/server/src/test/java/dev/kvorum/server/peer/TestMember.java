@@ -14,7 +14,7 @@ import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.Lifecycle;
-import dev.kvorum.member.host.Surroundings;
+import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerLinks;
@@ -78,7 +78,7 @@ final class TestMember implements AutoCloseable {
         };
     member =
         Member.start(
-            new Surroundings(world, new MemoryBudget(1 << 30), told, lifecycle), config, FirstStart.founding(config));
+            new MemberContext(world, new MemoryBudget(1 << 30), told, lifecycle), config, FirstStart.founding(config));
   }
 
   private static PeerApi called(Map<String, PeerService> others, String url) {

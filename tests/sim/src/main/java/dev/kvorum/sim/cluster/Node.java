@@ -16,8 +16,8 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.host.Lifecycle;
+import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.host.RaftTap;
-import dev.kvorum.member.host.Surroundings;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.member.peer.RemoteCluster;
 import dev.kvorum.raft.ConfState;
@@ -249,11 +249,12 @@ public final class Node {
     try {
       Observer observer = new Observer(process);
       Meters meters = cluster.healingJudge().metersOf(this);
-      Surroundings around =
-          new Surroundings(process.world(clock, view), new MemoryBudget(MEMORY_BYTES), net, observer, meters, observer);
+      MemberContext context =
+          new MemberContext(
+              process.world(clock, view), new MemoryBudget(MEMORY_BYTES), net, observer, meters, observer);
       BackupTarget target = cluster.backupOf(this);
       if (target != null) {
-        around.memory().planBackup();
+        context.memory().planBackup();
       }
       Startup startup = config.healing().autoJoin() ? AutoStart.through(net.startup()) : Startup.of(this::origin);
       Extension.Factory extensions =
@@ -261,7 +262,7 @@ public final class Node {
               target == null
                   ? List.of(new Healing(local, actions))
                   : List.of(new Healing(local, actions), new ContinuousBackup(local, target));
-      Member started = Member.start(around, config, startup, extensions);
+      Member started = Member.start(context, config, startup, extensions);
       member = started;
       id = started.memberId();
       phase = Phase.UP;

@@ -14,7 +14,7 @@ import dev.kvorum.raft.RawNode;
 /// pre-votes, and campaign in the order of their IDs. A follower that is asked for its vote gives that candidate time
 /// to win, because a split vote would make all wait for Raft's own timeout. That timeout keeps running. Owned by the
 /// raft loop.
-final class Vacancy {
+final class FastElection {
   /// The delay between the campaigns of two followers. It exceeds the time to win, and the skew in detecting the loss.
   private static final int TURN_TICKS = 3;
 
@@ -25,7 +25,7 @@ final class Vacancy {
   private Cancellable turn = () -> {};
   private boolean anotherStands;
 
-  Vacancy(RawNode node, RaftOptions options, Loop loop, Standby standby) {
+  FastElection(RawNode node, RaftOptions options, Loop loop, Standby standby) {
     this.node = node;
     this.options = options;
     this.loop = loop;

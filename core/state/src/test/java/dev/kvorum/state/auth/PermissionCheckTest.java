@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class JudgementTest {
+class PermissionCheckTest {
   private static final Bytes KEY = Bytes.utf8("b");
 
   /// The user that requests key `b`, and that user's permissions.
@@ -45,12 +45,13 @@ class JudgementTest {
       return this == WRITER || this == OWNER || this == ROOT;
     }
 
-    Judgement judgement() {
+    PermissionCheck check() {
       int type = this == READER ? Permission.READ : this == WRITER ? Permission.WRITE : Permission.READ_WRITE;
       Role role = new Role("r", key == null ? List.of() : List.of(new Permission(type, Bytes.utf8(key), Bytes.EMPTY)));
       User user = new User("u", Bytes.EMPTY, List.of(this == ROOT ? AuthStore.ROOT : "r"), null);
       AuthView view = new AuthView(true, 9, Map.of("u", user), Map.of("r", role));
-      return new Judgement(view, this == NOBODY ? Identity.NOBODY : view.identity("u"), Judgement.Attached.UNKNOWN);
+      return new PermissionCheck(
+          view, this == NOBODY ? Identity.NOBODY : view.identity("u"), PermissionCheck.Attached.UNKNOWN);
     }
   }
 
@@ -93,12 +94,12 @@ class JudgementTest {
   void anOperationIsRefusedAlikeHoweverDeepItIsNested() {
     int judged = 0;
     for (Who who : Who.values()) {
-      Judgement judgement = who.judgement();
+      PermissionCheck check = who.check();
       for (Asked asked : everyNesting()) {
         boolean may = (!asked.reads() || who.mayRead()) && (!asked.writes() || who.mayWrite());
         EtcdError expected =
             may ? null : who == Who.NOBODY ? EtcdError.USER_EMPTY : EtcdError.PERMISSION_DENIED;
-        assertThat(judgement.refusal((Request) asked.op())).as("%s: %s", who, asked.op()).isEqualTo(expected);
+        assertThat(check.refusal((Request) asked.op())).as("%s: %s", who, asked.op()).isEqualTo(expected);
         judged++;
       }
     }
@@ -128,7 +129,7 @@ class JudgementTest {
   /// CVE-2026-73499 of etcd: one key's reader watched everything by asking for a range without an end.
   @Test
   void whoMayReadOneKeyMayNotReadFromItOn() {
-    Judgement reader = Who.READER.judgement();
+    PermissionCheck reader = Who.READER.check();
     assertThat(reader.reading(KeyRange.single(KEY))).isNull();
     assertThat(reader.reading(KeyRange.from(KEY))).isEqualTo(EtcdError.PERMISSION_DENIED);
     assertThat(reader.reading(KeyRange.all())).isEqualTo(EtcdError.PERMISSION_DENIED);
@@ -137,7 +138,7 @@ class JudgementTest {
   @Test
   void everybodyMayDoEverythingWhileAuthenticationIsOff() {
     AuthView off = new AuthView(false, 9, new TreeMap<>(), new TreeMap<>());
-    Judgement nobody = new Judgement(off, Identity.NOBODY, Judgement.Attached.UNKNOWN);
+    PermissionCheck nobody = new PermissionCheck(off, Identity.NOBODY, PermissionCheck.Attached.UNKNOWN);
     for (Asked asked : everyNesting()) {
       assertThat(nobody.refusal((Request) asked.op())).isNull();
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A wait begins and ends with every chunk, and few are long. So the timer is not rescheduled for each wait: when it
 /// fires, it checks whether the current wait has expired.
-public final class Patience {
+public final class IdleTimeout {
   private final EventExecutor loop;
   private final long nanos;
   private final Runnable lost;
@@ -18,7 +18,7 @@ public final class Patience {
   private @Nullable Future<?> timer;
 
   /// @param lost runs when the timeout expires
-  public Patience(EventExecutor loop, long nanos, Runnable lost) {
+  public IdleTimeout(EventExecutor loop, long nanos, Runnable lost) {
     this.loop = loop;
     this.nanos = nanos;
     this.lost = lost;

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// progress.
 ///
 /// Only the watch loop takes memory; any thread releases it. Room that [#has] has found therefore stays available.
-final class WatchRoom {
+final class WatchBudget {
   private static final int SHARE_PARTS = 4;
   private static final long CLOSED = Long.MIN_VALUE / 2;
 
@@ -24,7 +24,7 @@ final class WatchRoom {
   private final AtomicBoolean wanted = new AtomicBoolean();
 
   /// @param whenRoom called on the thread that releases the awaited memory; must not block
-  WatchRoom(MemoryBudget memory, Runnable whenRoom) {
+  WatchBudget(MemoryBudget memory, Runnable whenRoom) {
     this.memory = memory;
     this.whenRoom = whenRoom;
   }

@@ -9,12 +9,12 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-class HttpBookingTest {
+class HeaderChargeTest {
   /// What every connection may send unbooked.
   private static final int COVERED = 16 * 1024;
 
   private final MemoryBudget memory = new MemoryBudget(1_000);
-  private final EmbeddedChannel channel = new EmbeddedChannel(new HttpBooking(memory, 100_000));
+  private final EmbeddedChannel channel = new EmbeddedChannel(new HeaderCharge(memory, 100_000));
 
   private void receive(int bytes) {
     channel.writeInbound(Unpooled.wrappedBuffer(new byte[bytes]));
@@ -54,7 +54,7 @@ class HttpBookingTest {
   @Test
   void whatIsReadAndDroppedIsNotBooked() {
     MemoryBudget large = new MemoryBudget(1_000_000);
-    EmbeddedChannel other = new EmbeddedChannel(new HttpBooking(large, 100_000));
+    EmbeddedChannel other = new EmbeddedChannel(new HeaderCharge(large, 100_000));
     other.writeInbound(Unpooled.wrappedBuffer(new byte[500_000]));
     assertThat(large.usedBytes()).isEqualTo(100_000 - COVERED);
     other.finishAndReleaseAll();

@@ -18,7 +18,7 @@ import java.nio.charset.StandardCharsets;
 ///
 /// The connection's base charge covers an ordinary request, so health checks work even with a full budget. It also
 /// covers the one read of the next request that is allowed during a response.
-final class HttpBooking extends ChannelDuplexHandler implements MemoryHolder {
+final class HeaderCharge extends ChannelDuplexHandler implements MemoryHolder {
   private static final int COVERED_BYTES = 16 * 1024;
 
   /// Limits the chunk sizes and trailers of a body, which the codec buffers until they are complete. It equals two
@@ -39,7 +39,7 @@ final class HttpBooking extends ChannelDuplexHandler implements MemoryHolder {
   private boolean refused;
 
   /// @param requestBytesMax what is held of a request at most; the rest of a larger one is read and dropped
-  HttpBooking(MemoryBudget memory, long requestBytesMax) {
+  HeaderCharge(MemoryBudget memory, long requestBytesMax) {
     this.memory = memory;
     this.requestBytesMax = requestBytesMax;
   }

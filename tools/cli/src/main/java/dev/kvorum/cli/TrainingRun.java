@@ -5,10 +5,10 @@ import java.util.List;
 
 /// Runs a series of commands to train the JVM's start-up cache. A command that is not among them starts three times
 /// slower.
-public final class Rehearsal {
+public final class TrainingRun {
   private static final String END = ";";
 
-  private Rehearsal() {}
+  private TrainingRun() {}
 
   /// @param words of all commands, each ended by a semicolon
   /// @return the status to exit with: that of the first that fails

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class LogRoomTest {
+class LogRetentionTest {
   @Test
   void smallEntriesAreKeptByTheirNumber() {
-    LogRoom room = new LogRoom(50, 100, () -> 1 << 20, () -> 4 << 20, 0);
+    LogRetention room = new LogRetention(50, 100, () -> 1 << 20, () -> 4 << 20, 0);
     for (long index = 1; index < 100; index++) {
       room.applied(index, 10);
       assertThat(room.isDue(index)).isFalse();
@@ -20,7 +20,7 @@ class LogRoomTest {
 
   @Test
   void largeEntriesAreKeptByTheirBytes() {
-    LogRoom room = new LogRoom(5_000, 100, () -> 16_000, () -> 64_000, 0);
+    LogRetention room = new LogRetention(5_000, 100, () -> 16_000, () -> 64_000, 0);
     long kept = 0;
     for (long index = 1; index <= 200; index++) {
       room.applied(index, 1_000);
@@ -34,7 +34,7 @@ class LogRoomTest {
   /// A follower that is catching up needs the new entries, but only up to a limit.
   @Test
   void moreIsKeptForWhoIsBroughtUpToDateAndNotWithoutEnd() {
-    LogRoom room = new LogRoom(50, 100, () -> 16_000, () -> 64_000, 0);
+    LogRetention room = new LogRetention(50, 100, () -> 16_000, () -> 64_000, 0);
     for (long index = 1; index <= 60; index++) {
       room.applied(index, 1_000);
       assertThat(room.prune(index, true)).isZero();
@@ -48,7 +48,7 @@ class LogRoomTest {
 
   @Test
   void nothingIsPrunedBeforeThereIsTooMuch() {
-    LogRoom room = new LogRoom(5_000, 100, () -> 16_000, () -> 64_000, 0);
+    LogRetention room = new LogRetention(5_000, 100, () -> 16_000, () -> 64_000, 0);
     room.applied(1, 15_999);
     assertThat(room.prune(1, false)).isZero();
     room.reset(7);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A lease renewal is answered by its first response, and is half-closed only then. The server has until the deadline
 /// to end that stream, because it counts a stream that the client resets as a failed call.
-final class Question {
+final class UnaryCall {
   private final Cluster cluster;
   private final String method;
   /// With its prefix.
@@ -28,7 +28,7 @@ final class Question {
   private boolean urgent;
   private boolean settled;
 
-  Question(Cluster cluster, String method, byte[] request, CallOptions options) {
+  UnaryCall(Cluster cluster, String method, byte[] request, CallOptions options) {
     this.cluster = cluster;
     this.method = method;
     this.request = Outgoing.framed(request);
@@ -159,7 +159,7 @@ final class Question {
     private byte @Nullable [] response;
 
     Attempt() {
-      super(Question.this.cluster, Question.this.method, Question.this.options, Question.this.deadlineNanos);
+      super(UnaryCall.this.cluster, UnaryCall.this.method, UnaryCall.this.options, UnaryCall.this.deadlineNanos);
       outgoing.add(request);
       if (!method.equals(RENEWAL)) {
         outgoing.finish();

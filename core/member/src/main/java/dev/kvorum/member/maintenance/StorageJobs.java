@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /// snapshots, and pruning of the log in memory.
 ///
 /// Owned by the apply loop. The disk work runs on [BackendLoop] and [LogLoop].
-public final class Upkeep {
-  private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
+public final class StorageJobs {
+  private static final Logger LOG = LoggerFactory.getLogger(StorageJobs.class);
 
   /// The limit for applied entries in Raft's log in memory. The memory plan may lower it.
   private static final long LOG_BYTES_MAX = 64L << 20;
@@ -44,7 +44,7 @@ public final class Upkeep {
   private final DefragmentationJob defragmentation;
   private final SnapshotJob snapshots;
   private final IndexFileJob indexFile;
-  private final LogRoom logRoom;
+  private final LogRetention logRoom;
   private boolean wasLogHeld;
   /// The state from a leader's snapshot, on its way from the backend loop.
   private volatile @Nullable StateMachine arriving;
@@ -61,7 +61,7 @@ public final class Upkeep {
   }
 
   /// @param snapshotIndex of the last snapshot in the WAL
-  public Upkeep(
+  public StorageJobs(
       World world,
       MemberConfig config,
       StateMachine machine,
@@ -94,7 +94,7 @@ public final class Upkeep {
             world.clock(), meters, config.log(), machine, applyLoop, backendLoop, logLoop, commits, snapStore, budget,
             memberId, snapshotIndex);
     this.logRoom =
-        new LogRoom(
+        new LogRetention(
             config.log().catchupEntries(),
             // etcd prunes with each snapshot, and does not skip one because the one before is still being saved
             Math.min(config.batches().prunedEntries() - 1, config.log().snapshotEntries()) + 1,

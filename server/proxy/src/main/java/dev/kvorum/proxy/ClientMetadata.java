@@ -7,15 +7,15 @@ import org.jspecify.annotations.Nullable;
 /// The metadata that affects a member's response. Only clients with equal values can share a response.
 ///
 /// @param token null when the client has none
-record Standing(@Nullable String token, boolean requiresLeader) {
-  static Standing of(Metadata headers) {
+record ClientMetadata(@Nullable String token, boolean requiresLeader) {
+  static ClientMetadata of(Metadata headers) {
     RequestHeaders request = RequestMetadata.asHeaders(headers);
-    return new Standing(request.token(), request.requiresLeader());
+    return new ClientMetadata(request.token(), request.requiresLeader());
   }
 
   /// Omits the token, which must not be logged.
   @Override
   public String toString() {
-    return "Standing[requiresLeader=" + requiresLeader + "]";
+    return "ClientMetadata[requiresLeader=" + requiresLeader + "]";
   }
 }

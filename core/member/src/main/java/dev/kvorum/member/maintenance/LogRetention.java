@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 
 /// Limits the applied entries that Raft keeps in memory for slow followers, by count and by bytes. A follower that
 /// needs older entries gets a snapshot. Owned by the apply loop.
-final class LogRoom {
+final class LogRetention {
   /// The byte limit is tracked in this many parts.
   private static final int PARTS = 16;
 
@@ -24,7 +24,7 @@ final class LogRoom {
   /// @param pruneEvery so many entries applied, or sooner if they are large
   /// @param bytesMax may change
   /// @param heldBytesMax the limit instead, while a member is being sent a snapshot
-  LogRoom(long entriesMax, long pruneEvery, LongSupplier bytesMax, LongSupplier heldBytesMax, long startIndex) {
+  LogRetention(long entriesMax, long pruneEvery, LongSupplier bytesMax, LongSupplier heldBytesMax, long startIndex) {
     this.heldBytesMax = heldBytesMax;
     this.entriesMax = entriesMax;
     this.pruneEvery = pruneEvery;

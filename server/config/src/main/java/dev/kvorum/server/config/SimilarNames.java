@@ -8,11 +8,11 @@ import java.util.Locale;
 import java.util.Set;
 
 /// Suggests existing names for a misspelled one.
-final class Nearest {
+final class SimilarNames {
   private static final int TOLD_MAX = 3;
   private static final int LENGTH_MAX = 100;
 
-  private Nearest() {}
+  private SimilarNames() {}
 
   /// Names that differ from `typed` by a slip or two: a letter missing, added, wrong, or swapped with its neighbour.
   /// Case and what stands between words do not count.

@@ -3,18 +3,18 @@ package dev.kvorum.member.rpc;
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.call.StreamReply;
-import dev.kvorum.member.host.Witness;
+import dev.kvorum.member.host.AuditListener;
 
-/// Reports to a [Witness] that a response stream has begun or was refused.
-final class WitnessedStream implements StreamReply<Encoded> {
-  private final Witness witness;
-  private final Witness.Asked asked;
+/// Reports to an [AuditListener] that a response stream has begun or was refused.
+final class AuditedStream implements StreamReply<Encoded> {
+  private final AuditListener audit;
+  private final AuditListener.Asked asked;
   private final StreamReply<Encoded> reply;
   /// Used only by the responding thread, one at a time.
   private boolean begun;
 
-  WitnessedStream(Witness witness, Witness.Asked asked, StreamReply<Encoded> reply) {
-    this.witness = witness;
+  AuditedStream(AuditListener audit, AuditListener.Asked asked, StreamReply<Encoded> reply) {
+    this.audit = audit;
     this.asked = asked;
     this.reply = reply;
   }
@@ -22,7 +22,7 @@ final class WitnessedStream implements StreamReply<Encoded> {
   private void begin() {
     if (!begun) {
       begun = true;
-      witness.granted(asked, null);
+      audit.granted(asked, null);
     }
   }
 
@@ -40,7 +40,7 @@ final class WitnessedStream implements StreamReply<Encoded> {
 
   @Override
   public void refuse(EtcdException why) {
-    witness.refused(asked, why);
+    audit.refused(asked, why);
     reply.refuse(why);
   }
 

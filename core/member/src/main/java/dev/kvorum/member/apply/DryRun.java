@@ -11,8 +11,8 @@ import java.io.IOException;
 import java.util.List;
 
 /// Applies the log to a state in memory, to preview the result. The db changes only if the caller commits.
-public final class Rehearsal {
-  private Rehearsal() {}
+public final class DryRun {
+  private DryRun() {}
 
   /// @param machine must not be in use elsewhere
   /// @param entries consecutive; entries that `machine` has already applied are skipped

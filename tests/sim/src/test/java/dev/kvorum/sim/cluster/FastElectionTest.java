@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Measures the time without a leader. Plain Raft would take at least a second to detect the loss.
-class VacancyTest {
+class FastElectionTest {
   private static Node leader(Cluster cluster) {
     return cluster.nodes().stream().filter(Stage::leads).findFirst().orElseThrow();
   }
@@ -65,7 +65,7 @@ class VacancyTest {
 
     List<Node> others = cutOffLeader(stage.cluster);
 
-    assertThat(stage.within(SECOND * 3 / 4, () -> !others.stream().allMatch(VacancyTest::hasLeader))).isFalse();
+    assertThat(stage.within(SECOND * 3 / 4, () -> !others.stream().allMatch(FastElectionTest::hasLeader))).isFalse();
   }
 
   @ParameterizedTest

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Files are replaced one by one, so they can be inconsistent for a moment. Invalid content is logged once, and the
 /// last valid value stays in use.
-final class Reread<T> {
-  private static final Logger LOG = LoggerFactory.getLogger(Reread.class);
+final class ReloadedFiles<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(ReloadedFiles.class);
 
   /// Within one tick of its clock a file system gives two writes the same time. What was read so soon after a write is
   /// read again.
@@ -49,7 +49,7 @@ final class Reread<T> {
   private record Reading<T>(List<Map<String, Object>> stamps, List<byte[]> contents, T value, String complaint) {}
 
   /// @throws IOException when they cannot be used, and says which they are
-  Reread(List<Path> files, Reader<T> reader) throws IOException {
+  ReloadedFiles(List<Path> files, Reader<T> reader) throws IOException {
     this.files = List.copyOf(files);
     this.reader = reader;
     List<Map<String, Object>> stamps = lasting(stamps());

@@ -4,19 +4,19 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.call.StreamReply;
-import dev.kvorum.member.host.Witness;
+import dev.kvorum.member.host.AuditListener;
 
-/// Reports a request's outcome to a [Witness], and then to the caller.
-record WitnessedReply(Witness witness, Witness.Asked asked, Reply<Encoded> reply) implements Reply<Encoded> {
+/// Reports a request's outcome to an [AuditListener], and then to the caller.
+record AuditedReply(AuditListener audit, AuditListener.Asked asked, Reply<Encoded> reply) implements Reply<Encoded> {
   @Override
   public void complete(Encoded answer) {
-    witness.granted(asked, answer);
+    audit.granted(asked, answer);
     reply.complete(answer);
   }
 
   @Override
   public void refuse(EtcdException why) {
-    witness.refused(asked, why);
+    audit.refused(asked, why);
     reply.refuse(why);
   }
 
@@ -27,7 +27,7 @@ record WitnessedReply(Witness witness, Witness.Asked asked, Reply<Encoded> reply
 
   @Override
   public StreamReply<Encoded> inPieces(int sizeBytes) {
-    witness.granted(asked, null);
+    audit.granted(asked, null);
     return reply.inPieces(sizeBytes);
   }
 

@@ -10,19 +10,19 @@ import dev.kvorum.member.peer.PeerLinks;
 ///
 /// @param memory shared with all other members of this process
 /// @param links to the other members of its cluster
-/// @param witness receives the outcome of each client request
-public record Surroundings(
+/// @param audit receives the outcome of each client request
+public record MemberContext(
     World world, MemoryBudget memory, PeerLinks links, Credentials credentials, Lifecycle lifecycle, Meters meters,
-    RaftTap tap, Witness witness) {
+    RaftTap tap, AuditListener audit) {
 
   /// Without passwords and without an audit log.
-  public Surroundings(
+  public MemberContext(
       World world, MemoryBudget memory, PeerLinks links, Lifecycle lifecycle, Meters meters, RaftTap tap) {
-    this(world, memory, links, Credentials.WITHOUT_PASSWORDS, lifecycle, meters, tap, Witness.NONE);
+    this(world, memory, links, Credentials.WITHOUT_PASSWORDS, lifecycle, meters, tap, AuditListener.NONE);
   }
 
   /// The same, without metrics.
-  public Surroundings(World world, MemoryBudget memory, PeerLinks links, Lifecycle lifecycle) {
+  public MemberContext(World world, MemoryBudget memory, PeerLinks links, Lifecycle lifecycle) {
     this(world, memory, links, lifecycle, Meters.NONE, RaftTap.NONE);
   }
 }

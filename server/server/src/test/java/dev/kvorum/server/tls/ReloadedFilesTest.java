@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class RereadTest {
+class ReloadedFilesTest {
   @TempDir Path directory;
 
   private final AtomicInteger understood = new AtomicInteger();
@@ -42,13 +42,13 @@ class RereadTest {
     return all;
   }
 
-  private Reread<String> reread() throws IOException {
-    return new Reread<>(List.of(first, second), this::join);
+  private ReloadedFiles<String> reread() throws IOException {
+    return new ReloadedFiles<>(List.of(first, second), this::join);
   }
 
   @Test
   void everyChangeIsSeenAtOnceHoweverSmall() throws Exception {
-    Reread<String> files = reread();
+    ReloadedFiles<String> files = reread();
     for (int i = 0; i < 100; i++) {
       String one = String.valueOf((char) ('b' + i % 20));
       Files.writeString(first, one);
@@ -58,7 +58,7 @@ class RereadTest {
 
   @Test
   void whatHasNotChangedIsNotUnderstoodAgain() throws Exception {
-    Reread<String> files = reread();
+    ReloadedFiles<String> files = reread();
     for (int i = 0; i < 10; i++) {
       files.current();
     }
@@ -69,7 +69,7 @@ class RereadTest {
 
   @Test
   void aFileThatIsHalfWrittenOrGoneLeavesTheOldOneInForce() throws Exception {
-    Reread<String> files = reread();
+    ReloadedFiles<String> files = reread();
     Files.writeString(first, "?");
     assertThat(files.current()).isEqualTo("a1");
     Files.delete(first);

@@ -28,14 +28,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param place null for a unix socket
 /// @param tls null for plain HTTP
-record Way(@Nullable Endpoint place, @Nullable SslContext tls, ManagedChannel channel) {
+record UpstreamChannel(@Nullable Endpoint place, @Nullable SslContext tls, ManagedChannel channel) {
   /// gRPC treats this as infinite.
   private static final long FOREVER_DAYS = 365;
 
   /// Starts to connect at once, so that the first call knows which members are reachable.
   ///
   /// @param endpoint `host:port`, with or without a scheme, or the URL of a unix socket
-  static Way to(String endpoint, ProxyConfig config, EventLoops loops) throws IOException {
+  static UpstreamChannel to(String endpoint, ProxyConfig config, EventLoops loops) throws IOException {
     Discovery settings = config.cluster();
     refuseCommonName(settings);
     String file = endpoint.replaceFirst("^unixs?:(//)?", "");
@@ -56,7 +56,7 @@ record Way(@Nullable Endpoint place, @Nullable SslContext tls, ManagedChannel ch
         DiscoveryTls.isUsed(endpoint, settings) ? tlsTo(place == null ? "localhost" : place.host(), settings) : null;
     ManagedChannel channel = tls == null ? builder.usePlaintext().build() : builder.sslContext(tls).build();
     channel.getState(true);
-    return new Way(place, tls, channel);
+    return new UpstreamChannel(place, tls, channel);
   }
 
   /// Dials again, if the connection was lost.

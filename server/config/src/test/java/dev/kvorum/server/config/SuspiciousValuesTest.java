@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class DoubtfulTest {
+class SuspiciousValuesTest {
   private static final String TEXT = "a text that begins or ends with these quotes or spaces";
 
   @TempDir Path directory;

@@ -4,14 +4,14 @@ import dev.kvorum.member.call.MemoryBudget;
 
 /// What one posted message holds of the peer port's budget. Any number of messages may be posted at once, so
 /// their sum must be bounded. Not thread-safe.
-final class Booking {
+final class MessageCharge {
   /// What needs no room: votes and heartbeats must get in however many other messages there are.
   private static final int COVERED_BYTES = 64 << 10;
 
   private final MemoryBudget memory;
   private long bookedBytes;
 
-  Booking(MemoryBudget memory) {
+  MessageCharge(MemoryBudget memory) {
     this.memory = memory;
   }
 

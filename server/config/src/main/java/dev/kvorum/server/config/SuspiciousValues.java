@@ -8,10 +8,10 @@ import java.util.List;
 
 /// Warns of values that etcd takes, and so do we, though hardly as they were meant: a name with the quotes that a tool
 /// left around it, `010` for 8, `5` for five nanoseconds.
-final class Doubtful {
+final class SuspiciousValues {
   private static final long DURATION_NANOS_MIN = 1_000_000;
 
-  private Doubtful() {}
+  private SuspiciousValues() {}
 
   static void warn(ConfigValues values, List<Note> notes) {
     for (Flag flag : FlagTable.SERVER.all()) {

@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
 /// etcd's overlap check misses some of these (see [TxnOverlaps]). Every etcd member then panics when it applies the
 /// txn, and again at each restart. Kvorum refuses such a txn before the proposal, with "key not found", as for the put
 /// alone.
-final class TxnVanishing {
-  private final @Nullable TxnVanishing parent;
+final class TxnDeletedKeys {
+  private final @Nullable TxnDeletedKeys parent;
   private final KeySpans deleted = new KeySpans();
 
-  private TxnVanishing(@Nullable TxnVanishing parent) {
+  private TxnDeletedKeys(@Nullable TxnDeletedKeys parent) {
     this.parent = parent;
   }
 
   static boolean find(Request.Txn txn) {
     return keepsAnything(txn)
-        && (new TxnVanishing(null).walk(txn.success()) || new TxnVanishing(null).walk(txn.failure()));
+        && (new TxnDeletedKeys(null).walk(txn.success()) || new TxnDeletedKeys(null).walk(txn.failure()));
   }
 
   /// Most txns do not, and need no second look.
@@ -57,8 +57,8 @@ final class TxnVanishing {
           yield false;
         }
         case Request.Txn nested -> {
-          TxnVanishing then = new TxnVanishing(this);
-          TxnVanishing otherwise = new TxnVanishing(this);
+          TxnDeletedKeys then = new TxnDeletedKeys(this);
+          TxnDeletedKeys otherwise = new TxnDeletedKeys(this);
           boolean nestedFound = then.walk(nested.success()) || otherwise.walk(nested.failure());
           deleted.addAll(then.deleted);
           deleted.addAll(otherwise.deleted);
@@ -75,7 +75,7 @@ final class TxnVanishing {
   }
 
   private boolean isDeleted(Bytes key) {
-    for (TxnVanishing level = this; level != null; level = level.parent) {
+    for (TxnDeletedKeys level = this; level != null; level = level.parent) {
       if (level.deleted.contains(key)) {
         return true;
       }

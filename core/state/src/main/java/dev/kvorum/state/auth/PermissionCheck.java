@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// A proposer may also check earlier, with the users and roles that it has.
 ///
 /// Source: etcd's `server/etcdserver/apply/auth.go`, `server/auth/store.go`.
-public final class Judgement {
+public final class PermissionCheck {
   private final AuthView view;
   private final Identity who;
   private final Attached attached;
@@ -38,7 +38,7 @@ public final class Judgement {
     boolean allIn(long lease, KeySpans spans);
   }
 
-  public Judgement(AuthView view, Identity who, Attached attached) {
+  public PermissionCheck(AuthView view, Identity who, Attached attached) {
     this.view = view;
     this.who = who;
     this.attached = attached;

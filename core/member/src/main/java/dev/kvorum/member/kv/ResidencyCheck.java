@@ -9,8 +9,8 @@ import java.util.List;
 
 /// Checks whether all data that a request reads is in memory. If not, the request must not run on a connection's loop,
 /// where a disk read would block the other connections.
-final class AtHand {
-  private AtHand() {}
+final class ResidencyCheck {
+  private ResidencyCheck() {}
 
   static boolean isAll(KvView view, Request request) {
     try {

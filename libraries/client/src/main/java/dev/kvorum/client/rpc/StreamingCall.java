@@ -8,7 +8,7 @@ import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
 
 /// A call with any number of messages each way. It starts again only if the server has not processed it.
-final class Conversation extends Exchange implements CallStream {
+final class StreamingCall extends Exchange implements CallStream {
   private final Condition sent;
   private final Condition received;
   private final ArrayDeque<byte[]> unread = new ArrayDeque<>();
@@ -16,7 +16,7 @@ final class Conversation extends Exchange implements CallStream {
   private @Nullable CallException failure;
   private @Nullable Future<?> limit;
 
-  Conversation(Cluster cluster, String method, CallOptions options) {
+  StreamingCall(Cluster cluster, String method, CallOptions options) {
     super(
         cluster,
         method,

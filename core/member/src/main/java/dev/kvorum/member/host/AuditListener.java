@@ -6,10 +6,10 @@ import dev.kvorum.member.call.Caller;
 import org.jspecify.annotations.Nullable;
 
 /// Receives the outcome of each API request on any transport, for the audit log. Any thread; must not block.
-public interface Witness {
+public interface AuditListener {
   /// Does nothing. Requests are not wrapped for it.
-  Witness NONE =
-      new Witness() {
+  AuditListener NONE =
+      new AuditListener() {
         @Override
         public void granted(Asked asked, @Nullable Encoded answer) {}
 

@@ -22,7 +22,7 @@ import java.util.List;
 /// snapshot. A member that starts empty writes these entries through Raft instead.
 ///
 /// Source: etcd `etcdutl/snapshot/v3_snapshot.go`.
-public record Genesis(Origin.Founder founder) {
+public record FoundingLog(Origin.Founder founder) {
   /// The last index of the log, to which the restored state belongs.
   public long index() {
     return founder.members().size();
