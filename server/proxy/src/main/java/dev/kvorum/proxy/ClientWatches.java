@@ -20,7 +20,7 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
   private final EventExecutor home;
   private final ServerCall<byte[], byte[]> client;
   private final Metadata headers;
-  private final ReadAhead requests;
+  private final RequestQueue requests;
   private final Map<Long, Follower> followers = new HashMap<>();
   private long nextId;
   /// Whether the next request waits until the client has read the pending responses.
@@ -33,7 +33,7 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
     this.home = home;
     this.client = client;
     this.headers = headers;
-    this.requests = new ReadAhead(client, home, this::asked);
+    this.requests = new RequestQueue(() -> client.request(1), home, this::asked);
     home.execute(requests::read);
   }
 

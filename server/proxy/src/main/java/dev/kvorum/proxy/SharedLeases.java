@@ -131,14 +131,14 @@ final class SharedLeases implements ServerCallHandler<byte[], byte[]> {
     private final Metadata headers;
     private final ClientMetadata metadata;
     private final RenewalStream<LeaseKeepAliveRequest> renewals;
-    private final ReadAhead requests;
+    private final RequestQueue requests;
 
     ClientStream(ServerCall<byte[], byte[]> client, Metadata headers) {
       this.client = client;
       this.headers = headers;
       this.metadata = ClientMetadata.of(headers);
       this.renewals = new RenewalStream<>(this, home, System::nanoTime, memory);
-      this.requests = new ReadAhead(client, home, this::handle);
+      this.requests = new RequestQueue(() -> client.request(1), home, this::handle);
     }
 
     @Override

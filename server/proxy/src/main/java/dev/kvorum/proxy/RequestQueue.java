@@ -1,6 +1,5 @@
 package dev.kvorum.proxy;
 
-import io.grpc.ServerCall;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -12,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It reads ahead of that loop. Otherwise each request would wait for two threads to wake up, which takes milliseconds
 /// on a busy machine.
-final class ReadAhead {
+final class RequestQueue {
   private static final int BYTES_MAX = 32 * 1024;
   /// What a waiting request takes besides its data.
   private static final int REQUEST_BYTES = 64;
 
-  private final ServerCall<?, ?> client;
+  private final Runnable readOne;
   private final Executor home;
   private final Consumer<byte[]> handler;
   private final AtomicLong waitingBytes = new AtomicLong();
@@ -29,12 +28,13 @@ final class ReadAhead {
 
   /// Begins to read.
   ///
+  /// @param readOne asks the client's stream for one more request
   /// @param handler gets one request on `home` for each [#read]
-  ReadAhead(ServerCall<?, ?> client, Executor home, Consumer<byte[]> handler) {
-    this.client = client;
+  RequestQueue(Runnable readOne, Executor home, Consumer<byte[]> handler) {
+    this.readOne = readOne;
     this.home = home;
     this.handler = handler;
-    client.request(1);
+    readOne.run();
   }
 
   /// On the client's loop.
@@ -46,7 +46,7 @@ final class ReadAhead {
           deliver();
         });
     if (hasRoom) {
-      client.request(1);
+      readOne.run();
     }
   }
 
@@ -71,7 +71,7 @@ final class ReadAhead {
       byte[] request = waiting.remove();
       long before = waitingBytes.getAndAdd(-sizeOf(request));
       if (before >= BYTES_MAX && before - sizeOf(request) < BYTES_MAX) {
-        client.request(1);
+        readOne.run();
       }
       handler.accept(request);
     }
