@@ -60,9 +60,6 @@ final class FileNode implements Node {
   /// Bytes of space taken; at least what is stored.
   long reservedTo;
 
-  /// Views that show what is written; none in copies and replays.
-  final List<SimMapping> mappings = new ArrayList<>(0);
-
   /// Syncs that failed, of whatever opening.
   int failedSyncs;
 
@@ -86,7 +83,6 @@ final class FileNode implements Node {
 
   /// Releases the locks of all openings.
   void unlock() {
-    mappings.clear();
     holders = 0;
     recordLockHolder = null;
     exclusiveFlockHolder = null;
@@ -135,9 +131,6 @@ final class FileNode implements Node {
     change.apply(live);
     unsynced.add(change);
     unsyncedBytes += change.data == null ? 0 : change.data.length;
-    for (int i = 0; i < mappings.size(); i++) {
-      mappings.get(i).show(live, change);
-    }
     if (unsyncedBytes > UNSYNCED_BYTES_MAX) {
       writeBack();
     }
@@ -250,7 +243,5 @@ final class FileNode implements Node {
       one[0] ^= (byte) mask;
       content.write(offset, one, 0, 1);
     }
-    Change shown = new Change(0, offset, 1, null, live.size, live.size, false, false);
-    mappings.forEach(mapping -> mapping.show(live, shown));
   }
 }

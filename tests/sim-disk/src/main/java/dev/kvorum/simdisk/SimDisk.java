@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A disk in memory that lies as real ones do: it loses power, fails, fills up, slows down and rots, all by seed.
 ///
-/// Owned by one loop, except that its maps may be read by others. Paths are taken from the root, `a/b` the same as
+/// Owned by one thread, and so are its maps. Paths are taken from the root, `a/b` the same as
 /// `/a/b`. Memory goes for what was written, not for reserved space or zeros.
 ///
 /// **Operations.** Everything that changes the disk is an operation and has a number, from 0 on: a write (of several
@@ -178,7 +178,7 @@ public final class SimDisk implements Disk {
     return step.kind() + " " + step.path();
   }
 
-  /// Maps reach no farther into their files, whatever their length: they cost memory here. A read past one fails.
+  /// Maps reach no farther into their files, whatever their length. A read past one fails.
   public void mapAtMost(long bytes) {
     mapBytesMax = bytes;
   }

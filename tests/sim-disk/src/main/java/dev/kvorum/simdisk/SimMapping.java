@@ -1,123 +1,98 @@
 package dev.kvorum.simdisk;
 
 import dev.kvorum.env.DiskFile;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.Objects;
 
-/// A view of a file: memory of its own, into which everything written later is written too. What lies past the file's
-/// last page, where a real map would not be readable, holds [#POISON].
+/// A view of a file's present content. Past the file's last page, where a real map would not be readable, it shows
+/// [#POISON].
 final class SimMapping implements DiskFile.Mapping {
   static final byte POISON = (byte) 0xDB;
 
-  /// So far past the end poison is laid; a map may reach very much farther.
-  private static final long POISON_BYTES_MAX = 1 << 20;
+  private static final int PAGE_BYTES = Content.CHUNK_BYTES;
+  private static final byte[] ZERO_PAGE = new byte[PAGE_BYTES];
+  private static final byte[] POISON_PAGE = new byte[PAGE_BYTES];
+  private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  private static final long PAGE_BYTES = 4096;
-  private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-  private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+  static {
+    Arrays.fill(POISON_PAGE, POISON);
+  }
 
-  private final Arena scope = Arena.ofShared();
-  private final MemorySegment memory;
   private final SimFile.Opening opening;
+  private final Content content;
+  private final long size;
   private boolean closed;
 
-  SimMapping(SimFile.Opening opening, long length) {
+  SimMapping(SimFile.Opening opening, long size) {
     this.opening = opening;
-    memory = scope.allocate(Math.max(length, 1), Long.BYTES).asSlice(0, length);
-    Content content = opening.file.live;
-    showOverZeros(content, 0, content.storedEnd());
-    poison(content.size);
-    opening.file.mappings.add(this);
+    this.content = opening.file.live;
+    this.size = size;
     opening.hold();
   }
 
   @Override
   public long size() {
-    return memory.byteSize();
+    return size;
   }
 
   @Override
   public byte getByte(long at) {
-    return memory.get(ValueLayout.JAVA_BYTE, at);
+    return page(at, 1)[offset(at)];
   }
 
   @Override
   public int getInt(long at) {
-    return memory.get(INT, at);
+    return offset(at) + Integer.BYTES <= PAGE_BYTES
+        ? (int) INT.get(page(at, Integer.BYTES), offset(at))
+        : (int) INT.get(copyOf(at, Integer.BYTES), 0);
   }
 
   @Override
   public long getLong(long at) {
-    return memory.get(LONG, at);
+    return offset(at) + Long.BYTES <= PAGE_BYTES
+        ? (long) LONG.get(page(at, Long.BYTES), offset(at))
+        : (long) LONG.get(copyOf(at, Long.BYTES), 0);
+  }
+
+  private byte[] copyOf(long from, int length) {
+    byte[] bytes = new byte[length];
+    copy(from, bytes, 0, length);
+    return bytes;
   }
 
   @Override
   public void copy(long from, byte[] target, int at, int length) {
-    MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, from, target, at, length);
-  }
-
-  private static long pageEnd(long size) {
-    return (size + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
-  }
-
-  private void poison(long size) {
-    long from = Math.min(pageEnd(size), memory.byteSize());
-    memory.asSlice(from, Math.min(memory.byteSize() - from, POISON_BYTES_MAX)).fill(POISON);
-  }
-
-  /// Shows `change`, which `content` holds already.
-  void show(Content content, FileNode.Change change) {
-    if (change.sizeAfter() < change.sizeBefore()) {
-      zero(change.sizeAfter(), pageEnd(change.sizeAfter()));
-      poison(change.sizeAfter());
-      return;
-    }
-    long zeros = change.end();
-    if (change.sizeAfter() > change.sizeBefore()) {
-      zeros = pageEnd(change.sizeBefore());
-      zero(zeros, pageEnd(change.sizeAfter()));
-      poison(change.sizeAfter());
-    }
-    show(content, change.position(), Math.min(zeros, change.end()));
-    showOverZeros(content, Math.max(zeros, change.position()), change.end());
-  }
-
-  private void zero(long from, long to) {
-    long end = Math.min(to, memory.byteSize());
-    if (from < end) {
-      memory.asSlice(from, end - from).fill((byte) 0);
+    Objects.checkFromIndexSize(from, length, size);
+    for (int done = 0; done < length; ) {
+      int offset = offset(from + done);
+      int part = Math.min(length - done, PAGE_BYTES - offset);
+      System.arraycopy(page(from + done, part), offset, target, at + done, part);
+      done += part;
     }
   }
 
-  private void show(Content content, long from, long to) {
-    zero(from, to);
-    showOverZeros(content, from, to);
+  private static int offset(long at) {
+    return (int) (at & (PAGE_BYTES - 1));
   }
 
-  /// The same where there are zeros already: most of a young file is holes.
-  private void showOverZeros(Content content, long from, long to) {
-    long end = Math.min(to, memory.byteSize());
-    while (from < end) {
-      long chunkEnd = (from / Content.CHUNK_BYTES + 1) * Content.CHUNK_BYTES;
-      long length = Math.min(end, chunkEnd) - from;
-      byte[] chunk = content.chunk(from);
-      if (chunk != null) {
-        int at = (int) (from % Content.CHUNK_BYTES);
-        MemorySegment.copy(chunk, at, memory, ValueLayout.JAVA_BYTE, from, (int) length);
-      }
-      from += length;
+  /// The page that has the `length` bytes from `at` on.
+  private byte[] page(long at, int length) {
+    if (closed) {
+      throw new IllegalStateException("the map is closed");
     }
+    Objects.checkFromIndexSize(at, length, size);
+    return at - offset(at) >= content.size ? POISON_PAGE : Objects.requireNonNullElse(content.chunk(at), ZERO_PAGE);
   }
 
   @Override
   public void close() {
     if (!closed) {
       closed = true;
-      opening.file.mappings.remove(this);
       opening.release();
-      scope.close();
     }
   }
 }

@@ -18,6 +18,11 @@ public final class Memory {
   private final Map<Long, Operation> underWay = new TreeMap<>();
   private long tickets;
 
+  /// The newest revision in the first `scanned` operations.
+  private long newest = 1;
+
+  private int scanned;
+
   /// One answer to HashKV.
   public record KeyHash(String member, long revision, long compactRevision, int hash) {}
 
@@ -66,9 +71,8 @@ public final class Memory {
 
   /// The newest revision in any response.
   public long newestRevision() {
-    long newest = 1;
-    for (Operation operation : operations) {
-      Answer answer = operation.answer();
+    for (; scanned < operations.size(); scanned++) {
+      Answer answer = operations.get(scanned).answer();
       if (answer != null) {
         newest = Math.max(newest, answer.revision());
       }

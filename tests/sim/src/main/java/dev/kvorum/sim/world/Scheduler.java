@@ -21,6 +21,11 @@ public final class Scheduler {
   private long spentNanos;
   private long made;
 
+  /// The arguments of the [#runUntil] that is under way.
+  private BooleanSupplier goal = () -> true;
+
+  private long limitNanos;
+
   private static final class Event implements Comparable<Event>, Cancellable {
     final long atNanos;
     final long order;
@@ -131,8 +136,25 @@ public final class Scheduler {
     Strand self = running();
     long total = spentNanos + nanos;
     spentNanos = 0;
-    resumeAfter(self, total);
-    Coroutine.suspend();
+    if (isNext(self, nowNanos + total)) {
+      nowNanos += total;
+      trace.event(nowNanos, self.name, "runs", ++made, queue.size());
+    } else {
+      resumeAfter(self, total);
+      Coroutine.suspend();
+    }
+  }
+
+  /// Whether `strand` would be resumed at `atNanos` before anything else happens. It then need not be suspended, which
+  /// saves time and does not change the run.
+  private boolean isNext(Strand strand, long atNanos) {
+    Event next = queue.peek();
+    SimHost host = strand.host;
+    return atNanos >= nowNanos
+        && atNanos <= limitNanos
+        && (next == null || next.atNanos > atNanos)
+        && (host == null || (host.isAlive() && host.heldUntil(strand) <= atNanos))
+        && !goal.getAsBoolean();
   }
 
   /// Suspends the running strand until it is resumed.
@@ -156,7 +178,7 @@ public final class Scheduler {
   }
 
   /// The next thing happens. @return false when nothing is left to happen
-  public boolean step() {
+  private boolean step() {
     Invariant.check(current == null, "the world is stepped from within");
     Event next = queue.poll();
     while (next != null && next.action == null) {
@@ -173,6 +195,8 @@ public final class Scheduler {
 
   /// Steps until `condition` holds or the clock passes `untilNanos`. @return whether it holds
   public boolean runUntil(BooleanSupplier condition, long untilNanos) {
+    goal = condition;
+    limitNanos = untilNanos;
     while (!condition.getAsBoolean()) {
       Event next = queue.peek();
       if (next == null || next.atNanos > untilNanos) {
