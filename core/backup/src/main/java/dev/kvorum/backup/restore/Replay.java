@@ -36,7 +36,11 @@ public final class Replay implements AutoCloseable {
 
   /// The state of `moment`. A damaged snapshot is passed over if an older one leads there, too.
   public static Replay to(Moment moment, Catalog catalog, Workspace workspace) throws IOException {
-    Replay replay = openFirstIntact(RestorePlan.chainsTo(moment, catalog), catalog, workspace);
+    List<Chain> chains = RestorePlan.chainsTo(moment, catalog);
+    if (moment instanceof Moment.AtTime(long millis)) {
+      ClockCheck.run(catalog, chains.getFirst(), millis);
+    }
+    Replay replay = openFirstIntact(chains, catalog, workspace);
     try {
       replay.applyUntil(moment);
       return replay;
