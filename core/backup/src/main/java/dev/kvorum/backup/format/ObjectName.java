@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record ObjectName(Kind kind, long sequence, long afterIndex, Position end, int id, int previousId)
     implements Comparable<ObjectName> {
   static final String LOG_DIRECTORY = "log/";
-  static final String SNAPSHOT_DIRECTORY = "snapshots/";
+  public static final String SNAPSHOT_DIRECTORY = "snapshots/";
 
   private static final int SEGMENTS_PER_DIRECTORY = 1_000;
   private static final Pattern SYNTAX =

@@ -147,6 +147,16 @@ public final class Verification {
     }
     retainedFrom.stream().map(ObjectName::parse).filter(Objects::nonNull)
         .forEach(kept -> problems.headMap(kept).clear());
+    if (!catalog.chains().isEmpty() && beginsWith(catalog.chains().getFirst().snapshot())) {
+      problems.headMap(catalog.chains().getFirst().snapshot()).clear();
+    }
     return new Report(problems.values().stream().distinct().toList(), gaps, requests);
+  }
+
+  /// Whether the log before `snapshot` is gone, as after a deletion by the retention. On a full store, no segment can
+  /// record that deletion first.
+  private boolean beginsWith(ObjectName snapshot) {
+    return snapshot.sequence() > 1
+        && catalog.log().stream().noneMatch(segment -> segment.sequence() == snapshot.sequence() - 1);
   }
 }

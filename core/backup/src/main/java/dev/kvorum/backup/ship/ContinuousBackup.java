@@ -61,8 +61,8 @@ public final class ContinuousBackup implements Extension {
     this.status = new BackupStatus(clock);
     this.storeLoop = new StoreLoop("backup-log", local, status);
     this.marker = new HistoryMarker(local.world().disk(), local.config());
-    this.shipper = new LogShipper(local, target, status, marker);
     this.snapshots = new SnapshotSchedule(local, target, status, () -> mustList = true);
+    this.shipper = new LogShipper(local, target, status, marker, snapshots::writeFailed);
     this.listing = new BackupListing(local, target, status, marker);
     this.buffer = emptyBuffer();
   }

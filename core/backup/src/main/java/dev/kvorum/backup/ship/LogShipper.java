@@ -20,17 +20,21 @@ final class LogShipper {
   private final BackupTarget target;
   private final BackupStatus status;
   private final HistoryMarker marker;
+  private final SegmentWriter.FailureListener failures;
 
   private @Nullable SegmentWriter writer;
 
   /// The last segment of a history.
   record Tail(History history, ObjectName segment) {}
 
-  LogShipper(MemberView local, BackupTarget target, BackupStatus status, HistoryMarker marker) {
+  LogShipper(
+      MemberView local, BackupTarget target, BackupStatus status, HistoryMarker marker,
+      SegmentWriter.FailureListener failures) {
     this.local = local;
     this.target = target;
     this.status = status;
     this.marker = marker;
+    this.failures = failures;
   }
 
   /// The tails of all histories with this cluster's ID, the furthest first.
@@ -91,7 +95,7 @@ final class LogShipper {
   private SegmentWriter open(History history, @Nullable ObjectName tail, BufferedLog log) throws IOException {
     marker.write(history.id());
     long leaseTtlMinSeconds = local.storage().leaseTtlMinSeconds();
-    SegmentWriter opened = new SegmentWriter(history, target, status, leaseTtlMinSeconds);
+    SegmentWriter opened = new SegmentWriter(history, target, status, failures, leaseTtlMinSeconds);
     opened.resume(tail, log);
     if (writer == null || !Objects.equals(tail, writer.tail())) {
       LOG.atInfo()

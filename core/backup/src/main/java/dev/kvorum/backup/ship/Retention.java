@@ -1,15 +1,12 @@
 package dev.kvorum.backup.ship;
 
-import dev.kvorum.backup.format.History;
 import dev.kvorum.backup.format.ObjectName;
-import java.io.IOException;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which objects have expired, and deletes them. What remains always begins with a snapshot.
+/// Decides which objects have expired. What remains always begins with a snapshot. [Cleanup] deletes the rest.
 final class Retention {
   private Retention() {}
 
@@ -46,24 +43,18 @@ final class Retention {
     return segment.sequence() < kept.sequence() && segment.index() <= kept.index();
   }
 
-  /// Deletes nothing if the store has lost `kept`. The snapshots go last, so that an interrupted deletion is found due
-  /// again.
-  static void deleteBefore(ObjectName kept, History history) throws IOException {
-    SortedMap<ObjectName, Long> snapshots = history.snapshots();
-    if (!snapshots.containsKey(kept)) {
-      return;
-    }
-    for (String directory : history.logDirectories()) {
-      Set<ObjectName> segments = history.objectsIn(directory).keySet();
-      List<ObjectName> expired = segments.stream().filter(each -> hasExpired(each, kept)).toList();
-      if (!expired.isEmpty() && expired.size() == segments.size()) {
-        history.discardUploads(directory);
-      }
-      history.delete(expired);
-      if (segments.stream().anyMatch(each -> each.sequence() >= kept.sequence())) {
-        break;
+  /// The snapshot that has to be read back before anything older is deleted.
+  ///
+  /// @param snapshots those in the store, oldest first
+  /// @param kept see [#oldestKept]
+  /// @param unreadable snapshots that have failed this check, and so replace nothing
+  /// @return null if nothing may be deleted
+  static @Nullable ObjectName replacement(List<ObjectName> snapshots, ObjectName kept, Set<ObjectName> unreadable) {
+    for (int at = snapshots.indexOf(kept); at > 0; at--) {
+      if (!unreadable.contains(snapshots.get(at))) {
+        return snapshots.get(at);
       }
     }
-    history.delete(List.copyOf(snapshots.headMap(kept).keySet()));
+    return null;
   }
 }

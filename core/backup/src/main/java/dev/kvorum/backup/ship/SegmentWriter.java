@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Appends segments to one history, by what the store held at [#resume]. Owned by the log's [StoreLoop].
@@ -19,6 +20,7 @@ final class SegmentWriter {
   private final History history;
   private final BackupTarget target;
   private final BackupStatus status;
+  private final FailureListener failures;
   private final SegmentHeader.Builder header = SegmentHeader.newBuilder();
 
   private @Nullable ObjectName tail;
@@ -32,11 +34,21 @@ final class SegmentWriter {
   /// it names the newest objects, so that their loss can be noticed.
   private boolean isSegmentDue = true;
 
-  SegmentWriter(History history, BackupTarget target, BackupStatus status, long leaseTtlMinSeconds) {
+  @FunctionalInterface
+  interface FailureListener {
+    /// @param oldestKept as in [Shipment]
+    void writeFailed(History history, @Nullable ObjectName oldestKept);
+  }
+
+  SegmentWriter(
+      History history, BackupTarget target, BackupStatus status, FailureListener failures, long leaseTtlMinSeconds) {
     this.history = history;
     this.target = target;
     this.status = status;
+    this.failures = failures;
     header.setLeaseTtlMinSeconds(leaseTtlMinSeconds);
+    BackupOptions options = target.options();
+    header.setIdleMillis(TimeUnit.NANOSECONDS.toMillis(options.idleNanos() + options.intervalNanos()));
   }
 
   /// @param stored the last segment, which must be of the same log as `log`; null to begin the history
@@ -139,7 +151,12 @@ final class SegmentWriter {
           }
         };
     long size = head.getSerializedSize() + records.stream().mapToLong(ByteBuffer::limit).sum();
-    history.write(name, size, content, target.random());
+    try {
+      history.write(name, size, content, target.random());
+    } catch (IOException e) {
+      failures.writeFailed(history, oldestKept);
+      throw e;
+    }
     tail = name;
     isSegmentDue = name.hasEntries();
   }

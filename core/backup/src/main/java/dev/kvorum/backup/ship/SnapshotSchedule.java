@@ -1,5 +1,6 @@
 package dev.kvorum.backup.ship;
 
+import dev.kvorum.backup.format.History;
 import dev.kvorum.backup.format.ObjectName;
 import dev.kvorum.backup.format.Position;
 import dev.kvorum.env.Clock;
@@ -21,6 +22,7 @@ final class SnapshotSchedule {
   private final StoreLoop storeLoop;
   private final Clock clock;
   private final Runnable saved;
+  private final Cleanup cleanup;
 
   private @Nullable ObjectName newest;
   private long dueNanos;
@@ -37,6 +39,7 @@ final class SnapshotSchedule {
     this.storeLoop = new StoreLoop("backup-snapshots", local, status);
     this.clock = local.world().clock();
     this.saved = saved;
+    this.cleanup = new Cleanup(clock, status, () -> isStopped);
     this.pausedUntilNanos = clock.nanos();
   }
 
@@ -53,8 +56,19 @@ final class SnapshotSchedule {
     if (isDue && clock.nanos() - pausedUntilNanos >= 0) {
       save(shipment, now);
     } else if (isFresh && kept != null) {
+      cleanUp(shipment.history(), kept);
+    }
+  }
+
+  /// Any thread. The store may be full. Then no round ends, and [#proceed] is not called, until there is room.
+  void writeFailed(History history, @Nullable ObjectName kept) {
+    local.loop().execute(() -> cleanUp(history, kept));
+  }
+
+  private void cleanUp(History history, @Nullable ObjectName kept) {
+    if (!isBusy && !isStopped) {
       isBusy = true;
-      storeLoop.attempt(DELETE, () -> Retention.deleteBefore(kept, shipment.history()), () -> isBusy = false);
+      storeLoop.attempt(DELETE, () -> cleanup.run(history, kept), () -> isBusy = false);
     }
   }
 
@@ -81,7 +95,7 @@ final class SnapshotSchedule {
             storeLoop.submit(
                 SAVE,
                 () -> {
-                  upload.run(name, database, () -> makeRoom(shipment, name));
+                  upload.run(name, database, () -> makeRoom(shipment));
                   status.succeeded(SAVE);
                   return () -> ended(true);
                 },
@@ -89,12 +103,9 @@ final class SnapshotSchedule {
   }
 
   /// On the store loop. A store that forbids deletions still gets its snapshot.
-  private void makeRoom(Shipment shipment, ObjectName snapshot) {
+  private void makeRoom(Shipment shipment) {
     try {
-      if (shipment.oldestKept() != null) {
-        Retention.deleteBefore(shipment.oldestKept(), shipment.history());
-      }
-      shipment.history().discardUploads(snapshot.directory());
+      cleanup.run(shipment.history(), shipment.oldestKept());
     } catch (IOException e) {
       status.failed(DELETE, e);
     }

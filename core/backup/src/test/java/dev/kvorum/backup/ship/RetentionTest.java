@@ -3,13 +3,19 @@ package dev.kvorum.backup.ship;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.backup.NamedObjects;
+import dev.kvorum.backup.format.BackupKeys;
+import dev.kvorum.backup.format.History;
 import dev.kvorum.backup.format.ObjectName;
 import dev.kvorum.backup.restore.Catalog;
 import dev.kvorum.backup.restore.Chain;
+import dev.kvorum.env.Clock;
+import dev.kvorum.env.store.ObjectStore;
 import dev.kvorum.testing.Combinations;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +23,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RetentionTest {
+  private static final Clock CLOCK =
+      new Clock() {
+        @Override
+        public long nanos() {
+          return 0;
+        }
+
+        @Override
+        public long wallMillis() {
+          return 0;
+        }
+      };
+
   private final NamedObjects objects = new NamedObjects();
+  private final BackupStatus status = new BackupStatus(CLOCK);
+  private final Cleanup cleanup = new Cleanup(CLOCK, status, () -> false);
 
   /// All times are hours, and a snapshot is due every 10.
   @ParameterizedTest(name = "{0}")
@@ -77,6 +98,84 @@ class RetentionTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5})
+  void onlyWhatAnIntactSnapshotReplacesIsDeleted(int size) throws IOException {
+    for (List<Boolean> isIntact : Combinations.of(List.of(true, false), size)) {
+      for (int kept = 0; kept < size; kept++) {
+        NamedObjects stored = new NamedObjects();
+        List<ObjectName> snapshots = new ArrayList<>();
+        ObjectName tail = stored.first();
+        for (boolean intact : isIntact) {
+          tail = stored.log(tail, tail.index() + 1, 0);
+          snapshots.add(stored.snapshot(tail));
+          if (intact) {
+            fill(snapshots.getLast(), stored.history());
+          }
+        }
+
+        new Cleanup(CLOCK, status, () -> false).run(stored.history(), snapshots.get(kept));
+
+        int oldest = Math.max(0, isIntact.subList(0, kept + 1).lastIndexOf(true));
+        long lastIndex = tail.index();
+        assertThat(Catalog.read(stored.history()).chains())
+            .allMatch(chain -> chain.end().index() == lastIndex)
+            .extracting(Chain::snapshot)
+            .as("%s, from %d on", isIntact, kept)
+            .isEqualTo(snapshots.subList(oldest, size));
+      }
+    }
+  }
+
+  @Test
+  void aStoreThatDoesNotListUploadsIsCleanedUpWithoutAFailure() throws IOException {
+    ObjectName tail = objects.first();
+    objects.snapshot(tail);
+    for (int i = 1; i < 1_002; i++) {
+      tail = objects.log(tail, 10L * i, i);
+    }
+    ObjectName kept = objects.snapshot(tail);
+    fill(kept, objects.history());
+    History history = new History(new WithoutUploads(objects.history().store()), BackupKeys.NONE, 1, 1);
+
+    cleanup.run(history, kept);
+
+    assertThat(Catalog.read(history).objects()).containsOnlyKeys(tail, kept);
+    assertThat(status.failures()).isZero();
+  }
+
+  private static void fill(ObjectName snapshot, History history) throws IOException {
+    history.delete(List.of(snapshot));
+    history.write(snapshot, 1, out -> out.write(1), new SplittableRandom(1));
+  }
+
+  private record WithoutUploads(ObjectStore store) implements ObjectStore {
+    @Override
+    public List<Item> list(String directory) throws IOException {
+      return store.list(directory);
+    }
+
+    @Override
+    public InputStream open(String name) throws IOException {
+      return store.open(name);
+    }
+
+    @Override
+    public void put(String name, long sizeHintBytes, Content content) throws IOException {
+      store.put(name, sizeHintBytes, content);
+    }
+
+    @Override
+    public void delete(List<String> names) throws IOException {
+      store.delete(names);
+    }
+
+    @Override
+    public void discardUploads(String directory) throws IOException {
+      throw new IOException("AccessDenied");
+    }
+  }
+
   @Test
   void nothingIsDeletedIfTheSnapshotThatShouldStayIsGone() throws IOException {
     ObjectName first = objects.first();
@@ -84,7 +183,7 @@ class RetentionTest {
     ObjectName kept = objects.snapshot(objects.log(objects.log(first, 10, 1), 20, 2));
     objects.history().delete(List.of(kept));
 
-    Retention.deleteBefore(kept, objects.history());
+    cleanup.deleteBefore(kept, objects.history());
 
     assertThat(objects.history().snapshots()).containsOnlyKeys(old);
     assertThat(Catalog.read(objects.history()).log()).hasSize(3);
@@ -99,7 +198,7 @@ class RetentionTest {
     objects.snapshot(log.getFirst());
     ObjectName kept = objects.after(log.get(1_500), ObjectName.Kind.SNAPSHOT, 15_005, 1_500);
 
-    Retention.deleteBefore(kept, objects.history());
+    cleanup.deleteBefore(kept, objects.history());
 
     Catalog catalog = Catalog.read(objects.history());
     assertThat(catalog.chains()).containsExactly(new Chain(kept, log.subList(1_501, 2_100)));

@@ -10,9 +10,13 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// *Retention never breaks a chain.* After each deletion, the log from each retained snapshot reaches as far as before.
-record RetentionJudge(Cluster cluster, MemoryStore store, BackupPlan plan) {
+/// If the oldest of them is damaged, the last intact one before it is retained, too.
+///
+/// @param damaged the paths of the snapshots that members cannot read. The other judges read them as they were sent
+record RetentionJudge(Cluster cluster, MemoryStore store, BackupPlan plan, Set<String> damaged) {
   private static final String NAME = "retention never breaks a chain";
 
   void delete(List<String> paths) {
@@ -33,7 +37,11 @@ record RetentionJudge(Cluster cluster, MemoryStore store, BackupPlan plan) {
     cluster.count("backup: deletion");
     Map<ObjectName, Long> ends = new HashMap<>();
     Catalog.read(history).chains().forEach(chain -> ends.put(chain.snapshot(), chain.end().index()));
-    for (Chain chain : before.subList(firstRetained(before), before.size())) {
+    int first = firstRetained(before);
+    while (first > 0 && damaged.contains(history.pathOf(before.get(first).snapshot()))) {
+      first--;
+    }
+    for (Chain chain : before.subList(first, before.size())) {
       PrefixJudge.require(
           ends.getOrDefault(chain.snapshot(), -1L) >= chain.end().index(),
           chain.snapshot() + " no longer leads to entry " + chain.end().index());

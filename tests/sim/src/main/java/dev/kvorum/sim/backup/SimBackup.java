@@ -41,7 +41,7 @@ public final class SimBackup {
     this.plan = plan;
     this.store = store;
     this.judge = new PrefixJudge(cluster, store, plan.keys());
-    this.retention = new RetentionJudge(cluster, store, plan);
+    this.retention = new RetentionJudge(cluster, store, plan, new TreeSet<>());
     cluster.backUpTo(node -> connect(node, plan.keys()));
   }
 

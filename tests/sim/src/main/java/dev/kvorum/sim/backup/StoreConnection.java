@@ -3,6 +3,7 @@ package dev.kvorum.sim.backup;
 import dev.kvorum.env.store.ObjectStore;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.world.Scheduler;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,7 +48,13 @@ final class StoreConnection implements ObjectStore {
   @Override
   public InputStream open(String name) throws IOException {
     transmit("open " + name);
-    return backup.store().open(name);
+    InputStream stored = backup.store().open(name);
+    if (!backup.retention().damaged().contains(name)) {
+      return stored;
+    }
+    failures++;
+    byte[] bytes = stored.readAllBytes();
+    return new ByteArrayInputStream(bytes, 0, bytes.length - 1);
   }
 
   @Override
@@ -59,6 +66,9 @@ final class StoreConnection implements ObjectStore {
     failIf(!backup.uploads().remove(name), "the upload was discarded");
     StoreFault fault = backup.faultOf(node);
     failIf(fault == StoreFault.FULL, "the store is full");
+    if (fault == StoreFault.DAMAGE && name.endsWith(".snapshot")) {
+      backup.retention().damaged().add(name);
+    }
     long writerId = node.id();
     Runnable store = () -> backup.judge().put(name, bytes.toByteArray(), writerId);
     if (fault == StoreFault.LATE_PUT) {

@@ -13,6 +13,8 @@ public enum StoreFault {
   LOSS,
   /// Each put fails.
   FULL,
+  /// Each snapshot is stored without its last byte, and the put succeeds.
+  DAMAGE,
   /// Each put fails after it has stored the object.
   LOST_RESPONSE,
   /// Each put fails, and stores the object some seconds later.

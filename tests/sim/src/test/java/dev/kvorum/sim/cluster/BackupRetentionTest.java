@@ -1,0 +1,58 @@
+package dev.kvorum.sim.cluster;
+
+import static dev.kvorum.sim.cluster.Stage.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.backup.format.BackupKeys;
+import dev.kvorum.backup.restore.Catalog;
+import dev.kvorum.backup.restore.Verification;
+import dev.kvorum.backup.restore.Workspace;
+import dev.kvorum.backup.ship.BackupOptions;
+import dev.kvorum.sim.backup.MemoryStore;
+import dev.kvorum.sim.backup.StoreFault;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// The retention on a store that is full, or that damages snapshots.
+class BackupRetentionTest {
+  private static BackupStage stage(long retentionSeconds) {
+    BackupOptions options = new BackupOptions(SECOND, 2 * SECOND, 5 * SECOND, retentionSeconds * SECOND, 1, 32 << 10);
+    return new BackupStage(1, Scenarios.quiet(3, false, 5, 1_000), options, BackupKeys.NONE, new MemoryStore());
+  }
+
+  private static List<String> snapshots(BackupStage run) {
+    return run.objects().stream().filter(name -> name.endsWith(".snapshot")).toList();
+  }
+
+  @Test
+  void aFullStoreLosesItsExpiredObjectsAndIsThenVerifiedAsIntact() throws IOException {
+    BackupStage run = stage(12);
+    run.await(() -> snapshots(run).size() == 4);
+    String oldest = snapshots(run).getFirst();
+    run.inject(StoreFault.FULL);
+
+    run.await(() -> !snapshots(run).contains(oldest));
+    run.stage.pass(SECOND);
+
+    Workspace workspace = new Workspace(Databases.disk(), Path.of("/db"), Runnable::run, Workspace.Listener.NONE);
+    assertThat(Verification.run(Catalog.read(run.history), workspace).problems()).isEmpty();
+    assertThat(run.examine().problems()).isEmpty();
+  }
+
+  @Test
+  void theLastIntactSnapshotStaysUntilANewerOneIsIntact() {
+    BackupStage run = stage(0);
+    run.inject(StoreFault.DAMAGE);
+    String intact = snapshots(run).getLast();
+
+    run.await(() -> snapshots(run).size() == 4);
+
+    assertThat(snapshots(run)).startsWith(intact);
+    assertThat(BackupStage.statusOf(run.leader()).failures()).isPositive();
+    run.inject(StoreFault.NONE);
+    run.await(() -> snapshots(run).size() == 1);
+    assertThat(run.examine().problems()).isEmpty();
+  }
+}
