@@ -39,7 +39,7 @@ final class ChecksumTable {
   }
 
   /// Fills `buffer` with the consecutive pages in use from `id` on, and flips it. Returns their number.
-  int readRun(DiskFile file, long id, ByteBuffer buffer, int countMax) throws IOException {
+  private int readRun(DiskFile file, long id, ByteBuffer buffer, int countMax) throws IOException {
     int count = (int) Math.min(countMax, used.runFrom(id, countMax));
     file.readFully(buffer.clear().limit(count * pageSize), id * pageSize);
     buffer.flip();

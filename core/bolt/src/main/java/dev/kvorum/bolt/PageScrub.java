@@ -1,10 +1,12 @@
 package dev.kvorum.bolt;
 
+import dev.kvorum.env.CorruptionException;
+import dev.kvorum.env.DeviceView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// One pass over the pages in use, in steps between commits. It holds no transaction between two steps. Damage goes to
-/// the [Checksums.Listener]. Owned by the writer.
+/// One pass over the pages in use, in steps between commits. It holds no transaction between two steps. It reads the
+/// device. Changed pages go to the [Checksums.Listener]. Owned by the writer.
 public final class PageScrub {
   private ByteBuffer buffer = ByteBuffer.allocate(0);
 
@@ -18,6 +20,7 @@ public final class PageScrub {
   /// Verifies at most `bytesMax` bytes, but at least one page. Returns the bytes read.
   ///
   /// @param bolt may be another file than in the step before
+  /// @throws CorruptionException if the device cannot read a page in use
   public long step(Bolt bolt, int bytesMax) throws IOException {
     Checksums checksums = bolt.checksums();
     if (checksums == null) {
@@ -31,7 +34,7 @@ public final class PageScrub {
         nextId = -1;
         return 0;
       }
-      if (nextId == 0 && !tx.meta().equals(MetaPages.read(bolt.file()).newest())) {
+      if (nextId == 0 && !tx.meta().equals(MetaPages.read(new DeviceView(bolt.file())).newest())) {
         checksums.report(checksums.damagedMetaPage(tx.id() % 2));
       }
       long pagesMax = Math.clamp(bytesMax / bolt.pageSize(), 1, tx.meta().pageCount());
@@ -39,23 +42,45 @@ public final class PageScrub {
     }
   }
 
+  /// Makes one read, which includes the free pages between pages in use. A read for each run of pages would take up to
+  /// 1,000 operations of the device per second.
   private int verify(ReadTx tx, Checksums checksums, int pagesMax) throws IOException {
-    if (buffer.capacity() < pagesMax * tx.bolt().pageSize()) {
-      buffer = ByteBuffer.allocate(pagesMax * tx.bolt().pageSize());
+    PageSet used = checksums.table().used();
+    long first = used.next(nextId);
+    if (first < 0) {
+      nextId = -1;
+      return 0;
+    }
+    int count = pagesMax;
+    while (!used.contains(first + count - 1)) {
+      count--;
+    }
+    try {
+      verifyRange(tx, checksums, first, count);
+    } catch (CorruptionException unreadable) { // harmless in a free page
+      for (long id = first; id >= 0 && id < first + count; id = used.next(id + 1)) {
+        verifyRange(tx, checksums, id, 1);
+      }
+    }
+    nextId = used.next(first + count);
+    return count;
+  }
+
+  private void verifyRange(ReadTx tx, Checksums checksums, long first, int count) throws IOException {
+    int pageSize = tx.bolt().pageSize();
+    if (buffer.capacity() < count * pageSize) {
+      buffer = ByteBuffer.allocate(count * pageSize);
+    }
+    try {
+      new DeviceView(tx.bolt().file()).readFully(buffer.clear().limit(count * pageSize), first * pageSize);
+    } catch (CorruptionException e) {
+      throw checksums.damage(e.offset(), e.what()); // the open file may have had a temporary name
     }
     ChecksumTable table = checksums.table();
-    int done = 0;
-    nextId = table.used().next(nextId);
-    while (nextId >= 0 && done < pagesMax) {
-      int count = table.readRun(tx.bolt().file(), nextId, buffer, pagesMax - done);
-      for (int i = 0; i < count; i++) {
-        if (table.checksum(buffer, i) != table.get(nextId + i)) {
-          checksums.report(checksums.mismatch(tx.pages(), nextId + i));
-        }
+    for (int i = 0; i < count; i++) {
+      if (table.used().contains(first + i) && table.checksum(buffer, i) != table.get(first + i)) {
+        checksums.report(checksums.mismatch(tx.pages(), first + i));
       }
-      done += count;
-      nextId = table.used().next(nextId + count);
     }
-    return done;
   }
 }

@@ -11,6 +11,12 @@ public interface DiskFile extends AutoCloseable {
   /// Reads up to `dst.remaining()` bytes. @return bytes read, or -1 at or past the end
   int read(ByteBuffer dst, long position) throws IOException;
 
+  /// Like [#read], but from the device, and without a change of the page cache. Where the file system or this disk
+  /// cannot do that, it is the same as [#read]. One thread at a time.
+  default int readFromDevice(ByteBuffer dst, long position) throws IOException {
+    return read(dst, position);
+  }
+
   /// Fills `dst`. @throws java.io.EOFException when the file ends first
   default void readFully(ByteBuffer dst, long position) throws IOException {
     while (dst.hasRemaining()) {

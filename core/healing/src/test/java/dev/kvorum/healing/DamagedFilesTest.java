@@ -9,10 +9,13 @@ import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.env.Bytes;
+import dev.kvorum.env.Disk;
 import dev.kvorum.env.Disks;
 import dev.kvorum.member.LiveMember;
+import dev.kvorum.member.bootstrap.DamageRemedy;
 import dev.kvorum.member.bootstrap.DamagedDataException;
 import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.config.IndexFileOptions;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.HealingEvent;
@@ -24,6 +27,7 @@ import dev.kvorum.state.request.Request;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
 import dev.kvorum.wal.WalOptions;
+import dev.kvorum.wal.WalReading;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -110,6 +114,7 @@ class DamagedFilesTest {
       changeAmount(config(0).dbFile());
 
       assertThat(awaitFinding(live)).contains("\"account\" at revision 2");
+      assertThat(live.healing.getFirst().next()).contains("only member", "db-checksums").doesNotContain("replace");
     }
   }
 
@@ -121,7 +126,68 @@ class DamagedFilesTest {
       changeAmount(segment);
 
       assertThat(awaitFinding(live)).contains(segment.toString(), "crc mismatch");
+      assertThat(live.healing.getFirst().next()).contains("snapshot restore").doesNotContain("db-checksums");
     }
+  }
+
+  @Test
+  void filesAndPagesThatNoStartNeedsMayHoldAnything() throws Exception {
+    MemberConfig config =
+        config(FAST_SCRUB)
+            .withLog(log -> log.withSnapshotEntries(5))
+            .withBackend(backend -> backend.withIndexFile(new IndexFileOptions(1, 0, 1 << 20)));
+    RangeResponse expected;
+    try (LiveMember live = LiveMember.start(config, HEALING)) {
+      live.put("account", VALUE + "v".repeat(300_000));
+      LiveMember.awaitThat("a key index", () -> Files.exists(config.indexFile()));
+      live.delete("account");
+      live.compact(live.put("kept", "1"), true);
+      LiveMember.awaitThat("an obsolete segment", () -> putAndFindStart(live, config) > 20);
+      expected = live.all();
+    }
+    changeAmount(config.dbFile()); // in free pages
+    changeAmount(config.walDir().resolve("0000000000000000-0000000000000000.wal"));
+    List<Path> files = new ArrayList<>(List.of(config.indexFile(), config.checksumFile()));
+    try (Stream<Path> all = Files.list(config.snapDir())) {
+      files.addAll(all.filter(path -> path.toString().endsWith(".snap")).toList());
+    }
+    Stream.of("0000000000000003.snap.db", "db.tmp1", "tmp1", "tmp/notes", "x.snap")
+        .forEach(name -> files.add(config.snapDir().resolve(name)));
+    Stream.of("0.tmp", "x.wal", "x.wal.broken").forEach(name -> files.add(config.walDir().resolve(name)));
+    Stream.of("key-index.tmp", "received/x").forEach(name -> files.add(config.memberDir().resolve(name)));
+    for (Path file : files) {
+      Files.createDirectories(file.getParent());
+      Files.writeString(file, "anything".repeat(100));
+    }
+
+    try (LiveMember live = LiveMember.start(config, HEALING)) {
+      assertThat(live.all().getKvsList()).isEqualTo(expected.getKvsList());
+      assertThat(live.healing).extracting(HealingEvent::step).containsExactly(HealingStep.CHECKSUMS_REBUILT);
+    }
+  }
+
+  private static long putAndFindStart(LiveMember live, MemberConfig config) {
+    try {
+      live.put("more", "v");
+      return WalReading.findStart(Disks.ofThisMachine(), config.walDir()).snapshot().index();
+    } catch (Exception e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @Test
+  void theOnlyMemberIsKnownFromEitherFile() throws Exception {
+    fill();
+    MemberConfig config = config(0);
+    Disk disk = Disks.ofThisMachine();
+    Path away = Files.move(config.dbFile(), directory.resolve("away"));
+    assertThat(DamageRemedy.read(disk, config).isAlone()).isTrue();
+
+    disk.deleteTree(config.walDir());
+    assertThat(DamageRemedy.read(disk, config).advice("")).startsWith("if the other members have a quorum");
+
+    Files.move(away, config.dbFile());
+    assertThat(DamageRemedy.read(disk, config).isAlone()).isTrue();
   }
 
   @Test

@@ -7,9 +7,9 @@ import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.apply.AppliedState;
 import dev.kvorum.member.auth.AuthService;
 import dev.kvorum.member.bootstrap.Bootstrap;
+import dev.kvorum.member.bootstrap.DamageRemedy;
 import dev.kvorum.member.bootstrap.DamagedDataException;
 import dev.kvorum.member.bootstrap.FirstStart;
-import dev.kvorum.member.bootstrap.MemberDirectory;
 import dev.kvorum.member.bootstrap.Startup;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Headers;
@@ -145,8 +145,9 @@ public final class Member {
     } catch (IOException | RuntimeException e) {
       memory.leave();
       if (DamagedDataException.isDamage(e)) {
-        String remedy = new MemberDirectory(context.world().disk(), config).damageRemedy();
-        log.report(HealingStep.DAMAGE_FOUND, String.valueOf(e.getMessage()), "the member does not start; " + remedy);
+        String finding = String.valueOf(e.getMessage());
+        String advice = DamageRemedy.read(context.world().disk(), config).advice(finding);
+        log.report(HealingStep.DAMAGE_FOUND, finding, "the member does not start; " + advice);
       }
       throw e;
     }

@@ -326,7 +326,7 @@ final class RecordReader {
       }
       windowStart = offset;
       windowLength = 0;
-      ByteBuffer target = ByteBuffer.wrap(window);
+      ByteBuffer target = ByteBuffer.wrap(window, 0, Math.clamp(fileSize - offset, length, window.length));
       while (windowLength < length) {
         int n = file().read(target, offset + windowLength);
         if (n < 0) {

@@ -215,6 +215,7 @@ public final class SnapStore {
   public List<String> removeTemporaries() throws IOException {
     return remove(disk.list(directory).stream()
         .filter(name -> name.startsWith("tmp") || name.startsWith("db.tmp"))
+        .filter(name -> !disk.isDirectory(directory.resolve(name)))
         .toList());
   }
 

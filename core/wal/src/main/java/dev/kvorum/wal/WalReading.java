@@ -1,5 +1,6 @@
 package dev.kvorum.wal;
 
+import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.raft.Entry;
@@ -10,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Reads a log and purges its old segments. It never appends, so any thread may use it beside a running member.
 public final class WalReading {
@@ -43,12 +45,61 @@ public final class WalReading {
     }
   }
 
+  /// Where a member starts.
+  ///
+  /// @param snapshot the last of the [#validSnapshots], or [WalSnapshot#EMPTY]
+  /// @param ignored why the obsolete segments cannot be read, and which they are; null if all segments are sound
+  public record Start(WalSnapshot snapshot, @Nullable String ignored) {}
+
+  /// Ignores damaged, unreadable and missing segments if they are obsolete: all their entries precede the snapshot.
+  ///
+  /// The later segments suffice to find the snapshot, because the last valid record of a snapshot counts, and each
+  /// segment repeats the commit index at its head.
+  ///
+  /// @throws CorruptionException when a segment that the start needs is damaged
+  public static Start findStart(Disk disk, Path directory) throws IOException {
+    List<SegmentName> all = SegmentName.list(disk, directory);
+    IOException failure = null;
+    int first = 0;
+    do {
+      List<WalSnapshot> marks;
+      try {
+        marks = validSnapshots(disk, directory, all.subList(first, all.size()));
+      } catch (IOException e) {
+        failure = e;
+        first = Math.max(first + 1, indexOfDamaged(all, directory, e)); // its predecessor may be the cause
+        continue;
+      }
+      WalSnapshot start = marks.isEmpty() ? WalSnapshot.EMPTY : marks.getLast();
+      if (failure == null) {
+        return new Start(start, null);
+      }
+      if (marks.isEmpty() || Long.compareUnsigned(all.get(first).index(), start.index()) > 0) {
+        break;
+      }
+      return new Start(start, failure.getMessage() + "; the files before " + all.get(first).file() + " are obsolete");
+    } while (first < all.size());
+    throw failure;
+  }
+
+  /// -1 if the failure names no segment.
+  private static int indexOfDamaged(List<SegmentName> all, Path directory, IOException failure) {
+    return failure instanceof CorruptionException damage
+        ? all.stream().map(name -> directory.resolve(name.file())).toList().indexOf(damage.file())
+        : -1;
+  }
+
   /// The recorded snapshots that the log knew to be committed, in file order: start from the last one. A member that
   /// crashed between recording a snapshot and learning of its commit ignores it.
   ///
   /// [WalSnapshot#EMPTY] is the first of them until the segment that says so is purged.
   public static List<WalSnapshot> validSnapshots(Disk disk, Path directory) throws IOException {
-    List<DiskFile> files = openAll(disk, directory, SegmentName.list(disk, directory));
+    return validSnapshots(disk, directory, SegmentName.list(disk, directory));
+  }
+
+  private static List<WalSnapshot> validSnapshots(Disk disk, Path directory, List<SegmentName> segments)
+      throws IOException {
+    List<DiskFile> files = openAll(disk, directory, segments);
     if (files.isEmpty()) {
       return List.of();
     }

@@ -1,18 +1,18 @@
 package dev.kvorum.wal;
 
 import dev.kvorum.env.CorruptionException;
+import dev.kvorum.env.DeviceView;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One pass over a log that is being written. It checks the synced records as a start does, but in steps, and holds no
-/// file open between two steps. Used by one thread at a time.
+/// One pass over a log that is being written. It checks the synced records of the segments that a start needs, as the
+/// device holds them. It holds no file open between two steps. Used by one thread at a time.
 public final class WalScrub {
   private final Disk disk;
   private final Path directory;
@@ -32,7 +32,7 @@ public final class WalScrub {
     this.synced = synced;
     this.end = synced.get();
     this.segments = new ArrayDeque<>(SegmentName.list(disk, directory));
-    segments.removeIf(name -> name.sequence() > end.lastSequence());
+    segments.removeIf(name -> name.sequence() < end.firstSequence() || name.sequence() > end.lastSequence());
     requireNeededSegments();
   }
 
@@ -49,13 +49,16 @@ public final class WalScrub {
 
   /// Checks records until it has read `bytesMax` bytes or a segment ends. Returns the bytes read.
   ///
-  /// @throws CorruptionException if a record is damaged
+  /// @throws CorruptionException if a record is damaged or unreadable
   public long step(int bytesMax) throws IOException {
     SegmentName name = segments.getFirst();
     try (DiskFile file = disk.open(directory.resolve(name.file()), Disk.OpenMode.READ)) {
-      return check(file, name.sequence() == end.lastSequence(), bytesMax);
-    } catch (NoSuchFileException purged) {
-      replay = null;
+      return check(new DeviceView(file), name.sequence() == end.lastSequence(), bytesMax);
+    } catch (IOException e) {
+      if (name.sequence() >= synced.get().firstSequence()) {
+        throw e;
+      }
+      replay = null; // a snapshot has made the segment obsolete during this pass
       endSegment();
       return 0;
     }
@@ -79,10 +82,9 @@ public final class WalScrub {
   }
 
   private void endSegment() {
-    long lastSequence = segments.removeFirst().sequence();
     offset = 0;
-    if (!segments.isEmpty() && segments.getFirst().sequence() != lastSequence + 1) {
-      replay = null; // the listing has overlapped with a purge
+    if (segments.removeFirst().sequence() < synced.get().firstSequence()) {
+      replay = null; // a start does not follow the checksum chain from an obsolete segment either
     }
   }
 }

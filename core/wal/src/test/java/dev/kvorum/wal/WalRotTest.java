@@ -2,6 +2,7 @@ package dev.kvorum.wal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
@@ -12,6 +13,7 @@ import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.EntryType;
 import dev.kvorum.raft.HardState;
 import dev.kvorum.raft.Snapshot;
+import dev.kvorum.simdisk.Fault;
 import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.testing.SeededTest;
 import java.io.IOException;
@@ -136,6 +138,42 @@ class WalRotTest {
       assertThat(segments).as(what).contains(clean.file());
       return false;
     }
+  }
+
+  @Test
+  void aStartIgnoresExactlyTheObsoleteSegments() throws Exception {
+    WalSnapshot start = marks.getLast();
+    WalReading.Contents expected = WalReading.read(disk, LogLife.DIRECTORY, start);
+    assertThat(WalReading.findStart(disk, LogLife.DIRECTORY)).isEqualTo(new WalReading.Start(start, null));
+    List<SegmentName> names = SegmentName.list(disk, LogLife.DIRECTORY);
+    long obsolete = names.stream().filter(name -> name.index() <= start.index()).count() - 1;
+    assertThat(obsolete).isPositive();
+
+    for (Path segment : segments) {
+      for (SimDisk damaged : damagedCopies(segment)) {
+        if (segments.indexOf(segment) < obsolete) {
+          WalReading.Start found = WalReading.findStart(damaged, LogLife.DIRECTORY);
+          assertThat(found.snapshot()).isEqualTo(start);
+          assertThat(found.ignored()).endsWith("are obsolete");
+          assertThat(WalReading.read(damaged, LogLife.DIRECTORY, start)).isEqualTo(expected);
+        } else {
+          assertThatIOException().isThrownBy(() -> WalReading.findStart(damaged, LogLife.DIRECTORY));
+        }
+      }
+    }
+  }
+
+  /// With a changed byte, without content, and with read errors.
+  private List<SimDisk> damagedCopies(Path segment) throws IOException {
+    SimDisk changed = disk.copy();
+    changed.rot(segment, 30, 1);
+    SimDisk emptied = disk.copy();
+    try (DiskFile file = emptied.open(segment, Disk.OpenMode.WRITE)) {
+      file.resize(0);
+    }
+    SimDisk unreadable = disk.copy();
+    unreadable.faults((number, kind, path, bytes) -> path.equals(segment) ? Fault.IO_ERROR : Fault.NONE);
+    return List.of(changed, emptied, unreadable);
   }
 
   /// What stands behind the end is no part of the log, and is gone once the log is opened to be written. (The length

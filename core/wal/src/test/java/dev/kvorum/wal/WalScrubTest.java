@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.env.Bytes;
+import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
+import dev.kvorum.simdisk.Fault;
+import dev.kvorum.simdisk.Faults;
 import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.testing.SeededTest;
 import java.io.IOException;
@@ -15,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -101,5 +105,34 @@ class WalScrubTest {
     disk.delete(segment(0));
 
     assertThatThrownBy(this::scrub).hasMessageContaining("a segment is missing");
+  }
+
+  @Test
+  void obsoleteSegmentsMayBeDamagedOrMissing() throws IOException {
+    WalScrub begun = new WalScrub(disk, DIRECTORY, wal::syncedExtent);
+    wal.releaseTo(wal.lastIndex());
+    assertThat(wal.syncedExtent().firstSequence()).isEqualTo(2);
+    disk.rot(segment(0), 1600, 1);
+    disk.delete(segment(1));
+
+    scrub();
+    while (!begun.isDone()) {
+      begun.step(500);
+    }
+  }
+
+  @Test
+  void aReadErrorIsDamageIfItRepeatsWhileTheDeviceWorks() throws IOException {
+    AtomicInteger failures = new AtomicInteger(1);
+    disk.faults(
+        (number, kind, path, bytes) -> bytes > 1 && failures.getAndDecrement() > 0 ? Fault.IO_ERROR : Fault.NONE);
+    scrub();
+
+    failures.set(2);
+    assertThatThrownBy(this::scrub).isInstanceOf(CorruptionException.class).hasMessageStartingWith("read error");
+
+    disk.faults((number, kind, path, bytes) -> bytes > 0 ? Fault.IO_ERROR : Fault.NONE);
+    assertThatThrownBy(this::scrub).isInstanceOf(IOException.class).isNotInstanceOf(CorruptionException.class);
+    disk.faults(Faults.NONE);
   }
 }

@@ -18,7 +18,6 @@ import dev.kvorum.wal.WalReading;
 import dev.kvorum.wal.WalSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,8 +95,7 @@ final class Migration {
 
   /// The least version that can read the log from its last snapshot on; null when any can.
   private static @Nullable Version neededByLog(Disk disk, Path walDir) throws IOException {
-    List<WalSnapshot> marks = WalReading.validSnapshots(disk, walDir);
-    WalSnapshot start = marks.isEmpty() ? WalSnapshot.EMPTY : marks.getLast();
+    WalSnapshot start = WalReading.findStart(disk, walDir).snapshot();
     Version needed = null;
     for (Entry entry : WalReading.read(disk, walDir, start).entries()) {
       if (entry.type() == EntryType.NORMAL

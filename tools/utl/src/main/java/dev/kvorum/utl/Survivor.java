@@ -9,6 +9,7 @@ import dev.kvorum.state.StateOptions;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MembershipView;
 import dev.kvorum.wal.SnapStore;
+import dev.kvorum.wal.Wal;
 import dev.kvorum.wal.WalReading;
 import dev.kvorum.wal.WalSnapshot;
 import java.io.IOException;
@@ -24,11 +25,10 @@ import java.util.concurrent.ForkJoinPool;
 record Survivor(long id, MembershipView members, long revision) {
   /// @param member must not be running
   static Survivor read(Disk disk, MemberConfig member) throws IOException {
-    List<WalSnapshot> marks = WalReading.validSnapshots(disk, member.walDir());
-    if (marks.isEmpty()) {
+    if (!Wal.exists(disk, member.walDir())) {
       throw new IOException("there is no log in " + member.walDir());
     }
-    WalSnapshot start = marks.getLast();
+    WalSnapshot start = WalReading.findStart(disk, member.walDir()).snapshot();
     WalReading.Contents log = WalReading.read(disk, member.walDir(), start);
     try (StateMachine machine = open(disk, member.dbFile())) {
       if (machine.backend().committedIndex() >= start.index()) {

@@ -37,6 +37,12 @@ final class LinuxFile implements DiskFile {
   }
 
   @Override
+  public int readFromDevice(ByteBuffer dst, long position) throws IOException {
+    int count = channel.isOpen() ? DirectRead.read(descriptor(), dst, position) : DirectRead.REFUSED;
+    return count == DirectRead.REFUSED ? read(dst, position) : count;
+  }
+
+  @Override
   public void write(ByteBuffer src, long position) throws IOException {
     while (src.hasRemaining()) {
       position += channel.write(src, position);

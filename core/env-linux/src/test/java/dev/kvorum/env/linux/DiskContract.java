@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kvorum.env.DeviceView;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.testing.SeededTest;
@@ -273,5 +274,21 @@ abstract class DiskContract {
 
   static ByteBuffer bytes(String text) {
     return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  @Test
+  void aReadFromTheDeviceReturnsUnsyncedWritesAtAnyOffset() throws Exception {
+    byte[] content = new byte[20_001];
+    new Random(1).nextBytes(content);
+    try (DiskFile file = disk.open(directory.resolve("f"), Disk.OpenMode.CREATE_NEW)) {
+      file.write(ByteBuffer.wrap(content), 0);
+      for (int from : new int[] {0, 1, 4095, 4096, 20_000}) {
+        ByteBuffer read = ByteBuffer.allocate(Math.min(5_000, content.length - from));
+        new DeviceView(file).readFully(read, from);
+        assertThat(read.array()).isEqualTo(Arrays.copyOfRange(content, from, from + read.capacity()));
+      }
+      assertThat(file.readFromDevice(ByteBuffer.allocate(9), 20_000)).isOne();
+      assertThat(file.readFromDevice(ByteBuffer.allocate(9), 20_001)).isEqualTo(-1);
+    }
   }
 }

@@ -8,6 +8,7 @@ import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.Disks;
 import dev.kvorum.env.Linux;
 import dev.kvorum.env.NativeText;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +41,35 @@ class LinuxDiskTest extends LocalDiskContract {
         map.getByte(1 << 19);
         assertThat(map.isAtHand(1 << 19, 1)).isTrue();
       }
+    }
+  }
+
+  @Test
+  void aReadFromTheDevicePassesThePageCacheAndLeavesItAlone() throws Exception {
+    assumeTrue(Files.getFileStore(directory).name().startsWith("/dev/"), "the file system has a device");
+    try (DiskFile file = disk.open(directory.resolve("f"), Disk.OpenMode.CREATE_NEW)) {
+      file.write(ByteBuffer.allocate(1 << 20), 0);
+      file.sync();
+      long before = bytesReadFromDevices();
+
+      assertThat(file.readFromDevice(ByteBuffer.allocate(1 << 20), 0)).isEqualTo(1 << 20);
+
+      assertThat(bytesReadFromDevices() - before).isGreaterThanOrEqualTo(1 << 20);
+      try (DiskFile.Mapping map = file.map(1 << 20)) {
+        assertThat(map.isAtHand(0, 1 << 20)).isTrue();
+      }
+    }
+  }
+
+  private static long bytesReadFromDevices() throws IOException {
+    String counters = Files.readString(Path.of("/proc/thread-self/io"));
+    return Long.parseLong(counters.replaceAll("(?s).*\nread_bytes: (\\d+).*", "$1"));
+  }
+
+  @Test
+  void aFileThatRefusesDirectReadsIsReadAsUsual() throws Exception {
+    try (DiskFile file = disk.open(Path.of("/proc/version"), Disk.OpenMode.READ)) {
+      assertThat(file.readFromDevice(ByteBuffer.allocate(5), 0)).isEqualTo(5);
     }
   }
 

@@ -5,6 +5,7 @@ import dev.kvorum.env.Invariant;
 import dev.kvorum.env.World;
 import dev.kvorum.healing.join.StartRules.Decision;
 import dev.kvorum.member.bootstrap.Bootstrap;
+import dev.kvorum.member.bootstrap.DamageRemedy;
 import dev.kvorum.member.bootstrap.DamagedDataException;
 import dev.kvorum.member.bootstrap.MemberDirectory;
 import dev.kvorum.member.bootstrap.MemberDirectory.State;
@@ -90,7 +91,8 @@ public final class AutoStart {
   }
 
   private Origin replaceData(String finding) throws IOException {
-    log.report(HealingStep.DAMAGE_FOUND, finding, Withdrawal.REPLACEMENT);
+    DamageRemedy remedy = DamageRemedy.read(world.disk(), config);
+    log.report(HealingStep.DAMAGE_FOUND, finding, Withdrawal.next(finding, remedy, true));
     // Once the old ID is removed, only the marker tells this member from one that an operator has removed.
     retry(
         () -> {

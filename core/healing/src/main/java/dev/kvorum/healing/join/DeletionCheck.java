@@ -17,6 +17,8 @@ public record DeletionCheck(MemberView local, MemberActions actions, Withdrawal 
   private static final String NEXT =
       "the member loses its data when it stops. It joins again when the others are a healthy majority."
           + " If they are not, save a snapshot from it now";
+  private static final String NEXT_IF_ALONE =
+      "the only member loses its data when it stops. Save a snapshot from it now, and restore that snapshot";
 
   /// Checks once in each election timeout, on the backend loop, which may wait for the disk. Any thread.
   public void start() {
@@ -26,7 +28,8 @@ public record DeletionCheck(MemberView local, MemberActions actions, Withdrawal 
   private void check() {
     Path missing = missingPath();
     if (missing != null) {
-      local.healingLog().reportState(HealingStep.DATA_DELETED, "the data at " + missing + " is gone", NEXT);
+      String next = withdrawal.isAlone() ? NEXT_IF_ALONE : NEXT;
+      local.healingLog().reportState(HealingStep.DATA_DELETED, "the data at " + missing + " is gone", next);
       if (!local.needsReplacement()) {
         actions.damage().filesDeleted();
         local.loop().execute(this::withdraw);

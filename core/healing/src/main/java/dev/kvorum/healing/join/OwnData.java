@@ -7,7 +7,6 @@ import dev.kvorum.raft.Founding;
 import dev.kvorum.wal.WalReading;
 import dev.kvorum.wal.WalSnapshot;
 import java.io.IOException;
-import java.util.List;
 
 /// The identity that is left in a data directory on which the member does not run.
 record OwnData(Disk disk, MemberConfig config) {
@@ -26,8 +25,7 @@ record OwnData(Disk disk, MemberConfig config) {
   /// The cluster in which the WAL has received entries from a leader. 0 if there is none, or the WAL is unreadable.
   long usedClusterId() {
     try {
-      List<WalSnapshot> marks = WalReading.validSnapshots(disk, config.walDir());
-      WalSnapshot start = marks.isEmpty() ? WalSnapshot.EMPTY : marks.getLast();
+      WalSnapshot start = WalReading.findStart(disk, config.walDir()).snapshot();
       WalReading.Contents log = WalReading.read(disk, config.walDir(), start);
       long lastTerm = log.entries().isEmpty() ? start.term() : log.entries().getLast().term();
       return lastTerm > Founding.TERM ? log.metadata().clusterId() : 0;

@@ -5,6 +5,7 @@ import dev.kvorum.api.healingpb.Obstacle;
 import dev.kvorum.healing.health.HealthMonitor;
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
+import dev.kvorum.member.bootstrap.DamageRemedy;
 import dev.kvorum.member.bootstrap.MemberDirectory;
 import dev.kvorum.member.host.HealingStep;
 import java.io.IOException;
@@ -13,7 +14,7 @@ import java.util.List;
 /// What a running member does when it cannot keep its data: it avoids leadership, and asks to be replaced. Owned by the
 /// apply loop.
 public final class Withdrawal {
-  static final String REPLACEMENT =
+  private static final String REPLACEMENT =
       "the member serves no clients. It sets its data aside and joins again, when the others are a healthy majority";
 
   private final MemberView local;
@@ -39,10 +40,15 @@ public final class Withdrawal {
 
   /// The member has found damage. The finding is recorded before the member asks to be replaced. Any thread.
   public void quarantine(String finding) {
-    String next = isReplaceable ? REPLACEMENT : "the member serves no clients; " + directory.damageRemedy();
-    local.healingLog().report(HealingStep.DAMAGE_FOUND, finding, next);
+    DamageRemedy remedy = new DamageRemedy(local.config(), isAlone());
+    local.healingLog().report(HealingStep.DAMAGE_FOUND, finding, next(finding, remedy, isReplaceable));
     local.loop().execute(() -> record(finding));
     local.loop().execute(this::avoidLeadership);
+  }
+
+  /// What follows a finding. An only member has no cluster to join again.
+  static String next(String finding, DamageRemedy remedy, boolean isReplaceable) {
+    return isReplaceable && !remedy.isAlone() ? REPLACEMENT : "the member serves no clients; " + remedy.advice(finding);
   }
 
   private void record(String finding) {
@@ -63,7 +69,15 @@ public final class Withdrawal {
     }
   }
 
+  boolean isAlone() {
+    return local.knownMembers().members().size() == 1;
+  }
+
   private void askLeader() {
+    if (isAlone()) {
+      local.loop().schedule(local.electionNanos(), this::askLeader);
+      return;
+    }
     try {
       boolean hasData = local.world().disk().exists(local.config().memberDir());
       Obstacle own = hasData ? setAside.obstacle() : null;

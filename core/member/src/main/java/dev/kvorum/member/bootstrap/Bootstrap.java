@@ -23,6 +23,7 @@ import dev.kvorum.wal.SnapStore;
 import dev.kvorum.wal.Wal;
 import dev.kvorum.wal.WalMetadata;
 import dev.kvorum.wal.WalOpening;
+import dev.kvorum.wal.WalReading;
 import dev.kvorum.wal.WalSnapshot;
 import java.io.IOException;
 import java.util.List;
@@ -80,8 +81,7 @@ public record Bootstrap(
       if (origin != null) {
         return begin(world, config, snapStore, machine, origin);
       }
-      List<WalSnapshot> marks = Wal.validSnapshots(disk, config.walDir());
-      WalSnapshot start = marks.isEmpty() ? WalSnapshot.EMPTY : marks.getLast();
+      WalSnapshot start = findStart(disk, config);
       if (start.index() > machine.backend().committedIndex()) {
         LOG.atInfo()
             .addKeyValue("consistent-index", machine.backend().committedIndex())
@@ -107,6 +107,17 @@ public record Bootstrap(
       }
       throw e;
     }
+  }
+
+  private static WalSnapshot findStart(Disk disk, MemberConfig config) throws IOException {
+    WalReading.Start start = WalReading.findStart(disk, config.walDir());
+    if (start.ignored() != null) {
+      LOG.atWarn()
+          .addKeyValue("error", start.ignored())
+          .addKeyValue("next", "check the disk. Delete the obsolete files before etcd or an older Kvorum starts here")
+          .log("ignored damage in WAL files that no start needs");
+    }
+    return start.snapshot();
   }
 
   private static boolean hasLog(MemberDirectory directory) throws IOException {

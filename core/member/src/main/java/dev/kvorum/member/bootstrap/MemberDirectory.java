@@ -94,13 +94,6 @@ public record MemberDirectory(Disk disk, MemberConfig config) {
     }
   }
 
-  /// What an operator can do.
-  public String damageRemedy() {
-    return "replace this member, which --self-heal does if the other members are healthy, or restore a backup."
-        + " To accept changed values instead, stop the member and delete the files damaged and db-checksums in "
-        + config.memberDir();
-  }
-
   // ---- A restore (ADR 11) ----
 
   /// Call this before the member's log grows, because only the log of a fresh restore shows that there was one.

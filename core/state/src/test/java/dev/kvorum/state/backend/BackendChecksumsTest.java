@@ -11,6 +11,7 @@ import dev.kvorum.bolt.SnapshotCheck;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Failpoints;
+import dev.kvorum.simdisk.Fault;
 import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.simdisk.Survival;
 import dev.kvorum.testing.SeededTest;
@@ -24,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.LongPredicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
@@ -354,5 +356,22 @@ class BackendChecksumsTest {
       assertThatThrownBy(() -> SnapshotCheck.verifyCopy(disk, COPY, digest, new BackendContent()))
           .hasMessageContaining("checksum of its sender");
     }
+  }
+
+  @Test
+  void aReadErrorIsDamageOnlyIfAPageInUseHasIt() throws IOException {
+    try (Backend backend = open()) {
+      failReads(bytes -> bytes > 4096); // the large reads, which may include free pages
+      assertThat(backend.scrub(new PageScrub(), 1 << 20)).isGreaterThan(4096);
+
+      failReads(bytes -> bytes > 4096 || bytes == PAGE_BYTES);
+      assertThatThrownBy(() -> backend.scrub(new PageScrub(), 1 << 20))
+          .isInstanceOf(CorruptionException.class)
+          .hasMessageContainingAll("read error", DB + " at offset");
+    }
+  }
+
+  private void failReads(LongPredicate ofBytes) {
+    disk.faults((number, kind, path, bytes) -> ofBytes.test(bytes) ? Fault.IO_ERROR : Fault.NONE);
   }
 }

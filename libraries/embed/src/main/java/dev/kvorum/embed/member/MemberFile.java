@@ -26,6 +26,11 @@ final class MemberFile implements DiskFile {
   }
 
   @Override
+  public int readFromDevice(ByteBuffer target, long position) throws IOException {
+    return file.readFromDevice(target, position);
+  }
+
+  @Override
   public void write(ByteBuffer source, long position) throws IOException {
     disk.write(path(), () -> file.write(source, position));
   }
