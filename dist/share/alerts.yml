@@ -138,6 +138,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} founded an empty cluster. If that is unexpected, restore a backup."
+      - alert: KvorumClusterRestored
+        expr: >-
+          time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",
+            step="restored"}[60m]) < 60 * 60
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} restored the backup, because all members were empty. Find the cause."
       - alert: KvorumSpaceBlocked
         expr: >-
           time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",

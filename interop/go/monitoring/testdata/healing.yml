@@ -18,6 +18,8 @@ tests:
         values: 0x118 7140x80
       - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="founded"}'
         values: 0x118 7140x80
+      - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="restored"}'
+        values: 0x118 7140x80
       - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="space_blocked"}'
         values: 0x118 7140x80
       - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="alarm_cleared"}'
@@ -48,6 +50,7 @@ tests:
           - {labels: '{alertname="KvorumMemberReplaced", step="member_removed"}', value: 1}
           - {labels: '{alertname="KvorumMemberReplaced", step="set_aside"}', value: 1}
           - {labels: '{alertname="KvorumClusterFounded", step="founded"}', value: 1}
+          - {labels: '{alertname="KvorumClusterRestored", step="restored"}', value: 1}
           - {labels: '{alertname="KvorumSpaceBlocked", step="space_blocked"}', value: 1}
           - {labels: '{alertname="KvorumAlarmCleared", step="alarm_cleared"}', value: 1}
           - {labels: '{alertname="KvorumLeaderDiskSlow", step="slow_leader"}', value: 1}

@@ -96,7 +96,7 @@ public final class Node implements AutoCloseable {
   public static Node start(
       NodeSettings settings, NodeEnvironment environment, StartupLinks links, Consumer<HealingEvent> onHealing)
       throws IOException {
-    return launch(settings, environment, onHealing, AutoStart.through(links));
+    return launch(settings, environment, onHealing, AutoStart.through(links, null));
   }
 
   private static Node launch(

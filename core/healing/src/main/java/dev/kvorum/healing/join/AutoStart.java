@@ -10,6 +10,7 @@ import dev.kvorum.member.bootstrap.DamagedDataException;
 import dev.kvorum.member.bootstrap.MemberDirectory;
 import dev.kvorum.member.bootstrap.MemberDirectory.State;
 import dev.kvorum.member.bootstrap.Origin;
+import dev.kvorum.member.bootstrap.RestoreSource;
 import dev.kvorum.member.bootstrap.Startup;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingLog;
@@ -28,21 +29,26 @@ public final class AutoStart {
   private final HealingLog log;
   private final StartupPeers peers;
   private final MemberDirectory directory;
+  private final Restoration restoration;
 
-  private AutoStart(World world, MemberConfig config, StartupLinks links, HealingLog log) {
+  private AutoStart(
+      World world, MemberConfig config, StartupLinks links, @Nullable RestoreSource backup, HealingLog log) {
     this.world = world;
     this.config = config;
     this.log = log;
     this.peers = new StartupPeers(links, config, world.clock(), log);
     this.directory = new MemberDirectory(world.disk(), config);
+    this.restoration = new Restoration(world.disk(), config, backup, log);
   }
 
   /// @param links the other members get answers through them from the beginning of the start
-  public static Startup through(StartupLinks links) {
-    return (world, config, log) -> new AutoStart(world, config, links, log).run();
+  /// @param backup what the members restore when all of them are empty; null to found an empty cluster then
+  public static Startup through(StartupLinks links, @Nullable RestoreSource backup) {
+    return (world, config, log) -> new AutoStart(world, config, links, backup, log).run();
   }
 
   private Startup.Result run() throws IOException {
+    restoration.discardDraft();
     Startup.Result resumed;
     try {
       resumed = resume();
@@ -52,7 +58,7 @@ public final class AutoStart {
       }
       return enter(replaceData(String.valueOf(e.getMessage())));
     }
-    return resumed != null ? resumed : enter(new Candidate(world, config, peers, false).awaitOrigin());
+    return resumed != null ? resumed : enter(new Candidate(world, config, peers, restoration, false).awaitOrigin());
   }
 
   /// @return null if the member has no data
@@ -99,7 +105,7 @@ public final class AutoStart {
           directory.markDamaged(finding);
           return config.memberDir();
         });
-    Origin origin = new Candidate(world, config, peers, true).awaitOrigin();
+    Origin origin = new Candidate(world, config, peers, restoration, true).awaitOrigin();
     Invariant.check(origin instanceof Origin.Addition, "data is set aside only after a leader has added the member");
     Path kept = retry(new SetAside(world, config)::move);
     log.report(
@@ -128,13 +134,13 @@ public final class AutoStart {
   private Startup.Result enter(Origin origin) throws IOException {
     String identity =
         "member " + MemberIds.toHex(origin.memberId()) + " of cluster " + MemberIds.toHex(origin.clusterId());
-    if (origin instanceof Origin.Founder) {
-      log.report(HealingStep.FOUNDED, "all listed members are empty", "this member starts as " + identity);
-    } else {
+    if (origin instanceof Origin.Addition) {
       log.report(
           HealingStep.JOINED,
           "the cluster exists, and this member has no data",
           "it starts as " + identity + ", and votes when it has caught up");
+    } else if (!restoration.isInstalled()) {
+      log.report(HealingStep.FOUNDED, "all listed members are empty", "this member starts as " + identity);
     }
     return finish(Bootstrap.run(world, config, () -> origin, log), false);
   }

@@ -6,9 +6,11 @@ import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.api.healingpb.Obstacle;
 import dev.kvorum.env.World;
 import dev.kvorum.healing.join.EntryRules.Decision;
+import dev.kvorum.healing.join.EntryRules.MayFound;
 import dev.kvorum.member.bootstrap.MemberDirectory;
 import dev.kvorum.member.bootstrap.MemberDirectory.State;
 import dev.kvorum.member.bootstrap.Origin;
+import dev.kvorum.member.bootstrap.RestoreSource.Offer;
 import dev.kvorum.member.bootstrap.StartupException;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.config.MemberConfig;
@@ -26,22 +28,29 @@ final class Candidate {
   private final StartupPeers peers;
   private final SetAside setAside;
   private final MemberDirectory directory;
+  private final Restoration restoration;
   private final boolean isDamaged;
   private final long ownClusterId;
   private long id;
-  private boolean mayFound;
+  /// Whether data may be left on this member, or on one that is not listed.
+  private boolean knowsOfData;
+  private boolean knowsOfCluster;
+  private @Nullable Obstacle restoreObstacle;
   private List<ClusterMember> emptyMembers = List.of();
   private long emptySinceNanos;
 
-  Candidate(World world, MemberConfig config, StartupPeers peers, boolean isDamaged) throws IOException {
+  Candidate(World world, MemberConfig config, StartupPeers peers, Restoration restoration, boolean isDamaged)
+      throws IOException {
     this.world = world;
     this.config = config;
     this.peers = peers;
     this.setAside = new SetAside(world, config);
     this.directory = new MemberDirectory(world.disk(), config);
+    this.restoration = restoration;
     this.isDamaged = isDamaged;
     this.ownClusterId = isDamaged ? new OwnData(world.disk(), config).usedClusterId() : 0;
-    this.mayFound = config.healing().mayFound() && !isDamaged && setAside.count() == 0;
+    this.knowsOfData = isDamaged || setAside.count() > 0;
+    this.knowsOfCluster = !config.healing().mayFound();
     this.id = !isDamaged && directory.read() instanceof State.Empty empty ? empty.candidateId() : 0;
   }
 
@@ -49,8 +58,10 @@ final class Candidate {
   Origin awaitOrigin() throws IOException {
     Origin origin = null;
     while (origin == null) {
-      origin = act(observe());
+      EntryRules rules = observe();
+      origin = act(rules.decide(), rules.answers());
     }
+    restoration.discardDraft();
     return origin;
   }
 
@@ -58,24 +69,37 @@ final class Candidate {
     if (id == 0) {
       drawId();
     }
-    peers.announce(
+    MemberStatus.Builder status =
         Statuses.of(config, MemberStatus.Phase.CANDIDATE)
             .setMemberId(id)
             .setIsDamaged(isDamaged)
-            .setFoundingHash(mayFound ? EntryRules.foundingHash(config) : 0));
-    Answers answers = peers.askAll(status -> false);
+            .setFoundingHash(mayFound() == MayFound.NONE ? 0 : EntryRules.foundingHash(config, mayFound()))
+            .setOnlyRestores(mayFound() == MayFound.RESTORED);
+    peers.announce(restoreObstacle == null ? status : status.setRestoreObstacle(restoreObstacle));
+    restoreObstacle = null;
+    Answers answers = peers.askAll(other -> false);
     // A candidate holds no lock. An operator or another process may have put good data in its place.
     State state = directory.read();
     if (!(isDamaged ? state instanceof State.Damaged : state instanceof State.Empty)) {
       throw new StartupException("the data directory has changed while the member waited; start the member again");
     }
-    mayFound &= !peers.knowsUnlistedMember() && answers.find(a -> a.isEtcd() || a.status().getIsReady()) == null;
-    List<ClusterMember> empty = EntryRules.emptyMembers(config, id, answers);
+    knowsOfData |= peers.knowsUnlistedMember();
+    knowsOfCluster |= answers.find(a -> a.isEtcd() || a.status().getIsReady()) != null;
+    List<ClusterMember> empty = EntryRules.emptyMembers(config, id, mayFound(), answers);
     if (!empty.equals(emptyMembers)) {
       emptyMembers = empty;
       emptySinceNanos = world.clock().nanos();
     }
-    return new EntryRules(config, id, ownClusterId, mayFound, answers, world.clock().nanos() - emptySinceNanos);
+    return new EntryRules(config, id, ownClusterId, mayFound(), answers, world.clock().nanos() - emptySinceNanos);
+  }
+
+  private MayFound mayFound() {
+    if (knowsOfData) {
+      return MayFound.NONE;
+    } else if (restoration.isOn()) {
+      return knowsOfCluster ? MayFound.RESTORED : MayFound.RESTORED_OR_EMPTY;
+    }
+    return knowsOfCluster ? MayFound.NONE : MayFound.EMPTY;
   }
 
   private void drawId() throws IOException {
@@ -86,16 +110,19 @@ final class Candidate {
   }
 
   /// @return null if another round is needed
-  private @Nullable Origin act(EntryRules rules) throws IOException {
-    switch (rules.decide()) {
+  private @Nullable Origin act(Decision decision, Answers answers) throws IOException {
+    switch (decision) {
       case Decision.Enter(Origin origin) -> {
         return origin;
+      }
+      case Decision.Restore(Decision withoutBackup) -> {
+        return restore(withoutBackup, answers);
       }
       case Decision.Wait wait -> peers.waitBecause(wait.obstacle());
       case Decision.DrawNewId() -> id = 0;
       case Decision.AskLeader(List<String> urls) -> peers.waitBecause(askToBeAdded(urls));
       case Decision.LookForAddedId(boolean isLeaderless, Obstacle otherwise) -> {
-        Origin added = isDamaged ? null : addedByOperator(rules.answers(), isLeaderless);
+        Origin added = isDamaged ? null : addedByOperator(answers, isLeaderless);
         if (added != null) {
           return added;
         }
@@ -103,6 +130,18 @@ final class Candidate {
       }
     }
     return null;
+  }
+
+  private @Nullable Origin restore(Decision withoutBackup, Answers answers) throws IOException {
+    return switch (restoration.prepare()) {
+      case Offer.Nothing() -> act(withoutBackup, answers);
+      case Offer.Written() -> null;
+      case Offer.Ready ready -> restoration.install(ready, id);
+      case Offer.Wait(String why, String next) -> {
+        restoreObstacle = Obstacles.of(why, next);
+        yield act(new Decision.Wait(restoreObstacle), answers);
+      }
+    };
   }
 
   /// The next round finds the result in the leader's member list.

@@ -18,15 +18,33 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param id the ID that the member offers
 /// @param ownClusterId the cluster that the member's damaged data belongs to, or 0
-/// @param mayFound false once anything has shown that there has been a cluster
 /// @param emptyNanos for how long the [#emptyMembers] have been the same
-record EntryRules(MemberConfig config, long id, long ownClusterId, boolean mayFound, Answers answers, long emptyNanos) {
+record EntryRules(
+    MemberConfig config, long id, long ownClusterId, MayFound mayFound, Answers answers, long emptyNanos) {
   /// In election timeouts. A running member calls all its peers once in each.
   static final int CALL_WAIT = 3;
+
+  /// The kinds of cluster that the member may take part in founding.
+  enum MayFound {
+    NONE,
+    EMPTY,
+    RESTORED,
+    /// An empty cluster only if the backup holds no data.
+    RESTORED_OR_EMPTY;
+
+    boolean restores() {
+      return this == RESTORED || this == RESTORED_OR_EMPTY;
+    }
+  }
 
   sealed interface Decision {
     /// The member founds a cluster, or is on the list of one.
     record Enter(Origin origin) implements Decision {}
+
+    /// All members are empty, and this member restores the backup.
+    ///
+    /// @param withoutBackup what the member does if the backup holds no data
+    record Restore(Decision withoutBackup) implements Decision {}
 
     /// The member asks again.
     ///
@@ -90,15 +108,21 @@ record EntryRules(MemberConfig config, long id, long ownClusterId, boolean mayFo
   /// Only the listed member with the first name founds.
   private Decision found() {
     SortedMap<String, List<String>> listed = listed(config);
-    List<ClusterMember> empty = emptyMembers(config, id, answers);
-    if (!mayFound) {
-      return new Decision.Wait(Obstacles.noCluster(answers.describe()));
+    List<ClusterMember> empty = emptyMembers(config, id, mayFound, answers);
+    Decision noCluster = new Decision.Wait(Obstacles.noCluster(answers.describe()));
+    if (mayFound == MayFound.NONE) {
+      return noCluster;
     } else if (empty.size() != listed.size()) {
       return new Decision.Wait(Obstacles.notAllEmpty(answers.describe()));
+    } else if (!config.name().equals(listed.firstKey())) {
+      MemberStatus first = answers.at(listed.firstEntry().getValue());
+      return new Decision.Wait(first.hasRestoreObstacle() ? first.getRestoreObstacle() : null);
+    } else if (emptyNanos < CALL_WAIT * config.raft().electionNanos()) {
+      return new Decision.Wait(null);
     }
-    return emptyNanos >= CALL_WAIT * config.raft().electionNanos() && config.name().equals(listed.firstKey())
-        ? new Decision.Enter(new Origin.Founder(id, empty))
-        : new Decision.Wait(null);
+    boolean onlyRestores = mayFound == MayFound.RESTORED || answers.statuses().anyMatch(MemberStatus::getOnlyRestores);
+    Decision founding = onlyRestores ? noCluster : new Decision.Enter(new Origin.Founder(id, empty));
+    return mayFound.restores() ? new Decision.Restore(founding) : founding;
   }
 
   private Decision join() {
@@ -124,15 +148,16 @@ record EntryRules(MemberConfig config, long id, long ownClusterId, boolean mayFo
         : new Origin.Addition(own.id(), cluster);
   }
 
-  /// Equal on members that have the same list and token.
-  static long foundingHash(MemberConfig config) {
-    return MemberIds.ofBootstrap(List.of(listed(config).toString()), config.cluster().token());
+  /// Equal on members that have the same list and token, and that all restore a backup or all do not.
+  static long foundingHash(MemberConfig config, MayFound mayFound) {
+    String settings = listed(config) + (mayFound.restores() ? " restore" : "");
+    return MemberIds.ofBootstrap(List.of(settings), config.cluster().token());
   }
 
   /// This member and the listed members that would found the same cluster, in the order of their IDs.
-  static List<ClusterMember> emptyMembers(MemberConfig config, long ownId, Answers answers) {
+  static List<ClusterMember> emptyMembers(MemberConfig config, long ownId, MayFound mayFound, Answers answers) {
     SortedMap<Long, ClusterMember> byId = new TreeMap<>(Long::compareUnsigned);
-    long hash = foundingHash(config);
+    long hash = foundingHash(config, mayFound);
     listed(config).forEach(
         (name, urls) -> {
           boolean isSelf = name.equals(config.name());

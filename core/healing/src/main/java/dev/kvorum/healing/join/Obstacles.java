@@ -19,7 +19,7 @@ final class Obstacles {
 
   private Obstacles() {}
 
-  private static Obstacle of(String why, String next) {
+  static Obstacle of(String why, String next) {
     return Obstacle.newBuilder().setWhy(why).setNext(next).build();
   }
 
@@ -32,7 +32,7 @@ final class Obstacles {
   static Obstacle notAllEmpty(String answers) {
     return of(
         "no cluster answers, and not all listed members are known to be empty: " + answers,
-        "start all members of --initial-cluster, with the same list and token");
+        "start all members of --initial-cluster, with the same list, token and --backup-auto-restore");
   }
 
   static Obstacle noCluster(String answers) {

@@ -16,6 +16,7 @@ import dev.kvorum.api.healingpb.LeaderRecord;
 import dev.kvorum.api.healingpb.ListedMember;
 import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.healing.join.EntryRules.Decision;
+import dev.kvorum.healing.join.EntryRules.MayFound;
 import dev.kvorum.member.bootstrap.Origin;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.peer.RemoteCluster;
@@ -35,7 +36,8 @@ class EntryRulesTest {
 
   /// The leaders differ in what they know of that ID.
   private enum Other {
-    SILENT, ETCD, EMPTY, EMPTY_WITH_OTHER_LIST, FOLLOWER, OF_OTHER_CLUSTER, LEADER, LEADER_WITH_ID, LEADER_WITH_USED_ID
+    SILENT, ETCD, EMPTY, EMPTY_WITH_OTHER_LIST, RESTORING, ONLY_RESTORING,
+    FOLLOWER, OF_OTHER_CLUSTER, LEADER, LEADER_WITH_ID, LEADER_WITH_USED_ID
   }
 
   @ParameterizedTest
@@ -47,12 +49,34 @@ class EntryRulesTest {
         Answers answers = answers(config, self, others);
         boolean areAllEmpty = others.stream().allMatch(Other.EMPTY::equals);
 
-        assertThat(founds(new EntryRules(config, ID, 0, true, answers, LONG_NANOS)))
+        assertThat(founds(new EntryRules(config, ID, 0, MayFound.EMPTY, answers, LONG_NANOS)))
             .as("member %d beside %s", self, others)
             .isEqualTo(self == 1 && areAllEmpty);
         if (areAllEmpty) {
-          assertThat(founds(new EntryRules(config, ID, 0, false, answers, LONG_NANOS))).isFalse();
-          assertThat(founds(new EntryRules(config, ID, 0, true, answers, 0))).isFalse();
+          assertThat(founds(new EntryRules(config, ID, 0, MayFound.NONE, answers, LONG_NANOS))).isFalse();
+          assertThat(founds(new EntryRules(config, ID, 0, MayFound.EMPTY, answers, 0))).isFalse();
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5})
+  void oneMemberRestoresAndOnlyIfAllAreEmptyAndHaveTheFlag(int size) {
+    for (long self : List.of(1, size)) {
+      MemberConfig config = config(self, size);
+      for (List<Other> others : Combinations.of(List.of(Other.values()), size - 1)) {
+        Answers answers = answers(config, self, others);
+        boolean restores = self == 1 && List.of(Other.RESTORING, Other.ONLY_RESTORING).containsAll(others);
+        for (MayFound own : List.of(MayFound.RESTORED, MayFound.RESTORED_OR_EMPTY)) {
+          EntryRules rules = new EntryRules(config, ID, 0, own, answers, LONG_NANOS);
+          assertThat(founds(rules)).isFalse();
+          assertThat(rules.decide() instanceof Decision.Restore).as("%d beside %s", self, others).isEqualTo(restores);
+          if (rules.decide() instanceof Decision.Restore(Decision withoutBackup)) {
+            assertThat(withoutBackup instanceof Decision.Enter)
+                .isEqualTo(own == MayFound.RESTORED_OR_EMPTY && !others.contains(Other.ONLY_RESTORING));
+            assertThat(new EntryRules(config, ID, 0, own, answers, 0).decide()).isInstanceOf(Decision.Wait.class);
+          }
         }
       }
     }
@@ -69,8 +93,9 @@ class EntryRulesTest {
               && !others.contains(Other.LEADER_WITH_USED_ID)
               && !others.contains(Other.OF_OTHER_CLUSTER);
 
-      Decision ofThisCluster = new EntryRules(config, ID, CLUSTER, false, answers, LONG_NANOS).decide();
-      Decision ofThirdCluster = new EntryRules(config, ID, OTHER_CLUSTER + 1, false, answers, LONG_NANOS).decide();
+      Decision ofThisCluster = new EntryRules(config, ID, CLUSTER, MayFound.NONE, answers, LONG_NANOS).decide();
+      Decision ofThirdCluster =
+          new EntryRules(config, ID, OTHER_CLUSTER + 1, MayFound.NONE, answers, LONG_NANOS).decide();
 
       assertThat(ofThisCluster instanceof Decision.Enter).as("%s", others).isEqualTo(mayJoin);
       assertThat(ofThirdCluster).as("%s", others).isNotInstanceOfAny(Decision.Enter.class, Decision.AskLeader.class);
@@ -109,8 +134,12 @@ class EntryRulesTest {
           switch (other) {
             case SILENT -> failure(n, GrpcCode.UNAVAILABLE);
             case ETCD -> failure(n, GrpcCode.UNIMPLEMENTED);
-            case EMPTY -> answer(n, empty.setFoundingHash(EntryRules.foundingHash(config)));
+            case EMPTY -> answer(n, empty.setFoundingHash(EntryRules.foundingHash(config, MayFound.EMPTY)));
             case EMPTY_WITH_OTHER_LIST -> answer(n, empty.setFoundingHash(1));
+            case RESTORING, ONLY_RESTORING -> {
+              empty.setFoundingHash(EntryRules.foundingHash(config, MayFound.RESTORED));
+              yield answer(n, empty.setOnlyRestores(other == Other.ONLY_RESTORING));
+            }
             case FOLLOWER -> answer(n, status);
             case OF_OTHER_CLUSTER -> answer(n, status.setClusterId(OTHER_CLUSTER));
             case LEADER -> answer(n, status.setRecord(record));

@@ -317,6 +317,7 @@ public record Bootstrap(
       throw directory.refusedRestore();
     }
     if (config.cluster().forceNew()) {
+      directory.markForced();
       LoneMember lone = new LoneMember(self, machine.membership().view(), machine.backend().committedIndex());
       LoneMember.Forced forced = lone.force(hardState, entries);
       log.wal().append(forced.hardState(), forced.appended());

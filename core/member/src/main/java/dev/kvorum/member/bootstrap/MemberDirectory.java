@@ -22,6 +22,7 @@ public record MemberDirectory(Disk disk, MemberConfig config) {
   private static final String DAMAGED = "damaged";
   private static final String RESTORE_UNCHECKED = "restore-unchecked";
   private static final String RESTORE_REFUSED = "restore-refused";
+  private static final String BACKUP_FORCED = "backup-forced";
   private static final int FINDING_BYTES_MAX = 4096;
 
   /// What the directory holds. The first case that applies counts.
@@ -65,6 +66,22 @@ public record MemberDirectory(Disk disk, MemberConfig config) {
   /// The history of the backup that this cluster writes. A restored directory has none.
   public NumberMarker backupHistoryId() {
     return new NumberMarker(disk, config.memberDir(), "backup-history-");
+  }
+
+  /// Call this before `--force-new-cluster` changes the log. The old cluster may still run and write its backup.
+  void markForced() throws IOException {
+    if (backupHistoryId().first() != 0) {
+      create(BACKUP_FORCED);
+    }
+  }
+
+  /// Whether [#backupHistoryId] is that of the cluster before a `--force-new-cluster`.
+  public boolean isForced() {
+    return disk.exists(file(BACKUP_FORCED));
+  }
+
+  public void clearForced() throws IOException {
+    delete(BACKUP_FORCED);
   }
 
   // ---- Damage ----

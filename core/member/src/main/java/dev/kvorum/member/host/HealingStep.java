@@ -6,6 +6,7 @@ import org.slf4j.event.Level;
 /// What a member can find or do by itself. Operators depend on the labels and the messages.
 public enum HealingStep {
   FOUNDED(Level.INFO, "founding a new cluster"),
+  RESTORED(Level.WARN, "restored the cluster from its backup"),
   JOINED(Level.INFO, "joining the cluster under a new ID"),
   MEMBER_REMOVED(Level.WARN, "removed the old ID of a member"),
   PROMOTED(Level.INFO, "promoted a learner"),

@@ -256,7 +256,8 @@ public final class Node {
       if (target != null) {
         context.memory().planBackup();
       }
-      Startup startup = config.healing().autoJoin() ? AutoStart.through(net.startup()) : Startup.of(this::origin);
+      Startup startup =
+          config.healing().autoJoin() ? AutoStart.through(net.startup(), null) : Startup.of(this::origin);
       Extension.Factory extensions =
           (local, actions) ->
               target == null
