@@ -18,6 +18,10 @@ public record Flag(
     NUMBER("int"),
     UNSIGNED("uint"),
     DURATION("duration"),
+    /// For the flags that etcd does not have. See [dev.kvorum.env.DurationText].
+    DURATION_WITH_DAYS("duration"),
+    /// Bytes, with or without a unit.
+    SIZE("size"),
     TEXT("string"),
     /// Separated by commas, or given several times.
     TEXTS("strings");
@@ -60,6 +64,15 @@ public record Flag(
   /// @param fallback such as `5s`
   public static Flag duration(String name, String fallback, String summary) {
     return new Flag(name, Kind.DURATION, fallback, summary);
+  }
+
+  /// @param fallback such as `7d`
+  public static Flag durationWithDays(String name, String fallback, String summary) {
+    return new Flag(name, Kind.DURATION_WITH_DAYS, fallback, summary);
+  }
+
+  public static Flag size(String name, long fallback, String summary) {
+    return new Flag(name, Kind.SIZE, Long.toString(fallback), summary);
   }
 
   public static Flag text(String name, String fallback, String summary) {

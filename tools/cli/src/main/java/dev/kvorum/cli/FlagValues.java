@@ -1,5 +1,7 @@
 package dev.kvorum.cli;
 
+import dev.kvorum.env.ByteSize;
+import dev.kvorum.env.DurationText;
 import dev.kvorum.env.GoDuration;
 import java.text.ParseException;
 import java.time.Duration;
@@ -47,6 +49,8 @@ public final class FlagValues {
       case NUMBER -> GoText.number(text, 0);
       case UNSIGNED -> GoText.unsigned(text, 0);
       case DURATION -> read(text);
+      case DURATION_WITH_DAYS -> durationWithDays(text);
+      case SIZE -> size(text);
       case TEXT -> text;
       case TEXTS -> list(text);
     };
@@ -57,6 +61,26 @@ public final class FlagValues {
       return Duration.ofNanos(GoDuration.parse(text.toLowerCase(Locale.ROOT)));
     } catch (ParseException e) {
       throw new BadValueException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static Duration durationWithDays(String text) throws BadValueException {
+    try {
+      return Duration.ofNanos(DurationText.parse(text.toLowerCase(Locale.ROOT)));
+    } catch (ParseException e) {
+      throw new BadValueException(e.getMessage() + "; write a duration such as 30s, 12h or 7d");
+    }
+  }
+
+  private static long size(String text) throws BadValueException {
+    try {
+      return GoText.unsigned(text, 0);
+    } catch (BadValueException notANumber) {
+      try {
+        return ByteSize.parse(text);
+      } catch (ParseException e) {
+        throw new BadValueException(String.valueOf(e.getMessage()));
+      }
     }
   }
 
@@ -113,9 +137,9 @@ public final class FlagValues {
   /// What it is, as one would write it: `5s`; a list stands in brackets.
   public String shown(Flag flag) {
     return switch (flag.kind()) {
-      case DURATION -> GoDuration.format(duration(flag.name()).toNanos());
+      case DURATION, DURATION_WITH_DAYS -> GoDuration.format(duration(flag.name()).toNanos());
       case TEXTS -> "[" + String.join(",", texts(flag.name())) + "]";
-      case UNSIGNED -> Long.toUnsignedString(number(flag.name()));
+      case UNSIGNED, SIZE -> Long.toUnsignedString(number(flag.name()));
       case TRUTH, NUMBER, TEXT -> value(flag.name()).toString();
     };
   }

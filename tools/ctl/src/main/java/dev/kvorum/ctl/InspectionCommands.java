@@ -32,11 +32,11 @@ final class InspectionCommands {
   private static Command top() {
     return new Command(
             "top", "[options]", "Shows the busiest prefixes, clients and methods, and the slowest requests",
-            Flag.duration("window", "1m0s", "how far to look back; at most 5m"),
+            Flag.durationWithDays("window", "1m0s", "how far to look back; at most 5m"),
             Flag.text("sort", "requests", "requests, bytes or time").offering("requests", "bytes", "time"),
             Flag.number("limit", 10, "the rows of each list; fewer if the terminal has no room"),
             Flag.text("member", "", "only the requests to the member with this ID (hexadecimal)"),
-            Flag.duration("interval", "2s", "the time between two refreshes"),
+            Flag.durationWithDays("interval", "2s", "the time between two refreshes"),
             Flag.truth("once", "print once, also on a terminal"))
         .taking(0)
         .withDetails(

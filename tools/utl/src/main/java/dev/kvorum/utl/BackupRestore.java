@@ -10,10 +10,10 @@ import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.ToolException;
 import dev.kvorum.env.Disk;
+import dev.kvorum.env.TimeText;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
+import java.text.ParseException;
 import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -112,10 +112,9 @@ final class BackupRestore {
       throw badArguments("give either --revision or --time");
     }
     try {
-      String time = call.text("time").strip().replace(' ', 'T').replaceFirst("(T.*[+-]\\d\\d)(\\d\\d)$", "$1:$2");
-      return new Moment.AtTime(OffsetDateTime.parse(time).toInstant().toEpochMilli());
-    } catch (DateTimeParseException | ArithmeticException e) {
-      throw badArguments("--time needs a date, a time and a zone, as in 2026-03-01T14:30:00Z or …T15:30:00+01:00");
+      return new Moment.AtTime(TimeText.parse(call.text("time")));
+    } catch (ParseException e) {
+      throw badArguments("--time needs a date, a time and a zone, as in 2026-03-01T14:30:00Z: " + e.getMessage());
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.kvorum.backup.format;
 
 import dev.kvorum.env.FailureReason;
+import dev.kvorum.env.TypedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +39,8 @@ public final class BackupKeys {
       if (in.read() >= 0) {
         throw new IOException("it is larger than 64 KiB");
       }
-      return parse(new String(text, StandardCharsets.UTF_8));
+      boolean isUtf16 = text.length >= 2 && text[0] == (byte) 0xff && text[1] == (byte) 0xfe; // of PowerShell
+      return parse(new String(text, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new IOException("cannot use the backup key file " + file + ": " + FailureReason.of(e), e);
     }
@@ -48,19 +50,32 @@ public final class BackupKeys {
     List<byte[]> keys = new ArrayList<>();
     List<String> lines = text.replace("\uFEFF", "").lines().toList();
     for (int i = 0; i < lines.size(); i++) {
-      String line = lines.get(i).replaceFirst("#.*", "").strip();
-      if (line.matches("\\p{XDigit}{64}")) {
-        keys.add(HexFormat.of().parseHex(line));
+      String line = TypedText.trim(lines.get(i).replaceFirst("#.*", ""));
+      if (line.matches("(0x)?\\p{XDigit}{64}")) {
+        keys.add(HexFormat.of().parseHex(line, line.length() - 2 * KEY_BYTES, line.length()));
       } else if (line.matches("[A-Za-z0-9+/]{43}=?")) {
         keys.add(Base64.getDecoder().decode(line));
+      } else if (line.matches("[\\w-]{43}=?")) {
+        keys.add(Base64.getUrlDecoder().decode(line));
       } else if (!line.isEmpty()) {
-        throw new IOException("line " + (i + 1) + " is not " + KEY_BYTES + " bytes in base64 or hexadecimal" + ADVICE);
+        throw new IOException(
+            "line " + (i + 1) + " is not " + KEY_BYTES + " bytes in base64 or hexadecimal" + causeOf(line) + ADVICE);
       }
     }
     if (keys.isEmpty()) {
       throw new IOException("it holds no key" + ADVICE);
     }
     return new BackupKeys(keys);
+  }
+
+  private static String causeOf(String line) {
+    if (line.matches("\\p{XDigit}+")) {
+      return ": it has " + line.length() + " hexadecimal digits, not 64";
+    }
+    if (line.matches("[\\w+/-]+=*")) {
+      return ": as base64, it has " + line.replace("=", "").length() * 3 / 4 + " bytes";
+    }
+    return line.matches("\\p{Print}*") ? "" : ": it is not text";
   }
 
   public boolean isEmpty() {

@@ -7,8 +7,12 @@ import dev.kvorum.testing.SeededTest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.zip.GZIPInputStream;
@@ -69,6 +73,26 @@ class ObjectEncodingTest {
     assertThat(decode(encode(content, old), both)).isEqualTo(content);
     assertThat(decode(encode(content, both), BackupKeys.parse(NEW_KEY))).isEqualTo(content);
     assertThatThrownBy(() -> decode(encode(content, both), old)).isInstanceOf(WrongKeyException.class);
+  }
+
+  @Test
+  void aKeyIsTakenInItsUsualSpellings() throws IOException {
+    byte[] key = HexFormat.of().parseHex("fb".repeat(32));
+    String base64 = Base64.getEncoder().encodeToString(key);
+    String forUrls = Base64.getUrlEncoder().encodeToString(key);
+    for (String text : List.of("FB".repeat(32), "0x" + "fb".repeat(32), '"' + base64 + '"', forUrls)) {
+      for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+        byte[] file = ("\uFEFF" + text + "\r\n").getBytes(charset);
+        assertThat(BackupKeys.read(Path.of("key"), path -> new ByteArrayInputStream(file)).all()).containsExactly(key);
+      }
+    }
+  }
+
+  @Test
+  void aKeyOfAnotherLengthIsRefusedWithItsLength() {
+    assertThatThrownBy(() -> BackupKeys.parse("ab".repeat(16))).hasMessageContaining("32 hexadecimal digits, not 64");
+    assertThatThrownBy(() -> BackupKeys.parse("z".repeat(22) + "==")).hasMessageContaining("it has 16 bytes");
+    assertThatThrownBy(() -> BackupKeys.parse("\0\1\2")).hasMessageContaining("it is not text");
   }
 
   @Test

@@ -1,27 +1,25 @@
 package dev.kvorum.server.config;
 
+import dev.kvorum.env.ByteSize;
+import dev.kvorum.env.DurationText;
 import dev.kvorum.env.GoDuration;
 import dev.kvorum.server.config.ConfigValues.Given;
 import dev.kvorum.server.config.ConfigValues.Source;
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Describes the valid values of a setting after an invalid one, and suggests a spelling if the intent is clear.
 ///
 /// The class is loaded only for a refusal.
 final class Allowed {
-  private static final Pattern AMOUNT = Pattern.compile("([0-9]+(?:\\.[0-9]+)?)\\s*([A-Za-zµ]+)");
   private static final Pattern GROUPED =
       Pattern.compile("[0-9]{1,3}([,.' \\u00a0\\u202f])[0-9]{3}(?:\\1[0-9]{3})*");
-  private static final List<String> SIZES = List.of("", "k", "m", "g", "t");
 
   private Allowed() {}
 
@@ -53,6 +51,8 @@ final class Allowed {
           "a whole number" + (flag.unit().isEmpty() ? "" : " of " + flag.unit())
               + (flag.type().min().signum() < 0 ? "" : ", not below 0");
       case DURATION -> "a duration such as 300ms, 5s or 1h30m";
+      case DURATION_WITH_DAYS -> "a duration such as 500ms, 30s, 12h or 7d";
+      case SIZE -> "a size such as 65536, 64Mi or 2GB";
       case URLS -> "URLs such as http://127.0.0.1:2379, several with commas and no spaces";
       case ORIGINS -> "* or origins such as https://example.com:443, with commas between them";
       case SET, LIST -> "a list with commas";
@@ -123,56 +123,29 @@ final class Allowed {
 
   /// `8G` in bytes, `1s` in milliseconds: the number alone, if it is whole.
   private static String count(String text, String unit) {
-    Matcher amount = AMOUNT.matcher(text);
-    if (!amount.matches()) {
-      return "";
-    }
-    BigDecimal number = new BigDecimal(amount.group(1));
-    String given = amount.group(2).toLowerCase(Locale.ROOT);
-    if (unit.endsWith("bytes")) {
-      int power = SIZES.indexOf(given.replaceFirst("i?b?$", ""));
-      int counted = unit.startsWith("mega") ? 2 : 0;
-      return power < counted ? "" : whole(number.multiply(new BigDecimal(BigInteger.TWO.pow(10 * (power - counted)))));
-    }
-    String duration = duration(text);
-    long perUnit = unit.equals("milliseconds") ? 1_000_000 : unit.equals("seconds") ? 1_000_000_000 : 0;
     try {
-      return perUnit == 0 || duration.isEmpty()
-          ? ""
-          : whole(BigDecimal.valueOf(GoDuration.parse(duration)).divide(BigDecimal.valueOf(perUnit)));
+      return switch (unit) {
+        case "bytes" -> whole(ByteSize.parse(text), 1);
+        case "megabytes" -> whole(ByteSize.parse(text), 1 << 20);
+        case "milliseconds" -> whole(DurationText.parse(text), TimeUnit.MILLISECONDS.toNanos(1));
+        case "seconds" -> whole(DurationText.parse(text), TimeUnit.SECONDS.toNanos(1));
+        default -> "";
+      };
     } catch (ParseException e) {
       return "";
     }
   }
 
-  private static String whole(BigDecimal number) {
-    BigDecimal stripped = number.stripTrailingZeros();
-    return stripped.scale() > 0 ? "" : stripped.toPlainString();
+  private static String whole(long amount, long unit) {
+    return amount % unit == 0 ? Long.toString(amount / unit) : "";
   }
 
-  /// `5 minutes` as `5m`, `1 d` as `24h`; empty when a part has no unit that we know.
+  /// `5 minutes` as `5m`, `1 d` as `24h`; empty when it is no duration.
   private static String duration(String text) {
-    StringBuilder repaired = new StringBuilder();
-    Matcher part = AMOUNT.matcher(text);
-    while (part.find()) {
-      String unit =
-          switch (part.group(2).toLowerCase(Locale.ROOT)) {
-            case "ns", "us", "µs", "ms", "s", "m", "h" -> part.group(2).toLowerCase(Locale.ROOT);
-            case "msec", "msecs", "millis", "millisecond", "milliseconds" -> "ms";
-            case "sec", "secs", "second", "seconds" -> "s";
-            case "min", "mins", "minute", "minutes" -> "m";
-            case "hr", "hrs", "hour", "hours" -> "h";
-            case "d", "day", "days" -> "d";
-            default -> "";
-          };
-      if (unit.isEmpty()) {
-        return "";
-      }
-      boolean days = unit.equals("d");
-      repaired
-          .append(days ? whole(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(24))) : part.group(1))
-          .append(days ? "h" : unit);
+    try {
+      return GoDuration.format(DurationText.parse(text)).replace("m0s", "m").replace("h0m", "h");
+    } catch (ParseException e) {
+      return "";
     }
-    return repaired.toString();
   }
 }

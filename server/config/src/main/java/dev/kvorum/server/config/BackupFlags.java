@@ -20,6 +20,9 @@ final class BackupFlags {
   }
 
   static void check(ConfigValues values) throws ValueException {
+    if (values.text("backup-url").isEmpty()) {
+      return;
+    }
     requireAtLeast(values, "backup-interval", TimeUnit.MILLISECONDS.toNanos(10), "10ms");
     requireAtLeast(values, "backup-snapshot-interval", TimeUnit.SECONDS.toNanos(1), "1s");
     requireAtLeast(values, "backup-retention", 0, "0");
@@ -28,12 +31,6 @@ final class BackupFlags {
     ServerConfig.Backup backup = read(values);
     if (backup.intervalNanos() > TimeUnit.HOURS.toNanos(1)) {
       throw new ValueException(values.called("backup-interval") + " must be at most 1h");
-    }
-    if (backup.url().isEmpty()) {
-      if (!backup.keyFile().isEmpty()) {
-        throw new ValueException(values.called("backup-key-file") + " needs --backup-url");
-      }
-      return;
     }
     try {
       StoreUrl.parse(backup.url());

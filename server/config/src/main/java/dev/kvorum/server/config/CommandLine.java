@@ -72,11 +72,12 @@ final class CommandLine {
       return null;
     } catch (ValueException e) {
       String quoted = GoQuote.of(said.text());
-      return bad(
+      String why =
           flag.type() == FlagType.BOOL
               ? "invalid boolean value " + quoted + " for -" + flag.name() + ": " + e.getMessage()
-              : "invalid value " + quoted + " for flag -" + flag.name() + ": " + e.getMessage(),
-          Allowed.hint(flag, said));
+              : "invalid value " + quoted + " for flag -" + flag.name() + ": " + e.getMessage();
+      String hint = Allowed.hint(flag, said);
+      return into.postpone(flag, new ValueException(why, hint)) ? null : bad(why, hint);
     }
   }
 

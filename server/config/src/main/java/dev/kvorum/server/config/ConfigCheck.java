@@ -43,6 +43,7 @@ final class ConfigCheck {
     check.gates();
     check.name();
     check.tlsVersions();
+    DependentFlags.check(values, notes);
     HealingFlags.check(values);
     BackupFlags.check(values);
   }

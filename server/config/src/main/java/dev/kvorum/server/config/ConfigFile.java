@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a configuration file: keys are flag names, a few of them nested; a key set to null keeps its default.
@@ -97,7 +98,7 @@ final class ConfigFile {
       }
       Flag flag = byKey.get(key);
       if (flag != null) {
-        read(flag, field);
+        readOrPostpone(flag, field);
       } else if (!parents.contains(key)) {
         tellUnknown(key, field);
       } else if (field.value() instanceof Mapping child) {
@@ -129,6 +130,16 @@ final class ConfigFile {
     }
   }
 
+  private void readOrPostpone(Flag flag, Field field) throws ValueException, PlainException {
+    try {
+      read(flag, field);
+    } catch (ValueException e) {
+      if (!into.postpone(flag, e)) {
+        throw e;
+      }
+    }
+  }
+
   private void read(Flag flag, Field field) throws ValueException, PlainException {
     Given before = into.given(flag.name());
     if (before != null) {
@@ -156,8 +167,29 @@ final class ConfigFile {
         BigDecimal number = YamlWords.number(said.text().strip());
         into.put(flag, number != null ? whole(flag, number, said) : asFlag(flag, word, said), said);
       }
+      case DURATION_WITH_DAYS, SIZE -> readWithUnit(flag, said);
       default -> readText(flag, said);
     }
+  }
+
+  /// A bare number below a second is surely not meant as nanoseconds: `168` for a week would delete the backup.
+  private void readWithUnit(Flag flag, Given said) throws ValueException {
+    BigDecimal number = YamlWords.number(said.text().strip());
+    if (number != null && (flag.type() == FlagType.SIZE || number.signum() == 0 || isASecondOrMore(number))) {
+      into.put(flag, whole(flag, number, said), said);
+      return;
+    }
+    try {
+      into.set(flag, said);
+    } catch (ValueException e) {
+      throw new ValueException(
+          "invalid value " + GoQuote.of(said.text()) + " for " + flag.yamlKey() + ": " + e.getMessage(),
+          Allowed.hint(flag, said));
+    }
+  }
+
+  private static boolean isASecondOrMore(BigDecimal nanos) {
+    return nanos.compareTo(BigDecimal.valueOf(TimeUnit.SECONDS.toNanos(1))) >= 0;
   }
 
   /// The value as on the command line.
@@ -234,9 +266,8 @@ final class ConfigFile {
   }
 
   private static long whole(Flag flag, BigDecimal number, Given said) throws ValueException {
-    boolean duration = flag.type() == FlagType.DURATION;
-    BigDecimal min = new BigDecimal(duration ? FlagType.INT64_MIN : flag.type().min());
-    BigDecimal max = new BigDecimal(duration ? FlagType.INT64_MAX : flag.type().max());
+    BigDecimal min = new BigDecimal(flag.type().min());
+    BigDecimal max = new BigDecimal(flag.type().max());
     if (number.stripTrailingZeros().scale() > 0 || number.compareTo(min) < 0 || number.compareTo(max) > 0) {
       throw typeError(
           flag.yamlKey(), "number " + number.toPlainString(), flag.type().goName(), Allowed.hint(flag, said));

@@ -25,6 +25,7 @@ final class ConfigValues {
   private final FlagTable table;
   private final Map<String, Object> values = new HashMap<>();
   private final Map<String, Given> given = new HashMap<>();
+  private final Map<String, ValueException> postponed = new HashMap<>();
 
   ConfigValues() {
     this(FlagTable.SERVER);
@@ -51,6 +52,20 @@ final class ConfigValues {
   void put(Flag flag, Object value, Given said) {
     values.put(flag.name(), value);
     given.put(flag.name(), said);
+  }
+
+  /// Keeps the refusal of a flag's value until it is known whether the flag's feature is on.
+  ///
+  /// @return false if the flag needs no other one, so that the refusal applies now
+  boolean postpone(Flag flag, ValueException refusal) {
+    if (!flag.needs().isEmpty()) {
+      postponed.putIfAbsent(flag.name(), refusal);
+    }
+    return !flag.needs().isEmpty();
+  }
+
+  @Nullable ValueException postponed(String name) {
+    return postponed.get(name);
   }
 
   /// Replaces a value without counting as given.

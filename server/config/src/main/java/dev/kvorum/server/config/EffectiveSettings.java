@@ -100,7 +100,8 @@ final class EffectiveSettings {
 
   private String valueOf(Flag flag) {
     return switch (flag.type()) {
-      case BOOL, INT, INT64, UINT, UINT32, DURATION -> values.value(flag.name()).toString();
+      case BOOL, INT, INT64, UINT, UINT32, DURATION, SIZE -> values.value(flag.name()).toString();
+      case DURATION_WITH_DAYS -> GoDuration.format(values.number(flag.name()));
       case UINT64 -> Long.toUnsignedString(values.number(flag.name()));
       case URLS -> quoted(GoUrl.join(values.urls(flag.name())));
       case ORIGINS -> quoted(String.join(",", values.strings(flag.name())));

@@ -42,9 +42,19 @@ final class EnvironmentVariables {
         continue;
       }
       if (into.isGiven(flag.name())) {
+        if (into.postpone(flag, new ValueException(SHADOWED, "unset " + flag.variable()))) {
+          continue;
+        }
         return Note.fatal(SHADOWED, "environment-variable", flag.variable());
       }
-      set(flag, value, into);
+      try {
+        set(flag, value, into);
+      } catch (ValueException e) {
+        if (into.postpone(flag, e)) {
+          continue;
+        }
+        throw e;
+      }
       notes.add(
           Note.info(
               "recognized and used environment variable",

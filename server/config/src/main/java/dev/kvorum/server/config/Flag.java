@@ -15,6 +15,7 @@ import java.util.Locale;
 /// @param group the heading in the help; empty for hidden flags
 /// @param help what it does, in one or more lines
 /// @param inert true when it is accepted and checked, and has no effect in Kvorum
+/// @param needs the flag that turns its feature on, or empty. While that is off, no value of this flag stops a start
 record Flag(
     String name,
     String yamlKey,
@@ -25,7 +26,8 @@ record Flag(
     String shownDefault,
     String group,
     String help,
-    boolean inert) {
+    boolean inert,
+    String needs) {
   private static final String PREFIX = "ETCD_";
 
   /// The environment variable that sets it.

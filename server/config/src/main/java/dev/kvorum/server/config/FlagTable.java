@@ -3,6 +3,7 @@ package dev.kvorum.server.config;
 import static dev.kvorum.server.config.FlagType.BOOL;
 import static dev.kvorum.server.config.FlagType.CLUSTER_STATE;
 import static dev.kvorum.server.config.FlagType.DURATION;
+import static dev.kvorum.server.config.FlagType.DURATION_WITH_DAYS;
 import static dev.kvorum.server.config.FlagType.FALLBACK;
 import static dev.kvorum.server.config.FlagType.GATES;
 import static dev.kvorum.server.config.FlagType.IGNORED;
@@ -11,6 +12,7 @@ import static dev.kvorum.server.config.FlagType.INT64;
 import static dev.kvorum.server.config.FlagType.LIST;
 import static dev.kvorum.server.config.FlagType.ORIGINS;
 import static dev.kvorum.server.config.FlagType.SET;
+import static dev.kvorum.server.config.FlagType.SIZE;
 import static dev.kvorum.server.config.FlagType.STRING;
 import static dev.kvorum.server.config.FlagType.UINT;
 import static dev.kvorum.server.config.FlagType.UINT32;
@@ -396,7 +398,7 @@ final class FlagTable {
     add("bootstrap-defrag-threshold-megabytes", UINT, "0",
             "Defragment before serving if that frees at least this much, 0 for never.")
         .unit("megabytes");
-    add("warm-up-timeout", DURATION, "5s",
+    add("warm-up-timeout", DURATION_WITH_DAYS, "5s",
         "How long a restarted member may warm up before it serves clients, if its cluster has a quorum without it."
             + "\n0 turns all warming up off.");
     add("max-learners", INT, "1", "Learners that a cluster may have.");
@@ -411,28 +413,38 @@ final class FlagTable {
         "Replace lost or damaged data from the other members, defragment, clear NOSPACE, and give leadership away"
             + "\nif the disk is slow. Includes --initial-cluster-state=auto.");
     add("self-heal-max-set-aside", UINT32, "5",
-        "Directories in <data-dir>/set-aside at which a damaged member waits for an operator. None is ever deleted.");
-    add("self-heal-backoff", DURATION, "30s",
-        "Least time between two replacements of damaged data. It doubles with each directory that is set aside.");
-    add("self-heal-defrag-percent", UINT32, "50", "Free share of the database file at which it is defragmented.");
-    add("self-heal-defrag-min-bytes", INT64, "67108864", "Free bytes that a defragmentation needs, too.").unit("bytes");
+        "Directories in <data-dir>/set-aside at which a damaged member waits for an operator. None is ever deleted.")
+        .needs("self-heal");
+    add("self-heal-backoff", DURATION_WITH_DAYS, "30s",
+        "Least time between two replacements of damaged data. It doubles with each directory that is set aside.")
+        .needs("self-heal");
+    add("self-heal-defrag-percent", UINT32, "50", "Free share of the database file at which it is defragmented.")
+        .needs("self-heal");
+    add("self-heal-defrag-min-bytes", SIZE, "67108864", "Free bytes that a defragmentation needs, too.")
+        .needs("self-heal");
     add("db-checksums", BOOL, "true", "Keep checksums of the database in a file beside it, and verify them.");
-    add("scrub-bytes-per-second", INT64, "4194304", "Rate at which files are verified in the background, 0 for never.")
-        .unit("bytes");
-    add("hash-compare-interval", DURATION, "1m0s", "Time between comparisons with the other members, 0 for never.");
+    add("scrub-bytes-per-second", SIZE, "4194304", "Rate at which files are verified in the background, 0 for never.");
+    add("hash-compare-interval", DURATION_WITH_DAYS, "1m0s",
+        "Time between comparisons with the other members, 0 for never.");
   }
 
   private void backup() {
     group("Continuous backup");
     add("backup-url", STRING, "",
         "Where the cluster keeps snapshots and its log: file:///PATH or s3://BUCKET/PREFIX. The same on all members.");
-    add("backup-key-file", STRING, "", "File with the keys that encrypt the backup; empty for no encryption.");
-    add("backup-interval", DURATION, "2s", "Time between two uploads of the log.");
-    add("backup-snapshot-interval", DURATION, "6h0m0s", "Time between two full snapshots.");
-    add("backup-retention", DURATION, "168h0m0s", "How far back the backup reaches; 0 to keep by count alone.");
-    add("backup-retention-count", UINT32, "3", "Snapshots that are kept with their log, whatever their age.");
-    add("backup-buffer-bytes", INT64, "67108864", "Memory for log entries while the store is slow or unavailable.")
-        .unit("bytes");
+    add("backup-key-file", STRING, "", "File with the keys that encrypt the backup; empty for no encryption.")
+        .needs("backup-url");
+    add("backup-interval", DURATION_WITH_DAYS, "2s", "Time between two uploads of the log.")
+        .needs("backup-url");
+    add("backup-snapshot-interval", DURATION_WITH_DAYS, "6h0m0s", "Time between two full snapshots.")
+        .needs("backup-url");
+    add("backup-retention", DURATION_WITH_DAYS, "168h0m0s",
+        "How far back the backup reaches; 0 to keep by count alone.")
+        .needs("backup-url");
+    add("backup-retention-count", UINT32, "3", "Snapshots that are kept with their log, whatever their age.")
+        .needs("backup-url");
+    add("backup-buffer-bytes", SIZE, "67108864", "Memory for log entries while the store is slow or unavailable.")
+        .needs("backup-url");
   }
 
   private void unsafe() {
@@ -485,6 +497,7 @@ final class FlagTable {
     private List<String> words = List.of();
     private String shownDefault;
     private boolean inert;
+    private String needs = "";
 
     Row(String name, FlagType type, String defaultText, String help) {
       this.name = name;
@@ -521,8 +534,13 @@ final class FlagTable {
       return this;
     }
 
+    Row needs(String flag) {
+      needs = flag;
+      return this;
+    }
+
     Flag flag(String group) {
-      return new Flag(name, yamlKey, type, unit, words, defaultText, shownDefault, group, help, inert);
+      return new Flag(name, yamlKey, type, unit, words, defaultText, shownDefault, group, help, inert, needs);
     }
   }
 }

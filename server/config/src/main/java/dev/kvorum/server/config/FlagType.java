@@ -1,5 +1,7 @@
 package dev.kvorum.server.config;
 
+import dev.kvorum.env.ByteSize;
+import dev.kvorum.env.DurationText;
 import dev.kvorum.env.GoDuration;
 import dev.kvorum.env.GoQuote;
 import java.math.BigInteger;
@@ -22,6 +24,10 @@ enum FlagType {
   UINT64("uint64"),
   /// Nanoseconds; in a configuration file a bare number of them.
   DURATION("time.Duration"),
+  /// As DURATION, for the flags that etcd does not have. See [DurationText].
+  DURATION_WITH_DAYS("time.Duration"),
+  /// Bytes, for the flags that etcd does not have. See [ByteSize#parse].
+  SIZE("int64"),
   /// Sorted, each once; the empty text leaves the default.
   URLS("string"),
   /// As URLS, but the single word `*` is allowed and the empty text is not.
@@ -67,15 +73,19 @@ enum FlagType {
     return this == BOOL || this == IGNORED;
   }
 
+  boolean isDuration() {
+    return this == DURATION || this == DURATION_WITH_DAYS;
+  }
+
   /// The smallest value of a number type.
   BigInteger min() {
-    return this == INT || this == INT64 ? INT64_MIN : BigInteger.ZERO;
+    return this == INT || this == INT64 || this == SIZE || isDuration() ? INT64_MIN : BigInteger.ZERO;
   }
 
   /// The largest value of a number type.
   BigInteger max() {
     return switch (this) {
-      case INT, INT64 -> INT64_MAX;
+      case INT, INT64, SIZE, DURATION, DURATION_WITH_DAYS -> INT64_MAX;
       case UINT32 -> UINT32_MAX;
       default -> UINT64_MAX;
     };
@@ -94,6 +104,7 @@ enum FlagType {
       case IGNORED -> Boolean.TRUE;
       case INT, INT64, UINT, UINT64, UINT32 -> parseNumber(text.strip());
       case DURATION -> parseDuration(text.strip());
+      case DURATION_WITH_DAYS, SIZE -> parseWithUnit(text);
       case URLS -> text.isEmpty() ? before : GoUrl.parseList(text);
       case ORIGINS -> text.equals("*") ? List.of("*") : GoUrl.texts(GoUrl.parseList(text));
       case SET -> text.isEmpty() ? List.of() : List.copyOf(new TreeSet<>(split(text)));
@@ -120,6 +131,17 @@ enum FlagType {
       return GoDuration.parse(text);
     } catch (ParseException anyReason) {
       throw new ValueException("parse error");
+    }
+  }
+
+  private long parseWithUnit(String text) throws ValueException {
+    if (this == SIZE && GoText.parseInteger(text.strip(), true) != null) {
+      return parseNumber(text.strip());
+    }
+    try {
+      return this == SIZE ? ByteSize.parse(text) : DurationText.parse(text);
+    } catch (ParseException e) {
+      throw new ValueException(String.valueOf(e.getMessage()));
     }
   }
 

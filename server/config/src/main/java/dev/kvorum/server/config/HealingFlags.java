@@ -43,12 +43,12 @@ final class HealingFlags {
 
   static void check(ConfigValues values) throws ValueException {
     for (String flag : NOT_NEGATIVE) {
-      if (values.number(flag) < 0) {
+      if (values.number(flag) < 0 && (values.bool("self-heal") || !flag.startsWith("self-heal-"))) {
         throw new ValueException(values.called(flag) + " must not be negative");
       }
     }
     ServerConfig.Healing healing = read(values);
-    if (healing.defragmentPercent() < 1 || healing.defragmentPercent() > 100) {
+    if (healing.selfHeal() && (healing.defragmentPercent() < 1 || healing.defragmentPercent() > 100)) {
       throw new ValueException(values.called("self-heal-defrag-percent") + " must be from 1 to 100");
     }
     boolean discovers = !values.text("discovery-srv").isEmpty() || !values.strings("discovery-endpoints").isEmpty();

@@ -16,7 +16,7 @@ final class SuspiciousValues {
   static void warn(ConfigValues values, List<Note> notes) {
     for (Flag flag : FlagTable.SERVER.all()) {
       Given said = values.given(flag.name());
-      if (said == null) {
+      if (said == null || !DependentFlags.isOn(flag, values)) {
         continue;
       }
       String doubt =
@@ -28,6 +28,9 @@ final class SuspiciousValues {
             case SET, LIST -> doubtOfText(said.text(), true);
             case INT, INT64, UINT, UINT32, UINT64 -> doubtOfNumber(said.text(), values.number(flag.name()));
             case DURATION -> doubtOfDuration(said, values.number(flag.name()));
+            case SIZE ->
+                said.text().matches(".*[a-zA-Z].*") ? "" : doubtOfNumber(said.text(), values.number(flag.name()));
+            case DURATION_WITH_DAYS -> doubtOfBareNumber(said, values.number(flag.name()));
             default -> "";
           };
       if (!doubt.isEmpty()) {
@@ -74,6 +77,11 @@ final class SuspiciousValues {
     }
     BigInteger digits = new BigInteger("0" + text.replaceAll("[^0-9]", ""));
     return digits.equals(BigInteger.valueOf(value)) ? "" : Long.toUnsignedString(value);
+  }
+
+  private static String doubtOfBareNumber(Given said, long nanos) {
+    boolean isBare = said.source() == Source.FILE && YamlWords.number(said.text().strip()) != null;
+    return isBare && nanos != 0 ? GoDuration.format(nanos) : "";
   }
 
   private static String doubtOfDuration(Given said, long nanos) {
