@@ -28,6 +28,11 @@ final class Failures {
     return failure.getCause() instanceof S3Exception refusal ? code(refusal) : "";
   }
 
+  /// The HTTP status for a result of [#of]; 0 if the store has not refused the request.
+  static int status(IOException failure) {
+    return failure.getCause() instanceof S3Exception refusal ? refusal.statusCode() : 0;
+  }
+
   private static String code(AwsServiceException refusal) {
     return refusal.awsErrorDetails() == null ? "" : Objects.toString(refusal.awsErrorDetails().errorCode(), "");
   }

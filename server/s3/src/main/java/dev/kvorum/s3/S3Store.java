@@ -29,6 +29,10 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 public final class S3Store implements ObjectStore {
   private static final int DELETES_PER_REQUEST = 1000;
 
+  /// A store may have no batches, allow only smaller ones, or refuse the CRC that the SDK adds beside `Content-MD5`.
+  /// Each vendor has its own error codes for that.
+  private static final Set<Integer> BATCH_REFUSALS = Set.of(400, 405, 501);
+
   private final StoreUrl.Bucket url;
   private final Map<String, String> variables;
   private final Limits limits;
@@ -114,7 +118,7 @@ public final class S3Store implements ObjectStore {
       try {
         deleteBatch(batch);
       } catch (IOException e) {
-        if (!Failures.code(e).equals("NotImplemented")) {
+        if (!BATCH_REFUSALS.contains(Failures.status(e))) {
           throw e;
         }
         deleteEach(batch);

@@ -17,12 +17,17 @@ import dev.kvorum.testing.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
@@ -193,8 +198,25 @@ class FaultsTest {
   }
 
   @Test
-  void aStoreWithoutBatchesGetsSingleDeletes() throws IOException {
-    mock.store(error(501, "NotImplemented"), error(404, "NoSuchKey"), response(204, "")).delete(List.of("a", "b"));
+  void aBatchHasTheMd5OfItsBodyAndNamesNoVersion() throws IOException, NoSuchAlgorithmException {
+    mock.store(response(200, "<DeleteResult/>")).delete(List.of("a"));
+
+    MockEndpoint.Request request = mock.requests.getFirst();
+    byte[] md5 = MessageDigest.getInstance("MD5").digest(request.body().getBytes(StandardCharsets.UTF_8));
+    assertThat(request.header("Content-MD5")).isEqualTo(Base64.getEncoder().encodeToString(md5));
+    assertThat(request.body()).contains("<Key>p/a</Key>").doesNotContain("VersionId");
+  }
+
+  @Test
+  void anObjectBehindADeleteMarkerIsMissing() {
+    S3Store store = mock.store(error(404, "NoSuchKey", "x-amz-delete-marker", "true"));
+    assertThatThrownBy(() -> read(store)).isInstanceOf(NoSuchFileException.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"501, NotImplemented", "400, InvalidArgument", "400, ''", "405, MethodNotAllowed"})
+  void aStoreThatRefusesTheBatchGetsSingleDeletes(int status, String code) throws IOException {
+    mock.store(error(status, code), error(404, "NoSuchKey"), response(204, "")).delete(List.of("a", "b"));
     assertThat(mock.requests)
         .extracting(MockEndpoint.Request::line)
         .containsExactly("POST /bucket?delete", "DELETE /bucket/p/a", "DELETE /bucket/p/b");
