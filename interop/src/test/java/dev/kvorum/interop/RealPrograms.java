@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// etcd's own programs, as `interop/build-etcd` builds them.
+/// etcd's own programs, as `interop/build-etcd` builds them, and the last release of Kvorum.
 public final class RealPrograms {
   private static @Nullable Path directory;
 
@@ -18,7 +18,7 @@ public final class RealPrograms {
   public static synchronized Path directory() {
     if (directory == null) {
       String given = System.getenv("KVORUM_TOOLS");
-      directory = given == null || given.isEmpty() ? build() : Path.of(given);
+      directory = given == null || given.isEmpty() ? build("build-etcd") : Path.of(given);
     }
     return directory;
   }
@@ -27,8 +27,15 @@ public final class RealPrograms {
     return new Program("etcd", directory().resolve("etcd"));
   }
 
-  private static Path build() {
-    String script = Repository.root().resolve("interop/build-etcd").toString();
+  /// The server in `KVORUM_RELEASE`, if that is set. Otherwise the first call builds it from the git history.
+  public static Program lastRelease() {
+    String given = System.getenv("KVORUM_RELEASE");
+    Path bin = given == null || given.isEmpty() ? build("build-release") : Path.of(given);
+    return new Program("release", bin.resolve("etcd"));
+  }
+
+  private static Path build(String name) {
+    String script = Repository.root().resolve("interop").resolve(name).toString();
     try {
       Process process = new ProcessBuilder(script).redirectErrorStream(true).start();
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -3,16 +3,26 @@ package dev.kvorum.utl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.kvorum.api.mvccpb.KeyValue;
+import dev.kvorum.env.linux.LinuxDisk;
+import dev.kvorum.state.StateMachine;
+import dev.kvorum.state.StateOptions;
+import dev.kvorum.state.keys.KeyRange;
+import dev.kvorum.state.keys.KvView;
+import dev.kvorum.state.keys.RangeOptions;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Data directories that released versions left, kept beside the repository; skipped where they are absent.
+/// Data directories and backups that released versions left, kept beside the repository; skipped where they are absent.
 class ReleasedDataTest {
   private static final Path RELEASED = Path.of("../../../shared/released");
   private static final Pattern COUNT = Pattern.compile("\"count\":(\\d+)");
@@ -22,16 +32,10 @@ class ReleasedDataTest {
 
   @Test
   void eachReleasesDataIsReadWholeAndDefragmentedWithoutLoss() throws Exception {
-    assumeTrue(Files.isDirectory(RELEASED), () -> RELEASED + " is absent");
-    List<Path> archives;
-    try (Stream<Path> files = Files.walk(RELEASED)) {
-      archives = files.filter(file -> file.toString().endsWith(".tar.xz")).sorted().toList();
-    }
-    assertThat(archives).isNotEmpty();
+    List<Path> archives = archives(".tar.xz");
     for (Path archive : archives) {
       Path data = Files.createDirectory(directory.resolve("data" + archives.indexOf(archive)));
-      int status = new ProcessBuilder("tar", "-xf", archive.toString(), "-C", data.toString()).start().waitFor();
-      assertThat(status).as(archive.toString()).isZero();
+      unpack(archive, data);
       Path db = data.resolve("member/snap/db");
       String hash = Run.of("hashkv", db).out();
       assertThat(Run.of("snapshot", "status", db, "-w=json").out()).contains("\"version\":\"3.7.0\"");
@@ -42,6 +46,59 @@ class ReleasedDataTest {
         assertThat(Run.of("snapshot", "status", db, "-w=json").out()).contains("\"totalKey\":" + keys(archive) + ",");
       }
     }
+  }
+
+  @Test
+  void eachReleasesBackupIsIntactAndRestoresAllKeys() throws Exception {
+    List<Path> archives = archives("backup.tgz");
+    Path key = Files.write(directory.resolve("key"), Base64.getEncoder().encode(new byte[32]));
+    for (Path archive : archives) {
+      Path root = Files.createDirectory(directory.resolve("store" + archives.indexOf(archive)));
+      unpack(archive, root);
+      SampleBackup backup = new SampleBackup(root.resolve("backup"), key.toString());
+
+      assertThat(backup.run("verify").out()).contains("is intact up to");
+      assertThat(backup.restore(root.resolve("data")).status()).isZero();
+
+      assertThat(Files.readString(archive.resolveSibling("backup.json")))
+          .contains(keysAsJson(root.resolve("data/member/snap/db")));
+    }
+  }
+
+  private static List<Path> archives(String suffix) throws IOException {
+    assumeTrue(Files.isDirectory(RELEASED), () -> RELEASED + " is absent");
+    try (Stream<Path> files = Files.walk(RELEASED)) {
+      List<Path> archives = files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
+      assertThat(archives).isNotEmpty();
+      return archives;
+    }
+  }
+
+  private static void unpack(Path archive, Path target) throws IOException, InterruptedException {
+    int status = new ProcessBuilder("tar", "-xf", archive.toString(), "-C", target.toString()).start().waitFor();
+    assertThat(status).as(archive.toString()).isZero();
+  }
+
+  /// The field `kvs` of `etcdctl get -w json`.
+  private static String keysAsJson(Path db) throws IOException {
+    StringJoiner json = new StringJoiner(",", "\"kvs\":[", "]");
+    Base64.Encoder base64 = Base64.getEncoder();
+    try (StateMachine state = StateMachine.open(new LinuxDisk(), db, StateOptions.defaults());
+        KvView view = state.view()) {
+      for (byte[] record : view.range(KeyRange.all(), RangeOptions.LATEST).kvs()) {
+        KeyValue kv = KeyValue.parseFrom(record);
+        json.add(
+            "{\"key\":\"%s\",\"create_revision\":%d,\"mod_revision\":%d,\"version\":%d%s%s}"
+                .formatted(
+                    base64.encodeToString(kv.getKey().toByteArray()), kv.getCreateRevision(), kv.getModRevision(),
+                    kv.getVersion(),
+                    kv.getValue().isEmpty()
+                        ? ""
+                        : ",\"value\":\"" + base64.encodeToString(kv.getValue().toByteArray()) + "\"",
+                    kv.getLease() == 0 ? "" : ",\"lease\":" + kv.getLease()));
+      }
+    }
+    return json.toString();
   }
 
   private static String keys(Path archive) throws Exception {
