@@ -8,18 +8,37 @@ final class BackupCommands {
   private static final Flag HISTORY =
       Flag.text("history", "", "which backup at the URL: its name in `backup list`, or its cluster ID");
   private static final Flag KEY_FILE = Flag.text("key-file", "", "the file with the keys of an encrypted backup");
+  private static final Flag TEMP_DIR =
+      Flag.text("temp-dir", "", "where there is room for one database; $TMPDIR or /tmp if empty");
   private static final Flag REVISION = Flag.number("revision", 0, "the last revision to include");
   private static final Flag TIME = Flag.text("time", "", "the last time to include, as in 2026-03-01T14:30:00Z");
 
   static final Command BACKUP =
       Command.parent(
           "backup",
-          "Lists, verifies and restores a continuous backup",
+          "Lists, verifies, restores and prunes a continuous backup",
           new Command(
                   "export", "<url> <filename>", "Saves one moment as a snapshot file", HISTORY, KEY_FILE, REVISION,
                   TIME)
               .taking(2),
           new Command("list", "<url>", "Lists the spans of time that can be restored", HISTORY).taking(1),
+          new Command(
+                  "prune",
+                  "<url>",
+                  "Deletes the histories of former clusters",
+                  Flag.durationWithDays("older-than", "7d", "how long a history must have been silent; at least 2h"),
+                  Flag.text("history", "", "delete only this history: its full name in `backup list`"),
+                  Flag.truth("force", "delete that history even if no other one replaces it"),
+                  Flag.truth("yes", "delete; without it, the command only shows its plan").withLetter('y'),
+                  KEY_FILE,
+                  TEMP_DIR)
+              .taking(1)
+              .withDetails(
+                  """
+                  Deletes the histories of former clusters. Without --yes, it only shows what it would delete.
+                  A history goes only if a later one replaces it. That one must have the same cluster ID, unless
+                  --history is given, and at least the same revision. It is restored as a test, and must have keys.
+                  """),
           new Command(
                   "restore",
                   "<url> --data-dir {output dir} [options]",
@@ -38,12 +57,8 @@ final class BackupCommands {
                   restored to the same moment, so stop the old cluster first, or give all of them the same --revision.
                   """),
           new Command(
-                  "verify",
-                  "<url>",
-                  "Replays the whole backup, and names each damaged or missing object",
-                  HISTORY,
-                  KEY_FILE,
-                  Flag.text("temp-dir", "", "where there is room for one database; $TMPDIR or /tmp if empty"))
+                  "verify", "<url>", "Replays the whole backup, and names each damaged or missing object", HISTORY,
+                  KEY_FILE, TEMP_DIR)
               .taking(1));
 
   private BackupCommands() {}

@@ -31,6 +31,7 @@ final class Etcdutl {
     switch (call.path()) {
       case "backup export" -> BackupRestore.toSnapshot(disk, call);
       case "backup list" -> BackupList.run(disk, call);
+      case "backup prune" -> BackupPrune.run(disk, call);
       case "backup restore" -> BackupRestore.toDirectory(disk, call);
       case "backup verify" -> BackupVerify.run(disk, call);
       case "backup-records" -> BackupRecords.run(disk, call);

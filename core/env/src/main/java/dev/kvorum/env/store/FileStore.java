@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /// An [ObjectStore] in a directory. An object gets its name by a rename, after it is synced.
 ///
@@ -85,9 +86,14 @@ public record FileStore(Disk disk, Path root) implements ObjectStore {
       disk.delete(root.resolve(name));
     }
     for (Path directory : names.stream().map(this::directoryOf).distinct().toList()) {
-      if (!directory.equals(root) && disk.isDirectory(directory) && disk.list(directory).isEmpty()) {
-        disk.delete(directory);
-      }
+      deleteIfEmpty(directory);
+    }
+  }
+
+  private void deleteIfEmpty(Path directory) throws IOException {
+    if (!directory.equals(root) && disk.isDirectory(directory) && disk.list(directory).isEmpty()) {
+      disk.delete(directory);
+      deleteIfEmpty(Objects.requireNonNull(directory.getParent()));
     }
   }
 
