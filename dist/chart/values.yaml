@@ -59,6 +59,8 @@ backup:
   url: ""
   # A secret whose entry `key` is the key file. Without it, the backup is not encrypted.
   keySecretName: ""
+  # Whether the pods restore the backup by themselves after the loss of all volumes, and after a new installation.
+  autoRestore: false
   interval: 2s
   snapshotInterval: 6h
   # How far back the backup reaches. With 0, only retentionCount applies.

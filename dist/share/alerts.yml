@@ -208,6 +208,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The backup of {{ $labels.job }} is {{ $value | humanizeDuration }} behind. Read the leader's log."
+      - alert: KvorumBackupNotRestored
+        expr: max by (job) (kvorum_backup_not_restored{job=~".*etcd.*"}) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} began empty, but its backup holds earlier data. Restore that, or delete it."
       - alert: KvorumBackupSnapshotOld
         expr: >-
           time() - max by (job) (kvorum_backup_last_snapshot_timestamp_seconds{job=~".*etcd.*"})

@@ -6,6 +6,9 @@
 {{- if .keySecretName }}
 - --backup-key-file=/etc/etcd/backup-key/key
 {{- end }}
+{{- if .autoRestore }}
+- --backup-auto-restore
+{{- end }}
 {{- range $name, $value := pick . "interval" "snapshotInterval" "retention" "retentionCount" }}
 - --backup-{{ kebabcase $name }}={{ kindIs "string" $value | ternary $value (int64 $value) }}
 {{- end }}
@@ -16,6 +19,9 @@
   {{- $url := default "" .url -}}
   {{- if and .keySecretName (not $url) -}}
     {{- fail "backup.keySecretName needs backup.url" -}}
+  {{- end -}}
+  {{- if and .autoRestore (not $url) -}}
+    {{- fail "backup.autoRestore needs backup.url" -}}
   {{- end -}}
   {{- range $name := list "credentialsSecretName" "caConfigMapName" "serviceAccountName" "serviceAccountAnnotations" -}}
     {{- if and (get $ $name) (not (hasPrefix "s3://" $url)) -}}

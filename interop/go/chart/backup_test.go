@@ -30,8 +30,8 @@ func TestABackupToS3GetsItsFlagsCredentialsAndFiles(t *testing.T) {
 		func(flag string) bool { return !strings.HasPrefix(flag, "--backup-") })
 	if want := []string{
 		"--backup-url=s3://bucket/prefix?endpoint=https://127.0.0.1:9000&region=test&path-style=true",
-		"--backup-key-file=/etc/etcd/backup-key/key", "--backup-interval=500ms", "--backup-retention=0",
-		"--backup-retention-count=10000000", "--backup-snapshot-interval=1h30m",
+		"--backup-key-file=/etc/etcd/backup-key/key", "--backup-auto-restore", "--backup-interval=500ms",
+		"--backup-retention=0", "--backup-retention-count=10000000", "--backup-snapshot-interval=1h30m",
 	}; !slices.Equal(flags, want) {
 		t.Errorf("got %v, want %v", flags, want)
 	}

@@ -85,6 +85,7 @@ func TestBadValuesAreRefusedByName(t *testing.T) {
 		{"backup.retention=7d", "retention"},
 		{"backup.interval=0s", "interval"},
 		{"backup.keySecretName=a", "needs backup.url"},
+		{"backup.autoRestore=true", "autoRestore needs backup.url"},
 		{"backup.url=file:///backup", "needs backup.claimName"},
 		{"backup.url=file:///backup/../tmp,backup.claimName=a", "must be file:///backup"},
 		{fileBackup + ",backup.credentialsSecretName=a", "credentialsSecretName needs"},

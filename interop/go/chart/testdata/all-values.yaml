@@ -33,6 +33,7 @@ networkPolicy:
   metricsFrom: [{namespaceSelector: {matchLabels: {team: monitoring}}}]
 serviceMonitor: {enabled: true, labels: {release: prometheus}}
 backup:
+  autoRestore: true
   url: s3://bucket/prefix?endpoint=https://127.0.0.1:9000&region=test&path-style=true
   credentialsSecretName: "5"
   keySecretName: "6"

@@ -160,3 +160,17 @@ tests:
       - expr: *firing
         eval_time: 165m
         exp_samples: []
+
+  - name: an empty cluster beside a backup with data is one alert
+    interval: 1m
+    input_series:
+      - {series: 'kvorum_backup_not_restored{job="etcd", instance="a"}', values: 0x4 1x9 0x9}
+      - {series: 'kvorum_backup_not_restored{job="etcd", instance="b"}', values: 0x4 1x9 0x9}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="KvorumBackupNotRestored"}', value: 1}
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: []

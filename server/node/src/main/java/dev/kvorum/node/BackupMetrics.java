@@ -30,5 +30,8 @@ final class BackupMetrics {
     registry
         .counter("kvorum_backup_gaps_total", "The gaps in the backup that this member has recorded.")
         .readFrom(status::gaps);
+    registry
+        .gauge("kvorum_backup_not_restored", "Whether this cluster began empty beside a backup with data.")
+        .readFrom(() -> status.progress().getUnrestoredHistory().isEmpty() ? 0.0 : 1.0);
   }
 }

@@ -2,6 +2,7 @@ package dev.kvorum.node;
 
 import dev.kvorum.backup.ship.BackupTarget;
 import dev.kvorum.backup.ship.ContinuousBackup;
+import dev.kvorum.backup.start.AutoRestore;
 import dev.kvorum.env.World;
 import dev.kvorum.healing.Healing;
 import dev.kvorum.healing.join.AutoStart;
@@ -11,6 +12,7 @@ import dev.kvorum.member.Extension;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.access.Credentials;
 import dev.kvorum.member.bootstrap.FirstStart;
+import dev.kvorum.member.bootstrap.RestoreSource;
 import dev.kvorum.member.bootstrap.Startup;
 import dev.kvorum.member.host.AuditListener;
 import dev.kvorum.member.host.Damage;
@@ -33,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,7 +90,7 @@ public final class Node implements AutoCloseable {
   /// @throws IOException with etcd's text, if the settings or the data cannot be used
   public static Node start(NodeSettings settings, NodeEnvironment environment, FirstStart firstStart)
       throws IOException {
-    return launch(settings, environment, event -> {}, Startup.of(firstStart));
+    return launch(settings, environment, event -> {}, backup -> Startup.of(firstStart));
   }
 
   /// The same for a member that finds its own way into its cluster. Blocks until it has one.
@@ -96,11 +99,13 @@ public final class Node implements AutoCloseable {
   public static Node start(
       NodeSettings settings, NodeEnvironment environment, StartupLinks links, Consumer<HealingEvent> onHealing)
       throws IOException {
-    return launch(settings, environment, onHealing, AutoStart.through(links, null));
+    return launch(settings, environment, onHealing, backup -> AutoStart.through(links, backup));
   }
 
+  /// @param startups gets the backup that empty members restore, if there is one
   private static Node launch(
-      NodeSettings settings, NodeEnvironment environment, Consumer<HealingEvent> onHealing, Startup startup)
+      NodeSettings settings, NodeEnvironment environment, Consumer<HealingEvent> onHealing,
+      Function<@Nullable RestoreSource, Startup> startups)
       throws IOException {
     AuditLog audit = null;
     Member member = null;
@@ -114,7 +119,9 @@ public final class Node implements AutoCloseable {
           new MemberContext(
               environment.world(), environment.memory(), environment.links(), credentials(settings.auth(), environment),
               observer, observer, RaftTap.NONE, audit == null ? AuditListener.NONE : audit);
-      Extension.Factory extensions = extensions(settings, environment);
+      BackupTarget target = settings.backup() == null ? null : settings.backup().open();
+      Extension.Factory extensions = extensions(target, environment);
+      Startup startup = startups.apply(restoreSource(settings, environment.world(), target));
       member =
           DataDirectoryLock.whenFree(
               environment.world().disk(), settings,
@@ -126,9 +133,16 @@ public final class Node implements AutoCloseable {
     }
   }
 
+  /// The downloads of a restore wait for the store, so they do not run on the member's workers.
+  private static @Nullable RestoreSource restoreSource(
+      NodeSettings settings, World world, @Nullable BackupTarget target) {
+    return target != null && settings.backup() != null && settings.backup().autoRestore()
+        ? new AutoRestore(world, settings.member(), target, Thread::startVirtualThread)
+        : null;
+  }
+
   /// Healing, the backup and inspection.
-  private static Extension.Factory extensions(NodeSettings settings, NodeEnvironment environment) throws IOException {
-    BackupTarget target = settings.backup() == null ? null : settings.backup().open();
+  private static Extension.Factory extensions(@Nullable BackupTarget target, NodeEnvironment environment) {
     if (target != null) {
       environment.memory().planBackup();
     }

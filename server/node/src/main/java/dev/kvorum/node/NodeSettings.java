@@ -46,7 +46,8 @@ public record NodeSettings(
   /// Paths are in the machine's file system, whichever disk the member has.
   ///
   /// @param keyFile null for no encryption
-  public record Backup(StoreUrl url, @Nullable Path keyFile, BackupOptions options) {
+  /// @param autoRestore whether the members restore the backup when all of them are empty
+  public record Backup(StoreUrl url, @Nullable Path keyFile, BackupOptions options, boolean autoRestore) {
     BackupTarget open() throws IOException {
       BackupKeys keys = keyFile == null ? BackupKeys.NONE : BackupKeys.read(keyFile, SecretFiles::open);
       return new BackupTarget(url.toString(), url.open(Disks.ofThisMachine()), keys, options, new SecureRandom());

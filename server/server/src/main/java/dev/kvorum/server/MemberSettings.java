@@ -116,7 +116,7 @@ public final class MemberSettings {
             toInt(flags.retentionCount()), flags.bufferBytes());
     try {
       Path keyFile = flags.keyFile().isEmpty() ? null : GoPath.of(flags.keyFile());
-      return new NodeSettings.Backup(StoreUrl.parse(flags.url()), keyFile, options);
+      return new NodeSettings.Backup(StoreUrl.parse(flags.url()), keyFile, options, flags.autoRestore());
     } catch (ParseException | ValueException e) {
       throw new IOException("cannot open the backup: " + e.getMessage(), e);
     }

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// The age of the newest backup.
+/// The age of the newest backup, and a backup that should have been restored.
 final class BackupRules {
   private static final long LAG_SECONDS_MAX = 60;
   private static final long CRITICAL_LAG_SECONDS = 3_600;
@@ -21,6 +21,19 @@ final class BackupRules {
         .min(Comparator.comparing((Backup backup) -> !backup.isContinuous()).thenComparingLong(Backup::ageSeconds))
         .flatMap(newest -> newest.isContinuous() ? lagging(cluster, newest) : missing(cluster, newest))
         .ifPresent(findings::add);
+    cluster.answering().stream()
+        .map(member -> member.facts().backup().unrestoredHistory())
+        .filter(history -> !history.isEmpty())
+        .findFirst()
+        .ifPresent(history -> findings.add(notRestored(history)));
+  }
+
+  private static Finding notRestored(String history) {
+    return new Finding(
+        Problem.BACKUP_NOT_RESTORED, true, 0,
+        "This cluster began empty, but its backup holds the data of an earlier cluster: " + history + ".",
+        "If the volumes were lost, stop the clients, and restore that history with `etcdutl backup restore`. Otherwise"
+            + " delete its directory in the store, or give this cluster its own --backup-url.");
   }
 
   private static Optional<Finding> lagging(ClusterFacts cluster, Backup backup) {

@@ -64,7 +64,12 @@ public record MemberFacts(
   /// @param ageSeconds the lag of a continuous backup. Otherwise the time since a client has fetched a snapshot, or
   ///     since the member's start; 0 if unknown
   /// @param intervalSeconds of a continuous backup
-  public record Backup(boolean isContinuous, long ageSeconds, long intervalSeconds) {
+  /// @param unrestoredHistory a history with data beside which the cluster began empty, or the empty string
+  public record Backup(boolean isContinuous, long ageSeconds, long intervalSeconds, String unrestoredHistory) {
     public static final Backup UNKNOWN = new Backup(false, 0, 0);
+
+    public Backup(boolean isContinuous, long ageSeconds, long intervalSeconds) {
+      this(isContinuous, ageSeconds, intervalSeconds, "");
+    }
   }
 }

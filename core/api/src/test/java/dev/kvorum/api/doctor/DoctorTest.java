@@ -164,6 +164,12 @@ class DoctorTest {
   }
 
   @Test
+  void aBackupThatWasNotRestoredIsCritical() {
+    all.forEach(draft -> draft.backup = new Backup(true, 1, 2, "cdf818194e3a8c32-3a089649"));
+    assertFound("backup-not-restored!");
+  }
+
+  @Test
   void theLagOfABackupIsJudgedByItsInterval() {
     leader.backup = new Backup(true, 600, 600);
     assertFound();

@@ -52,6 +52,12 @@ public final class BackupStatus {
   void update(BackupProgress now) {
     progress = now;
     completeAtNanos = clock.nanos() - now.getLagNanos();
+    if (!now.getUnrestoredHistory().isEmpty() && isWarningDue(now.getUnrestoredHistory())) {
+      LOG.atError()
+          .addKeyValue("history", now.getUnrestoredHistory())
+          .addKeyValue("next", "restore that history with `etcdutl backup restore --history`, or else delete it")
+          .log("this cluster began empty, but the backup holds the data of an earlier cluster");
+    }
   }
 
   void buffered(long bytes) {
@@ -72,11 +78,18 @@ public final class BackupStatus {
 
   /// Logs each task once a minute at most.
   void warn(String task, String error) {
-    Long before = warnedAtNanos.get(task);
-    if (before == null || clock.nanos() - before >= REPEAT_NANOS) {
-      warnedAtNanos.put(task, clock.nanos());
+    if (isWarningDue(task)) {
       LOG.atWarn().addKeyValue("error", error).log("the backup failed to {}", task);
     }
+  }
+
+  private boolean isWarningDue(String subject) {
+    Long before = warnedAtNanos.get(subject);
+    boolean isDue = before == null || clock.nanos() - before >= REPEAT_NANOS;
+    if (isDue) {
+      warnedAtNanos.put(subject, clock.nanos());
+    }
+    return isDue;
   }
 
   void succeeded(String task) {

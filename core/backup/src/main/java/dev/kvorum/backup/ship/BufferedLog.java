@@ -11,7 +11,8 @@ import java.util.List;
 /// An immutable view of a [LogBuffer], which holds the entries after `afterIndex` up to `lastIndex`.
 ///
 /// @param end see [LogBuffer#end]
-record BufferedLog(List<ByteBuffer> chunks, long afterIndex, long lastIndex, Position end) {
+/// @param beganEmpty whether the member has applied all writes since its start, to a state without keys
+record BufferedLog(List<ByteBuffer> chunks, long afterIndex, long lastIndex, Position end, boolean beganEmpty) {
   /// What this log says about a position in the store.
   enum Relation {
     CONTAINS,

@@ -12,16 +12,24 @@ import dev.kvorum.member.call.MemoryPlan.Part;
 import dev.kvorum.member.peer.PeerMethod;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.state.keys.Changes;
+import dev.kvorum.state.membership.ClusterMember;
+import dev.kvorum.state.membership.MembershipView;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A member's part in the backup. Every member buffers the entries that it applies. In each *round*, the leader ships
 /// its buffer, and a follower asks the leader how much it may forget. Owned by the apply loop.
 public final class ContinuousBackup implements Extension {
   private static final PeerMethod<ProgressQuery, BackupProgress> PROGRESS =
       new PeerMethod<>("backup", ProgressQuery.parser(), BackupProgress.parser());
+  private static final Logger LOG = LoggerFactory.getLogger(ContinuousBackup.class);
+  /// In election timeouts. After a start of all members, each must have had time to read its own marker.
+  private static final int CONFIRMATION_WAIT = 10;
   private static final String SHIP = "ship the log";
   private static final String FOLLOW = "get the progress from the leader";
   private static final String FLUSH = "ship its last entries";
@@ -53,6 +61,8 @@ public final class ContinuousBackup implements Extension {
 
   private long listedAtNanos;
   private long askedAtNanos;
+  /// When this member first asked the others to confirm its history.
+  private @Nullable Long doubtedAtNanos;
 
   public ContinuousBackup(MemberView local, BackupTarget target) {
     this.local = local;
@@ -60,7 +70,7 @@ public final class ContinuousBackup implements Extension {
     this.clock = local.world().clock();
     this.status = new BackupStatus(clock);
     this.storeLoop = new StoreLoop("backup-log", local, status);
-    this.marker = new HistoryMarker(local.world().disk(), local.config());
+    this.marker = new HistoryMarker(local);
     this.snapshots = new SnapshotSchedule(local, target, status, () -> mustList = true);
     this.shipper = new LogShipper(local, target, status, marker, snapshots::writeFailed);
     this.listing = new BackupListing(local, target, status, marker);
@@ -158,10 +168,47 @@ public final class ContinuousBackup implements Extension {
     listedAtNanos = clock.nanos();
     StoreLoop.Work listing =
         () -> {
+          if (marker.isInDoubt()) {
+            return this::settleDoubt;
+          }
           List<LogShipper.Tail> tails = shipper.readTails();
           return () -> catchUp(tails);
         };
     storeLoop.submit(SHIP, listing, this::abortRound);
+  }
+
+  /// Takes the history from any member whose marker is not in doubt. If there is none, the whole cluster may be a
+  /// clone, and begins a history of its own.
+  private void settleDoubt() {
+    abortRound();
+    MembershipView members = local.state().membership();
+    long sinceNanos = Objects.requireNonNullElse(doubtedAtNanos, clock.nanos());
+    doubtedAtNanos = sinceNanos;
+    if (members.voters().size() > 1 && clock.nanos() - sinceNanos < CONFIRMATION_WAIT * local.electionNanos()) {
+      for (ClusterMember other : members.others(local.memberId())) {
+        local.ask(other.id(), PROGRESS.question(query()), told -> endDoubt(told.getHistoryId()), why -> {});
+      }
+    } else if (mayShip()) {
+      LOG.warn("the data directory is a copy, has moved or was forced into a new cluster; the backup begins anew");
+      endDoubt(target.newId());
+    }
+  }
+
+  private void endDoubt(int historyId) {
+    StoreLoop.Work work =
+        () -> {
+          if (historyId != 0 && marker.isInDoubt()) {
+            marker.write(historyId);
+            status.succeeded(NOTE);
+            return this::beginRound;
+          }
+          return () -> {};
+        };
+    storeLoop.submit(NOTE, work, () -> {});
+  }
+
+  private ProgressQuery query() {
+    return ProgressQuery.newBuilder().setClusterId(local.clusterId()).build();
   }
 
   /// After the read index, this member has applied every entry that another member can have shipped.
@@ -193,6 +240,7 @@ public final class ContinuousBackup implements Extension {
     status.update(
         BackupProgress.newBuilder()
             .setHistoryId(shipment.history().id())
+            .setUnrestoredHistory(shipper.unrestored())
             .setIndex(shipment.tail().index())
             .setLagNanos(shipment.isRestorable() ? clock.nanos() - viewedAtNanos : status.progress().getLagNanos())
             .setSnapshotMillis(shipment.snapshot() == null ? 0 : shipment.snapshot().end().timeMillis())
@@ -224,8 +272,7 @@ public final class ContinuousBackup implements Extension {
     askedAtNanos = clock.nanos();
     long leader = local.raft().lead();
     if (leader != 0 && leader != local.memberId()) {
-      ProgressQuery query = ProgressQuery.newBuilder().setClusterId(local.clusterId()).build();
-      local.ask(leader, PROGRESS.question(query), this::follow, this::unanswered);
+      local.ask(leader, PROGRESS.question(query()), this::follow, this::unanswered);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.kvorum.backup.ship;
 
 import dev.kvorum.backup.format.LogRecord;
 import dev.kvorum.backup.format.Position;
+import dev.kvorum.backup.restore.HistoryEnd;
 import dev.kvorum.env.Invariant;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.EntryType;
@@ -143,6 +144,6 @@ final class LogBuffer {
   BufferedLog view(long nowMillis) {
     viewedIndex = lastIndex;
     List<ByteBuffer> records = chunks.stream().map(chunk -> chunk.records.duplicate().flip()).toList();
-    return new BufferedLog(records, afterIndex, lastIndex, end(nowMillis));
+    return new BufferedLog(records, afterIndex, lastIndex, end(nowMillis), !HistoryEnd.hasKeys(start.revision()));
   }
 }

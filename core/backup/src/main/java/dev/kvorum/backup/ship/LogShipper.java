@@ -23,6 +23,8 @@ final class LogShipper {
   private final SegmentWriter.FailureListener failures;
 
   private @Nullable SegmentWriter writer;
+  private List<History> listed = List.of();
+  private volatile String unrestored = "";
 
   /// The last segment of a history.
   record Tail(History history, ObjectName segment) {}
@@ -40,7 +42,8 @@ final class LogShipper {
   /// The tails of all histories with this cluster's ID, the furthest first.
   List<Tail> readTails() throws IOException {
     List<Tail> tails = new ArrayList<>();
-    for (History history : History.all(target.store(), target.keys())) {
+    listed = History.all(target.store(), target.keys());
+    for (History history : listed) {
       ObjectName segment = history.clusterId() == local.clusterId() ? history.tail() : null;
       if (segment != null) {
         tails.add(new Tail(history, segment));
@@ -56,7 +59,13 @@ final class LogShipper {
     if (tails != null) {
       writer = resume(tails, log);
     }
-    return Objects.requireNonNull(writer).ship(log);
+    Objects.requireNonNull(writer).setOwner(Owners.of(local));
+    return writer.ship(log);
+  }
+
+  /// See [OtherHistories#unrestored]. Any thread.
+  String unrestored() {
+    return unrestored;
   }
 
   /// For a member that no longer leads: sends the remaining entries, in case that no other member takes over.
@@ -67,18 +76,18 @@ final class LogShipper {
   }
 
   private SegmentWriter resume(List<Tail> tails, BufferedLog log) throws IOException {
-    Tail own = null;
-    for (Tail tail : tails) {
+    int marked = marker.read();
+    Tail own = tails.stream().filter(tail -> tail.history().id() == marked).findFirst().orElse(null);
+    // The log of a clone can still contain the tail of its original, so a marked history comes first.
+    for (Tail tail : marked != 0 && own == null ? List.<Tail>of() : tails) {
+      BufferedLog.Relation relation = log.relationTo(tail.segment().end());
       boolean isOwnWork = writer != null && tail.segment().equals(writer.tail());
-      if (isOwnWork || log.relationTo(tail.segment().end()) == BufferedLog.Relation.CONTAINS) {
+      boolean isPossible = tail.equals(own) && relation == BufferedLog.Relation.UNKNOWN;
+      if (isOwnWork || isPossible || relation == BufferedLog.Relation.CONTAINS) {
         return open(tail.history(), tail.segment(), log);
       }
-      own = tail.history().id() == marker.read() ? tail : own;
     }
-    if (own != null && log.relationTo(own.segment().end()) == BufferedLog.Relation.UNKNOWN) {
-      return open(own.history(), own.segment(), log);
-    }
-    int id = own == null && marker.read() != 0 ? marker.read() : target.newId();
+    int id = own == null && marked != 0 ? marked : target.newId();
     History history = new History(target.store(), target.keys(), local.clusterId(), id);
     SegmentWriter first = open(history, null, log);
     if (own == null && writer != null) {
@@ -96,7 +105,13 @@ final class LogShipper {
     marker.write(history.id());
     long leaseTtlMinSeconds = local.storage().leaseTtlMinSeconds();
     SegmentWriter opened = new SegmentWriter(history, target, status, failures, leaseTtlMinSeconds);
-    opened.resume(tail, log);
+    opened.setOwner(Owners.of(local));
+    if (tail == null && log.beganEmpty()) {
+      opened.beginEmpty();
+    }
+    OtherHistories others = new OtherHistories(listed.stream().filter(each -> !each.equals(history)).toList(), status);
+    opened.resume(tail, log, others);
+    unrestored = others.unrestored(opened.lineage(), log.end().revision());
     if (writer == null || !Objects.equals(tail, writer.tail())) {
       LOG.atInfo()
           .addKeyValue("history", history.name())

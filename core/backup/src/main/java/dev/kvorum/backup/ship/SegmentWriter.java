@@ -1,5 +1,7 @@
 package dev.kvorum.backup.ship;
 
+import dev.kvorum.api.backuppb.Lineage;
+import dev.kvorum.api.backuppb.Owner;
 import dev.kvorum.api.backuppb.SegmentHeader;
 import dev.kvorum.backup.format.DamagedObjectException;
 import dev.kvorum.backup.format.History;
@@ -52,7 +54,7 @@ final class SegmentWriter {
   }
 
   /// @param stored the last segment, which must be of the same log as `log`; null to begin the history
-  void resume(@Nullable ObjectName stored, BufferedLog log) throws IOException {
+  void resume(@Nullable ObjectName stored, BufferedLog log, OtherHistories others) throws IOException {
     List<ObjectName> snapshots = List.copyOf(history.snapshots().keySet());
     snapshot = snapshots.isEmpty() ? null : snapshots.getLast();
     oldestKept = Retention.oldestKept(snapshots, target.options(), log.end().timeMillis());
@@ -60,12 +62,13 @@ final class SegmentWriter {
     retainFrom(oldestKept);
     tail = stored;
     if (stored == null) {
+      header.setLineage(others.complete(header.getLineage()));
       appendGap(log, "the backup begins");
       return;
     }
     try {
       SegmentHeader last = history.readSegment(stored).header();
-      header.setSpanStartIndex(last.getSpanStartIndex());
+      header.setSpanStartIndex(last.getSpanStartIndex()).setLineage(others.complete(last.getLineage()));
       retainFrom(ObjectName.parse(last.getRetainedFrom()));
     } catch (DamagedObjectException e) {
       retainFrom(snapshots.isEmpty() ? null : snapshots.getFirst());
@@ -85,6 +88,20 @@ final class SegmentWriter {
     if (kept != null && (before == null || kept.compareTo(before) > 0)) {
       header.setRetainedFrom(kept.toString());
     }
+  }
+
+  /// Call it before a [#resume] that begins the history.
+  void beginEmpty() {
+    header.setLineage(Lineage.newBuilder().setBeganEmpty(true));
+  }
+
+  Lineage lineage() {
+    return header.getLineage();
+  }
+
+  /// For all further segments.
+  void setOwner(Owner owner) {
+    header.setOwner(owner);
   }
 
   ObjectName tail() {

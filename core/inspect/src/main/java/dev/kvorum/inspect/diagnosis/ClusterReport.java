@@ -113,7 +113,8 @@ record ClusterReport(MemberView local, Survey<PeerFacts> answers, boolean isRoot
             syncs.count(), syncs.countAbove(MemberFacts.Syncs.SLOW_MILLIS),
             syncs.countAbove(MemberFacts.Syncs.STALLED_MILLIS), syncs.meanNanos(), told.getSyncSeconds()),
         new MemberFacts.Backup(
-            told.getHasContinuousBackup(), told.getBackupAgeSeconds(), told.getBackupIntervalSeconds()),
+            told.getHasContinuousBackup(), told.getBackupAgeSeconds(), told.getBackupIntervalSeconds(),
+            told.getUnrestoredHistory()),
         told.getCertificatesList().stream()
             .filter(certificate -> isRoot || certificate.getPurpose().equals(Certificate.SERVER))
             .map(this::decode)

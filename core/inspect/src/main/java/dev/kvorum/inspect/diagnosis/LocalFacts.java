@@ -125,6 +125,7 @@ final class LocalFacts {
     } else {
       facts
           .setHasContinuousBackup(true)
+          .setUnrestoredHistory(backup.status().progress().getUnrestoredHistory())
           .setBackupAgeSeconds(seconds(backup.status().progress().getLagNanos()))
           .setBackupIntervalSeconds(seconds(backup.options().intervalNanos()));
     }

@@ -16,7 +16,8 @@ final class BackupFlags {
         values.number("backup-snapshot-interval"),
         values.number("backup-retention"),
         values.number("backup-retention-count"),
-        values.number("backup-buffer-bytes"));
+        values.number("backup-buffer-bytes"),
+        values.bool("backup-auto-restore"));
   }
 
   static void check(ConfigValues values) throws ValueException {
@@ -31,6 +32,10 @@ final class BackupFlags {
     ServerConfig.Backup backup = read(values);
     if (backup.intervalNanos() > TimeUnit.HOURS.toNanos(1)) {
       throw new ValueException(values.called("backup-interval") + " must be at most 1h");
+    }
+    if (backup.autoRestore() && !HealingFlags.read(values).autoJoin()) {
+      throw new ValueException(
+          values.called("backup-auto-restore") + " needs --self-heal or --initial-cluster-state=auto");
     }
     try {
       StoreUrl.parse(backup.url());

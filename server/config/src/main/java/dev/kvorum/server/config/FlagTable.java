@@ -434,6 +434,8 @@ final class FlagTable {
         "Where the cluster keeps snapshots and its log: file:///PATH or s3://BUCKET/PREFIX. The same on all members.");
     add("backup-key-file", STRING, "", "File with the keys that encrypt the backup; empty for no encryption.")
         .needs("backup-url");
+    add("backup-auto-restore", BOOL, "false", "Restore the backup when all members are empty. Needs --self-heal.")
+        .needs("backup-url");
     add("backup-interval", DURATION_WITH_DAYS, "2s", "Time between two uploads of the log.")
         .needs("backup-url");
     add("backup-snapshot-interval", DURATION_WITH_DAYS, "6h0m0s", "Time between two full snapshots.")

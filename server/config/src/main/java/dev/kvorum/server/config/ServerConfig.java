@@ -217,7 +217,7 @@ public record ServerConfig(
   /// The continuous backup, which is off if `url` is empty.
   public record Backup(
       String url, String keyFile, long intervalNanos, long snapshotNanos, long retentionNanos, long retentionCount,
-      long bufferBytes) {}
+      long bufferBytes, boolean autoRestore) {}
 
   /// The discovery service, and DNS.
   public record Discovery(

@@ -6,9 +6,9 @@ import org.junit.jupiter.api.Test;
 
 class FlagTableTest {
   @Test
-  void allFlagsOfEtcdAndTwentyMoreAreThere() {
+  void allFlagsOfEtcdAndOurOwnAreThere() {
     assertThat(FlagTable.SERVER.all().stream().filter(flag -> !flag.isHidden()).map(Flag::name))
-        .hasSize(133)
+        .hasSize(134)
         .contains("print-config", "audit-log-path", "audit-log-rotation-config-json", "warm-up-timeout");
     assertThat(FlagTable.SERVER.all().stream().filter(Flag::isHidden)).hasSize(15);
   }

@@ -1,6 +1,7 @@
 package dev.kvorum.sim.backup;
 
 import dev.kvorum.sim.client.Memory;
+import dev.kvorum.sim.cluster.Clone;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.world.Scheduler;
@@ -64,6 +65,10 @@ public final class BackupRun {
     }
     if (backup.store().list("").size() > 1) {
       cluster.count("run: backup with more than one history");
+    }
+    if (cluster.finding() == null && cluster.leader() != null && random.nextBoolean()) {
+      boolean isAlone = cluster.configurations().newest().voters().size() == 1;
+      backup.checkClone(isAlone ? Clone.Kind.values()[random.nextInt(Clone.Kind.values().length)] : Clone.Kind.FORCED);
     }
   }
 }

@@ -54,6 +54,9 @@ final class PrefixJudge {
     if (store.objects().put(path, bytes) != null || !usedNames.add(path)) {
       cluster.found("no object is overwritten", path);
     }
+    if (path.startsWith("restores/")) {
+      return;
+    }
     try {
       ObjectName name = Objects.requireNonNull(ObjectName.parse(path.substring(path.lastIndexOf('/') + 1)));
       History history =

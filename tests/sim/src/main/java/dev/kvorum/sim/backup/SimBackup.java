@@ -6,13 +6,16 @@ import dev.kvorum.backup.format.History;
 import dev.kvorum.backup.restore.Verification;
 import dev.kvorum.backup.ship.BackupStatus;
 import dev.kvorum.backup.ship.BackupTarget;
+import dev.kvorum.env.store.ObjectStore;
 import dev.kvorum.member.Member;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.client.Memory;
+import dev.kvorum.sim.cluster.Clone;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.world.Scheduler;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -115,6 +118,19 @@ public final class SimBackup {
       }
     }
     throw new Finding.Found("backup catches up", "the leader still reports a lag");
+  }
+
+  /// *A clone writes a history of its own.* Starts a clone of the leader with the same store, and ends it.
+  public void checkClone(Clone.Kind kind) {
+    List<ObjectStore.Item> before = store.list("");
+    Clone clone = new Clone(cluster, Objects.requireNonNull(cluster.leader()), kind, random.split());
+    new SimBackup(clone.cluster(), random.split(), plan, store);
+    int id = clone.runUntilBackedUp(CATCH_UP_NANOS);
+    clone.end();
+    cluster.count("end: clone " + kind);
+    if (id == 0 || before.stream().anyMatch(item -> item.name().endsWith(HexFormat.of().toHexDigits(id) + "/"))) {
+      cluster.found("a clone writes a history of its own", "the clone writes %08x, beside %s".formatted(id, before));
+    }
   }
 
   /// Waits for the backup, verifies it and restores it.

@@ -60,6 +60,7 @@ public final class Cluster {
   private Consumer<Node> leading = node -> {};
   private BiConsumer<Node, HealingEvent> healingListener = (node, event) -> {};
   private Function<Node, @Nullable BackupTarget> backups = node -> null;
+  private boolean restoresAutomatically;
   private boolean healing;
   private @Nullable Finding finding;
   private int namesGiven;
@@ -113,6 +114,15 @@ public final class Cluster {
 
   @Nullable BackupTarget backupOf(Node node) {
     return backups.apply(node);
+  }
+
+  /// Gives all members `--backup-auto-restore` at their next start.
+  void restoreAutomatically() {
+    restoresAutomatically = true;
+  }
+
+  boolean restoresAutomatically() {
+    return restoresAutomatically;
   }
 
   public FaultLedger ledger() {

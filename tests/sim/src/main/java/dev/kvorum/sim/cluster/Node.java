@@ -3,12 +3,14 @@ package dev.kvorum.sim.cluster;
 import dev.kvorum.backup.ship.BackupStatus;
 import dev.kvorum.backup.ship.BackupTarget;
 import dev.kvorum.backup.ship.ContinuousBackup;
+import dev.kvorum.backup.start.AutoRestore;
 import dev.kvorum.healing.Healing;
 import dev.kvorum.healing.join.AutoStart;
 import dev.kvorum.member.Extension;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.bootstrap.DamagedDataException;
 import dev.kvorum.member.bootstrap.Origin;
+import dev.kvorum.member.bootstrap.RestoreSource;
 import dev.kvorum.member.bootstrap.Startup;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.config.ClusterOptions;
@@ -119,6 +121,11 @@ public final class Node {
   /// Changes the flags for the next start.
   void configure(UnaryOperator<ClusterOptions> change) {
     config = config.withCluster(change);
+  }
+
+  /// Changes the advertised peer URLs for the next start.
+  void advertise(List<String> peerUrls) {
+    config = config.withAdvertised(peerUrls, config.advertised().client());
   }
 
   /// The ID of the member that last ran here. Before the first start, it is the address.
@@ -256,8 +263,12 @@ public final class Node {
       if (target != null) {
         context.memory().planBackup();
       }
+      RestoreSource source =
+          target != null && cluster.restoresAutomatically()
+              ? new AutoRestore(context.world(), config, target, Runnable::run)
+              : null;
       Startup startup =
-          config.healing().autoJoin() ? AutoStart.through(net.startup(), null) : Startup.of(this::origin);
+          config.healing().autoJoin() ? AutoStart.through(net.startup(), source) : Startup.of(this::origin);
       Extension.Factory extensions =
           (local, actions) ->
               target == null
