@@ -133,6 +133,12 @@ public final class RawNode {
     return raft.step(new Message.TransferLeader(0, transferee, 0));
   }
 
+  /// As a leader, this node commits no entry after `index`. `Long.MAX_VALUE` ends the limit. A follower still takes its
+  /// leader's commit index.
+  public void limitCommit(long index) {
+    raft.replication.limitCommit(index);
+  }
+
   /// Sending to `id` failed.
   public void reportUnreachable(long id) {
     raft.step(new Message.Unreachable(raft.id, id));

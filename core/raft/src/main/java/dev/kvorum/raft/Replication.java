@@ -17,6 +17,7 @@ final class Replication {
   private final EntryLog log;
   private final ProgressTracker tracker;
   private final long messageBytesMax;
+  private long commitMax = Long.MAX_VALUE;
 
   Replication(Raft raft) {
     this.raft = raft;
@@ -228,11 +229,19 @@ final class Replication {
   ///
   /// @return whether the commit index advanced
   boolean maybeCommit() {
-    boolean news = log.maybeCommit(tracker.committed(), raft.term());
+    boolean news = log.maybeCommit(Math.min(tracker.committed(), commitMax), raft.term());
     if (news) {
       raft.reads.releasePending();
     }
     return news;
+  }
+
+  void limitCommit(long index) {
+    boolean isRaised = index > commitMax;
+    commitMax = index;
+    if (isRaised && raft.isLeader() && maybeCommit()) {
+      broadcastAppend();
+    }
   }
 
   /// Whether an entry of this term is committed: before that, a leader does not know what is (Raft paper §8).

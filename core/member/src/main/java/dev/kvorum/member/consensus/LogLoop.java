@@ -7,6 +7,7 @@ import dev.kvorum.member.apply.DiskFailure;
 import dev.kvorum.member.apply.Halt;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.Meters;
+import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.Snapshot;
@@ -70,7 +71,7 @@ public final class LogLoop {
     loop.schedule(Purge.EVERY_NANOS, this::purge);
   }
 
-  /// @param decides whether to sync even if only the commit index is new
+  /// @param decides whether `message` commits a configuration change; it is then synced even without entries
   /// @param whenDurable gets the durable appends in order, on this loop; must be the same in each call
   void append(
       Message.StorageAppend message, boolean decides, Consumer<List<Message.StorageAppend>> whenDurable) {
@@ -83,7 +84,11 @@ public final class LogLoop {
             }
             world.failpoints().reachDisk(Failpoint.RAFT_BEFORE_SAVE);
             long begun = world.clock().nanos();
-            wal.append(message.hardState(), message.entries());
+            if (decides) {
+              appendCommitFirst(message.hardState(), message.entries());
+            } else {
+              wal.append(message.hardState(), message.entries());
+            }
             meters.walWritten(wal.writtenBytes(), world.clock().nanos() - begun);
             if (decides) {
               wal.requireSync();
@@ -93,6 +98,14 @@ public final class LogLoop {
           }
           unsynced.add(message);
         });
+  }
+
+  /// Writes the commit index before the uncommitted entries. Otherwise a torn write could leave a promoted member with
+  /// the longest log, which gives no vote, and without the commit index that lets it campaign.
+  private void appendCommitFirst(HardState state, List<Entry> entries) throws IOException {
+    int committed = (int) entries.stream().filter(entry -> entry.index() <= state.commit()).count();
+    wal.append(state, entries.subList(0, committed));
+    wal.append(HardState.EMPTY, entries.subList(committed, entries.size()));
   }
 
   /// Records a hard state of which only the commit index is new. It is written before whatever the log is given next,

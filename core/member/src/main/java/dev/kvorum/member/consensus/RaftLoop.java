@@ -20,6 +20,7 @@ import dev.kvorum.member.host.RaftTap;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.raft.ConfChange;
 import dev.kvorum.raft.ConfState;
+import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.MemoryLog;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.RaftConfig;
@@ -73,6 +74,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final TimeoutCause timeoutCause;
   private final Heartbeats heartbeats;
   private final ConfChangeFence fence;
+  private final OwnRemoval ownRemoval;
   private final WriteBacklog backlog;
   private final ProposalQueue proposals;
   private final ForwardedProposals forwarded;
@@ -133,11 +135,11 @@ public final class RaftLoop implements ApplyLoop.Source {
     this.timeoutCause = new TimeoutCause(config, node, links);
     this.heartbeats = new Heartbeats(world.clock(), config.raft().tickNanos(), context.meters()::heartbeatLate);
     this.whenDurable = done -> loop().executeShort(() -> persisted(done));
-    this.fence =
-        new ConfChangeFence(
-            log.entries(
-                Math.max(log.firstIndex(), node.committed() + 1), log.lastIndex() + 1, RaftConfig.UNLIMITED),
-            this::carryOut);
+    List<Entry> uncommitted =
+        log.entries(Math.max(log.firstIndex(), node.committed() + 1), log.lastIndex() + 1, RaftConfig.UNLIMITED);
+    this.fence = new ConfChangeFence(uncommitted, this::carryOut);
+    this.ownRemoval = new OwnRemoval(node);
+    ownRemoval.logged(uncommitted);
     configured(node.confState());
     this.status = RaftStatus.of(node, soleVoter);
     this.loop =
@@ -272,6 +274,7 @@ public final class RaftLoop implements ApplyLoop.Source {
 
   private void configured(ConfState conf) {
     soleVoter = conf.votersOutgoing().isEmpty() && conf.voters().equals(List.of(node.id()));
+    ownRemoval.limitCommit();
     tap.configured(conf);
   }
 
@@ -524,6 +527,7 @@ public final class RaftLoop implements ApplyLoop.Source {
       node.campaign(); // alone there is nobody to wait for
     }
     campaignIfWanted();
+    ownRemoval.handOver();
     readIndex.begin();
     while (node.hasReady()) {
       if (node.isLeader()) {
@@ -568,6 +572,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     for (ReadState state : ready.readStates()) {
       readIndex.confirmed(state);
     }
+    ownRemoval.logged(ready.entries());
     boolean decides = fence.closesWith(ready);
     List<Message> candidacy = new ArrayList<>();
     for (Message message : ready.messages()) {
