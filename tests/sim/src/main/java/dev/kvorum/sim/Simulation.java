@@ -33,6 +33,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -77,20 +78,18 @@ public final class Simulation {
   private final @Nullable BackupRun backupRun;
   private final SplittableRandom random;
   private boolean examined;
-  private boolean stuck;
   private boolean hasLostMajority;
 
   /// What came of a seed.
   ///
   /// @param finding null when nothing was found
-  /// @param stuck whether act two came to nothing, for the one reason there may be: [Cluster#isStuckInAChange]
   /// @param traceHash the same for the same story
   /// @param counts how often each data fault and each healing step took place
   public record Outcome(
       long seed,
       Scenario scenario,
       @Nullable Finding finding,
-      boolean stuck,
+      Set<Excuse> excuses,
       long simulatedNanos,
       long traceHash,
       long events,
@@ -173,7 +172,8 @@ public final class Simulation {
       finding = simulation.acts();
       if (finding == null) {
         Judges judges = simulation.judges();
-        revision = (simulation.isCutShort() ? judges.explained() : judges.judge()).revision();
+        revision = (simulation.hasLostMajority ? judges.explained() : judges.judge()).revision();
+        judges.excuses().forEach(simulation.cluster::excuse);
       }
     } catch (Finding.Found found) {
       finding = Objects.requireNonNullElse(simulation.cluster.finding(), found.finding());
@@ -185,7 +185,7 @@ public final class Simulation {
             seed,
             simulation.scenario,
             finding,
-            simulation.stuck,
+            simulation.cluster.excuses(),
             simulation.scheduler.now(),
             simulation.trace.hash(),
             simulation.trace.events(),
@@ -195,11 +195,6 @@ public final class Simulation {
             simulation.cluster.counts());
     simulation.cluster.end();
     return outcome;
-  }
-
-  /// Whether act two could not take place.
-  private boolean isCutShort() {
-    return stuck || hasLostMajority;
   }
 
   private Judges judges() {
@@ -245,7 +240,7 @@ public final class Simulation {
     if (cluster.finding() == null && !examined) {
       cluster.found("progress", "the examiner got no answers");
     }
-    if (backupRun != null && !stuck && cluster.finding() == null) {
+    if (backupRun != null && cluster.finding() == null) {
       backupRun.examine(memory);
     }
     if (scenario.selfHeals() && cluster.finding() == null) {
@@ -319,12 +314,12 @@ public final class Simulation {
         PROGRESS_NANOS,
         () -> watchers.stream().allMatch(watcher -> watcher.watching().toldUpTo() >= revision));
     for (Node node : staying(core)) {
-      waitFor(node.name() + " is defragmented", PROGRESS_NANOS, () -> node.member() == null || operator.defragment(node));
+      waitFor(node.name() + " is defragmented", PROGRESS_NANOS, () -> isRemoved(node) || operator.defragment(node));
       waitFor(
-          node.name() + " tells its hash", PROGRESS_NANOS, () -> node.member() == null || operator.hash(node, revision) != null);
+          node.name() + " tells its hash", PROGRESS_NANOS, () -> isRemoved(node) || operator.hash(node, revision) != null);
     }
     for (Node node : staying(core)) {
-      waitFor(node.name() + " is backed up", PROGRESS_NANOS, () -> node.member() == null || backups.take(node));
+      waitFor(node.name() + " is backed up", PROGRESS_NANOS, () -> isRemoved(node) || backups.take(node));
     }
   }
 
@@ -373,7 +368,11 @@ public final class Simulation {
 
   /// A removal that was asked for in act one may come through only now.
   private static List<Node> staying(List<Node> nodes) {
-    return nodes.stream().filter(node -> node.phase() != Node.Phase.REMOVED).toList();
+    return nodes.stream().filter(node -> !isRemoved(node)).toList();
+  }
+
+  private static boolean isRemoved(Node node) {
+    return node.phase() == Node.Phase.REMOVED;
   }
 
   /// And nobody is on the way out.
@@ -404,11 +403,8 @@ public final class Simulation {
   }
 
   private boolean isAnswered(Request request, Node node) {
-    if (stuck) {
-      return false;
-    }
     Answer answer = examiner.insist(request, node, PROGRESS_NANOS);
-    boolean served = answer != null || node.phase() == Node.Phase.REMOVED;
+    boolean served = answer != null || isRemoved(node);
     if (!served) {
       noProgress(node.name() + " answers nobody for " + PROGRESS_NANOS / SECOND + " s");
     }
@@ -417,7 +413,7 @@ public final class Simulation {
 
   private void waitFor(String what, long withinNanos, java.util.function.BooleanSupplier condition) {
     long deadline = scheduler.now() + withinNanos;
-    while (!stuck && !condition.getAsBoolean() && cluster.finding() == null) {
+    while (!condition.getAsBoolean() && cluster.finding() == null) {
       if (scheduler.now() > deadline) {
         noProgress(what + ": not within " + withinNanos / SECOND + " s");
         return;
@@ -427,12 +423,7 @@ public final class Simulation {
   }
 
   private void noProgress(String what) {
-    if (!scenario.selfHeals() && cluster.isStuckInAChange()) {
-      stuck = true;
-      scheduler.trace().event(scheduler.now(), "cluster", "is stuck in a change of its members");
-    } else {
-      cluster.found("progress", what + ": " + state());
-    }
+    cluster.found("progress", what + ": " + state());
   }
 
   private static boolean isBack(Node node, long revision) {

@@ -4,6 +4,8 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -11,6 +13,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The program behind `bin/sim`.
@@ -133,10 +136,10 @@ public final class Simulator {
   private final class Batch {
     private final long begun = System.nanoTime();
     private final Map<String, Integer> counts = new TreeMap<>();
+    private final Map<Excuse, Integer> excused = new EnumMap<>(Excuse.class);
     private long given;
     private long played;
     private long found;
-    private long stuck;
     private long simulatedNanos;
     private boolean reported;
 
@@ -158,10 +161,7 @@ public final class Simulator {
       if (played % PROGRESS_SEEDS == 0 && played < count) {
         System.err.println("so far " + rate());
       }
-      if (outcome.stuck()) {
-        stuck++;
-        out.println(describe(outcome));
-      }
+      outcome.excuses().forEach(excuse -> excused.merge(excuse, 1, Integer::sum));
       if (outcome.finding() != null) {
         found++;
         out.println(describe(outcome));
@@ -178,11 +178,14 @@ public final class Simulator {
     synchronized boolean report() {
       reported = true;
       counts.forEach((what, times) -> out.printf(Locale.ROOT, "%8d  %s%n", times, what));
-      if (stuck > 0) {
-        out.println(stuck + " stuck in a change of the members, as etcd would be (docs/SIMULATION.md)");
-      }
-      out.println(rate());
+      out.println(rate() + "; runs with an excuse: " + excuses());
       return found == 0 && played == given;
+    }
+
+    private String excuses() {
+      return Arrays.stream(Excuse.values())
+          .map(excuse -> excused.getOrDefault(excuse, 0) + " " + excuse.label())
+          .collect(Collectors.joining(", "));
     }
 
     private String rate() {
@@ -207,7 +210,9 @@ public final class Simulator {
             outcome.seed(), outcome.scenario().members(), outcome.operations(), outcome.revision(), outcome.troubles(),
             outcome.simulatedNanos() / 1e9, outcome.events(), outcome.traceHash());
     if (finding == null) {
-      return story + ": nothing found" + (outcome.stuck() ? ", but stuck in a change of the members (docs/SIMULATION.md)" : "");
+      return story
+          + ": nothing found"
+          + outcome.excuses().stream().map(excuse -> "; excused: " + excuse.label()).collect(Collectors.joining());
     }
     String members = membersMax == MEMBERS_MAX ? "" : " --members " + membersMax;
     return "FOUND by " + finding.judge() + ": " + finding.message() + "\n  " + story + "\n  replay: bin/sim" + members + " "

@@ -1,5 +1,6 @@
 package dev.kvorum.sim.backup;
 
+import dev.kvorum.sim.Excuse;
 import dev.kvorum.sim.client.Memory;
 import dev.kvorum.sim.cluster.Clone;
 import dev.kvorum.sim.cluster.Cluster;
@@ -64,7 +65,7 @@ public final class BackupRun {
       cluster.found(RestoreJudge.NAME, String.join("\n    ", problems));
     }
     if (backup.store().list("").size() > 1) {
-      cluster.count("run: backup with more than one history");
+      cluster.excuse(Excuse.SECOND_HISTORY);
     }
     if (cluster.finding() == null && cluster.leader() != null && random.nextBoolean()) {
       boolean isAlone = cluster.configurations().newest().voters().size() == 1;

@@ -5,6 +5,7 @@ import dev.kvorum.backup.format.History;
 import dev.kvorum.backup.format.LogRecord;
 import dev.kvorum.backup.format.ObjectName;
 import dev.kvorum.backup.format.Segment;
+import dev.kvorum.sim.Excuse;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.client.Memory;
 import dev.kvorum.sim.cluster.Canary;
@@ -31,7 +32,7 @@ final class PrefixJudge {
   private final MemoryStore store;
   private final BackupKeys keys;
   private final Set<String> usedNames = new HashSet<>();
-  private final Set<ObjectName> excused = new HashSet<>();
+  private final Set<ObjectName> changed = new HashSet<>();
   private final Set<Memory.KeyHash> hashes = new LinkedHashSet<>();
 
   PrefixJudge(Cluster cluster, MemoryStore store, BackupKeys keys) {
@@ -46,8 +47,8 @@ final class PrefixJudge {
   }
 
   /// Whether `object` is a snapshot with a value that the simulator has changed under valid checksums.
-  boolean isExcused(ObjectName object) {
-    return excused.contains(object);
+  boolean hasChangedCanary(ObjectName object) {
+    return changed.contains(object);
   }
 
   void put(String path, byte[] bytes, long writerId) {
@@ -62,6 +63,9 @@ final class PrefixJudge {
       History history =
           History.all(store, keys).stream().filter(each -> each.pathOf(name).equals(path)).findAny().orElseThrow();
       cluster.count("backup: stored " + name.kind());
+      if (name.kind() == ObjectName.Kind.GAP) {
+        cluster.excuse(Excuse.BACKUP_GAP);
+      }
       require(name.end().revision() == cluster.logs().revisionAt(name.index()), "the name has a wrong revision");
       if (name.kind() == ObjectName.Kind.SNAPSHOT) {
         checkSnapshot(history, name, writerId);
@@ -91,8 +95,9 @@ final class PrefixJudge {
     history.read(name, content);
     byte[] database = content.toByteArray();
     if (cluster.ledger().differs(writerId) && Canary.isChangedInDatabase(database)) {
-      excused.add(name);
-      return;
+      cluster.excuse(Excuse.CHANGED_VALUE);
+      changed.add(name);
+      database = Canary.restoredIn(database);
     }
     long applied = cluster.states().holds(name.toString(), database);
     require(

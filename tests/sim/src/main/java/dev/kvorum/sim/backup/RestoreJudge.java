@@ -8,8 +8,11 @@ import dev.kvorum.backup.restore.Replay;
 import dev.kvorum.backup.restore.Verification;
 import dev.kvorum.backup.restore.Workspace;
 import dev.kvorum.sim.Finding;
+import dev.kvorum.sim.cluster.Canary;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Databases;
+import dev.kvorum.simdisk.SimDisk;
+import dev.kvorum.state.StateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,17 +28,19 @@ record RestoreJudge(Cluster cluster, PrefixJudge states, SplittableRandom random
   Verification.Report check(History history, long revision) {
     try {
       Catalog catalog = Catalog.read(history);
-      if (catalog.objects().keySet().stream().anyMatch(states::isExcused)) {
-        cluster.count("run: backup not restored, because a snapshot has a changed value with valid checksums");
-        return new Verification.Report(List.of(), List.of(), 0);
-      }
       PrefixJudge.require(restore(new Moment.Latest(), catalog) >= revision, "it lacks revision " + revision);
       for (int i = 0; i < REVISIONS; i++) {
         Chain span = catalog.spans().get(random.nextInt(catalog.spans().size()));
         long wanted = random.nextLong(span.start().revision(), span.end().revision() + 1);
         PrefixJudge.require(restore(new Moment.AtRevision(wanted), catalog) == wanted, "it misses revision " + wanted);
       }
-      return Verification.run(catalog, workspace());
+      Verification.Report report = Verification.run(catalog, workspace());
+      // A snapshot with a changed value rightly differs from the log before it, and from the next snapshot.
+      List<String> problems =
+          report.problems().stream()
+              .filter(problem -> !(hasChangedCanary(catalog) && problem.contains("holds other keys")))
+              .toList();
+      return new Verification.Report(problems, report.gaps(), report.requests());
     } catch (IOException e) {
       throw new Finding.Found(NAME, history.name() + ": " + Finding.stackOf(e));
     }
@@ -43,11 +48,24 @@ record RestoreJudge(Cluster cluster, PrefixJudge states, SplittableRandom random
 
   /// @return the revision of the restored state
   private long restore(Moment moment, Catalog catalog) throws IOException {
-    try (Replay replay = Replay.to(moment, catalog, workspace())) {
+    Workspace workspace = workspace();
+    try (Replay replay = Replay.to(moment, catalog, workspace)) {
       cluster.count("backup: restore");
-      states.checkState("the restore to " + moment, replay.machine(), replay.position().index());
+      String source = "the restore to " + moment;
+      if (hasChangedCanary(catalog)) {
+        byte[] database = ((SimDisk) workspace.disk()).contents(workspace.file());
+        try (StateMachine restored = Databases.open(Canary.restoredIn(database))) {
+          states.checkState(source, restored, replay.position().index());
+        }
+      } else {
+        states.checkState(source, replay.machine(), replay.position().index());
+      }
       return replay.machine().keys().currentRevision();
     }
+  }
+
+  private boolean hasChangedCanary(Catalog catalog) {
+    return catalog.objects().keySet().stream().anyMatch(states::hasChangedCanary);
   }
 
   private static Workspace workspace() {

@@ -8,6 +8,7 @@ import dev.kvorum.backup.ship.BackupStatus;
 import dev.kvorum.backup.ship.BackupTarget;
 import dev.kvorum.env.store.ObjectStore;
 import dev.kvorum.member.Member;
+import dev.kvorum.sim.Excuse;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.client.Memory;
 import dev.kvorum.sim.cluster.Clone;
@@ -93,8 +94,12 @@ public final class SimBackup {
     if (status.bufferBytes() > plan.options().bufferBytesMax()) {
       cluster.found("backup buffer is bounded", node.name() + " holds " + status.bufferBytes() + " bytes");
     }
-    boolean isExcused = node.isDiskSpoilt() || cluster.ledger().isDamaged(node.id()) || member.damage().isFound();
-    if (!isExcused && status.failures() > Objects.requireNonNull(connections.get(node)).failures()) {
+    if (status.failures() <= Objects.requireNonNull(connections.get(node)).failures()) {
+      return;
+    }
+    if (node.isDiskSpoilt() || cluster.ledger().isDamaged(node.id()) || member.damage().isFound()) {
+      cluster.excuse(Excuse.BACKUP_FAILURE);
+    } else {
       cluster.found("nothing throws", "the backup of " + node.name() + " fails without a fault");
     }
   }

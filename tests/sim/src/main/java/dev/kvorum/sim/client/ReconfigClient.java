@@ -179,6 +179,11 @@ public final class ReconfigClient {
     Heard heard = caller.ask(node, TIMEOUT_NANOS, (member, from, reply) ->
         member.cluster().memberList(
             MemberListRequest.newBuilder().setLinearizable(linearizable).build(), from, reply));
+    return members(heard);
+  }
+
+  /// Decodes the answer to MemberList; null if there is none.
+  static @Nullable List<ClusterMember> members(Heard heard) {
     if (!(heard instanceof Heard.Answered answered)) {
       return null;
     }

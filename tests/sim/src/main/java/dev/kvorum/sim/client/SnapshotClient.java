@@ -8,6 +8,7 @@ import dev.kvorum.api.etcdserverpb.SnapshotResponse;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.call.StreamReply;
 import dev.kvorum.member.rpc.DamageGuard;
+import dev.kvorum.sim.Excuse;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.cluster.Canary;
 import dev.kvorum.sim.cluster.Cluster;
@@ -184,19 +185,21 @@ public final class SnapshotClient {
       stream.leave(ended);
     }
     scheduler.trace().event(scheduler.now(), "backup", host.name() + " " + ended, stream.bytes.size(), stream.parts);
-    boolean isExcused =
-        cluster.ledger().differs(member.memberId()) && Canary.isChangedInDatabase(stream.bytes.toByteArray());
-    if (ended.equals(WHOLE) && !isExcused) {
-      judge(stream);
+    if (ended.equals(WHOLE)) {
+      judge(stream, cluster.ledger().differs(member.memberId()));
     }
     return ended.equals(WHOLE);
   }
 
-  private void judge(Stream stream) {
+  private void judge(Stream stream, boolean mayHaveChangedCanary) {
     byte[] database = stream.bytes.toByteArray();
     if (stream.remaining != 0 || stream.last.length != DIGEST_BYTES || !Arrays.equals(stream.last, digest(database))) {
       cluster.found("snapshot", stream.from + " ends a stream of " + database.length + " bytes without their digest");
       return;
+    }
+    if (mayHaveChangedCanary && Canary.isChangedInDatabase(database)) {
+      cluster.excuse(Excuse.CHANGED_VALUE);
+      database = Canary.restoredIn(database);
     }
     Memory.KeyHash hash = open(stream.from, database);
     if (hash != null) {

@@ -56,7 +56,7 @@ public final class WatchClient {
     this.scheduler = cluster.scheduler();
     this.random = random;
     this.caller = new Caller(cluster, random.split(), "watch" + number);
-    this.slow = random.nextInt(4) == 0;
+    this.slow = random.nextInt(3) == 0;
     this.watching = draw(number, keys);
     memory.watches().add(watching);
   }
@@ -166,7 +166,8 @@ public final class WatchClient {
       open.lastArrivalNanos = arrival;
       scheduler.after(arrival - scheduler.now(), () -> receive(open, bytes));
       if (slow && !cluster.isHealing()) {
-        scheduler.sleep(random.nextLong(100_000_000));
+        // a long pause fills the outbox, so that the watcher falls behind
+        scheduler.sleep(random.nextLong(random.nextInt(10) == 0 ? 3_000_000_000L : 100_000_000));
       }
     }
     open.pumping = false;

@@ -51,6 +51,11 @@ public final class Canary {
     }
   }
 
+  /// A copy of `database` with the original value.
+  public static byte[] restoredIn(byte[] database) {
+    return text(database).replace(CHANGED, VALUE).getBytes(StandardCharsets.ISO_8859_1);
+  }
+
   /// @return whether the value occurs
   static boolean change(byte[] database) {
     List<Integer> offsets = offsets(database);

@@ -7,6 +7,7 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.peer.RemoteCluster;
 import dev.kvorum.raft.Message;
+import dev.kvorum.sim.Excuse;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.judge.ConfigurationJudge;
 import dev.kvorum.sim.judge.ConfirmationJudge;
@@ -24,9 +25,11 @@ import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -55,6 +58,7 @@ public final class Cluster {
   private final HealingJudge healingJudge = new HealingJudge(this);
   private final DamageJudge damageJudge = new DamageJudge(this);
   private final Map<String, Integer> counts = new TreeMap<>();
+  private final Set<Excuse> excuses = EnumSet.noneOf(Excuse.class);
   private final List<Stall> stalls = new ArrayList<>();
   private Consumer<Node> catchingUp = node -> {};
   private Consumer<Node> leading = node -> {};
@@ -71,7 +75,7 @@ public final class Cluster {
     this.scenario = scenario;
     this.network = new SimNetwork(scheduler, random.split());
     network.weather(scenario.weather());
-    this.confirmations = new ConfirmationJudge(this::found, scheduler::now, scenario.members());
+    this.confirmations = new ConfirmationJudge(this::found, scheduler::now);
     VoteJudge votes = new VoteJudge(this::found, logs, this::nameOf, this::committedByCandidate);
     network.onSend(
         message -> {
@@ -91,7 +95,7 @@ public final class Cluster {
   List<Node> addMachines(int count) {
     List<String> names = Stream.generate(this::nextName).limit(count).toList();
     Map<String, List<String>> listed = new TreeMap<>();
-    Stream.concat(nodes.stream().map(Node::name), names.stream()).forEach(name -> listed.put(name, Node.urls(name)));
+    Stream.concat(members().stream().map(Node::name), names.stream()).forEach(name -> listed.put(name, Node.urls(name)));
     for (String name : names) {
       long address = MemberIds.ofBootstrap(Node.urls(name), TOKEN);
       network.register(Node.urls(name), address);
@@ -145,6 +149,14 @@ public final class Cluster {
 
   public Map<String, Integer> counts() {
     return counts;
+  }
+
+  public void excuse(Excuse excuse) {
+    excuses.add(excuse);
+  }
+
+  public Set<Excuse> excuses() {
+    return excuses;
   }
 
   void onHealingStep(BiConsumer<Node, HealingEvent> listener) {
@@ -261,6 +273,15 @@ public final class Cluster {
     return nodes.stream().filter(node -> node.phase() != Node.Phase.REMOVED).toList();
   }
 
+  /// The number of voters that a majority must be counted of: the present ones, or all machines once they have joined.
+  int size() {
+    return Math.max(members().size(), configurations.newest().voters().size());
+  }
+
+  long intactVotersBesides(Node node) {
+    return members().stream().filter(other -> other != node && other.isIntactVoter()).count();
+  }
+
   public boolean isHealing() {
     return healing;
   }
@@ -268,63 +289,6 @@ public final class Cluster {
   /// The first thing a judge has found; null while all is well.
   public @Nullable Finding finding() {
     return finding;
-  }
-
-  /// Whether nobody can ever lead again, for a reason that is Raft's as etcd has it: configurations count once they are
-  /// applied, and commit indexes are not synced. Power has failed at the wrong moment of a promotion or a removal
-  /// (docs/SIMULATION.md).
-  public boolean isStuckInAChange() {
-    List<Node> up = nodes.stream().filter(node -> node.member() != null).toList();
-    return standing(up).stream().noneMatch(node -> node.member().hasLeader()) // learners remember one for ever
-        && (isStuckInAPromotion(up) || isStuckInARemoval(up));
-  }
-
-  /// A member that was promoted does not know it yet and does not stand; its vote is needed, and its log is ahead of all
-  /// who may stand, whose own power failed before they had written what they had sent it.
-  private boolean isStuckInAPromotion(List<Node> up) {
-    List<Node> standing = standing(up);
-    return standing.stream().noneMatch(node -> couldWin(node, up))
-        && up.stream().anyMatch(node -> isPromotedUnawares(node, up) && isAheadOfAll(node, standing));
-  }
-
-  private static List<Node> standing(List<Node> up) {
-    return up.stream().filter(node -> node.configuration().voters().contains(node.id())).toList();
-  }
-
-  /// Whether enough of its voters are there whose log is not ahead of its own.
-  private boolean couldWin(Node node, List<Node> up) {
-    List<Long> voters = node.configuration().voters();
-    long votes = up.stream().filter(other -> voters.contains(other.id()) && !isAheadOfAll(other, List.of(node))).count();
-    return votes > voters.size() / 2;
-  }
-
-  /// Whoever may stand needs the votes of members who have left: he has lost the commit index by which they knew that
-  /// they might.
-  private boolean isStuckInARemoval(List<Node> up) {
-    List<Node> standing = standing(up);
-    return !standing.isEmpty() && standing.stream().allMatch(node -> waitsForTheRemoved(node, up));
-  }
-
-  private boolean waitsForTheRemoved(Node node, List<Node> up) {
-    List<Long> voters = node.configuration().voters();
-    long there = up.stream().filter(other -> voters.contains(other.id())).count();
-    boolean someLeft = nodes.stream().anyMatch(gone -> gone.phase() == Node.Phase.REMOVED && voters.contains(gone.id()));
-    LogJudge.Position last = logs.lastBefore(node.name(), Long.MAX_VALUE);
-    return someLeft && there <= voters.size() / 2 && last != null && last.index() > node.member().committedIndex();
-  }
-
-  private static boolean isPromotedUnawares(Node node, List<Node> up) {
-    return node.isLearnerByItsOwnAccount()
-        && !node.configuration().voters().contains(node.id())
-        && up.stream().anyMatch(other -> other.configuration().voters().contains(node.id()));
-  }
-
-  private boolean isAheadOfAll(Node node, List<Node> others) {
-    LogJudge.Position ahead = logs.lastBefore(node.name(), Long.MAX_VALUE);
-    return ahead != null
-        && others.stream()
-            .map(other -> logs.lastBefore(other.name(), Long.MAX_VALUE))
-            .allMatch(last -> last == null || last.compareTo(ahead) < 0);
   }
 
   /// @param witness hears who begins to put a leader's database in the place of his own

@@ -13,6 +13,9 @@ final class DataFaults {
   /// In act one. The wait between two replacements of a member doubles.
   static final int FAULTS_MAX = 7;
 
+  /// With the default settings, a member replaces its data five times, and the fourth time after a wait of two minutes.
+  private static final int FAULTS_MAX_WITH_DEFAULTS = 2;
+
   /// How long a second process with a member's name runs.
   static final long DUPLICATE_NANOS = 3_000_000_000L;
 
@@ -43,35 +46,31 @@ final class DataFaults {
   }
 
   void scheduleNext() {
+    int faultsMax = cluster.scenario().healing().hasDefaults() ? FAULTS_MAX_WITH_DEFAULTS : FAULTS_MAX;
     cluster.scheduler().after(
         random.nextLong(2 * cluster.scenario().healing().faultEveryNanos()),
         () -> {
-          if (!cluster.isHealing() && faults < FAULTS_MAX) {
+          if (!cluster.isHealing() && faults < faultsMax) {
             injectSomewhere();
-            cluster.nodes().forEach(this::backUp);
+            cluster.members().forEach(this::backUp);
             scheduleNext();
           }
         });
   }
 
   private void backUp(Node node) {
-    if (isIntactVoter(node) && node.isReady() && (!backups.containsKey(node) || random.nextInt(3) == 0)) {
+    if (node.isIntactVoter() && node.isReady() && (!backups.containsKey(node) || random.nextInt(3) == 0)) {
       backups.put(node, node.disk().copy());
     }
   }
 
-  private boolean isIntactVoter(Node node) {
-    return cluster.ledger().isIntact(node.id()) && node.configuration().voters().contains(node.id());
-  }
-
   private boolean hasMajorityWithout(Node node) {
-    List<Node> all = cluster.nodes();
-    return all.stream().filter(other -> other != node && isIntactVoter(other)).count() > all.size() / 2;
+    return cluster.intactVotersBesides(node) > cluster.size() / 2;
   }
 
   void injectSomewhere() {
     List<Node> targets =
-        cluster.nodes().stream().filter(node -> hasMajorityWithout(node) && !node.isDiskSpoilt()).toList();
+        cluster.members().stream().filter(node -> hasMajorityWithout(node) && !node.isDiskSpoilt()).toList();
     if (targets.isEmpty()) {
       return;
     }

@@ -10,6 +10,8 @@ public final class FaultLedger {
   private final Set<Long> changedCanary = new HashSet<>();
   private final Set<Long> differing = new HashSet<>();
   private final Set<Long> slowed = new HashSet<>();
+  private final Set<Long> addedByOperator = new HashSet<>();
+  private final Set<Long> removedByOperator = new HashSet<>();
   private boolean hasSpread;
 
   public void lost(long id) {
@@ -38,6 +40,23 @@ public final class FaultLedger {
     slowed.add(id);
   }
 
+  public void addedByOperator(long id) {
+    addedByOperator.add(id);
+  }
+
+  /// The request is about to be sent.
+  public void removedByOperator(long id) {
+    removedByOperator.add(id);
+  }
+
+  public boolean isAddedByOperator(long id) {
+    return addedByOperator.contains(id);
+  }
+
+  public boolean isRemovedByOperator(long id) {
+    return removedByOperator.contains(id);
+  }
+
   public boolean isLost(long id) {
     return lost.contains(id);
   }
@@ -48,7 +67,7 @@ public final class FaultLedger {
   }
 
   public boolean isIntact(long id) {
-    return !isLost(id) && !isDamaged(id);
+    return !isLost(id) && !isDamaged(id) && !isRemovedByOperator(id);
   }
 
   public boolean hasChangedCanary(long id) {

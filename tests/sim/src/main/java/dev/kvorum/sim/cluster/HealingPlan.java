@@ -8,14 +8,23 @@ import java.util.SplittableRandom;
 /// @param finalMembers the size to which a self-healing cluster grows
 /// @param faultEveryNanos the usual time between two [DataFaults]
 /// @param crashesAtSteps whether members crash shortly after their healing steps
-public record HealingPlan(HealingOptions options, int finalMembers, long faultEveryNanos, boolean crashesAtSteps) {
+/// @param hasOperator whether an operator changes the members of a self-healing cluster
+/// @param hasDefaults whether the members get `--self-heal` and no other option
+public record HealingPlan(
+    HealingOptions options,
+    int finalMembers,
+    long faultEveryNanos,
+    boolean crashesAtSteps,
+    boolean hasOperator,
+    boolean hasDefaults) {
   private static final int[] FOUNDERS = {1, 1, 2, 3, 3, 3, 3, 3, 3, 4, 5};
 
   static int drawFounders(SplittableRandom random) {
     return FOUNDERS[random.nextInt(FOUNDERS.length)];
   }
 
-  static HealingPlan draw(SplittableRandom random, boolean selfHeals, int founders, int membersMax) {
+  static HealingPlan draw(
+      SplittableRandom random, boolean selfHeals, boolean hasDefaults, int founders, int membersMax) {
     long compareNanos = 2_000_000_000L << random.nextInt(selfHeals ? 3 : 6);
     HealingOptions options =
         HealingOptions.DEFAULT
@@ -24,9 +33,11 @@ public record HealingPlan(HealingOptions options, int finalMembers, long faultEv
             .withDefragmentation(10 + random.nextInt(50), 4_096L << random.nextInt(5));
     int target = random.nextInt(4) == 0 ? 5 : random.nextInt(4) == 0 ? founders : 3;
     return new HealingPlan(
-        selfHeals ? options.withSelfHeal() : options,
+        hasDefaults ? HealingOptions.DEFAULT.withSelfHeal() : selfHeals ? options.withSelfHeal() : options,
         Math.clamp(target, founders, membersMax),
         1_000_000_000L << random.nextInt(4),
-        random.nextBoolean());
+        random.nextBoolean(),
+        selfHeals && random.nextInt(3) == 0,
+        hasDefaults);
   }
 }

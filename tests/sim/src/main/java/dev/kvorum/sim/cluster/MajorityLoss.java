@@ -17,7 +17,7 @@ record MajorityLoss(Cluster cluster, SplittableRandom random) {
   private static final long WAIT_NANOS = 9_000_000_000L;
 
   void play() {
-    List<Node> victims = new ArrayList<>(cluster.nodes());
+    List<Node> victims = new ArrayList<>(cluster.members());
     if (victims.size() < 2) {
       return;
     }
@@ -26,7 +26,7 @@ record MajorityLoss(Cluster cluster, SplittableRandom random) {
     ConfState before = cluster.configurations().newest();
     Set<HealingStep> steps = EnumSet.noneOf(HealingStep.class);
     cluster.onHealingStep((node, event) -> steps.add(event.step()));
-    if (!inject(victims.subList(0, (cluster.nodes().size() + 1) / 2))) {
+    if (!inject(victims.subList(0, (cluster.members().size() + 1) / 2))) {
       return;
     }
     Scheduler scheduler = cluster.scheduler();
@@ -46,7 +46,7 @@ record MajorityLoss(Cluster cluster, SplittableRandom random) {
         if (random.nextBoolean()) {
           cluster.network().partition(
               victims.stream().map(Node::address).toList(),
-              cluster.nodes().stream().filter(node -> !victims.contains(node)).map(Node::address).toList());
+              cluster.members().stream().filter(node -> !victims.contains(node)).map(Node::address).toList());
         }
       }
       case 1 -> {

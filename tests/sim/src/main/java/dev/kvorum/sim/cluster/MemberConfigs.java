@@ -11,13 +11,17 @@ final class MemberConfigs {
 
   /// @param listed the value of `--initial-cluster`
   static MemberConfig of(Scenario scenario, String name, Map<String, List<String>> listed) {
-    return MemberConfig.of(name, Path.of("/" + name))
-        .withAdvertised(Node.urls(name), List.of("http://" + name + ":2379"))
-        .withCluster(
-            options ->
-                options.withInitial(listed)
-                    .withToken(Cluster.TOKEN)
-                    .withStrictReconfigCheck(scenario.extras().strictReconfig()))
+    MemberConfig config =
+        MemberConfig.of(name, Path.of("/" + name))
+            .withAdvertised(Node.urls(name), List.of("http://" + name + ":2379"))
+            .withCluster(options -> options.withInitial(listed).withToken(Cluster.TOKEN))
+            .withHealing(defaults -> scenario.healing().options());
+    return scenario.healing().hasDefaults() ? config : tuned(config, scenario);
+  }
+
+  private static MemberConfig tuned(MemberConfig config, Scenario scenario) {
+    return config
+        .withCluster(options -> options.withStrictReconfigCheck(scenario.extras().strictReconfig()))
         .withRaft(raft -> raft.withPreVote(scenario.preVote()).withLimits(scenario.sizes().raftLimits()))
         .withLog(
             log ->
@@ -33,7 +37,6 @@ final class MemberConfigs {
         .withCompaction(compaction -> compaction.withBatchRevisions(scenario.compactionBatchLimit()))
         .withLeases(leases -> leases.withCheckpoint(scenario.extras().leaseCheckpoint()))
         .withRequests(requests -> requests.withProgressNanos(scenario.progressNotifyNanos()))
-        .withHealing(defaults -> scenario.healing().options())
         .withBatches(scenario.sizes().batches());
   }
 }

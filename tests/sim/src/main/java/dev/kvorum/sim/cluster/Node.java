@@ -24,6 +24,7 @@ import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.member.peer.RemoteCluster;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
+import dev.kvorum.sim.Excuse;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.net.SimLinks;
 import dev.kvorum.sim.world.LatentDisk;
@@ -174,6 +175,11 @@ public final class Node {
     return running != null && running.isLearner();
   }
 
+  /// Whether its member knows that it votes, and the simulator has neither changed its data nor removed it.
+  boolean isIntactVoter() {
+    return cluster.ledger().isIntact(id) && configuration.voters().contains(id);
+  }
+
   private boolean isQuarantined() {
     return member != null && member.damage().isFound();
   }
@@ -303,7 +309,11 @@ public final class Node {
   /// What a crash left of the database is a whole state, and the same as everybody's.
   private void judgeDatabase() {
     Path file = config().dbFile();
-    if (diskSpoilt || (config.healing().selfHeal() && cluster.ledger().isDamaged(id)) || !disk.exists(file)) {
+    if (!disk.exists(file)) {
+      return;
+    }
+    if (diskSpoilt || (config.healing().selfHeal() && cluster.ledger().isDamaged(id))) {
+      cluster.excuse(Excuse.DAMAGED_DATABASE);
       return;
     }
     try {
@@ -346,7 +356,7 @@ public final class Node {
       scheduler.trace().event(scheduler.now(), process.name(), "halts: " + what + ": " + cause);
       boolean knowsDamage = isQuarantined() || DamagedDataException.isDamage(cause);
       if (config.healing().selfHeal() && cluster.ledger().isDamaged(id) && knowsDamage) {
-        cluster.count("run: halt on a damaged page");
+        cluster.excuse(Excuse.HALT_ON_DAMAGE);
         startsAgain = true;
         scheduler.after(0, () -> process.kill("exits"));
       } else if (!isTheDisks(cause)) {
@@ -400,7 +410,7 @@ public final class Node {
       if (host == process) {
         configuration = now;
         cluster.configurations().goesBy(name, now);
-        cluster.confirmations().configured(now);
+        cluster.confirmations().configured(name, now);
       }
     }
 
@@ -434,6 +444,7 @@ public final class Node {
       cluster.healingJudge().configured(id, before, cluster.configurations().newest());
       // A quarantined member may have read a damaged value for this entry. It serves none of the results.
       if (isQuarantined()) {
+        cluster.excuse(Excuse.QUARANTINED_RESULTS);
         cluster.logs().appliedUnjudged(name, entry);
       } else {
         cluster.logs().applied(name, entry, outcome, scheduler.now());
@@ -451,6 +462,7 @@ public final class Node {
         disk.kill();
         cluster.network().ended(id);
       }
+      cluster.confirmations().configured(name, ConfState.EMPTY);
       host = null;
       latent = null;
       links = null;

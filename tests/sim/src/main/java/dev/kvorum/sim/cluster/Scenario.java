@@ -80,7 +80,7 @@ public record Scenario(
               1 << random.nextInt(5),
               1 << random.nextInt(10),
               1 << random.nextInt(6),
-              10 << random.nextInt(8),
+              1 << random.nextInt(1 + random.nextInt(11)),
               random.nextInt(6));
       return new Sizes(
           random.nextBoolean() ? limits : RaftConfig.Limits.ETCD,
@@ -131,13 +131,14 @@ public record Scenario(
         boolean leavesBehind,
         boolean strikes,
         boolean longLeases,
-        boolean selfHeals) {
+        boolean selfHeals,
+        boolean hasDefaults) {
       long quotaLeast = valueBytesMax > 100 ? 160 << 10 : 32 << 10; // an empty database has five pages
       boolean pausesLeaders = random.nextInt(4) == 0;
       return new Extras(
           random.nextInt(3) == 0,
           pausesLeaders || random.nextInt(3) == 0, // what one remembers of an earlier leadership counts, too
-          random.nextInt(4) == 0 ? quotaLeast << random.nextInt(3) : QUOTA_NONE,
+          random.nextInt(4) == 0 && !hasDefaults ? quotaLeast << random.nextInt(3) : QUOTA_NONE,
           random.nextInt(4) == 0 && !selfHeals,
           random.nextInt(6) == 0 && !selfHeals,
           pausesLeaders,
@@ -166,6 +167,7 @@ public record Scenario(
     boolean strikes = random.nextInt(leavesBehind ? 2 : 5) == 0 && !longLeases;
     int drawn = random.nextInt(3) == 0 ? 1 : 1 + random.nextInt(longLeases ? 3 : 7);
     boolean selfHeals = random.nextInt(5) < 2 && !longLeases;
+    boolean hasDefaults = selfHeals && random.nextInt(8) == 0;
     int founders = selfHeals ? HealingPlan.drawFounders(random) : leavesBehind ? 3 + drawn / 2 : drawn;
     int members = Math.min(membersMax, founders);
     boolean calm = random.nextInt(selfHeals ? 5 : 10) == 0;
@@ -199,7 +201,7 @@ public record Scenario(
             20_000_000L << random.nextInt(8)),
         Weather.draw(random),
         Sizes.draw(random, leavesBehind || strikes),
-        Extras.draw(random, members, valueBytesMax, leavesBehind, strikes, longLeases, selfHeals),
-        HealingPlan.draw(random, selfHeals, members, membersMax));
+        Extras.draw(random, members, valueBytesMax, leavesBehind, strikes, longLeases, selfHeals, hasDefaults),
+        HealingPlan.draw(random, selfHeals, hasDefaults, members, membersMax));
   }
 }

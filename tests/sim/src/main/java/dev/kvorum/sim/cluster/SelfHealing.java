@@ -3,9 +3,8 @@ package dev.kvorum.sim.cluster;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.HealingStep;
-import dev.kvorum.sim.net.Weather;
+import dev.kvorum.sim.Excuse;
 import dev.kvorum.sim.world.Scheduler;
-import dev.kvorum.simdisk.Survival;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,16 +13,21 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /// What a run adds for a self-healing cluster: the founding, growth, [DataFaults], the judge *healthy again*, and a
-/// [MajorityLoss] at the end. No operator changes the membership. The methods advance the simulated time.
+/// [MajorityLoss] at the end. Some runs have [MemberChanges]. The methods advance the simulated time.
 public final class SelfHealing {
   private static final long SECOND = 1_000_000_000L;
   private static final long HEALTH_NANOS = 180 * SECOND;
+
+  /// The default settings compare the members once a minute, and wait longer between two replacements.
+  private static final long HEALTH_WITH_DEFAULTS_NANOS = 600 * SECOND;
 
   private final Cluster cluster;
   private final Scheduler scheduler;
   private final SplittableRandom random;
   private final HealingPlan plan;
+  private final FoundingFaults founding;
   private final DataFaults faults;
+  private final MemberChanges changes;
   private final Map<Node, HealingEvent> lastSteps = new HashMap<>();
 
   public SelfHealing(Cluster cluster, Trouble trouble, SplittableRandom random) {
@@ -31,6 +35,8 @@ public final class SelfHealing {
     this.scheduler = cluster.scheduler();
     this.random = random;
     this.plan = cluster.scenario().healing();
+    this.founding = new FoundingFaults(cluster, trouble, random.split());
+    this.changes = new MemberChanges(cluster, random.split());
     this.faults = new DataFaults(cluster, trouble, random.split());
     cluster.onHealingStep(lastSteps::put);
   }
@@ -38,30 +44,29 @@ public final class SelfHealing {
   /// Starts the machines, and returns when the first member is ready.
   public void begin() {
     cluster.count("run: self-healing");
-    cluster.network().weather(Weather.FAIR); // a founding needs three seconds without a lost call
-    for (Node node : cluster.nodes()) {
-      node.startAfter(random.nextLong(SECOND));
-      if (random.nextInt(4) == 0) {
-        scheduler.after(random.nextLong(5 * SECOND), () -> interruptFounding(node));
-      }
+    if (plan.hasDefaults()) {
+      cluster.count("run: self-healing with the default settings");
     }
     if (plan.crashesAtSteps()) {
       cluster.onHealingStep(this::crashSoon);
     }
-    await("no cluster is founded", () -> cluster.nodes().stream().anyMatch(Node::isReady));
+    founding.play();
+    await("no cluster is founded", this::superviseUntilReady);
     cluster.network().weather(cluster.scenario().weather());
     scheduleGrowth();
     faults.scheduleNext();
+    if (plan.hasOperator()) {
+      changes.begin();
+    }
   }
 
-  private void interruptFounding(Node node) {
-    if (lastSteps.isEmpty() && random.nextBoolean()) {
-      cluster.count("fault: wipe before the founding");
-      new Volume(cluster, node).wipe();
-    } else {
-      node.losePower(Survival.RANDOM);
+  /// Starts the machines that are down, unless a member is ready.
+  private boolean superviseUntilReady() {
+    boolean isReady = cluster.nodes().stream().anyMatch(Node::isReady);
+    if (!isReady) {
+      cluster.nodes().forEach(node -> node.startAfter(SECOND));
     }
-    node.startAfter(random.nextLong(SECOND));
+    return isReady;
   }
 
   private void crashSoon(Node node, HealingEvent event) {
@@ -87,16 +92,20 @@ public final class SelfHealing {
     }
   }
 
-  /// Old members keep their list, unless the listed members can all be wiped at once (ADR 17, consequences).
   private void grow(int count) {
-    List<Node> old = List.copyOf(cluster.nodes());
+    addMachines(cluster, count).forEach(Node::start);
+    cluster.count("run: growth to " + cluster.members().size());
+    scheduleGrowth();
+  }
+
+  /// Old members keep their list, unless the listed members can all be wiped at once (ADR 17, consequences).
+  static List<Node> addMachines(Cluster cluster, int count) {
+    List<Node> old = cluster.members();
     List<Node> added = cluster.addMachines(count);
     if (old.size() < 3) {
       old.forEach(node -> node.configure(options -> added.getFirst().config().cluster()));
     }
-    added.forEach(Node::start);
-    cluster.count("run: growth to " + cluster.nodes().size());
-    scheduleGrowth();
+    return added;
   }
 
   /// After the faults have ended.
@@ -116,7 +125,7 @@ public final class SelfHealing {
     cluster.nodes().stream().filter(node -> cluster.ledger().isDamaged(node.id())).forEach(Node::kill);
     await("the cluster does not heal after a restart", isSettled);
     if (hasSpreadToMajority()) {
-      cluster.count("run: cut short, because a leader has sent a changed value with valid checksums");
+      cluster.excuse(Excuse.CUT_SHORT);
       return false;
     }
     return cluster.finding() == null;
@@ -133,8 +142,8 @@ public final class SelfHealing {
 
   /// Whether each machine runs a ready voter with the right data, and there is no other member.
   boolean isHealthy() {
-    List<Long> ids = cluster.nodes().stream().map(Node::id).sorted().toList();
-    return cluster.nodes().stream().allMatch(node -> isHealthy(node, ids));
+    List<Long> ids = cluster.members().stream().map(Node::id).sorted().toList();
+    return !changes.isBusy() && cluster.members().stream().allMatch(node -> isHealthy(node, ids));
   }
 
   private boolean isHealthy(Node node, List<Long> ids) {
@@ -156,10 +165,11 @@ public final class SelfHealing {
   }
 
   private void await(String failure, BooleanSupplier condition) {
-    long deadline = scheduler.now() + HEALTH_NANOS;
+    long withinNanos = plan.hasDefaults() ? HEALTH_WITH_DEFAULTS_NANOS : HEALTH_NANOS;
+    long deadline = scheduler.now() + withinNanos;
     while (cluster.finding() == null && !condition.getAsBoolean()) {
       if (scheduler.now() > deadline) {
-        cluster.found("healthy again", failure + " within " + HEALTH_NANOS / SECOND + " s:" + describe());
+        cluster.found("healthy again", failure + " within " + withinNanos / SECOND + " s:" + describe());
       }
       scheduler.runUntil(() -> cluster.finding() != null, scheduler.now() + SECOND / 4);
     }

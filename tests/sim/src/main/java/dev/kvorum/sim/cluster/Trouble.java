@@ -63,14 +63,15 @@ public final class Trouble {
         every / 2 + random.nextLong(every),
         () -> {
           if (!cluster.isHealing()) {
-            happened++;
             happen();
             next();
           }
         });
   }
 
-  private void happen() {
+  /// Injects one fault.
+  void happen() {
+    happened++;
     List<Node> nodes = cluster.members();
     if (nodes.isEmpty()) {
       return;

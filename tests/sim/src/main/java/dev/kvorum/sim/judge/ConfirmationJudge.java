@@ -4,7 +4,9 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Message;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
@@ -12,22 +14,25 @@ import java.util.function.LongSupplier;
 /// renewal arrived.
 ///
 /// An earlier round harms a lease only if the leader is deposed during that round, which few runs show.
-/// A sole voter needs no acknowledgement, so the check ends when any member has had such a configuration.
+/// A sole voter needs no acknowledgement, so the check pauses while any member has such a configuration.
 public final class ConfirmationJudge {
   private final BiConsumer<String, String> found;
   private final LongSupplier nowNanos;
   private final Map<Round, Long> beganNanos = new HashMap<>();
   /// When the newest round with an acknowledgement began.
   private long acknowledgedRoundNanos = -1;
-  private boolean hadSoleVoter;
+  /// The machines whose configuration has one voter.
+  private final Set<String> withSoleVoter = new HashSet<>();
+
+  /// When such a configuration last ended.
+  private long soleVoterEndedNanos = -1;
 
   private record Round(long term, Bytes context) {}
 
   /// @param found receives the violated property and the details
-  public ConfirmationJudge(BiConsumer<String, String> found, LongSupplier nowNanos, int founders) {
+  public ConfirmationJudge(BiConsumer<String, String> found, LongSupplier nowNanos) {
     this.found = found;
     this.nowNanos = nowNanos;
-    this.hadSoleVoter = founders == 1;
   }
 
   public void sent(Message message) {
@@ -39,13 +44,18 @@ public final class ConfirmationJudge {
     }
   }
 
-  public void configured(ConfState configuration) {
-    hadSoleVoter |= configuration.voters().size() == 1;
+  /// @param configuration empty when the process has ended
+  public void configured(String machine, ConfState configuration) {
+    if (configuration.voters().size() == 1) {
+      withSoleVoter.add(machine);
+    } else if (withSoleVoter.remove(machine)) {
+      soleVoterEndedNanos = nowNanos.getAsLong();
+    }
   }
 
   /// A member sends the response to a renewal now.
   public void answered(long lease, long arrivedNanos) {
-    if (!hadSoleVoter && acknowledgedRoundNanos < arrivedNanos) {
+    if (withSoleVoter.isEmpty() && Math.max(soleVoterEndedNanos, acknowledgedRoundNanos) < arrivedNanos) {
       found.accept(
           "renewals are confirmed",
           "the renewal of lease %d arrived at %.3f, and the newest acknowledged round began at %.3f"

@@ -3,6 +3,7 @@ package dev.kvorum.sim.judge;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.raft.Message;
+import dev.kvorum.sim.Excuse;
 import dev.kvorum.sim.cluster.Canary;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Node;
@@ -37,7 +38,7 @@ public final class DamageJudge {
     if (informed.contains(node.host())) {
       cluster.found(NAME, node.name() + " serves data after it has reported damage");
     } else if (Canary.isChangedIn(answer)) {
-      cluster.count("read: changed value with valid checksums, not yet found");
+      cluster.excuse(Excuse.CHANGED_VALUE);
       if (!cluster.ledger().differs(node.id())) {
         cluster.found(NAME, node.name() + " serves a value that contradicts its checksums");
       }

@@ -57,13 +57,15 @@ public final class HealingJudge {
     if (!cluster.scenario().selfHeals() || before.equals(after)) {
       return;
     }
-    boolean hasRemovedVoter = !after.voters().containsAll(before.voters());
-    if (after.learners().size() > (hasRemovedVoter ? 0 : 1)) {
+    FaultLedger ledger = cluster.ledger();
+    boolean hasRemovedVoter =
+        before.voters().stream().anyMatch(id -> !after.voters().contains(id) && !ledger.isRemovedByOperator(id));
+    if (after.learners().stream().filter(id -> !ledger.isAddedByOperator(id)).count() > (hasRemovedVoter ? 0 : 1)) {
       cluster.found("one at a time", "the members change from " + before + " to " + after);
     }
     for (Node node : cluster.nodes()) {
       long id = node.id();
-      boolean hasIntactData = idsWithData.contains(id) && cluster.ledger().isIntact(id);
+      boolean hasIntactData = idsWithData.contains(id) && ledger.isIntact(id);
       if (before.voters().contains(id) && !after.voters().contains(id) && hasIntactData) {
         cluster.found("no false alarm", node.name() + " is removed, although its data is intact");
       }
@@ -82,7 +84,9 @@ public final class HealingJudge {
   public void reported(Node node, HealingEvent event) {
     FaultLedger ledger = cluster.ledger();
     switch (event.step()) {
-      case DAMAGE_FOUND, DATA_DELETED -> requireCause(ledger.isDamaged(node.id()), node, event);
+      // The directory of a removed member is outdated once a second process has joined in its place.
+      case DAMAGE_FOUND, DATA_DELETED ->
+          requireCause(ledger.isDamaged(node.id()) || ledger.isRemovedByOperator(node.id()), node, event);
       case HASH_MISMATCH -> requireCause(ledger.hasAnyChangedCanary(), node, event);
       case SLOW_LEADER -> requireCause(ledger.wasSlowed(node.id()), node, event);
       case DISABLED -> requireCause(false, node, event);

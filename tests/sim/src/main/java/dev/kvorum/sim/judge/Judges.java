@@ -2,6 +2,7 @@ package dev.kvorum.sim.judge;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.member.lease.RenewalStream;
+import dev.kvorum.sim.Excuse;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.client.Leasing;
 import dev.kvorum.sim.client.Memory;
@@ -13,7 +14,9 @@ import dev.kvorum.sim.model.Linearizer;
 import dev.kvorum.sim.model.Operation;
 import dev.kvorum.sim.model.Store;
 import dev.kvorum.state.request.Request;
+import java.util.EnumSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongBinaryOperator;
 
 /// Calls all judges over what the clients of one run remember.
@@ -25,6 +28,7 @@ public final class Judges {
   private final Known history;
   private final Map<Long, Long> revocations;
   private final LongBinaryOperator stalled;
+  private final Set<Excuse> excuses = EnumSet.noneOf(Excuse.class);
 
   /// @param drift of members' clocks, which may run out leases that much early
   /// @param history what members have done. Whether they should have is for the answers to say
@@ -51,6 +55,11 @@ public final class Judges {
     memory.hashes().forEach(hash -> judgeHash(end, compacted, hash));
     memory.leases().forEach(this::judgeLease);
     return end;
+  }
+
+  /// Those that [#judge] has needed.
+  public Set<Excuse> excuses() {
+    return excuses;
   }
 
   /// The newest compaction that nobody answered: it may have been done, though no answer had to show it.
@@ -98,12 +107,14 @@ public final class Judges {
     }
   }
 
-  private static void judgeHash(Store end, long compacted, Memory.KeyHash heard) {
+  private void judgeHash(Store end, long compacted, Memory.KeyHash heard) {
     if (heard.revision() > end.revision() || heard.compactRevision() > compacted) {
       throw new Finding.Found("hash of keys", heard + " is of what never was; the end is " + end.revision());
     }
     Integer expected = KeyHasher.hash(end, heard.compactRevision(), heard.revision());
-    if (expected != null && expected != heard.hash()) {
+    if (expected == null) {
+      excuses.add(Excuse.UNDEFINED_HASH);
+    } else if (expected != heard.hash()) {
       throw new Finding.Found("hash of keys", heard + " must be " + expected);
     }
   }

@@ -1,0 +1,43 @@
+package dev.kvorum.sim;
+
+/// Each case in which a run ends early, or a judge skips a check or accepts a violation. The last line of a batch
+/// counts the runs with each.
+public enum Excuse {
+  /// A leader has sent a changed value to so many voters that the others are no majority. The run ends early.
+  CUT_SHORT("cut short"),
+
+  /// The simulator has damaged a member's files or disk, so its database is not compared at its start.
+  DAMAGED_DATABASE("damaged database not compared"),
+
+  /// A quarantined member may have read a damaged value. The results of its entries are not compared.
+  QUARANTINED_RESULTS("results in quarantine not compared"),
+
+  /// A member has halted on a page that the simulator has damaged.
+  HALT_ON_DAMAGE("halt on a damaged page"),
+
+  /// A read or a snapshot has a value that the simulator has changed under valid checksums, and that no comparison has
+  /// found yet. The rest of a snapshot is checked.
+  CHANGED_VALUE("changed value served before it is found"),
+
+  /// The backup of a member with damaged files or a failing disk reports a failure.
+  BACKUP_FAILURE("backup failure on a damaged member"),
+
+  /// The backup has recorded a gap. No judge knows whether the gap was necessary.
+  BACKUP_GAP("gap in the backup"),
+
+  /// The store has more than one history. Only the last leader's history is restored.
+  SECOND_HISTORY("second backup history"),
+
+  /// A compaction has kept no key, so etcd's hash depends on the progress of that compaction.
+  UNDEFINED_HASH("undefined hash not compared");
+
+  private final String label;
+
+  Excuse(String label) {
+    this.label = label;
+  }
+
+  public String label() {
+    return label;
+  }
+}
