@@ -143,7 +143,8 @@ record EntryRules(
   /// leader that is safe only for the second voter, because the first has every committed entry.
   static @Nullable Origin addedByOperator(MemberConfig config, RemoteCluster cluster, boolean isLeaderless) {
     ClusterMember own = Statuses.memberAt(cluster.members(), config.advertised().peer());
-    return own == null || own.isStarted() || (isLeaderless && (own.isLearner() || cluster.members().size() != 2))
+    long voters = cluster.members().stream().filter(member -> !member.isLearner()).count();
+    return own == null || own.isStarted() || (isLeaderless && (own.isLearner() || voters != 2))
         ? null
         : new Origin.Addition(own.id(), cluster);
   }
