@@ -39,6 +39,11 @@ public final class StorageView {
     return replica.raftLoop.pendingAppendNanos();
   }
 
+  /// Whether writes are refused, because keys and leases fill their memory.
+  public boolean areKeysAtLimit() {
+    return replica.jobs.memory().isCrowded();
+  }
+
   public long leaseTtlMinSeconds() {
     return replica.machine.options().leaseTtlMinSeconds();
   }

@@ -156,6 +156,43 @@ class DoctorTrialTest {
   }
 
   @LongTier
+  @ParameterizedTest
+  @MethodSource("programs")
+  void aMemberThatWasForcedIntoItsOwnClusterIsASplitBrain(Program program) {
+    try (Cluster cluster = Cluster.start(directory, Collections.nCopies(3, program))) {
+      Node forced = follower(cluster);
+      List<Node> others = cluster.nodes().stream().filter(node -> !node.equals(forced)).toList();
+      forced.stop();
+      forced.addFlags(List.of("--force-new-cluster", "--listen-peer-urls=http://127.0.0.1:" + Ports.reserve()));
+      forced.start();
+      forced.awaitReady();
+
+      String one = forced.clientUrl();
+      String other = others.getFirst().clientUrl();
+      for (String endpoints : List.of(one + "," + other, other + "," + one, other)) {
+        DoctorRun run = DoctorRun.of(directory, endpoints, ANY_DISK);
+        assertThat(run.codes()).startsWith("split-brain");
+        assertThat(run.follow("split-brain")).contains(one, other);
+      }
+
+      others.getLast().kill();
+      assertThat(await(others.getFirst(), "different-clusters").output()).contains("does not list it");
+    }
+  }
+
+  @LongTier
+  @ParameterizedTest
+  @MethodSource("programs")
+  void frequentElectionsAreFound(Program program) {
+    try (Cluster cluster = Cluster.start(directory, Collections.nCopies(3, program))) {
+      for (int i = 0; i < 4; i++) {
+        cluster.lead(follower(cluster));
+      }
+      assertThat(doctor(cluster.leader()).codes()).containsExactly("frequent-elections");
+    }
+  }
+
+  @LongTier
   @Test
   void aBackupWhoseDirectoryIsGoneIsFound() throws Exception {
     Path store = Files.createDirectory(directory.resolve("backup"));

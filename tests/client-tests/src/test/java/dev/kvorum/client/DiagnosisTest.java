@@ -70,6 +70,20 @@ class DiagnosisTest {
     }
   }
 
+  @Test
+  void aFullDiskIsReportedUntilItHasRoom() throws Exception {
+    try (Kvorum etcd = withFewTicks().start()) {
+      etcd.clock().advance(Duration.ofSeconds(10));
+      etcd.leader().fillDisk();
+      etcd.clock().advance(Duration.ofSeconds(10));
+      assertThat(codes(etcd.client())).containsExactly("disk-full");
+
+      etcd.leader().repairDisk();
+      etcd.clock().advance(Duration.ofSeconds(10));
+      assertThat(codes(etcd.client())).isEmpty();
+    }
+  }
+
   private static EmbeddedMember follower(Kvorum cluster) {
     return cluster.members().stream().filter(member -> !member.isLeader()).findFirst().orElseThrow();
   }

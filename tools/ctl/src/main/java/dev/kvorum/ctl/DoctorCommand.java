@@ -18,6 +18,7 @@ import dev.kvorum.env.GoQuote;
 import dev.kvorum.env.NativeText;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -29,6 +30,8 @@ final class DoctorCommand {
   static final int WARNING = 10;
 
   static final int CRITICAL = 11;
+  private static final Duration ELECTION_WAIT = Duration.ofSeconds(5);
+  private static final Duration POLL = Duration.ofMillis(250);
 
   private DoctorCommand() {}
 
@@ -48,15 +51,9 @@ final class DoctorCommand {
     List<String> ignored = ignoredCodes(call);
     try (Session cluster = Session.open(call)) {
       InspectionCommands.requireFormat(cluster.display());
-      EndpointAnswers reports = EndpointAnswers.ask(cluster, cluster.endpoints(), DoctorReport.METHOD);
-      // A member that has just started, or a first handshake, can miss the second that a member waits for its peers.
-      if (!reports.received().isEmpty() && DoctorReport.of(reports).lacksMembers()) {
-        reports = reports.askAgain(cluster, DoctorReport.METHOD);
-      }
-      DoctorReport report =
-          reports.received().isEmpty() ? withoutReport(cluster, reports) : MixedCluster.examine(cluster, reports);
-      List<Finding> findings = new ArrayList<>(report.findings());
-      findings.addAll(report.endpointFindings());
+      Examination examined = examineAfterElection(cluster);
+      DoctorReport report = examined.report();
+      List<Finding> findings = new ArrayList<>(examined.findings());
       for (Certificate certificate : ownCertificates(cluster.settings().tls())) {
         CertificateRules.check(certificate, null, System.currentTimeMillis()).ifPresent(findings::add);
       }
@@ -67,6 +64,48 @@ final class DoctorCommand {
         throw new ToolException(shown.getFirst().isCritical() ? CRITICAL : WARNING, "");
       }
     }
+  }
+
+  private record Examination(DoctorReport report, List<Finding> findings) {
+    /// A report without members comes from a login that has already waited for a leader.
+    boolean mayPass() {
+      return !report.members().isEmpty() && findings.stream().anyMatch(Examination::isBrief);
+    }
+
+    /// An election and the removal of a member cause these findings for a moment.
+    private static boolean isBrief(Finding finding) {
+      return finding.code().equals(Problem.NO_LEADER.code())
+          || (finding.code().equals(Problem.DIFFERENT_CLUSTERS.code()) && finding.memberId() != 0);
+    }
+  }
+
+  private static Examination examineAfterElection(Session cluster)
+      throws ToolException, IOException, InterruptedException {
+    Examination examined = examine(cluster);
+    long deadline = System.nanoTime() + ELECTION_WAIT.toNanos(); // a dead endpoint can have delayed the first run
+    while (examined.mayPass() && System.nanoTime() - deadline < 0) {
+      Thread.sleep(POLL);
+      examined = examine(cluster);
+    }
+    return examined;
+  }
+
+  private static Examination examine(Session cluster) throws ToolException, IOException, InterruptedException {
+    EndpointAnswers reports = EndpointAnswers.ask(cluster, cluster.endpoints(), DoctorReport.METHOD);
+    // A member that has just started, or a first handshake, can miss the second that a member waits for its peers.
+    if (!reports.received().isEmpty() && DoctorReport.of(reports).lacksMembers()) {
+      reports = reports.askAgain(cluster, DoctorReport.METHOD);
+    }
+    DoctorReport report =
+        reports.received().isEmpty() ? withoutReport(cluster, reports) : MixedCluster.examine(cluster, reports);
+    List<Finding> findings = new ArrayList<>(report.findings());
+    findings.addAll(report.endpointFindings());
+    List<Finding> splits = SplitBrainRules.check(new EndpointViews(cluster, report).collect(), report.clusterId());
+    if (!splits.isEmpty()) { // the indexes may be those of different logs
+      findings.removeIf(finding -> finding.code().equals(Problem.MEMBER_BEHIND.code()));
+    }
+    findings.addAll(splits);
+    return new Examination(report, findings);
   }
 
   /// A login with a password needs a leader. Without one, only `/metrics` tells why no call is answered.

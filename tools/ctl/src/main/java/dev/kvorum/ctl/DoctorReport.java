@@ -97,21 +97,9 @@ record DoctorReport(
     return reached;
   }
 
-  /// The problems that only a client can see.
-  List<Finding> endpointFindings() throws WireFormatException {
+  /// The endpoints that have failed, although their members may be up.
+  List<Finding> endpointFindings() {
     List<Finding> found = new ArrayList<>();
-    for (Map.Entry<String, Message> answer : endpoints.received().entrySet()) {
-      long otherId = EndpointAnswers.clusterId(answer.getValue());
-      if (otherId != clusterId) {
-        found.add(
-            new Finding(
-                Problem.DIFFERENT_CLUSTERS, true, 0,
-                "The endpoint %s belongs to cluster %x, not to cluster %x."
-                    .formatted(answer.getKey(), otherId, clusterId),
-                "Clients with these endpoints write to both clusters. Correct the endpoints.",
-                new Step(Step.AS_LISTED, answer.getKey(), "member list --consistency=s -w table")));
-      }
-    }
     for (Map.Entry<String, CallException> failure : endpoints.down().entrySet()) {
       String endpoint = failure.getKey();
       if (members.stream().noneMatch(member -> !member.isReachable() && advertises(member, endpoint))) {

@@ -7,6 +7,7 @@ import dev.kvorum.api.WireFormatException;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.ToolException;
 import dev.kvorum.client.rpc.CallException;
+import dev.kvorum.client.rpc.CallOptions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -19,17 +20,23 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// The answers of several endpoints to one request without fields, in the order of the endpoints.
+/// The answers of several endpoints to one request, in the order of the endpoints.
 record EndpointAnswers(Map<String, Message> received, Map<String, CallException> failed) {
   private static final long POLL_MILLIS = 200;
 
   /// Asks all endpoints at once, each for as long as `--command-timeout` allows.
   static EndpointAnswers ask(Session cluster, Collection<String> endpoints, String method) throws InterruptedException {
+    return ask(cluster, endpoints, method, new byte[0], cluster.patience());
+  }
+
+  static EndpointAnswers ask(
+      Session cluster, Collection<String> endpoints, String method, byte[] request, CallOptions options)
+      throws InterruptedException {
     EndpointAnswers answers = new EndpointAnswers(new LinkedHashMap<>(), new LinkedHashMap<>());
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Map<String, Future<Message>> calls = new LinkedHashMap<>();
       for (String endpoint : endpoints) {
-        calls.put(endpoint, threads.submit(() -> askOne(cluster, endpoint, method)));
+        calls.put(endpoint, threads.submit(() -> askOne(cluster, endpoint, method, request, options)));
       }
       for (Map.Entry<String, Future<Message>> call : calls.entrySet()) {
         try {
@@ -43,10 +50,10 @@ record EndpointAnswers(Map<String, Message> received, Map<String, CallException>
   }
 
   /// Does not wait for a closed port to open.
-  private static Message askOne(Session cluster, String endpoint, String method)
+  private static Message askOne(Session cluster, String endpoint, String method, byte[] request, CallOptions options)
       throws CallException, InterruptedException {
     try (Session member = cluster.to(endpoint)) {
-      Future<byte[]> response = member.calls().ask(method, new byte[0], member.patience());
+      Future<byte[]> response = member.calls().ask(method, request, options);
       while (true) {
         try {
           return new Message(response.get(POLL_MILLIS, TimeUnit.MILLISECONDS));
@@ -71,12 +78,17 @@ record EndpointAnswers(Map<String, Message> received, Map<String, CallException>
 
   /// Asks the endpoints that have answered or lack the method, and keeps the failures of the others.
   EndpointAnswers askAgain(Session cluster, String method) throws InterruptedException {
+    EndpointAnswers answers = ask(cluster, up(), method);
+    answers.failed.putAll(down());
+    return answers;
+  }
+
+  /// The endpoints that have answered, or lack the method.
+  List<String> up() {
     Map<String, CallException> down = down();
     List<String> up = new ArrayList<>(received.keySet());
     failed.keySet().stream().filter(endpoint -> !down.containsKey(endpoint)).forEach(up::add);
-    EndpointAnswers answers = ask(cluster, up, method);
-    answers.failed.putAll(down);
-    return answers;
+    return up;
   }
 
   /// The failures, without those of endpoints that run but do not serve the method.

@@ -33,7 +33,8 @@ import java.util.regex.Pattern;
 
 /// Collects the facts for `doctor` through etcd's API. No call needs a leader, so the alarms come from `Status`.
 final class EtcdExamination {
-  private static final String STATUS = "etcdserverpb.Maintenance/Status";
+  static final String STATUS = "etcdserverpb.Maintenance/Status";
+  static final String MEMBER_LIST = "etcdserverpb.Cluster/MemberList";
   private static final Pattern ALARM_MEMBER = Pattern.compile("memberID: *(\\d+)");
   private static final Duration POLL = Duration.ofMillis(250);
 
@@ -55,7 +56,7 @@ final class EtcdExamination {
   DoctorReport run(long historyBytes) throws ToolException, IOException, InterruptedException {
     record(given);
     List<Message> listed =
-        EndpointAnswers.ask(cluster, endpoints.values(), "etcdserverpb.Cluster/MemberList").first()
+        EndpointAnswers.ask(cluster, endpoints.values(), MEMBER_LIST).first()
             .messages(Pb.MemberListResponse.MEMBERS);
     List<String> urls = new ArrayList<>();
     for (Message member : listed) {
@@ -72,7 +73,8 @@ final class EtcdExamination {
     }
     members.sort(Comparator.comparing(ExaminedMember::name));
     unchecked.add("etcd's API tells no growth, no peer or CA certificates, and no time of the last snapshot.");
-    unchecked.add("Disk times cover a member's whole uptime, so a recent slowdown can be missed.");
+    unchecked.add("Memory and free disk space are unknown, and different data shows only as the CORRUPT alarm.");
+    unchecked.add("Disk times and elections cover a member's whole uptime, so a recent problem can be missed.");
     ClusterFacts all =
         new ClusterFacts(
             members, raisers("NOSPACE"), !raisers("CORRUPT").isEmpty(), historyBytes, System.currentTimeMillis());

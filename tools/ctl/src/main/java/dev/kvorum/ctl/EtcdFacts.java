@@ -60,7 +60,16 @@ final class EtcdFacts {
         hasMetrics() ? syncs() : Syncs.NONE,
         hasMetrics() ? backup() : Backup.UNKNOWN,
         chain.isEmpty() ? List.of() : List.of(Certificate.ofChain(Certificate.SERVER, "", chain)),
-        status.texts(Pb.StatusResponse.ERRORS).stream().anyMatch(error -> error.contains("is damaged")));
+        status.texts(Pb.StatusResponse.ERRORS).stream().anyMatch(error -> error.contains("is damaged")),
+        new MemberFacts.Events(leaderChanges(), false),
+        MemberFacts.Shortages.NONE);
+  }
+
+  /// The metric counts since the member's start, so this is a mean for a member that has run for longer.
+  private long leaderChanges() {
+    long windowSeconds = MemberFacts.Events.LEADER_CHANGE_SECONDS;
+    long changes = Math.max(0, value("etcd_server_leader_changes_seen_total") - 1);
+    return uptimeSeconds() == 0 ? 0 : changes * windowSeconds / Math.max(windowSeconds, uptimeSeconds());
   }
 
   private History history() throws WireFormatException {

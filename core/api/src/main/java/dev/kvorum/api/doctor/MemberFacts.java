@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// @param history null if it is unknown
 public record MemberFacts(
     Raft raft, Space space, @Nullable History history, Syncs syncs, Backup backup, List<Certificate> certificates,
-    boolean isDamaged) {
+    boolean isDamaged, Events events, Shortages shortages) {
 
   /// @param leaderId 0 for none
   /// @param settledIndex the commit index of at least [#SETTLE_SECONDS] ago, or 0
@@ -71,5 +71,22 @@ public record MemberFacts(
     public Backup(boolean isContinuous, long ageSeconds, long intervalSeconds) {
       this(isContinuous, ageSeconds, intervalSeconds, "");
     }
+  }
+
+  /// @param leaderChanges in the last [#LEADER_CHANGE_SECONDS], without the first leader after the member's start
+  /// @param hasMismatch whether the latest comparisons with the other members have found different data
+  public record Events(long leaderChanges, boolean hasMismatch) {
+    public static final Events NONE = new Events(0, false);
+    public static final int LEADER_CHANGE_SECONDS = 900;
+  }
+
+  /// @param memoryRefusals of the budget for requests, in the last [#REFUSAL_SECONDS]
+  /// @param areKeysAtLimit whether the member refuses writes, because keys and leases fill their memory
+  /// @param isDiskFull whether the file system of the database or of the WAL has less than [#FREE_BYTES_MIN]
+  public record Shortages(long memoryRefusals, boolean areKeysAtLimit, boolean isDiskFull) {
+    public static final Shortages NONE = new Shortages(0, false, false);
+    public static final int REFUSAL_SECONDS = 300;
+    /// Two segments of the WAL.
+    public static final long FREE_BYTES_MIN = 128_000_000;
   }
 }

@@ -1,9 +1,12 @@
 package dev.kvorum.api.doctor;
 
+import java.util.Comparator;
 import java.util.List;
 
 /// The leader, the members that are down, and the number of voters.
 final class QuorumRules {
+  private static final int LEADER_CHANGES_MAX = 3;
+
   private QuorumRules() {}
 
   static void check(ClusterFacts cluster, List<Finding> findings) {
@@ -20,6 +23,21 @@ final class QuorumRules {
     if (cluster.voters().size() % 2 == 0 && cluster.failuresTolerated() >= 0) {
       findings.add(evenVoters(cluster));
     }
+    long changesMax = Math.max(LEADER_CHANGES_MAX, cluster.voters().size()); // a rolling restart needs one per voter
+    cluster.answering().stream()
+        .filter(member -> member.facts().events().leaderChanges() > changesMax)
+        .max(Comparator.comparingLong(member -> member.facts().events().leaderChanges()))
+        .ifPresent(member -> findings.add(frequentElections(cluster, member)));
+  }
+
+  private static Finding frequentElections(ClusterFacts cluster, ExaminedMember witness) {
+    return new Finding(
+        Problem.FREQUENT_ELECTIONS, false, 0,
+        "Member " + witness.label() + " has seen " + witness.facts().events().leaderChanges() + " leader changes in "
+            + Figures.time(MemberFacts.Events.LEADER_CHANGE_SECONDS) + ". Requests can fail at each change.",
+        "Check the disks, the peer network, the processor time and the memory of the members. On a slow network, raise"
+            + " --heartbeat-interval and --election-timeout. Repeat the command to see whether the term still rises.",
+        cluster.statusOfAll());
   }
 
   private static Finding noQuorum(ClusterFacts cluster) {

@@ -3,9 +3,11 @@ package dev.kvorum.api.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.doctor.MemberFacts.Backup;
+import dev.kvorum.api.doctor.MemberFacts.Events;
 import dev.kvorum.api.doctor.MemberFacts.Growth;
 import dev.kvorum.api.doctor.MemberFacts.History;
 import dev.kvorum.api.doctor.MemberFacts.Raft;
+import dev.kvorum.api.doctor.MemberFacts.Shortages;
 import dev.kvorum.api.doctor.MemberFacts.Space;
 import dev.kvorum.api.doctor.MemberFacts.Syncs;
 import java.util.ArrayList;
@@ -35,9 +37,12 @@ class DoctorTest {
     boolean isUp = true;
     boolean isLearner;
     boolean isDamaged;
+    Events events = Events.NONE;
+    Shortages shortages = Shortages.NONE;
 
     ExaminedMember build(int id) {
-      MemberFacts facts = new MemberFacts(raft, space, history, syncs, backup, certificates, isDamaged);
+      MemberFacts facts =
+          new MemberFacts(raft, space, history, syncs, backup, certificates, isDamaged, events, shortages);
       return new ExaminedMember(id, "m" + id, List.of("http://m" + id), isLearner, isUp, isUp ? facts : null);
     }
   }
@@ -202,5 +207,37 @@ class DoctorTest {
     follower.isUp = false;
     assertFound("member-down", "even-voters");
     assertThat(findings()).noneMatch(finding -> finding.command(Step::line).contains("promote"));
+  }
+
+  @Test
+  void aRollingRestartIsNoFrequentElection() {
+    follower.events = new Events(3, false);
+    assertFound();
+    follower.events = new Events(5, false);
+    assertFound("frequent-elections");
+    all.addAll(List.of(new Draft(), new Draft()));
+    assertFound();
+  }
+
+  @Test
+  void aMismatchIsReportedUnlessAnotherFindingExplainsIt() {
+    leader.events = new Events(0, true);
+    assertFound("members-differ!");
+    follower.isDamaged = true;
+    assertFound("member-damaged!");
+  }
+
+  @Test
+  void theOnlyMemberIsNotToldOfOthers() {
+    all.retainAll(List.of(leader));
+    leader.isDamaged = true;
+    assertThat(findings().get(0).advice()).startsWith("It is the only member.").doesNotContain("replace", "voter");
+  }
+
+  @Test
+  void lowMemoryIsCriticalWhenItStopsAllPuts() {
+    leader.shortages = new Shortages(1, false, true);
+    follower.shortages = new Shortages(1, true, false);
+    assertFound("low-memory!", "disk-full", "low-memory");
   }
 }

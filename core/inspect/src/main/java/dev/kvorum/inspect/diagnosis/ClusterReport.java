@@ -119,7 +119,9 @@ record ClusterReport(MemberView local, Survey<PeerFacts> answers, boolean isRoot
             .filter(certificate -> isRoot || certificate.getPurpose().equals(Certificate.SERVER))
             .map(this::decode)
             .toList(),
-        told.getIsDamaged());
+        told.getIsDamaged(),
+        new MemberFacts.Events(told.getLeaderChanges(), told.getHasMismatch()),
+        new MemberFacts.Shortages(told.getMemoryRefusals(), told.getAreKeysAtLimit(), told.getIsDiskFull()));
   }
 
   private Certificate decode(PeerCertificate told) {

@@ -12,6 +12,8 @@ import dev.kvorum.member.MemberView;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.AutoCompaction;
 import dev.kvorum.member.consensus.RaftStatus;
+import dev.kvorum.member.host.HealingLog;
+import dev.kvorum.member.host.HealingStep;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +60,8 @@ final class LocalFacts {
     addSpace(facts, now);
     addSyncs(facts, now, earlier);
     addBackup(facts, now);
+    addEvents(facts, now, earlier);
+    addShortages(facts, now, earlier);
     for (Certificate certificate : certificates) {
       facts.addCertificates(
           PeerCertificate.newBuilder()
@@ -117,6 +121,28 @@ final class LocalFacts {
     }
     facts.setSyncs(now.syncs().since(from.syncs()).toMessage());
     facts.setSyncSeconds(Math.max(1, seconds(now.nanos() - from.nanos())));
+  }
+
+  private void addEvents(PeerFacts.Builder facts, Reading now, List<Reading> earlier) {
+    Reading from = oldestWithin(MemberFacts.Events.LEADER_CHANGE_SECONDS, now, earlier);
+    facts.setLeaderChanges(now.leaderChanges() - from.leaderChanges());
+    // Each comparison repeats a lasting mismatch. The removal of a member may have ended it.
+    long repeatNanos = HealingLog.REPEAT_NANOS + 2 * local.config().healing().compareNanos();
+    long ageNanos = local.healingLog().nanosSince(HealingStep.HASH_MISMATCH);
+    long sinceRemovalNanos = now.nanos() - now.removedAtNanos();
+    facts.setHasMismatch(ageNanos < repeatNanos && (now.removedMembers() == 0 || ageNanos < sinceRemovalNanos));
+  }
+
+  private void addShortages(PeerFacts.Builder facts, Reading now, List<Reading> earlier) {
+    Reading from = oldestWithin(MemberFacts.Shortages.REFUSAL_SECONDS, now, earlier);
+    facts
+        .setMemoryRefusals(now.memoryRefusals() - from.memoryRefusals())
+        .setAreKeysAtLimit(local.storage().areKeysAtLimit())
+        .setIsDiskFull(sampler.freeDiskBytes() < MemberFacts.Shortages.FREE_BYTES_MIN);
+  }
+
+  private static Reading oldestWithin(long seconds, Reading now, List<Reading> earlier) {
+    return earlier.stream().filter(each -> seconds(now.nanos() - each.nanos()) <= seconds).findFirst().orElse(now);
   }
 
   private void addBackup(PeerFacts.Builder facts, Reading now) {

@@ -7,7 +7,8 @@ import dev.kvorum.state.backend.BackendSize;
 /// @param timeMillis see [Sampler#nowMillis]
 /// @param compactedAtNanos the first reading with this `compactRevision`
 /// @param snapshotAtNanos the first reading with this number of `snapshots` sent to clients
+/// @param removedAtNanos the first reading with this number of `removedMembers`
 record Reading(
     long nanos, long timeMillis, Latencies reads, Latencies writes, Latencies syncs, BackendSize size, long keys,
     long commitIndex, long revision, long compactRevision, long compactedAtNanos, long snapshots,
-    long snapshotAtNanos) {}
+    long snapshotAtNanos, int removedMembers, long removedAtNanos, long leaderChanges, long memoryRefusals) {}

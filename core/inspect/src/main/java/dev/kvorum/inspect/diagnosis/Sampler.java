@@ -1,10 +1,12 @@
 package dev.kvorum.inspect.diagnosis;
 
 import dev.kvorum.env.Clock;
+import dev.kvorum.env.Disk;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -26,6 +28,7 @@ final class Sampler {
   private final long originMillis;
   private volatile List<Reading> readings = List.of();
   private volatile GrowthForecast forecast = GrowthForecast.EMPTY;
+  private volatile long freeDiskBytes = Long.MAX_VALUE;
   private long minuteEndNanos;
   private long lowBytes = Long.MAX_VALUE;
   private long highBytes;
@@ -65,9 +68,22 @@ final class Sampler {
     kept.add(now);
     readings = kept;
     recordSize(now);
+    local.storage().diskLoop().execute(this::measureDisk);
     // All members sample at the same times of the day, so that their samples can be added.
     long delayMillis = nearestSlot(now.timeMillis()) + INTERVAL_MILLIS - now.timeMillis();
     local.loop().schedule(TimeUnit.MILLISECONDS.toNanos(delayMillis), this::sample);
+  }
+
+  /// On the disk loop, because the file system can make the call wait.
+  private void measureDisk() {
+    Disk disk = local.world().disk();
+    List<Path> directories = List.of(local.config().snapDir(), local.config().walDir());
+    freeDiskBytes = directories.stream().filter(disk::exists).mapToLong(disk::freeBytes).min().orElse(Long.MAX_VALUE);
+  }
+
+  /// On the fuller of the file systems of the database and the WAL, at the last reading.
+  long freeDiskBytes() {
+    return freeDiskBytes;
   }
 
   static long nearestSlot(long millis) {
@@ -94,6 +110,7 @@ final class Sampler {
     long commitIndex = local.raft().committed();
     long nanos = clock.nanos();
     long snapshots = metrics == null ? 0 : Arrays.stream(metrics.backendSnapshotDuration.counts()).sum();
+    int removed = local.state().membership().removedIds().size();
     try (KvView view = local.state().view()) {
       long compacted = Math.max(0, view.compactRevision());
       return new Reading(
@@ -101,7 +118,9 @@ final class Sampler {
           metrics == null ? Latencies.NONE : Latencies.of(metrics.walSyncDuration), local.state().backendSize(),
           view.count(KeyRange.all(), 0), commitIndex, view.currentRevision(), compacted,
           last != null && last.compactRevision() == compacted ? last.compactedAtNanos() : nanos, snapshots,
-          last != null && last.snapshots() == snapshots ? last.snapshotAtNanos() : nanos);
+          last != null && last.snapshots() == snapshots ? last.snapshotAtNanos() : nanos, removed,
+          last != null && last.removedMembers() == removed ? last.removedAtNanos() : nanos,
+          metrics == null ? 0 : Math.max(0, (long) metrics.leaderChangesSeen.value() - 1), local.memory().refusals());
     }
   }
 

@@ -46,6 +46,11 @@ public final class StateMemory {
     return memory.share(Part.WRITES) / EARLY_COMMIT_PARTS;
   }
 
+  /// Whether keys and leases have reached their limit.
+  public boolean isCrowded() {
+    return crowded;
+  }
+
   public boolean hasRoomFor(Request request) {
     long cost = RequestCost.of(request);
     boolean movesOn = allCompacted && cost <= SMALL_BYTES && !(request instanceof Request.LeaseGrant);

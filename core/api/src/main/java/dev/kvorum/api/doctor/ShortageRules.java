@@ -1,0 +1,51 @@
+package dev.kvorum.api.doctor;
+
+import dev.kvorum.api.doctor.MemberFacts.Shortages;
+import java.util.List;
+
+/// Members that lack memory or disk space.
+final class ShortageRules {
+  private ShortageRules() {}
+
+  static void check(ClusterFacts cluster, List<Finding> findings) {
+    for (ExaminedMember member : cluster.answering()) {
+      Shortages shortages = member.facts().shortages();
+      if (shortages.isDiskFull()) {
+        findings.add(diskFull(member));
+      }
+      if (shortages.areKeysAtLimit()) {
+        findings.add(keysAtLimit(cluster, member));
+      } else if (shortages.memoryRefusals() > 0) {
+        findings.add(refusals(member, shortages.memoryRefusals()));
+      }
+    }
+  }
+
+  private static Finding diskFull(ExaminedMember member) {
+    return new Finding(
+        Problem.DISK_FULL, false, member.id(),
+        "The disk of member " + member.label() + " has less than " + Figures.bytes(Shortages.FREE_BYTES_MIN)
+            + " free. The member exits when a write fails.",
+        "Enlarge the file system of its data directory or WAL, or delete other files there. On the member's machine,"
+            + " the command shows the free space.",
+        Step.shell("df -h"));
+  }
+
+  private static Finding keysAtLimit(ClusterFacts cluster, ExaminedMember member) {
+    return new Finding(
+        Problem.LOW_MEMORY, true, member.id(),
+        "Keys and leases fill their memory in member " + member.label() + ". Puts fail with \"too many requests\".",
+        "Raise the memory limit and restart the member, or delete keys and compact. The command shows the prefixes.",
+        cluster.etcdctl("du"));
+  }
+
+  private static Finding refusals(ExaminedMember member, long count) {
+    return new Finding(
+        Problem.LOW_MEMORY, false, member.id(),
+        "Member " + member.label() + " had no memory for " + Figures.count(count, "request", "requests")
+            + " in the last " + Figures.time(Shortages.REFUSAL_SECONDS) + ". Clients get \"too many requests\".",
+        "Raise the memory limit and restart the member, or send fewer large requests at once. The command shows who"
+            + " sends the most.",
+        member.etcdctl("top"));
+  }
+}
