@@ -51,7 +51,7 @@ public record DamageRemedy(MemberConfig config, boolean isAlone) {
         }
       }
     }
-    return ids.equals(Set.of(log.metadata().nodeId()));
+    return ids.size() == 1 && ids.contains(log.metadata().nodeId());
   }
 
   /// @param finding names the damaged file, if there is one
