@@ -49,6 +49,16 @@ public interface Disk {
     return 0;
   }
 
+  /// The number of the file's inode. Some file systems give new numbers at each mount. 0 when this disk cannot tell.
+  default long fileNumber(Path file) throws IOException {
+    return 0;
+  }
+
+  /// When the content or the attributes of `file` last changed. No program can set it. 0 when this disk cannot tell.
+  default long changedNanos(Path file) throws IOException {
+    return 0;
+  }
+
   /// The space that this process may still use on the file system of `directory`. A disk that sets no limit returns
   /// `Long.MAX_VALUE`.
   default long freeBytes(Path directory) {

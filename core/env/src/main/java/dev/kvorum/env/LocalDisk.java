@@ -77,9 +77,17 @@ public abstract class LocalDisk implements Disk {
   /// From the inode number and the inode's change time, which no program can set.
   @Override
   public long changeStamp(Path file) throws IOException {
-    long inode = (Long) Files.getAttribute(file, "unix:ino");
-    FileTime changed = (FileTime) Files.getAttribute(file, "unix:ctime");
-    return changed.to(TimeUnit.NANOSECONDS) ^ Long.reverse(inode);
+    return changedNanos(file) ^ Long.reverse(fileNumber(file));
+  }
+
+  @Override
+  public long fileNumber(Path file) throws IOException {
+    return (Long) Files.getAttribute(file, "unix:ino");
+  }
+
+  @Override
+  public long changedNanos(Path file) throws IOException {
+    return ((FileTime) Files.getAttribute(file, "unix:ctime")).to(TimeUnit.NANOSECONDS);
   }
 
   @Override

@@ -8,12 +8,18 @@ import dev.kvorum.healing.join.JoinService;
 import dev.kvorum.healing.join.Promotion;
 import dev.kvorum.healing.join.StatusService;
 import dev.kvorum.healing.join.Withdrawal;
+import dev.kvorum.healing.log.LeaderCheck;
+import dev.kvorum.healing.log.OwnOutline;
 import dev.kvorum.healing.space.SpaceRecovery;
 import dev.kvorum.member.Extension;
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
-import dev.kvorum.member.bootstrap.MemberDirectory;
+import dev.kvorum.member.bootstrap.OriginalMark;
 import dev.kvorum.member.bootstrap.Startup;
+import dev.kvorum.raft.Entry;
+import dev.kvorum.raft.Message;
+import dev.kvorum.state.keys.Changes;
+import dev.kvorum.wal.SnapStore;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -26,23 +32,35 @@ public final class Healing implements Extension {
 
   private final MemberView local;
   private final MemberActions actions;
+  private final HealthMonitor health;
+  private final OwnOutline outline;
+  private final LeaderCheck leaderCheck;
+  private final HashComparison comparison;
+
+  /// Whether the member was started with `--initial-cluster-state=auto` or `--self-heal`.
+  private final boolean isAutomatic;
 
   public Healing(MemberView local, MemberActions actions) {
     this.local = local;
     this.actions = actions;
+    this.isAutomatic = local.startCheck() != Startup.Check.NONE;
+    this.health = new HealthMonitor(local);
+    this.outline = new OwnOutline(local);
+    this.leaderCheck = new LeaderCheck(local, actions, outline);
+    this.comparison = new HashComparison(local, actions);
   }
 
   @Override
   public void start() {
-    HealthMonitor health = new HealthMonitor(local);
     Withdrawal withdrawal = new Withdrawal(local, actions, health);
     actions.damage().whenFound(withdrawal::quarantine);
-    new StatusService(local).start();
+    new StatusService(local, health, outline).start();
     new JoinService(local, actions, health).start();
     if (local.config().healing().autoJoin()) {
       health.start();
     }
-    if (local.startCheck() != Startup.Check.NONE) {
+    if (isAutomatic) {
+      leaderCheck.start(health);
       new Promotion(local, actions, health).start();
       local.storage().diskLoop().schedule(RENEW_MARK_NANOS, this::renewMark);
     }
@@ -51,14 +69,47 @@ public final class Healing implements Extension {
       new DeletionCheck(local, actions, withdrawal).start();
     }
     new Scrubber(local, actions).start();
-    new HashComparison(local, actions).start();
+    comparison.start();
     new SpaceRecovery(local, actions, health).start();
     new SlowLeader(local, actions, health).start();
   }
 
+  @Override
+  public boolean admits(Message message) {
+    return !isAutomatic || leaderCheck.admits(message);
+  }
+
+  @Override
+  public SnapStore.DatabaseCheck receiving(long index) throws IOException {
+    return comparison.receiving(index);
+  }
+
+  @Override
+  public void applied(Entry entry, Changes changes, long revision) {
+    comparison.applied();
+    if (isAutomatic) {
+      outline.applied(entry);
+    }
+  }
+
+  @Override
+  public void ready() {
+    if (isAutomatic) {
+      outline.complete();
+    }
+  }
+
+  @Override
+  public void stateReplaced() {
+    comparison.stateReplaced();
+    if (isAutomatic) {
+      outline.complete();
+    }
+  }
+
   private void renewMark() {
     try {
-      new MemberDirectory(local.world().disk(), local.config()).renewOriginalMark();
+      new OriginalMark(local.world().disk(), local.config()).renew();
     } catch (IOException e) {
       LOG.atWarn().addKeyValue("error", e.toString()).log("failed to renew the mark of the data directory");
     }

@@ -40,6 +40,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Members whose databases were changed in a way that no checksum shows.
 class HashComparisonTest {
@@ -83,10 +85,14 @@ class HashComparisonTest {
   }
 
   private static void edit(LiveMember live, Edit... edits) throws IOException {
+    edit(live, "key", edits);
+  }
+
+  private static void edit(LiveMember live, String bucket, Edit... edits) throws IOException {
     try (Bolt bolt = Bolt.open(Disks.ofThisMachine(), live.member.config().dbFile(), BoltOptions.defaults());
         WriteTx tx = bolt.beginWrite()) {
       for (Edit edit : edits) {
-        edit.apply(Objects.requireNonNull(tx.root().bucket(Bytes.utf8("key").array())));
+        edit.apply(Objects.requireNonNull(tx.root().bucket(Bytes.utf8(bucket).array())));
       }
       tx.commit();
     }
@@ -116,6 +122,25 @@ class HashComparisonTest {
                   + " revision 5 has key \"k5*\"... here but key \"k5\" there");
       assertThat(cluster.leader().put("k", "v")).isEqualTo(7);
       assertThat(cluster.leader().member.alarms()).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"authUsers, the users differ", "authRoles, the roles differ", "lease, the lease IDs differ"})
+  void anExtraUserRoleOrLeaseIsFoundWhileLeasesAreGranted(String bucket, String why) throws Exception {
+    try (LiveCluster cluster = cluster(3, HashComparisonTest::comparing)) {
+      LiveMember leader = cluster.leader();
+      int at = cluster.members.indexOf(cluster.follower());
+      byte[] record = bucket.equals("lease") ? new byte[] {8, 7, 16, 100} : new byte[] {10, 1, 'x'};
+      cluster.stop(at);
+      edit(cluster.members.get(at), bucket, records -> records.put(new byte[] {'x'}, record));
+      cluster.restart(at);
+
+      LiveMember wrong = cluster.members.get(at);
+      for (int id = 100; id < 10_000 && !wrong.member.damage().isFound(); id++) {
+        leader.grant(id, 1_000);
+      }
+      assertThat(awaitQuarantine(cluster, wrong)).endsWith(why);
     }
   }
 
@@ -250,6 +275,7 @@ class HashComparisonTest {
     for (int i = 0; i < 40; i++) {
       leader.put("k" + random.nextInt(8), "v" + i);
       if (random.nextBoolean()) {
+        leader.grant(0, 1_000);
         leader.delete("k" + random.nextInt(8));
       }
       if (random.nextInt(8) == 0) {

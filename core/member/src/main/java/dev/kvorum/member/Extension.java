@@ -1,7 +1,10 @@
 package dev.kvorum.member;
 
 import dev.kvorum.raft.Entry;
+import dev.kvorum.raft.Message;
 import dev.kvorum.state.keys.Changes;
+import dev.kvorum.wal.SnapStore;
+import java.io.IOException;
 import java.util.List;
 
 /// A part of Kvorum that etcd does not have, and that a member runs without knowing it: healing, the backup or
@@ -30,6 +33,19 @@ public interface Extension {
   default void stateReplaced() {}
 
   default void leads(boolean isLeader) {}
+
+  /// Whether Raft gets a message from a peer. Any thread, also before [#start].
+  default boolean admits(Message message) {
+    return true;
+  }
+
+  /// The leader begins to send its database at `index`. Any thread, and the check may block.
+  ///
+  /// @return examines the whole file before the member keeps it
+  /// @throws IOException to refuse the database at once
+  default SnapStore.DatabaseCheck receiving(long index) throws IOException {
+    return (disk, file) -> {};
+  }
 
   /// Any thread.
   default void addRpcs(RpcTable table) {}

@@ -3,6 +3,7 @@ package dev.kvorum.member;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.Lifecycle;
+import dev.kvorum.raft.Message;
 import dev.kvorum.state.membership.MembershipChange;
 import dev.kvorum.state.request.Request;
 import java.util.function.Consumer;
@@ -46,6 +47,11 @@ public final class MemberActions {
           }
         },
         refused);
+  }
+
+  /// Gives Raft a message that [Extension#admits] has held back. Any thread.
+  public void deliver(Message message) {
+    replica.raftLoop.receive(message);
   }
 
   public void transferLeader(long heir, Runnable done, Consumer<EtcdException> refused) {

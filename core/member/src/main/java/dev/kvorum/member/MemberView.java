@@ -20,6 +20,7 @@ import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerMethod;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.peer.Survey;
+import dev.kvorum.raft.LogContents;
 import dev.kvorum.raft.Status;
 import dev.kvorum.state.keys.KvStore;
 import dev.kvorum.state.membership.MembershipView;
@@ -128,6 +129,11 @@ public final class MemberView {
     replica.raftLoop.status(then);
   }
 
+  /// @param then runs on the raft loop
+  public void readLog(Consumer<LogContents> then) {
+    replica.raftLoop.readLog(then);
+  }
+
   public long appliedIndex() {
     return replica.applyLoop.appliedIndex();
   }
@@ -137,6 +143,11 @@ public final class MemberView {
     KvStore keys = replica.machine.keys();
     long index = replica.machine.applier().appliedIndex();
     return new AppliedPosition(index, keys.currentRevision(), Math.max(0, keys.compactRevision()));
+  }
+
+  /// On [#loop].
+  public long leaseIdsHash() {
+    return replica.machine.leases().idsHash();
   }
 
   /// Runs `then` on [#loop] between two entries, and not while a snapshot replaces the state.

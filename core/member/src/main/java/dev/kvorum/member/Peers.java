@@ -17,6 +17,7 @@ import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.schema.Version;
 import dev.kvorum.wal.SnapStore;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /// The service that peers call. Any thread.
@@ -65,14 +66,24 @@ final class Peers implements PeerService {
 
   @Override
   public void receive(Message message) {
-    if (message.to() == memberId() && !isRemoved(message.from())) {
-      replica.raftLoop.receive(message);
+    if (message.to() != memberId() || isRemoved(message.from())) {
+      return;
     }
+    for (Extension extension : replica.extensions) {
+      if (!extension.admits(message)) {
+        return;
+      }
+    }
+    replica.raftLoop.receive(message);
   }
 
   @Override
   public SnapStore.Receipt receiveDatabase(long index) throws IOException {
-    return snapStore.receiveDatabase(index);
+    List<SnapStore.DatabaseCheck> checks = new ArrayList<>();
+    for (Extension extension : replica.extensions) {
+      checks.add(extension.receiving(index));
+    }
+    return snapStore.receiveDatabase(index, checks);
   }
 
   @Override

@@ -268,6 +268,13 @@ public final class RawNode {
     return raft.log.lastIndex();
   }
 
+  public LogContents log() {
+    EntryLog log = raft.log;
+    long start = log.firstIndex() - 1;
+    return new LogContents(
+        start, log.term(start), log.entriesFrom(start + 1, RaftConfig.UNLIMITED), log.committed(), term(), isLeader());
+  }
+
   /// The configuration in force.
   public ConfState confState() {
     return ConfState.of(raft.tracker.configuration());

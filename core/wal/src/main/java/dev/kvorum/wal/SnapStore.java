@@ -140,10 +140,15 @@ public final class SnapStore {
 
   /// Begins to receive the database of a snapshot at `index`.
   public Receipt receiveDatabase(long index) throws IOException {
+    return receiveDatabase(index, List.of());
+  }
+
+  /// @param checks run by [Receipt#keep]
+  public Receipt receiveDatabase(long index, List<DatabaseCheck> checks) throws IOException {
     // a name of its own: two senders may come with the same snapshot
     Path building = directory.resolve("tmp" + receipts.incrementAndGet() + "-" + SegmentName.hex(index) + DATABASE);
     disk.delete(building);
-    return new Receipt(index, disk.open(building, Disk.OpenMode.CREATE_NEW));
+    return new Receipt(index, disk.open(building, Disk.OpenMode.CREATE_NEW), checks);
   }
 
   /// Examines a received database, and throws to refuse it.
@@ -156,13 +161,15 @@ public final class SnapStore {
   public final class Receipt implements AutoCloseable {
     private final long index;
     private final DiskFile file;
+    private final List<DatabaseCheck> checks;
     private long size;
     private long synced;
     private boolean open = true;
 
-    private Receipt(long index, DiskFile file) {
+    private Receipt(long index, DiskFile file, List<DatabaseCheck> checks) {
       this.index = index;
       this.file = file;
+      this.checks = checks;
     }
 
     public void write(ByteBuffer bytes) throws IOException {
@@ -186,6 +193,9 @@ public final class SnapStore {
 
     /// Makes the database durable under its name; one that is there already stays, and this one goes.
     public Path keep() throws IOException {
+      for (DatabaseCheck check : checks) {
+        verify(check);
+      }
       Path target = databaseFile(index);
       file.sync();
       if (disk.exists(target)) {

@@ -3,8 +3,8 @@ package dev.kvorum.sim;
 /// Each case in which a run ends early, or a judge skips a check or accepts a violation. The last line of a batch
 /// counts the runs with each.
 public enum Excuse {
-  /// A leader has sent a changed value to so many voters that the others are no majority. The run ends early.
-  CUT_SHORT("cut short"),
+  /// Too few members are independent witnesses against a changed value. An operator repairs it, and the run goes on.
+  TIE("tie left to an operator"),
 
   /// The simulator has damaged a member's files or disk, so its database is not compared at its start.
   DAMAGED_DATABASE("damaged database not compared"),

@@ -16,6 +16,7 @@ import dev.kvorum.sim.client.SpaceClient;
 import dev.kvorum.sim.client.TransferClient;
 import dev.kvorum.sim.client.WatchClient;
 import dev.kvorum.sim.cluster.Cluster;
+import dev.kvorum.sim.cluster.CopiedVolumes;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.cluster.Scenario;
 import dev.kvorum.sim.cluster.SelfHealing;
@@ -52,6 +53,7 @@ public final class Simulation {
   private static final int GUARDED_ONE_IN = 5;
 
   private static final int BACKUP_ONE_IN = 3;
+  private static final int COPIES_ONE_IN = 2;
   private static final int LATE_READERS = 10;
   private static final int LATE_WRITERS = 2;
   private static final long LATE_PAUSE_NANOS = 20_000_000;
@@ -78,7 +80,6 @@ public final class Simulation {
   private final @Nullable BackupRun backupRun;
   private final SplittableRandom random;
   private boolean examined;
-  private boolean hasLostMajority;
 
   /// What came of a seed.
   ///
@@ -172,8 +173,9 @@ public final class Simulation {
       finding = simulation.acts();
       if (finding == null) {
         Judges judges = simulation.judges();
-        revision = (simulation.hasLostMajority ? judges.explained() : judges.judge()).revision();
+        revision = judges.judge().revision();
         judges.excuses().forEach(simulation.cluster::excuse);
+        finding = simulation.copiedVolumes();
       }
     } catch (Finding.Found found) {
       finding = Objects.requireNonNullElse(simulation.cluster.finding(), found.finding());
@@ -208,6 +210,19 @@ public final class Simulation {
     new DatabaseLives(random.split(), trace).play(LIVES);
   }
 
+  /// Some self-healing scenarios are played once more, on a cluster of their own.
+  private @Nullable Finding copiedVolumes() {
+    if (!scenario.selfHeals() || scenario.members() < 2 || random.nextInt(COPIES_ONE_IN) > 0) {
+      return null;
+    }
+    Cluster copied = new Cluster(new Scheduler(random.split(), trace), random.split(), scenario);
+    Logs.to(trace, copied.scheduler());
+    new CopiedVolumes(copied, random.split()).play();
+    copied.end();
+    copied.counts().keySet().stream().filter(what -> what.startsWith("fault")).forEach(cluster::count);
+    return copied.finding();
+  }
+
   private @Nullable Finding acts() {
     if (scenario.selfHeals()) {
       selfHealing.begin();
@@ -220,15 +235,16 @@ public final class Simulation {
       client.begin(scenario.opsEach(), scenario.actOneNanos());
     }
     trouble.begin();
-    scheduler.runUntil(
-        () -> cluster.finding() != null || selfHealing.hasSpreadToMajority(), scheduler.now() + scenario.actOneNanos());
+    scheduler.runUntil(() -> cluster.finding() != null, scheduler.now() + scenario.actOneNanos());
     if (cluster.finding() != null) {
       return cluster.finding();
     }
     List<Node> core = core();
     cluster.heal(core);
-    if (scenario.selfHeals() && !selfHealing.awaitHealth()) {
-      hasLostMajority = true;
+    if (scenario.selfHeals()) {
+      selfHealing.awaitHealth();
+    }
+    if (cluster.finding() != null) {
       return cluster.finding();
     }
     scheduler.spawn(null, "examiner", () -> {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
 import dev.kvorum.api.healingpb.RecordHash;
 import dev.kvorum.api.healingpb.SliceAnswer;
+import dev.kvorum.api.healingpb.StateHash;
 import dev.kvorum.env.GoQuote;
 import dev.kvorum.member.apply.AppliedPosition;
 import dev.kvorum.state.keys.Revision;
@@ -32,7 +33,32 @@ final class Differences {
     if (result.hasOtherRecords(other)) {
       addRecords(byRevision(result.own()), byRevision(other), texts);
     }
+    if (SliceResult.hasOtherState(result.own(), other)) {
+      addState(result.own().getState(), other.getState(), texts);
+    }
     return String.join(", ", texts);
+  }
+
+  /// The first revision of which both members have a record, but with other content. `Long.MAX_VALUE` if none.
+  static long firstChanged(SliceAnswer one, SliceAnswer other) {
+    Map<Revision, RecordHash> there = byRevision(other);
+    return byRevision(one).entrySet().stream()
+        .filter(here -> !there.getOrDefault(here.getKey(), here.getValue()).equals(here.getValue()))
+        .mapToLong(here -> here.getKey().main())
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  private static void addState(StateHash here, StateHash there, List<String> texts) {
+    if (here.getUsers() != there.getUsers()) {
+      texts.add("the users differ");
+    }
+    if (here.getRoles() != there.getRoles()) {
+      texts.add("the roles differ");
+    }
+    if (here.getLeaseIds() != there.getLeaseIds()) {
+      texts.add("the lease IDs differ");
+    }
   }
 
   private static void addRecords(Map<Revision, RecordHash> here, Map<Revision, RecordHash> there, List<String> texts) {
@@ -45,7 +71,7 @@ final class Differences {
     }
   }
 
-  private static String difference(@Nullable RecordHash here, @Nullable RecordHash there) {
+  static String difference(@Nullable RecordHash here, @Nullable RecordHash there) {
     if (here == null) {
       return name(Objects.requireNonNull(there)) + " is missing here";
     }

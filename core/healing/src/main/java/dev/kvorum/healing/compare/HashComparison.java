@@ -2,9 +2,12 @@ package dev.kvorum.healing.compare;
 
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
+import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.wal.SnapStore;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Compares this member's keys with those of the other members (ADR 19). Owned by the apply loop.
+/// Compares this member's data with those of the other members (ADR 19). Owned by the apply loop.
 ///
 /// A [Round] covers the slice that differed in the last round, the new revisions, and the next part of the history.
 public final class HashComparison {
@@ -13,7 +16,11 @@ public final class HashComparison {
 
   private final MemberView local;
   private final MemberActions actions;
+  private final StateHashes states;
+  private final Copies copies;
   private final SliceService service;
+  private final RecordDispute dispute;
+  private final SnapshotGuard guard;
   private final long intervalNanos;
   private long pauseNanos;
   private @Nullable RevisionRange suspect;
@@ -22,10 +29,15 @@ public final class HashComparison {
   /// What is left of the current pass over the history. The end is fixed, so that a pass ends under any load.
   private RevisionRange history = RevisionRange.of(1, 0);
 
+  /// On the thread that starts the member.
   public HashComparison(MemberView local, MemberActions actions) {
     this.local = local;
     this.actions = actions;
-    this.service = new SliceService(local);
+    this.states = new StateHashes(local);
+    this.copies = new Copies(local.world().disk(), local.config());
+    this.service = new SliceService(local, states, copies);
+    this.dispute = new RecordDispute(local, copies, this::report);
+    this.guard = new SnapshotGuard(local, copies, dispute);
     this.intervalNanos = local.config().healing().compareNanos();
     this.pauseNanos = Math.min(intervalNanos, local.electionNanos());
   }
@@ -33,8 +45,37 @@ public final class HashComparison {
   /// On the apply loop, whatever the options are: a member that does not compare still answers.
   public void start() {
     local.answer(SliceService.METHOD, service::answer);
+    dispute.start();
+    states.restart();
     if (intervalNanos > 0) {
+      new Confirmation(local, service, copies, this::newRound).start();
       local.loop().schedule(pauseNanos, this::beginRound);
+    }
+  }
+
+  public void applied() {
+    states.update();
+  }
+
+  public void stateReplaced() {
+    states.restart();
+  }
+
+  /// See [SnapshotGuard]. Any thread.
+  public SnapStore.DatabaseCheck receiving(long index) throws IOException {
+    return guard.receiving(index);
+  }
+
+  private Round newRound() {
+    return new Round(local, service, this::report);
+  }
+
+  private void report(Mismatch mismatch) {
+    if (mismatch.verdict() == Mismatch.Verdict.THIS_MEMBER_DIFFERS) {
+      local.healingLog().report(HealingStep.HASH_MISMATCH, mismatch.why(), mismatch.verdict().next);
+      actions.damage().found(mismatch.why());
+    } else {
+      local.healingLog().reportState(HealingStep.HASH_MISMATCH, mismatch.why(), mismatch.verdict().next);
     }
   }
 
@@ -44,7 +85,7 @@ public final class HashComparison {
     } else if (local.state().membership().members().size() < 2) {
       local.loop().schedule(intervalNanos, this::beginRound);
     } else {
-      Round round = new Round(local, actions, service);
+      Round round = newRound();
       if (suspect == null) {
         compareNewRevisions(round);
       } else {

@@ -1,9 +1,7 @@
 package dev.kvorum.healing.compare;
 
-import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.apply.AppliedPosition;
-import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.state.keys.Revision;
 import java.util.Comparator;
 import java.util.List;
@@ -13,16 +11,17 @@ import org.jspecify.annotations.Nullable;
 /// One round of comparisons, one slice at a time. Owned by the apply loop.
 final class Round {
   private final MemberView local;
-  private final MemberActions actions;
   private final SliceService service;
+  private final Consumer<Mismatch> report;
   private @Nullable RevisionRange suspect;
   private boolean hasReported;
   private boolean isUnanimous = true;
+  private boolean hasConfirmed = true;
 
-  Round(MemberView local, MemberActions actions, SliceService service) {
+  Round(MemberView local, SliceService service, Consumer<Mismatch> report) {
     this.local = local;
-    this.actions = actions;
     this.service = service;
+    this.report = report;
   }
 
   /// The first slice in which a member has differed, or null.
@@ -33,6 +32,11 @@ final class Round {
   /// Whether all members have agreed in all slices.
   boolean isUnanimous() {
     return isUnanimous;
+  }
+
+  /// Whether [SliceResult#confirms] was true of all slices so far.
+  boolean hasConfirmed() {
+    return hasConfirmed;
   }
 
   /// @param range must end at a revision that this member has; if it is empty, only the positions are compared
@@ -57,6 +61,7 @@ final class Round {
 
   private void examine(SliceResult first, Runnable done) {
     isUnanimous &= first.agreeing().size() == local.state().membership().members().size() - 1;
+    hasConfirmed &= first.confirms(local.memberId(), local.state().membership());
     if (first.differing().isEmpty() || !service.takesPart()) {
       done.run();
       return;
@@ -99,12 +104,9 @@ final class Round {
     if (mismatch == null || !service.takesPart()) {
       return;
     }
-    if (mismatch.verdict() == Mismatch.Verdict.THIS_MEMBER_DIFFERS) {
-      local.healingLog().report(HealingStep.HASH_MISMATCH, mismatch.why(), mismatch.verdict().next);
-      actions.damage().found(mismatch.why());
-    } else if (!hasReported) {
+    if (mismatch.verdict() == Mismatch.Verdict.THIS_MEMBER_DIFFERS || !hasReported) {
       hasReported = true;
-      local.healingLog().reportState(HealingStep.HASH_MISMATCH, mismatch.why(), mismatch.verdict().next);
+      report.accept(mismatch);
     }
   }
 }

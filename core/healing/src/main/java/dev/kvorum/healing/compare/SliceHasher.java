@@ -3,7 +3,6 @@ package dev.kvorum.healing.compare;
 import com.google.protobuf.ByteString;
 import dev.kvorum.api.healingpb.RecordHash;
 import dev.kvorum.api.healingpb.SliceHash;
-import dev.kvorum.api.healingpb.SliceQuery;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.state.keys.HistoryScan;
 import dev.kvorum.state.keys.KvView;
@@ -27,12 +26,16 @@ final class SliceHasher {
   }
 
   /// Can wait for the disk, and fails as [HistoryScan#read] does.
-  static SliceHash hash(KvView view, SliceQuery query) throws CorruptionException {
-    Revision from = RevisionRange.decode(query.getFrom());
-    Revision to = RevisionRange.decode(query.getTo());
-    SliceHasher hasher = new SliceHasher(query.getListsRecords());
-    Revision end = new HistoryScan(from, to, query.getCompactRevision(), ROWS_MAX, BYTES_MAX).read(view, hasher::add);
+  static SliceHash hash(KvView view, RevisionRange range, long compactRevision, boolean listsRecords)
+      throws CorruptionException {
+    SliceHasher hasher = new SliceHasher(listsRecords);
+    Revision end = scan(range, compactRevision).read(view, hasher::add);
     return hasher.slice.setEnd(RevisionRange.encode(end)).build();
+  }
+
+  /// Reads the first slice of `range`.
+  static HistoryScan scan(RevisionRange range, long compactRevision) {
+    return new HistoryScan(range.from(), range.to(), compactRevision, ROWS_MAX, BYTES_MAX);
   }
 
   private void add(HistoryScan.Row row) {

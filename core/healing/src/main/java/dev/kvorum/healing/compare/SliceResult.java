@@ -2,6 +2,7 @@ package dev.kvorum.healing.compare;
 
 import dev.kvorum.api.healingpb.SliceAnswer;
 import dev.kvorum.member.apply.AppliedPosition;
+import dev.kvorum.state.membership.MembershipView;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,7 +35,7 @@ record SliceResult(
 
   /// The members that differ from this member. A member that is only behind or ahead neither agrees nor differs.
   List<Long> differing() {
-    return select(other -> hasOtherRecords(other) || contradictedBy(other) != null);
+    return select(other -> hasOtherRecords(other) || hasOtherState(own, other) || contradictedBy(other) != null);
   }
 
   /// The other members that agree with member `id`, that member included.
@@ -44,6 +45,18 @@ record SliceResult(
 
   boolean hasOtherRecords(SliceAnswer other) {
     return isComparable(own, other) && own.getSlice().getHash() != other.getSlice().getHash();
+  }
+
+  static boolean hasOtherState(SliceAnswer one, SliceAnswer other) {
+    return one.hasState() && other.hasState() && !one.getState().equals(other.getState());
+  }
+
+  /// Whether this member's data is more than a copy of one member's: it equals that of all voters, or that of two
+  /// members that are no copies. One of the two can be its source.
+  boolean confirms(long self, MembershipView membership) {
+    List<Long> equal = agreeing();
+    return membership.voters().stream().allMatch(voter -> voter.id() == self || equal.contains(voter.id()))
+        || equal.stream().filter(id -> !answerOf(id).hasCopy()).count() >= 2;
   }
 
   /// The position of this member that the answer contradicts, or null.
@@ -58,6 +71,7 @@ record SliceResult(
   private static boolean agree(SliceAnswer one, SliceAnswer other) {
     return isComparable(one, other)
         && one.getSlice().getHash() == other.getSlice().getHash()
+        && !hasOtherState(one, other)
         && !positionOf(one).contradicts(positionOf(other));
   }
 

@@ -4,15 +4,19 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.healingpb.SliceAnswer;
 import dev.kvorum.api.healingpb.SliceQuery;
+import dev.kvorum.api.healingpb.StateHash;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.apply.AppliedPosition;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerMethod;
 import dev.kvorum.state.keys.KvView;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,9 +29,13 @@ final class SliceService {
   private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private final MemberView local;
+  private final StateHashes states;
+  private final Copies copies;
 
-  SliceService(MemberView local) {
+  SliceService(MemberView local, StateHashes states, Copies copies) {
     this.local = local;
+    this.states = states;
+    this.copies = copies;
   }
 
   /// A restored member is ready only after its own check, so members that were restored by mistake form no majority.
@@ -70,16 +78,22 @@ final class SliceService {
       reply.complete(answer);
       return;
     }
+    Supplier<StateHash> state = states.at(query.getIndex());
     try {
-      local.world().loops().workers().execute(() -> reply.complete(withSlice(answer, query)));
+      local.world().loops().workers().execute(() -> reply.complete(withHashes(answer, query, state)));
     } catch (RejectedExecutionException full) {
       reply.complete(answer);
     }
   }
 
-  private SliceAnswer withSlice(SliceAnswer answer, SliceQuery query) {
+  private SliceAnswer withHashes(SliceAnswer answer, SliceQuery query, @Nullable Supplier<StateHash> state) {
+    RevisionRange range = new RevisionRange(RevisionRange.decode(query.getFrom()), RevisionRange.decode(query.getTo()));
     try (KvView view = local.state().view()) {
-      return answer.toBuilder().setSlice(SliceHasher.hash(view, query)).build();
+      SliceAnswer.Builder whole = answer.toBuilder();
+      whole.setSlice(SliceHasher.hash(view, range, query.getCompactRevision(), query.getListsRecords()));
+      Optional.ofNullable(state).map(Supplier::get).ifPresent(whole::setState);
+      Optional.ofNullable(copies.status()).ifPresent(whole::setCopy);
+      return whole.build();
     } catch (EtcdException | IllegalStateException compactedOrStopped) {
       return answer;
     } catch (CorruptionException e) {

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -24,6 +25,7 @@ public final class HealthMonitor {
   private final MemberView local;
   private final Map<Long, MemberStatus> statuses = new HashMap<>();
   private final Set<Long> etcdMembers = new HashSet<>();
+  private final Map<Long, Long> appliedIndexes = new ConcurrentHashMap<>();
 
   public HealthMonitor(MemberView local) {
     this.local = local;
@@ -46,12 +48,18 @@ public final class HealthMonitor {
         Map.copyOf(statuses), Set.copyOf(etcdMembers));
   }
 
+  /// The highest applied index that member `id` has told this process, or 0. Its log was durable that far. Any thread.
+  public long appliedIndexOf(long id) {
+    return appliedIndexes.getOrDefault(id, 0L);
+  }
+
   /// Runs `then` when every other member has answered or failed to.
   public void refresh(Consumer<ClusterHealth> then) {
     List<ClusterMember> others = local.state().membership().others(local.memberId());
     List<Long> ids = others.stream().map(ClusterMember::id).toList();
     statuses.keySet().retainAll(ids);
     etcdMembers.retainAll(ids);
+    appliedIndexes.keySet().retainAll(ids);
     StatusQuery query = StatusQuery.newBuilder().addAllCallerPeerUrls(local.config().advertised().peer()).build();
     Survey.Call<MemberStatus> call = local.asking(STATUS.question(query), timeoutNanos(local.config()));
     Survey.take(others, call, local.loop(), this::keep, all -> then.accept(now()));
@@ -63,6 +71,9 @@ public final class HealthMonitor {
       case Survey.Given<MemberStatus> given -> {
         statuses.put(id, given.value());
         etcdMembers.remove(id);
+        if (given.value().getMemberId() == id && given.value().getClusterId() == local.clusterId()) {
+          appliedIndexes.merge(id, given.value().getAppliedIndex(), Math::max);
+        }
       }
       case Survey.Missing<MemberStatus> missing -> {
         statuses.remove(id);

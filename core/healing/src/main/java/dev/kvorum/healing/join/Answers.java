@@ -3,6 +3,7 @@ package dev.kvorum.healing.join;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.healingpb.MemberStatus;
+import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import java.util.Collections;
@@ -21,6 +22,11 @@ record Answers(List<Answer> others, @Nullable MemberStatus atOwnUrl) {
   record Answer(List<String> urls, MemberStatus status, @Nullable EtcdException failure) {
     boolean isEtcd() {
       return failure != null && failure.code() == GrpcCode.UNIMPLEMENTED;
+    }
+
+    /// Whether the member is no etcd, although its calls are refused like those of etcd.
+    boolean isBehindProxy() {
+      return failure != null && failure.text().equals(PeerMethods.NOT_FORWARDED);
     }
 
     String describe() {

@@ -10,6 +10,8 @@ import dev.kvorum.member.bootstrap.DamagedDataException;
 import dev.kvorum.member.bootstrap.MemberDirectory;
 import dev.kvorum.member.bootstrap.MemberDirectory.State;
 import dev.kvorum.member.bootstrap.Origin;
+import dev.kvorum.member.bootstrap.OriginalMark;
+import dev.kvorum.member.bootstrap.Ownership;
 import dev.kvorum.member.bootstrap.RestoreSource;
 import dev.kvorum.member.bootstrap.Startup;
 import dev.kvorum.member.config.MemberConfig;
@@ -78,15 +80,23 @@ public final class AutoStart {
   /// @throws DamagedDataException if the directory is outdated
   private Startup.Check check(OwnLog own) throws IOException {
     own.members().forEach(member -> peers.learn(member.peerUrlsOrNone()));
+    boolean isRolledBack = false;
+    boolean isOwn = !Ownership.isOfOtherMember(config, own.memberId(), own.members());
+    long completeSinceNanos = world.clock().nanos();
     while (true) {
-      boolean isCopy = !(directory.read() instanceof State.Original);
-      peers.announce(
-          Statuses.of(config, MemberStatus.Phase.CHECKING)
-              .setClusterId(own.clusterId())
-              .setMemberId(own.memberId())
-              .setIsCopy(isCopy));
-      Answers answers = peers.askAll(status -> StartRules.isLeaderOf(own.clusterId(), status));
-      switch (new StartRules(config, own, isCopy, answers, peers.waitedNanos()).decide()) {
+      boolean isCopy = isRolledBack || !(directory.read() instanceof State.Original);
+      MemberStatus.Builder status =
+          Statuses.of(config, MemberStatus.Phase.CHECKING).setClusterId(own.clusterId()).setMemberId(own.memberId());
+      peers.announce(isOwn ? status.setIsCopy(isCopy).setLog(own.outline()) : status);
+      Answers answers = peers.askAll(other -> StartRules.isLeaderOf(own.clusterId(), other));
+      isRolledBack |= own.isRolledBack(answers);
+      if (!StartRules.haveAllToldTheirLogs(own, answers)) {
+        completeSinceNanos = world.clock().nanos();
+      }
+      long completeNanos = world.clock().nanos() - completeSinceNanos;
+      StartRules rules =
+          new StartRules(config, own, isCopy || isRolledBack, answers, peers.waitedNanos(), completeNanos);
+      switch (rules.decide()) {
         case Decision.Start(Startup.Check check) -> {
           return check;
         }
@@ -147,9 +157,9 @@ public final class AutoStart {
 
   private Startup.Result finish(Bootstrap boot, boolean needsCheck) throws IOException {
     try {
-      Startup.Check check = needsCheck ? check(OwnLog.of(boot)) : Startup.Check.SETTLED;
+      Startup.Check check = needsCheck ? check(OwnLog.of(boot, world.disk(), config)) : Startup.Check.SETTLED;
       directory.candidateId().clear(); // the ID must not outlive the WAL as that of a candidate
-      directory.markOriginal();
+      new OriginalMark(world.disk(), config).create();
       return new Startup.Result(boot, check);
     } catch (IOException | RuntimeException e) {
       boot.close();

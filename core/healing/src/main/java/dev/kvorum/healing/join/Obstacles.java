@@ -68,7 +68,12 @@ final class Obstacles {
     return of(
         "the data directory is a copy, which may lack acknowledged writes, and no leader confirms it: " + answers,
         "start the other members. If the copy is current, or the best data there is, delete "
-            + config.createdAtDir());
+            + config.createdAtDir()
+            + ". If the member still waits, stop all members and start them again");
+  }
+
+  static Obstacle otherOwner(String why) {
+    return of(why, "stop this member. Give it its own volume, or an empty data directory");
   }
 
   static Obstacle setAsideLimit(Path root, int count) {

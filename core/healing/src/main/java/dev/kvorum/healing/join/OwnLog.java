@@ -1,6 +1,12 @@
 package dev.kvorum.healing.join;
 
+import dev.kvorum.api.healingpb.LogOutline;
+import dev.kvorum.api.healingpb.TermRun;
+import dev.kvorum.env.Disk;
+import dev.kvorum.healing.log.LogOutlines;
+import dev.kvorum.healing.log.TermsFile;
 import dev.kvorum.member.bootstrap.Bootstrap;
+import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.raft.ConfChange;
 import dev.kvorum.raft.ConfChangeCodec;
 import dev.kvorum.raft.Entry;
@@ -16,15 +22,13 @@ import java.util.stream.Stream;
 
 /// What a starting member's WAL and database say about that member.
 ///
-/// @param hasLeadersEntries no leader writes in the term of the founding, so a log that ends there has acknowledged
-///     nothing
 /// @param removedIds includes removals that are committed and not applied yet
 /// @param isOnlyVoter and no change of the members waits in the log
 record OwnLog(
-    long clusterId, long memberId, long term, long lastIndex, boolean hasLeadersEntries, boolean hasSnapshot,
-    List<ClusterMember> members, List<Long> removedIds, boolean isOnlyVoter) {
+    long clusterId, long memberId, LogOutline outline, boolean hasSnapshot, List<ClusterMember> members,
+    List<Long> removedIds, boolean isOnlyVoter) {
 
-  static OwnLog of(Bootstrap boot) throws IOException {
+  static OwnLog of(Bootstrap boot, Disk disk, MemberConfig config) throws IOException {
     MemoryLog log = boot.log();
     MembershipView membership = boot.machine().membership().view();
     long applied = boot.machine().backend().committedIndex();
@@ -39,10 +43,26 @@ record OwnLog(
             .filter(change -> change.type() == ConfChange.Type.REMOVE_NODE)
             .map(ConfChange.V1::nodeId);
     List<Long> voters = membership.voters().stream().map(ClusterMember::id).toList();
+    List<TermRun> earlier = new TermsFile(disk, config, boot.clusterId(), boot.memberId()).read();
     return new OwnLog(
-        boot.clusterId(), boot.memberId(), boot.node().term(), boot.node().lastIndex(),
-        log.term(log.lastIndex()) > Founding.TERM, boot.snapshotIndex() > 0, membership.members(),
+        boot.clusterId(), boot.memberId(), LogOutlines.of(boot.node().log(), earlier, applied),
+        boot.snapshotIndex() > 0, membership.members(),
         Stream.concat(membership.removedIds().stream(), removals).toList(),
         voters.equals(List.of(boot.memberId())) && changes.isEmpty());
+  }
+
+  long lastIndex() {
+    return outline.getLastIndex();
+  }
+
+  /// No leader writes in the term of the founding, so a log that ends there has acknowledged nothing.
+  boolean hasLeadersEntries() {
+    return LogOutlines.lastTerm(outline) > Founding.TERM;
+  }
+
+  /// Whether another member has seen more of this log than there is. That shows a copy that keeps creation times.
+  boolean isRolledBack(Answers answers) {
+    return answers.statuses()
+        .anyMatch(status -> status.getClusterId() == clusterId && status.getCallerAppliedIndex() > lastIndex());
   }
 }

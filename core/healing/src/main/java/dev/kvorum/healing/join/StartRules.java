@@ -3,6 +3,8 @@ package dev.kvorum.healing.join;
 import dev.kvorum.api.healingpb.LeaderRecord;
 import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.api.healingpb.Obstacle;
+import dev.kvorum.healing.log.LogOutlines;
+import dev.kvorum.member.bootstrap.Ownership;
 import dev.kvorum.member.bootstrap.Startup;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.state.membership.ClusterMember;
@@ -13,9 +15,11 @@ import org.jspecify.annotations.Nullable;
 /// Decides, before a member with data votes, whether that data is older than what the member has acknowledged. A pure
 /// function.
 ///
-/// @param isCopy whether the data directory is a copy
+/// @param isCopy whether the data directory is a copy, or was rolled back
 /// @param waitedNanos since the member first asked the others
-record StartRules(MemberConfig config, OwnLog own, boolean isCopy, Answers answers, long waitedNanos) {
+/// @param completeNanos for how long [#haveAllToldTheirLogs] has been true
+record StartRules(
+    MemberConfig config, OwnLog own, boolean isCopy, Answers answers, long waitedNanos, long completeNanos) {
   /// In election timeouts.
   private static final int ELECTION_WAIT = 10;
   private static final Decision RESTORED =
@@ -35,7 +39,11 @@ record StartRules(MemberConfig config, OwnLog own, boolean isCopy, Answers answe
 
   Decision decide() {
     Answers.Answer leader = answers.find(answer -> isLeaderOf(own.clusterId(), answer.status()));
-    if (answers.etcdAmong(leader == null ? own.members() : Statuses.members(leader.status())) != null) {
+    List<ClusterMember> members = leader == null ? own.members() : Statuses.members(leader.status());
+    Answers.Answer etcd = answers.etcdAmong(members);
+    if (Ownership.isOfOtherMember(config, own.memberId(), members) || runsElsewhere(members)) {
+      return new Decision.Wait(Obstacles.otherOwner(Ownership.describe(config, own.memberId(), members)));
+    } else if (etcd != null && !(isCopy && etcd.isBehindProxy())) {
       return new Decision.Start(Startup.Check.SETTLED);
     } else if (answers.atOwnUrl() != null && answers.atOwnUrl().getPhase() == MemberStatus.Phase.RUNNING) {
       return new Decision.Wait(Obstacles.otherProcess(config.advertised().peer()));
@@ -45,6 +53,14 @@ record StartRules(MemberConfig config, OwnLog own, boolean isCopy, Answers answe
 
   static boolean isLeaderOf(long clusterId, MemberStatus status) {
     return status.hasRecord() && status.getClusterId() == clusterId;
+  }
+
+  /// Whether the owner of this directory runs at its own peer URL, which is not that of this process.
+  private boolean runsElsewhere(List<ClusterMember> members) {
+    return members.stream()
+        .filter(member -> member.id() == own.memberId() && !Ownership.isAt(config, member))
+        .map(member -> answers.at(member.peerUrlsOrNone()))
+        .anyMatch(status -> status.getPhase() == MemberStatus.Phase.RUNNING && status.getMemberId() == own.memberId());
   }
 
   private Decision withLeader(MemberStatus leader) {
@@ -64,12 +80,15 @@ record StartRules(MemberConfig config, OwnLog own, boolean isCopy, Answers answe
               + record.getMatchIndex());
     } else if (own.isOnlyVoter()) {
       return new Decision.Outdated("it dates from a time when this member was the only voter");
-    } else if (isCopy && !leader.getIsCopy() && own.term() < record.getTerm()) {
+    } else if (isCopy && !leader.getIsCopy() && own.outline().getTerm() < record.getTerm()) {
       return new Decision.Outdated("it is a copy from before the last election");
     } else if (own.hasSnapshot() && !own.hasLeadersEntries() && listed != null && !listed.clientUrls().isEmpty()) {
       return RESTORED; // a member that was restored together with the others has not published its client URLs yet
     }
-    return new Decision.Start(Startup.Check.SETTLED);
+    String conflict = leader.hasLog() ? LogOutlines.conflict(own.outline(), leader.getLog()) : null;
+    return conflict == null
+        ? new Decision.Start(Startup.Check.SETTLED)
+        : new Decision.Outdated("the leader continues another history, from older copies of the volumes: " + conflict);
   }
 
   private Decision withoutLeader() {
@@ -81,10 +100,10 @@ record StartRules(MemberConfig config, OwnLog own, boolean isCopy, Answers answe
       return new Decision.Wait(Obstacles.otherCluster(answers.describe()));
     } else if (own.isOnlyVoter() && (isCopy || !own.hasLeadersEntries()) && mayHearMore()) {
       return new Decision.Wait(null);
-    } else if (isCopy && !areAllCopies()) {
+    } else if (isCopy && !mayVoteWithCopy()) {
       return new Decision.Wait(Obstacles.unconfirmedCopy(config, answers.describe()));
     }
-    return new Decision.Start(isCopy ? Startup.Check.ALL_COPIES : Startup.Check.NO_LEADER);
+    return new Decision.Start(isCopy && areAllCopies() ? Startup.Check.ALL_COPIES : Startup.Check.NO_LEADER);
   }
 
   private boolean hasWaited(int electionTimeouts) {
@@ -120,8 +139,46 @@ record StartRules(MemberConfig config, OwnLog own, boolean isCopy, Answers answe
         : Collections.disjoint(urls, config.advertised().peer());
   }
 
-  /// Listed members count too, because the copy may be older than their addition.
+  /// Listed members count too, because a copy may be older than their addition. An older Kvorum tells no log.
+  static boolean haveAllToldTheirLogs(OwnLog own, Answers answers) {
+    return answers.statuses()
+        .allMatch(status -> status.getClusterId() == own.clusterId() && (status.hasLog() || status.getIsCopy()));
+  }
+
+  /// Only so many copies start that they are a quorum with the other members, the newest first. An election then
+  /// needs every vote, so the newest log of all wins. Among copies alone, any log may win after a while, because the
+  /// newest may list members that no other copy knows.
+  private boolean mayVoteWithCopy() {
+    if (!haveAllToldTheirLogs(own, answers)) {
+      return false;
+    }
+    long voters = own.members().stream().filter(member -> !member.isLearner()).count();
+    boolean isNeeded = answers.statuses().filter(this::startsFirst).count() <= voters / 2;
+    return areAllCopies()
+        ? isNeeded || completeNanos >= ELECTION_WAIT * config.raft().electionNanos()
+        : isNeeded && areAllVoters();
+  }
+
+  private boolean startsFirst(MemberStatus other) {
+    if (!other.getIsCopy() || other.getPhase() == MemberStatus.Phase.RUNNING) {
+      return true;
+    }
+    int age = LogOutlines.compareAge(other.getLog(), own.outline());
+    return age > 0 || (age == 0 && other.getMemberId() < own.memberId());
+  }
+
   private boolean areAllCopies() {
     return answers.statuses().allMatch(status -> status.getIsCopy() && !status.getIsReady());
+  }
+
+  /// Whether exactly the members of this log have answered, and all of them vote.
+  private boolean areAllVoters() {
+    return own.members().size() == answers.others().size() + 1
+        && own.members().stream()
+            .allMatch(
+                member ->
+                    !member.isLearner()
+                        && (member.id() == own.memberId()
+                            || answers.at(member.peerUrlsOrNone()).getMemberId() == member.id()));
   }
 }

@@ -117,6 +117,9 @@ final class StartupPeers {
   private CompletableFuture<Answers.Answer> askStatus(List<String> urls) {
     CompletableFuture<Answers.Answer> result = new CompletableFuture<>();
     StatusQuery.Builder query = StatusQuery.newBuilder().setRecordOf(status.getMemberId());
+    if (status.getPhase() == MemberStatus.Phase.CHECKING) {
+      query.setLogFor(status.getMemberId());
+    }
     if (status.getClusterId() != 0 || status.getIsDamaged()) {
       query.addAllCallerPeerUrls(config.advertised().peer());
     }
@@ -124,8 +127,7 @@ final class StartupPeers {
         urls,
         HealthMonitor.STATUS.question(query.build()),
         HealthMonitor.timeoutNanos(config),
-        Reply.on(
-            Runnable::run,
+        Reply.of(
             answer -> result.complete(new Answers.Answer(urls, answer, null)),
             why -> result.complete(failed(urls, why))));
     return result;
@@ -143,8 +145,7 @@ final class StartupPeers {
   <A> @Nullable A ask(List<String> urls, PeerQuestion<A> question) throws InterruptedIOException {
     CompletableFuture<Optional<A>> result = new CompletableFuture<>();
     Reply<A> reply =
-        Reply.on(
-            Runnable::run, answer -> result.complete(Optional.of(answer)), why -> result.complete(Optional.empty()));
+        Reply.of(answer -> result.complete(Optional.of(answer)), why -> result.complete(Optional.empty()));
     links.ask(urls, question, HealthMonitor.timeoutNanos(config), reply);
     links.await(result, HealthMonitor.timeoutNanos(config));
     return result.getNow(Optional.empty()).orElse(null);

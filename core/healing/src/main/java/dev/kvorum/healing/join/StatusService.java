@@ -4,6 +4,7 @@ import dev.kvorum.api.healingpb.LeaderRecord;
 import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.api.healingpb.StatusQuery;
 import dev.kvorum.healing.health.HealthMonitor;
+import dev.kvorum.healing.log.OwnOutline;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.bootstrap.Startup;
 import dev.kvorum.member.call.Reply;
@@ -12,13 +13,14 @@ import dev.kvorum.raft.tracker.Progress;
 import java.util.function.Consumer;
 
 /// Answers [HealthMonitor#STATUS] for a running member. Any thread.
-public record StatusService(MemberView local) {
+public record StatusService(MemberView local, HealthMonitor health, OwnOutline outline) {
   public void start() {
     local.answer(HealthMonitor.STATUS, this::answer);
   }
 
   private void answer(StatusQuery query, Reply<MemberStatus> reply) {
-    Runnable plain = () -> reply.complete(status().build());
+    Consumer<MemberStatus.Builder> send = status -> addLog(query.getLogFor(), status, reply);
+    Runnable plain = () -> send.accept(status());
     if (query.getRecordOf() == 0 || !local.raft().leader()) {
       plain.run();
       return;
@@ -27,7 +29,7 @@ public record StatusService(MemberView local) {
     Consumer<Status> confirmed =
         raft -> {
           if (raft.term() == term && raft.lead() == raft.id()) {
-            reply.complete(status().setRecord(recordOf(query.getRecordOf(), raft)).build());
+            send.accept(status().setRecord(recordOf(query.getRecordOf(), raft)));
           } else {
             plain.run();
           }
@@ -35,11 +37,30 @@ public record StatusService(MemberView local) {
     local.afterReadIndex(() -> local.raftDetails(confirmed), why -> plain.run());
   }
 
-  private LeaderRecord recordOf(long id, Status raft) {
+  private void addLog(long caller, MemberStatus.Builder status, Reply<MemberStatus> reply) {
+    if (caller == 0) {
+      reply.complete(status.build());
+      return;
+    }
+    status.setCallerAppliedIndex(health.appliedIndexOf(caller));
+    local.raftDetails(
+        raft ->
+            outline.read(
+                log -> {
+                  long match = raft.term() == log.getTerm() ? matchIndex(caller, raft) : 0;
+                  reply.complete(status.setLog(log.toBuilder().setCallerMatchIndex(match)).build());
+                }));
+  }
+
+  private static long matchIndex(long id, Status raft) {
     Progress.View progress = raft.progress().get(id);
+    return progress == null ? 0 : progress.match();
+  }
+
+  private LeaderRecord recordOf(long id, Status raft) {
     return LeaderRecord.newBuilder()
         .setTerm(raft.term())
-        .setMatchIndex(progress == null ? 0 : progress.match())
+        .setMatchIndex(matchIndex(id, raft))
         .setIsRemoved(local.state().membership().isRemoved(id))
         .build();
   }
@@ -52,6 +73,8 @@ public record StatusService(MemberView local) {
             .setIsDamaged(local.needsReplacement())
             .setIsCopy(local.startCheck() == Startup.Check.ALL_COPIES)
             .setIsLeader(local.raft().leader())
+            .setTerm(local.raft().term())
+            .setAppliedIndex(local.appliedIndex())
             .addAllMembers(local.knownMembers().members().stream().map(Statuses::listed).toList());
     try {
       return status.setRevision(local.state().currentRevision()).setIsReady(local.isReady());

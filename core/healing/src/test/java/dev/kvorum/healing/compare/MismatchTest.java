@@ -2,6 +2,10 @@ package dev.kvorum.healing.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.api.healingpb.Copy;
+import dev.kvorum.api.healingpb.RecordAnswer;
+import dev.kvorum.api.healingpb.RecordHash;
+import dev.kvorum.api.healingpb.RecordId;
 import dev.kvorum.api.healingpb.SliceAnswer;
 import dev.kvorum.api.healingpb.SliceHash;
 import dev.kvorum.member.apply.AppliedPosition;
@@ -10,11 +14,15 @@ import dev.kvorum.state.membership.DowngradeInfo;
 import dev.kvorum.state.membership.MembershipView;
 import dev.kvorum.testing.Combinations;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,14 +79,67 @@ class MismatchTest {
     }
   }
 
-  private static Mismatch.@Nullable Verdict verdict(String first, String second) {
-    List<ClusterMember> members = new ArrayList<>();
-    for (int i = 0; i < first.length(); i++) {
-      members.add(new ClusterMember(i + 1, List.of(), Character.isUpperCase(first.charAt(i)), "m" + i, List.of()));
+  /// `c` has the hash `b` as an unconfirmed copy. `d` is such a copy, too, but its own earlier database had the record.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5})
+  void copiesAreNoWitnessesAgainstThisMember(int size) {
+    for (List<String> others : Combinations.of(List.of("a", "b", "c", "d", "-"), size - 1)) {
+      Map<Long, RecordAnswer> records = new TreeMap<>();
+      Map<Long, SliceAnswer> slices = new TreeMap<>();
+      for (String kind : Stream.concat(Stream.of("a"), others.stream()).toList()) {
+        long hash = kind.equals("a") ? 1 : 2;
+        RecordHash record = RecordHash.newBuilder().setId(RecordId.newBuilder().setMain(7)).setHash(hash).build();
+        RecordAnswer.Builder one = RecordAnswer.newBuilder();
+        SliceAnswer.Builder slice = answer('-').toBuilder();
+        if (!kind.equals("-")) {
+          one.setRecord(record);
+          slice.setSlice(SliceHash.newBuilder().setHash(hash).addRecords(record));
+        }
+        if (kind.equals("c") || kind.equals("d")) {
+          one.setCopy(Copy.newBuilder().setCheckedRevision(kind.equals("c") ? 6 : 7));
+          slice.setCopy(one.getCopy());
+        }
+        records.put(records.size() + 1L, one.build());
+        slices.put(slices.size() + 1L, slice.build());
+      }
+      SliceAnswer own = Objects.requireNonNull(slices.remove(1L));
+      SliceResult result = new SliceResult(RevisionRange.of(0, 50), OWN, OWN, own, slices);
+      MembershipView membership = membership("a".repeat(size));
+      boolean isOutvoted = Collections.frequency(others, "b") + Collections.frequency(others, "d") > size / 2;
+
+      for (Mismatch found :
+          Arrays.asList(Mismatch.of(1, membership, result, result), Mismatch.ofRecord(1, membership, records))) {
+        assertThat(found != null && found.verdict() == Mismatch.Verdict.THIS_MEMBER_DIFFERS)
+            .as("%s", others)
+            .isEqualTo(isOutvoted);
+      }
     }
-    MembershipView membership = new MembershipView(members, List.of(), null, DowngradeInfo.NONE);
-    Mismatch mismatch = Mismatch.of(1, membership, result(first), result(second));
+  }
+
+  /// This member is a copy with the hash `a`. `c` is another copy with that hash.
+  @ParameterizedTest
+  @CsvSource({"a, true", "aa, true", "acc, true", "aa-, false", "aab, false", "aaab-, true", "aac--, false"})
+  void aCopyIsConfirmedByAllVotersOrByTwoIndependentOnes(String hashes, boolean isConfirmed) {
+    SliceResult result = result(hashes.replace('c', 'a'));
+    result.others().replaceAll(
+        (id, answer) ->
+            hashes.charAt(id.intValue() - 1) == 'c'
+                ? answer.toBuilder().setCopy(Copy.getDefaultInstance()).build()
+                : answer);
+    assertThat(result.confirms(1, membership(hashes))).isEqualTo(isConfirmed);
+  }
+
+  private static Mismatch.@Nullable Verdict verdict(String first, String second) {
+    Mismatch mismatch = Mismatch.of(1, membership(first), result(first), result(second));
     return mismatch == null ? null : mismatch.verdict();
+  }
+
+  private static MembershipView membership(String letters) {
+    List<ClusterMember> members = new ArrayList<>();
+    for (int i = 0; i < letters.length(); i++) {
+      members.add(new ClusterMember(i + 1, List.of(), Character.isUpperCase(letters.charAt(i)), "m" + i, List.of()));
+    }
+    return new MembershipView(members, List.of(), null, DowngradeInfo.NONE);
   }
 
   @ParameterizedTest

@@ -316,6 +316,10 @@ public record Bootstrap(
     } else if (directory.read() instanceof State.Refused) {
       throw directory.refusedRestore();
     }
+    List<ClusterMember> members = machine.membership().view().members();
+    if (Ownership.isOfOtherMember(config, self, members)) {
+      LOG.warn(Ownership.describe(config, self, members));
+    }
     if (config.cluster().forceNew()) {
       directory.markForced();
       LoneMember lone = new LoneMember(self, machine.membership().view(), machine.backend().committedIndex());

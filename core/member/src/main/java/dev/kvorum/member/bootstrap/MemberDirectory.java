@@ -7,7 +7,6 @@ import dev.kvorum.wal.Wal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /// Reads and writes the marker files that Kvorum keeps in `<data-dir>/member`, beside etcd's files. etcd ignores them.
@@ -55,7 +54,7 @@ public record MemberDirectory(Disk disk, MemberConfig config) {
     } else if (disk.exists(file(RESTORE_REFUSED))) {
       return new State.Refused();
     }
-    return isCopy() ? new State.Copy() : new State.Original();
+    return new OriginalMark(disk, config).isCopy() ? new State.Copy() : new State.Original();
   }
 
   /// An ID that this member has offered to the others, and has not yet used in Raft.
@@ -140,51 +139,6 @@ public record MemberDirectory(Disk disk, MemberConfig config) {
     return new DamagedDataException(
         "an earlier start found that this member's keys differ from the cluster's (see " + file(RESTORE_REFUSED) + "). "
             + RESTORE_REMEDY);
-  }
-
-  // ---- Copies ----
-
-  /// Holds a file whose name is its own creation time, which a copy does not keep. In the member directory itself, a
-  /// slow backup could list that file long before it reads it, and so miss it.
-  private NumberMarker createdAt() {
-    return new NumberMarker(disk, config.createdAtDir(), "");
-  }
-
-  private boolean isCopy() throws IOException {
-    NumberMarker marker = createdAt();
-    for (long created : marker.read()) {
-      try {
-        if (disk.createdNanos(marker.file(created)) != created) {
-          return true;
-        }
-      } catch (NoSuchFileException renewed) {
-        // by a member that still runs on this directory
-      }
-    }
-    return false;
-  }
-
-  public void markOriginal() throws IOException {
-    disk.createDirectories(createdAt().directory());
-    renewOriginalMark();
-    disk.syncNames(createdAt().directory());
-  }
-
-  /// Call it regularly. A backup that is written over the directory then has to create its own file again.
-  public void renewOriginalMark() throws IOException {
-    NumberMarker marker = createdAt();
-    Path temporary = marker.directory().resolve("next.tmp");
-    try (DiskFile file = disk.open(temporary, Disk.OpenMode.CREATE)) {
-      file.sync();
-    }
-    long created = disk.createdNanos(temporary);
-    disk.rename(temporary, marker.file(created));
-    for (long older : marker.read()) {
-      if (older != created) {
-        disk.delete(marker.file(older));
-      }
-    }
-    disk.syncDirectory(marker.directory());
   }
 
   private Path file(String name) {

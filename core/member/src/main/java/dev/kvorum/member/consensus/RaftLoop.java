@@ -21,6 +21,7 @@ import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.raft.ConfChange;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
+import dev.kvorum.raft.LogContents;
 import dev.kvorum.raft.MemoryLog;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.RaftConfig;
@@ -420,6 +421,11 @@ public final class RaftLoop implements ApplyLoop.Source {
   /// What a leader knows of the others; asked for on this loop, and told there.
   public void status(Consumer<Status> told) {
     loop.execute(() -> told.accept(node.status()));
+  }
+
+  /// Any thread; answered on this loop.
+  public void readLog(Consumer<LogContents> then) {
+    loop.execute(() -> then.accept(node.log()));
   }
 
   private void persisted(List<Message.StorageAppend> done) {

@@ -11,6 +11,9 @@ import java.util.function.BiConsumer;
 
 /// The [PeerMethod]s that this member answers. Thread-safe.
 public final class PeerMethods {
+  /// The text of `UNIMPLEMENTED` if the member is known to be Kvorum.
+  public static final String NOT_FORWARDED = "a proxy in front of the member does not forward /kvorum/";
+
   /// Released versions send and recognize this text.
   private static final String UNKNOWN_METHOD = "this member does not serve that method now";
 

@@ -24,7 +24,7 @@ class MemberDirectoryTest {
     directory.candidateId().write(0xab);
     assertThat(directory.read()).isEqualTo(new State.Empty(0xab));
     Wal.create(disk, config.walDir(), new WalMetadata(1, 2), new WalOptions(256 << 10, 64 << 10, true)).close();
-    directory.markOriginal();
+    new OriginalMark(disk, config).create();
     assertThat(directory.read()).isEqualTo(new State.Original());
     disk.open(config.createdAtDir().resolve("123"), Disk.OpenMode.CREATE).close();
     assertThat(directory.read()).isEqualTo(new State.Copy());
@@ -43,7 +43,7 @@ class MemberDirectoryTest {
   void theMarkersKeepTheirNames() throws IOException {
     directory.candidateId().write(0xab);
     directory.backupHistoryId().write(0xcd);
-    directory.markOriginal();
+    new OriginalMark(disk, config).create();
     directory.markRestoreUnchecked();
     directory.markRestoreRefused();
     directory.markDamaged("a page");

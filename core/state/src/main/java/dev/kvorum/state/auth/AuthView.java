@@ -1,10 +1,12 @@
 package dev.kvorum.state.auth;
 
+import dev.kvorum.env.Bytes;
 import dev.kvorum.state.request.AuthRequest.Permission;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Users and roles at one moment. Any thread.
@@ -63,6 +65,25 @@ public final class AuthView {
       }
     }
     return all;
+  }
+
+  /// Covers names and roles, and whether authentication is on. Password hashes do not count, because each member of
+  /// etcd 3.4 has salted them itself.
+  public long usersHash() {
+    return (enabled ? 1 : 0)
+        + users.values().stream()
+            .mapToLong(user -> hash(new User(user.name(), Bytes.EMPTY, user.roles(), user.options()).encode()))
+            .sum();
+  }
+
+  public long rolesHash() {
+    return roles.values().stream().mapToLong(role -> hash(role.encode())).sum();
+  }
+
+  private static long hash(Bytes record) {
+    CRC32C crc = new CRC32C();
+    crc.update(record.array());
+    return crc.getValue() << 1;
   }
 
   /// Members that have applied the same entries have equal ones.

@@ -46,6 +46,8 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
   /// None below is free.
   private int firstFreeSlot = 1;
 
+  private long idsHash;
+
   private Leases(long ttlMinSeconds) {
     this.ttlMinSeconds = ttlMinSeconds;
     slots.set(0); // is nobody's
@@ -115,6 +117,17 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
   private void add(Lease lease) {
     leases.add(lease.id(), lease);
     bySlot.set(lease.slot(), lease);
+    idsHash += hash(lease.id());
+  }
+
+  /// Equal for equal sets of IDs, on members of all versions.
+  public long idsHash() {
+    return idsHash;
+  }
+
+  private static long hash(long id) {
+    long product = id * 0x9E3779B97F4A7C15L;
+    return (product ^ (product >>> 31)) * 0xBF58476D1CE4E5B9L;
   }
 
   /// Removes a lease on which no key hangs any more.
@@ -126,6 +139,7 @@ public final class Leases implements LeaseBinding, PermissionCheck.Attached {
     Invariant.check(keys.count(lease.slot()) == 0, "a lease is removed before its keys");
     slots.clear(lease.slot());
     bySlot.set(lease.slot(), null);
+    idsHash -= hash(id);
     firstFreeSlot = Math.min(firstFreeSlot, lease.slot());
     batch.delete(BucketName.LEASE, key(id));
   }

@@ -31,6 +31,10 @@ import java.util.function.Function;
 /// The server side of [PeerApi] on the peer port, compatible with etcd. [PeerHttpApi] is the client side.
 public final class PeerEndpoints implements HttpHandler {
   static final String CLUSTER_ID = "X-Etcd-Cluster-Id";
+
+  /// In a request for [#MEMBERS], it asks whether the member is Kvorum. In the response, it says so.
+  static final String KVORUM = "X-Kvorum";
+
   static final String MEMBERS = "/members";
   static final String PROMOTE = "/members/promote/";
   static final String HASH = "/members/hashkv";
@@ -105,6 +109,9 @@ public final class PeerEndpoints implements HttpHandler {
 
   private void members(HttpExchange exchange) {
     exchange.answerWith(CLUSTER_ID, clusterId);
+    if (!exchange.query().headers().get(KVORUM, "").isEmpty()) {
+      exchange.answerWith(KVORUM, "1");
+    }
     member.members(
         caller(exchange), answering(exchange, PeerRefusals.NONE, cluster -> membersJson(cluster.members())));
   }

@@ -12,6 +12,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerApi;
+import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.RemoteCluster;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.peer.PeerAnswer;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// The client side of [PeerApi], for [PeerEndpoints] or etcd.
@@ -203,15 +205,47 @@ public final class PeerHttpApi implements PeerApi {
 
   @Override
   public void call(String method, byte[] request, Reply<byte[]> reply) {
-    ask(
+    Question<byte[]> call =
         new Question<>(
             url -> PeerRequest.post(url, PeerEndpoints.METHODS + method, PeerEndpoints.PROTOBUF, request),
             ANSWER_BYTES_MAX,
             answer ->
                 EtcdException.of(
                     answer.status() == 404 ? GrpcCode.UNIMPLEMENTED : GrpcCode.UNAVAILABLE, answer.text().strip()),
-            PeerAnswer::body),
-        reply);
+            PeerAnswer::body);
+    ask(call, onNotFound(reply, notFound -> askWhoAnswers(call, reply)));
+  }
+
+  /// A proxy without a member behind it answers 404, too. So 404 counts as `UNIMPLEMENTED` only before and after an
+  /// answer that no proxy gives.
+  private void askWhoAnswers(Question<byte[]> call, Reply<byte[]> reply) {
+    Question<Boolean> isKvorum =
+        new Question<>(
+            url -> PeerRequest.get(url, PeerEndpoints.MEMBERS).with(PeerEndpoints.KVORUM, "1"),
+            ANSWER_BYTES_MAX,
+            PeerRefusals.NONE::of,
+            answer -> {
+              clusterOf(answer);
+              return !answer.headers().get(PeerEndpoints.KVORUM, "").isEmpty();
+            });
+    EtcdException notForwarded = EtcdException.of(GrpcCode.UNIMPLEMENTED, PeerMethods.NOT_FORWARDED);
+    ask(
+        isKvorum,
+        Reply.of(
+            kvorum -> ask(call, onNotFound(reply, notFound -> reply.refuse(kvorum ? notForwarded : notFound))),
+            why -> reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "404 from a server that is no member"))));
+  }
+
+  private static <A> Reply<A> onNotFound(Reply<A> reply, Consumer<EtcdException> notFound) {
+    return Reply.of(
+        reply::complete,
+        why -> {
+          if (why.code() == GrpcCode.UNIMPLEMENTED) {
+            notFound.accept(why);
+          } else {
+            reply.refuse(why);
+          }
+        });
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.kvorum.env.World;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.peer.PeerService;
@@ -68,8 +69,8 @@ public final class HttpLinks implements PeerLinks {
     this.metrics = metrics;
   }
 
-  /// A peer that is not yet known as a member. This member can only send messages to it.
-  private record Stranger(PeerClient client, Pipeline pipeline) {}
+  /// A peer that is not yet known as a member. It has no streams, and gets no snapshot.
+  private record Stranger(PeerClient client, List<GoUrl> urls, Pipeline pipeline) {}
 
   /// What is served under `/raft` on the peer port.
   public HttpHandler handler() {
@@ -190,7 +191,7 @@ public final class HttpLinks implements PeerLinks {
               .log("added new remote peer");
           PeerClient client = new PeerClient(loops.next(), settings.dialling());
           PeerStatus status = new PeerStatus(end.hexId(), MemberIds.toHex(id), end.clock(), metrics);
-          return new Stranger(client, new Pipeline(end, id, client, new UrlPicker(urls), status));
+          return new Stranger(client, urls, new Pipeline(end, id, client, new UrlPicker(urls), status));
         });
   }
 
@@ -247,10 +248,14 @@ public final class HttpLinks implements PeerLinks {
   @Override
   public <A> void ask(long member, PeerQuestion<A> question, long timeoutNanos, Reply<A> reply) {
     PeerLink link = links.get(member);
-    if (link == null) {
-      reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "no link to member " + MemberIds.toHex(member)));
-    } else {
+    Stranger stranger = strangers.get(member);
+    if (link != null) {
       link.ask(question, timeoutNanos, reply);
+    } else if (stranger != null) {
+      PeerApi api = apis.to(stranger.client(), stranger.urls(), local().member().clusterId(), timeoutNanos);
+      OneAnswer.ask(question, api, stranger.client(), timeoutNanos, reply);
+    } else {
+      reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "no link to member " + MemberIds.toHex(member)));
     }
   }
 

@@ -1,8 +1,13 @@
 package dev.kvorum.server.peer;
 
 import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
 import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.peer.PeerApi;
+import dev.kvorum.member.peer.PeerQuestion;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +19,18 @@ final class OneAnswer<A> implements Reply<A> {
 
   OneAnswer(Reply<A> reply) {
     this.reply = reply;
+  }
+
+  /// Asks `api`, and refuses if no answer has come in time.
+  static <A> void ask(PeerQuestion<A> question, PeerApi api, PeerClient client, long timeoutNanos, Reply<A> reply) {
+    try {
+      OneAnswer<A> answer = new OneAnswer<>(reply);
+      Runnable late = () -> answer.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "no answer in time"));
+      answer.endsWith(client.loop().schedule(late, timeoutNanos, TimeUnit.NANOSECONDS));
+      question.ask(api, answer);
+    } catch (RejectedExecutionException ended) {
+      reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "this member is stopping"));
+    }
   }
 
   /// @param timer refuses when nothing has come; called off by the answer

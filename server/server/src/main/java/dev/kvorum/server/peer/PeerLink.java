@@ -1,9 +1,8 @@
 package dev.kvorum.server.peer;
 
-import dev.kvorum.api.EtcdException;
-import dev.kvorum.api.GrpcCode;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.metrics.Counter;
+import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.peer.SnapshotTransfer;
 import dev.kvorum.raft.Message;
@@ -14,7 +13,6 @@ import dev.kvorum.state.membership.MemberIds;
 import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -184,19 +182,8 @@ final class PeerLink {
   }
 
   <A> void ask(PeerQuestion<A> question, long timeoutNanos, Reply<A> reply) {
-    try {
-      OneAnswer<A> answer = new OneAnswer<>(reply);
-      answer.endsWith(
-          client
-              .loop()
-              .schedule(
-                  () -> answer.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "no answer in time")),
-                  timeoutNanos,
-                  TimeUnit.NANOSECONDS));
-      question.ask(apis.to(client, urls.all(), local.member().clusterId(), timeoutNanos), answer);
-    } catch (RejectedExecutionException ended) {
-      reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "this member is stopping"));
-    }
+    PeerApi api = apis.to(client, urls.all(), local.member().clusterId(), timeoutNanos);
+    OneAnswer.ask(question, api, client, timeoutNanos, reply);
   }
 
   // ---- The end

@@ -14,11 +14,14 @@ import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerApi.KeyHash;
 import dev.kvorum.member.peer.PeerApi.LeaseTimes;
 import dev.kvorum.member.peer.PeerApi.ServerVersions;
+import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.peer.RemoteCluster;
 import dev.kvorum.server.config.GoUrl;
+import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpDeadlines;
 import dev.kvorum.server.http.HttpFront;
+import dev.kvorum.server.http.HttpHandler;
 import dev.kvorum.server.net.Connections;
 import dev.kvorum.server.net.Entrance;
 import dev.kvorum.server.net.EventLoops;
@@ -36,6 +39,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +56,7 @@ class PeerQuestionsTest {
   private final EventLoops loops = new EventLoops(1);
   private final PeerClient client = new PeerClient(loops.next(), Dialling.PLAIN);
   private final ToldMember member = new ToldMember(CLUSTER);
+  private volatile HttpHandler handler = new PeerEndpoints(member);
   private Listener listener;
   private GoUrl url;
 
@@ -60,7 +65,7 @@ class PeerQuestionsTest {
     InetSocketAddress reserved = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.reserve());
     listener = Listener.bind(reserved, loops, Connections.unlimited());
     HttpDeadlines deadlines = HttpDeadlines.ofPeers(TIMEOUT_NANOS, TIMEOUT_NANOS);
-    HttpFront front = new HttpFront(new PeerEndpoints(member), new MemoryBudget(64 << 20), deadlines);
+    HttpFront front = new HttpFront(exchange -> handler.handle(exchange), new MemoryBudget(64 << 20), deadlines);
     listener.serve(Entrance.OPEN, front::addTo);
     url = GoUrl.parse("http://127.0.0.1:" + listener.address().getPort());
   }
@@ -100,6 +105,45 @@ class PeerQuestionsTest {
 
   private static <A> PeerQuestion<A> of(PeerQuestion<A> question) {
     return question;
+  }
+
+  @Test
+  void notFoundProvesEtcdOnlyIfAMemberAnswersAtThatUrl() {
+    PeerQuestion<byte[]> call = (peer, reply) -> peer.call("status", new byte[0], reply);
+    HttpHandler kvorum = handler;
+    HttpHandler etcd =
+        exchange -> {
+          exchange.answerWith(PeerEndpoints.CLUSTER_ID, "c1");
+          exchange.answer(HttpAnswer.of(200, PeerEndpoints.JSON, "[]"));
+        };
+
+    handler = exchange -> exchange.answer(HttpAnswer.notFound());
+    assertThat(refusalOf(call).code()).isEqualTo(GrpcCode.UNAVAILABLE);
+
+    handler = onlyMembers(exchange -> exchange.answer(HttpAnswer.of(200, "text/html", "a default page")));
+    assertThat(refusalOf(call).code()).isEqualTo(GrpcCode.UNAVAILABLE);
+
+    handler = onlyMembers(etcd);
+    assertThat(refusalOf(call).code()).isEqualTo(GrpcCode.UNIMPLEMENTED);
+    assertThat(refusalOf(call).text()).isNotEqualTo(PeerMethods.NOT_FORWARDED);
+
+    handler = onlyMembers(kvorum);
+    member.says(new RemoteCluster(CLUSTER, List.of(MEMBER)));
+    assertThat(refusalOf(call).text()).isEqualTo(PeerMethods.NOT_FORWARDED);
+  }
+
+  private EtcdException refusalOf(PeerQuestion<byte[]> call) {
+    return Assertions.catchThrowableOfType(EtcdException.class, () -> ask(call));
+  }
+
+  private static HttpHandler onlyMembers(HttpHandler members) {
+    return exchange -> {
+      if (exchange.query().path().equals(PeerEndpoints.MEMBERS)) {
+        members.handle(exchange);
+      } else {
+        exchange.answer(HttpAnswer.notFound());
+      }
+    };
   }
 
   @Test

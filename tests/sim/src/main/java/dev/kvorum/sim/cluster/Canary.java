@@ -7,6 +7,7 @@ import dev.kvorum.bolt.ReadTx;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.state.backend.BucketName;
+import dev.kvorum.state.backend.RevisionKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -29,10 +30,15 @@ public final class Canary {
     return text(message).contains(CHANGED);
   }
 
-  /// Free pages do not count. False if the database does not open.
   public static boolean isChangedInDatabase(byte[] database) {
+    return changedRevision(database) != 0;
+  }
+
+  /// The last revision with the changed value. Free pages do not count. 0 if there is none, or the database does not
+  /// open.
+  public static long changedRevision(byte[] database) {
     if (!isChangedIn(database)) {
-      return false;
+      return 0;
     }
     SimDisk disk = Databases.disk();
     Path file = Path.of("/db");
@@ -40,14 +46,14 @@ public final class Canary {
       disk.store(file, database);
       try (Bolt bolt = Bolt.open(disk, file, BoltOptions.reading()); ReadTx tx = bolt.beginRead()) {
         Cursor cursor = Objects.requireNonNull(tx.bucket(Bytes.utf8(BucketName.KEY.text()).array())).cursor();
-        boolean hasRecord = cursor.first();
-        while (hasRecord && !isChangedIn(cursor.value())) {
-          hasRecord = cursor.next();
+        long revision = 0;
+        for (boolean hasRecord = cursor.first(); hasRecord; hasRecord = cursor.next()) {
+          revision = isChangedIn(cursor.value()) ? RevisionKey.main(cursor.key()) : revision;
         }
-        return hasRecord;
+        return revision;
       }
     } catch (IOException e) {
-      return false;
+      return 0;
     }
   }
 
@@ -58,23 +64,31 @@ public final class Canary {
 
   /// @return whether the value occurs
   static boolean change(byte[] database) {
-    List<Integer> offsets = offsets(database);
+    List<Integer> offsets = offsets(database, VALUE);
     offsets.forEach(offset -> database[offset] ^= (byte) MASK);
     return !offsets.isEmpty();
   }
 
   static boolean change(SimDisk disk, Path file) throws IOException {
-    List<Integer> offsets = offsets(disk.contents(file));
+    return flip(disk, file, VALUE);
+  }
+
+  static void changeBack(SimDisk disk, Path file) throws IOException {
+    flip(disk, file, CHANGED);
+  }
+
+  private static boolean flip(SimDisk disk, Path file, String value) throws IOException {
+    List<Integer> offsets = offsets(disk.contents(file), value);
     for (int offset : offsets) {
       disk.rot(file, offset, MASK);
     }
     return !offsets.isEmpty();
   }
 
-  private static List<Integer> offsets(byte[] bytes) {
+  private static List<Integer> offsets(byte[] bytes, String value) {
     String text = text(bytes);
     List<Integer> offsets = new ArrayList<>();
-    for (int at = text.indexOf(VALUE); at >= 0; at = text.indexOf(VALUE, at + 1)) {
+    for (int at = text.indexOf(value); at >= 0; at = text.indexOf(value, at + 1)) {
       offsets.add(at + VALUE.indexOf('1'));
     }
     return offsets;

@@ -65,6 +65,7 @@ public final class Cluster {
   private BiConsumer<Node, HealingEvent> healingListener = (node, event) -> {};
   private Function<Node, @Nullable BackupTarget> backups = node -> null;
   private boolean restoresAutomatically;
+  private Predicate<String> applies = judge -> true;
   private boolean healing;
   private @Nullable Finding finding;
   private int namesGiven;
@@ -243,7 +244,7 @@ public final class Cluster {
     return node == null ? Long.toHexString(id) : node.name();
   }
 
-  private @Nullable Node nodeOf(long id) {
+  public @Nullable Node nodeOf(long id) {
     return nodes.stream().filter(node -> node.id() == id).findFirst().orElse(null);
   }
 
@@ -310,9 +311,14 @@ public final class Cluster {
     nodes.forEach(Node::kill);
   }
 
+  /// From now on, the findings of other judges do not count.
+  void judgeOnly(Set<String> judges) {
+    applies = judges::contains;
+  }
+
   public void found(String judge, String message) {
     scheduler.trace().event(scheduler.now(), "judge", judge);
-    if (finding == null) {
+    if (finding == null && applies.test(judge)) {
       finding = new Finding(judge, message);
     }
   }

@@ -12,13 +12,12 @@ public final class FaultLedger {
   private final Set<Long> slowed = new HashSet<>();
   private final Set<Long> addedByOperator = new HashSet<>();
   private final Set<Long> removedByOperator = new HashSet<>();
-  private boolean hasSpread;
 
   public void lost(long id) {
     lost.add(id);
   }
 
-  void damaged(long id) {
+  public void damaged(long id) {
     damaged.add(id);
   }
 
@@ -30,10 +29,10 @@ public final class FaultLedger {
     }
   }
 
-  /// A leader that [#differs] has sent its database to `id`.
-  public void spreadTo(long id) {
-    hasSpread = true;
-    changedCanary(id, true);
+  /// A leader that [#differs] sends its database to `id`, which may refuse it.
+  public void offeredChangedCanary(long id) {
+    changedCanary.add(id);
+    differing.add(id);
   }
 
   void slowed(long id) {
@@ -81,10 +80,6 @@ public final class FaultLedger {
   /// Whether the [Canary] was changed under valid checksums, so that only a comparison can find the change.
   public boolean differs(long id) {
     return differing.contains(id);
-  }
-
-  boolean hasSpread() {
-    return hasSpread;
   }
 
   public boolean wasSlowed(long id) {

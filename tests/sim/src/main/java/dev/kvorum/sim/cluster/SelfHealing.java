@@ -21,6 +21,9 @@ public final class SelfHealing {
   /// The default settings compare the members once a minute, and wait longer between two replacements.
   private static final long HEALTH_WITH_DEFAULTS_NANOS = 600 * SECOND;
 
+  /// A member repeats its report after one or two minutes.
+  private static final long TIE_REPORT_NANOS = 150 * SECOND;
+
   private final Cluster cluster;
   private final Scheduler scheduler;
   private final SplittableRandom random;
@@ -29,6 +32,7 @@ public final class SelfHealing {
   private final DataFaults faults;
   private final MemberChanges changes;
   private final Map<Node, HealingEvent> lastSteps = new HashMap<>();
+  private long lastTieNanos;
 
   public SelfHealing(Cluster cluster, Trouble trouble, SplittableRandom random) {
     this.cluster = cluster;
@@ -39,6 +43,11 @@ public final class SelfHealing {
     this.changes = new MemberChanges(cluster, random.split());
     this.faults = new DataFaults(cluster, trouble, random.split());
     cluster.onHealingStep(lastSteps::put);
+    cluster.onHealingStep((node, event) -> lastTieNanos = isTie(event) ? scheduler.now() : lastTieNanos);
+  }
+
+  static boolean isTie(HealingEvent event) {
+    return event.step() == HealingStep.HASH_MISMATCH && event.next().contains("decide which");
   }
 
   /// Starts the machines, and returns when the first member is ready.
@@ -109,35 +118,35 @@ public final class SelfHealing {
   }
 
   /// After the faults have ended.
-  ///
-  /// @return false after a finding, or if a leader has copied a changed value to a majority
-  public boolean awaitHealth() {
-    BooleanSupplier isSettled = () -> hasSpreadToMajority() || isHealthy();
-    await("the cluster does not heal", isSettled);
-    if (cluster.finding() == null && isHealthy()) {
+  public void awaitHealth() {
+    await("the cluster does not heal", this::isHealthy);
+    if (cluster.finding() == null) {
       // Without other faults, no crash or election can make up for a missing step.
       faults.injectSomewhere();
       faults.injectSomewhere();
-      scheduler.runUntil(this::hasSpreadToMajority, scheduler.now() + DataFaults.DUPLICATE_NANOS);
-      await("the cluster does not heal from the last faults", isSettled);
+      scheduler.runUntil(() -> false, scheduler.now() + DataFaults.DUPLICATE_NANOS);
+      await("the cluster does not heal from the last faults", this::isHealthy);
     }
     // some damage is found only by a start
     cluster.nodes().stream().filter(node -> cluster.ledger().isDamaged(node.id())).forEach(Node::kill);
-    await("the cluster does not heal after a restart", isSettled);
-    if (hasSpreadToMajority()) {
-      cluster.excuse(Excuse.CUT_SHORT);
-      return false;
-    }
-    return cluster.finding() == null;
+    await("the cluster does not heal after a restart", this::isHealthy);
   }
 
-  /// Whether a leader has sent a changed value to so many members that the others are no majority.
-  public boolean hasSpreadToMajority() {
-    if (!cluster.ledger().hasSpread()) {
+  /// Copies of a leader's database are no witnesses, so the members can be unable to tell which value is right. They
+  /// must then ask for an operator, and a member must still have the right value.
+  ///
+  /// @return whether that is the case, and the operator has repaired the others
+  private boolean settleTie() {
+    List<Node> wrong =
+        cluster.members().stream().filter(node -> new Volume(cluster, node).holdsChangedCanary()).toList();
+    boolean hasCopy = cluster.members().stream().anyMatch(node -> new Volume(cluster, node).holdsUnconfirmedCopy());
+    boolean isReported = lastTieNanos != 0 && scheduler.now() - lastTieNanos < TIE_REPORT_NANOS;
+    if (wrong.isEmpty() || wrong.size() == cluster.members().size() || !hasCopy || !isReported) {
       return false;
     }
-    List<Long> voters = cluster.configurations().newest().voters();
-    return voters.stream().filter(cluster.ledger()::isIntact).count() <= voters.size() / 2;
+    cluster.excuse(Excuse.TIE);
+    wrong.forEach(node -> new Volume(cluster, node).repairCanary());
+    return true;
   }
 
   /// Whether each machine runs a ready voter with the right data, and there is no other member.
@@ -168,7 +177,9 @@ public final class SelfHealing {
     long withinNanos = plan.hasDefaults() ? HEALTH_WITH_DEFAULTS_NANOS : HEALTH_NANOS;
     long deadline = scheduler.now() + withinNanos;
     while (cluster.finding() == null && !condition.getAsBoolean()) {
-      if (scheduler.now() > deadline) {
+      if (scheduler.now() > deadline && settleTie()) {
+        deadline = scheduler.now() + withinNanos;
+      } else if (scheduler.now() > deadline) {
         cluster.found("healthy again", failure + " within " + withinNanos / SECOND + " s:" + describe());
       }
       scheduler.runUntil(() -> cluster.finding() != null, scheduler.now() + SECOND / 4);

@@ -77,6 +77,18 @@ record Volume(Cluster cluster, Node node) {
     return true;
   }
 
+  /// Undoes [#changeCanaryAndChecksums].
+  void repairCanary() {
+    stopMachine();
+    try {
+      Canary.changeBack(node.disk(), node.config().dbFile());
+      node.disk().delete(node.config().memberDir().resolve("db-checksums"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    node.powerBack(Survival.EVERYTHING);
+  }
+
   /// Flips a bit in one of the member's files whose path ends with `suffix`. Most zeros are unused, and are left out.
   boolean changeByte(String suffix, SplittableRandom random) {
     try {
@@ -96,6 +108,15 @@ record Volume(Cluster cluster, Node node) {
       node.disk().rot(file, offset, 1 << bit);
       cluster.ledger().damaged(node.id());
       return true;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  boolean holdsUnconfirmedCopy() {
+    Path directory = node.config().memberDir().resolve("unconfirmed");
+    try {
+      return node.disk().isDirectory(directory) && !node.disk().list(directory).isEmpty();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

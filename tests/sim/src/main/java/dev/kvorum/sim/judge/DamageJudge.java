@@ -1,5 +1,6 @@
 package dev.kvorum.sim.judge;
 
+import dev.kvorum.member.Member;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.raft.Message;
@@ -47,13 +48,26 @@ public final class DamageJudge {
 
   public void sent(SentDatabase database) {
     Message snapshot = database.message();
-    if (!cluster.ledger().hasChangedCanary(snapshot.from()) || !Canary.isChangedInDatabase(database.bytes())) {
+    long changed = cluster.ledger().hasChangedCanary(snapshot.from()) ? Canary.changedRevision(database.bytes()) : 0;
+    if (changed == 0) {
       return;
     }
-    if (cluster.ledger().differs(snapshot.from())) {
-      cluster.ledger().spreadTo(snapshot.to());
-    } else {
+    if (!cluster.ledger().differs(snapshot.from())) {
       cluster.found(NAME, "%x sends a database that contradicts its checksums".formatted(snapshot.from()));
     }
+    Node receiver = cluster.nodeOf(snapshot.to());
+    Member member = receiver == null ? null : receiver.member();
+    boolean hasRightValue = member != null && member.currentRevision() >= changed;
+    SimHost process = receiver == null ? null : receiver.host();
+    cluster.ledger().offeredChangedCanary(snapshot.to());
+    database.onAccepted(
+        () -> {
+          boolean isIntact = cluster.ledger().isIntact(snapshot.to());
+          if (hasRightValue && isIntact && receiver != null && receiver.host() == process) {
+            cluster.found("right data is kept", receiver.name() + " gives up its value for the leader's changed one");
+          }
+          cluster.count("run: a changed value is copied to a member that lacks the key");
+          cluster.ledger().damaged(snapshot.to());
+        });
   }
 }

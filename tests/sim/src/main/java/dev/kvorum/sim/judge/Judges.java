@@ -72,7 +72,7 @@ public final class Judges {
         .orElse(-1);
   }
 
-  /// Only whether all answers are explained by one history: where nobody was asked in the end, the others cannot judge.
+  /// Whether all answers are explained by one history.
   ///
   /// @return the store as far as answers tell of it
   /// @throws Finding.Found when there is none

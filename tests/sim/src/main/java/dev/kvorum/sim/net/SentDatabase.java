@@ -12,6 +12,7 @@ public final class SentDatabase {
   private final Message message;
   private final byte[] bytes;
   private @Nullable String digest;
+  private Runnable onAccepted = () -> {};
 
   SentDatabase(Message message, byte[] bytes, @Nullable String digest) {
     this.message = message;
@@ -31,6 +32,15 @@ public final class SentDatabase {
   /// The receiver cannot verify the bytes, as if the sender had no checksums.
   public void dropDigest() {
     digest = null;
+  }
+
+  /// @param listener runs when the receiver has kept the database
+  public void onAccepted(Runnable listener) {
+    onAccepted = listener;
+  }
+
+  void accepted() {
+    onAccepted.run();
   }
 
   void verify(Disk disk, Path copy) throws IOException {

@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// One process's end of the network. It dies with the process.
@@ -193,7 +194,7 @@ public final class SimLinks implements PeerLinks {
           trace("sends its database", message);
           SentDatabase sent = new SentDatabase(message, content.toByteArray(), digest);
           network.sentDatabase(sent);
-          transfer.check = sent::verify;
+          transfer.database = sent;
           scheduler.after(network.delay(), () -> arrive(transfer, chunksOf(sent.bytes())));
         });
     return transfer;
@@ -210,7 +211,7 @@ public final class SimLinks implements PeerLinks {
   /// A canceled transfer is not reported, but may still arrive.
   private final class Transfer implements SnapshotTransfer {
     private final Message.InstallSnapshot message;
-    private SnapStore.DatabaseCheck check = (disk, file) -> {};
+    private @Nullable SentDatabase database;
     private long sentBytes;
 
     Transfer(Message.InstallSnapshot message) {
@@ -321,8 +322,10 @@ public final class SimLinks implements PeerLinks {
       if (number >= breaksAt) {
         return false;
       }
-      receipt.verify(transfer.check);
+      SentDatabase database = Objects.requireNonNull(transfer.database);
+      receipt.verify(database::verify);
       receipt.keep();
+      database.accepted();
       return true;
     } catch (IOException e) {
       scheduler.trace().event(scheduler.now(), host.name(), "cannot keep a database: " + e);

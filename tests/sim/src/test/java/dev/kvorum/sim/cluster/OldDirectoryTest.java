@@ -62,6 +62,41 @@ class OldDirectoryTest {
   }
 
   @Test
+  void aVolumeThatIsRolledBackWhileNoMemberLeadsDoesNotElectAMemberThatLacksWrites() {
+    HealingStage run = new HealingStage(3);
+    Node leader = run.leader();
+    Node restored = run.follower(0);
+    Node lagging = run.follower(1);
+    SimDisk image = restored.disk().copy();
+    run.write();
+    run.stage.pass(2 * Stage.SECOND);
+    run.isolate(List.of(lagging));
+    run.write();
+    run.cluster.network().heal();
+    run.isolate(List.of(leader));
+    run.volume(restored).restoreImage(image);
+
+    run.assertWaits(restored, "no leader confirms it");
+
+    run.cluster.network().heal();
+    run.assertHeals();
+  }
+
+  @Test
+  void copiesBesideOneOriginalContinueItsLog() {
+    HealingStage run = new HealingStage(3);
+    List<Node> followers = List.of(run.follower(0), run.follower(1));
+    List<SimDisk> backups = followers.stream().map(node -> node.disk().copy()).toList();
+    run.write();
+    long revision = HealingStage.memberOf(run.leader()).currentRevision();
+    run.volume(followers.get(0)).restoreFiles(backups.get(0));
+    run.volume(followers.get(1)).restoreFiles(backups.get(1));
+
+    run.assertHeals();
+    assertThat(HealingStage.memberOf(run.leader()).currentRevision()).isEqualTo(revision);
+  }
+
+  @Test
   void aClusterThatIsCopiedAsAWholeKeepsItsMembers() {
     HealingStage run = new HealingStage(3);
     List<Long> before = run.voters();

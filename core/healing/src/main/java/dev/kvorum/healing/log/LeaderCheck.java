@@ -1,0 +1,155 @@
+package dev.kvorum.healing.log;
+
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.healingpb.LogOutline;
+import dev.kvorum.api.healingpb.MemberStatus;
+import dev.kvorum.api.healingpb.StatusQuery;
+import dev.kvorum.healing.health.ClusterHealth;
+import dev.kvorum.healing.health.HealthMonitor;
+import dev.kvorum.member.MemberActions;
+import dev.kvorum.member.MemberView;
+import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.raft.Message;
+import dev.kvorum.state.membership.MemberIds;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Lets this member vote for another member, or follow it, only if their logs have no [LogOutlines#conflict].
+///
+/// That costs a round trip in each election. The check therefore ends when all voters have been seen ready in one term,
+/// because none of them can then hold another history. Thread-safe.
+public final class LeaderCheck {
+  /// Messages of further senders and terms are dropped. Raft repeats them.
+  private static final int PENDING_MAX = 16;
+
+  private final MemberView local;
+  private final MemberActions actions;
+  private final OwnOutline outline;
+  private final Set<Claim> pending = ConcurrentHashMap.newKeySet();
+  private volatile @Nullable Claim admittedLeader;
+  private volatile boolean hasEnded;
+
+  /// A member says that it leads in `term`, or asks for a vote.
+  private record Claim(long from, long term, boolean leads) {}
+
+  public LeaderCheck(MemberView local, MemberActions actions, OwnOutline outline) {
+    this.local = local;
+    this.actions = actions;
+    this.outline = outline;
+  }
+
+  /// On the apply loop.
+  public void start(HealthMonitor health) {
+    ClusterHealth now = health.now();
+    hasEnded = now.membership().voters().stream().allMatch(voter -> isInOwnHistory(voter.id(), now));
+    if (!hasEnded) {
+      local.loop().schedule(local.electionNanos(), () -> start(health));
+    }
+  }
+
+  /// An older Kvorum does not tell its term.
+  private boolean isInOwnHistory(long id, ClusterHealth now) {
+    MemberStatus status = now.statuses().get(id);
+    boolean hasOwnTerm = status == null || status.getTerm() == 0 || status.getTerm() == local.raft().term();
+    return now.isSelfHealthy() && (now.etcdMembers().contains(id) || (now.isHealthy(id) && hasOwnTerm));
+  }
+
+  /// The first message of a claim is delivered after the comparison.
+  public boolean admits(Message message) {
+    if (hasEnded) {
+      return true;
+    }
+    boolean leads =
+        message instanceof Message.Append
+            || message instanceof Message.Heartbeat
+            || message instanceof Message.InstallSnapshot;
+    Claim claim = new Claim(message.from(), message.term(), leads);
+    if (claim.equals(admittedLeader) || !(leads || message instanceof Message.Vote)) {
+      return true;
+    }
+    if (pending.size() < PENDING_MAX && pending.add(claim)) {
+      ask(claim, 0, status -> compare(claim, message, status), why -> failed(claim, message, why));
+    }
+    return false;
+  }
+
+  private void ask(Claim claim, long recordOf, Consumer<MemberStatus> answered, Consumer<EtcdException> failed) {
+    StatusQuery query = StatusQuery.newBuilder().setLogFor(local.memberId()).setRecordOf(recordOf).build();
+    long timeoutNanos = HealthMonitor.timeoutNanos(local.config());
+    local.ask(claim.from(), HealthMonitor.STATUS.question(query), timeoutNanos, Reply.of(answered, failed));
+  }
+
+  private void compare(Claim claim, Message held, MemberStatus status) {
+    LogOutline other = status.getLog();
+    if (status.getMemberId() != claim.from() || status.getPhase() != MemberStatus.Phase.RUNNING) {
+      pending.remove(claim);
+    } else if (!status.hasLog()) {
+      admit(claim, held);
+    } else if (other.getTerm() != claim.term() || (claim.leads() && !other.getIsLeader())) {
+      pending.remove(claim); // the message is out of date
+    } else {
+      outline.read(
+          own -> {
+            if (LogOutlines.conflict(own, other) == null) {
+              admit(claim, held);
+            } else {
+              refuse(claim, own, other);
+            }
+          });
+    }
+  }
+
+  private void failed(Claim claim, Message held, EtcdException why) {
+    if (why.code() == GrpcCode.UNIMPLEMENTED) {
+      admit(claim, held);
+      return;
+    }
+    pending.remove(claim);
+    reportWait(claim, "its peer URL gives no answer", "check the DNS, the firewall and the peer certificates");
+  }
+
+  private void admit(Claim claim, Message held) {
+    if (claim.leads()) {
+      admittedLeader = claim;
+    }
+    pending.remove(claim);
+    actions.deliver(held);
+  }
+
+  /// If a quorum follows the other member, this member restarts, and its start finds the directory outdated.
+  private void refuse(Claim claim, LogOutline own, LogOutline other) {
+    if (claim.leads() || LogOutlines.compareAge(other, own) >= 0) {
+      reportWait(
+          claim,
+          LogOutlines.conflict(own, other) + ", so one of the two may run on a copy from another history",
+          "start all members. Those whose data the majority does not continue are then outdated");
+    }
+    if (!claim.leads()) {
+      pending.remove(claim);
+      return;
+    }
+    ask(
+        claim,
+        local.memberId(),
+        status -> {
+          if (status.hasRecord() && status.hasLog() && LogOutlines.conflict(own, status.getLog()) != null) {
+            local.loop().execute(actions::restart);
+          } else {
+            pending.remove(claim);
+          }
+        },
+        why -> pending.remove(claim));
+  }
+
+  /// A member with a leader has only refused a member that Raft would refuse, too.
+  private void reportWait(Claim claim, String why, String next) {
+    if (local.raft().lead() == 0) {
+      local.healingLog().reportState(
+          HealingStep.WAITING, "member " + MemberIds.toHex(claim.from()) + " may not lead this member: " + why, next);
+    }
+  }
+}
