@@ -63,7 +63,7 @@ backup:
   autoRestore: false
   interval: 2s
   snapshotInterval: 6h
-  # How far back the backup reaches. With 0, only retentionCount applies.
+  # How far back the backup reaches, such as 36h, 30d or 2w. With 0, only retentionCount applies.
   retention: 168h
   # Snapshots that are kept with their log, whatever their age.
   retentionCount: 3

@@ -43,6 +43,11 @@ func TestABackupToS3GetsItsFlagsCredentialsAndFiles(t *testing.T) {
 		"policyTypes: [Ingress]")
 }
 
+func TestABackupTakesDaysAndWeeks(t *testing.T) {
+	mustContain(t, succeeded(t, template(t, "--set", fileBackup+",backup.retention=1w3d,backup.snapshotInterval=0.5d")),
+		"--backup-retention=1w3d", "--backup-snapshot-interval=0.5d")
+}
+
 func TestABackupUsesAnExistingClaimOrServiceAccount(t *testing.T) {
 	mustContain(t, succeeded(t, template(t, "--set", fileBackup)), `claimName: "shared"`, "mountPath: /backup}")
 	mustContain(t, succeeded(t, template(t, "--set", "backup.url=s3://bucket,backup.serviceAccountName=own")), `serviceAccountName: "own"`)
