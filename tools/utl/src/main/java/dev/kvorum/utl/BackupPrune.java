@@ -114,14 +114,28 @@ final class BackupPrune {
     return problem == null;
   }
 
-  /// @return null if the latest moment has been restored, and has keys
+  /// @return null if the cluster began with keys, and its latest moment has been restored and has keys
   private @Nullable String problemOf(Catalog catalog, Path db) {
+    try {
+      if (beganEmpty(catalog)) {
+        return "its cluster began empty, not with a restore";
+      }
+      return hasKeys(catalog, db) ? null : "it has no keys";
+    } catch (IOException e) {
+      return Etcdutl.textOf(e);
+    }
+  }
+
+  private static boolean beganEmpty(Catalog catalog) throws IOException {
+    return !catalog.log().isEmpty()
+        && catalog.history().readSegment(catalog.log().getLast()).header().getLineage().getBeganEmpty();
+  }
+
+  private boolean hasKeys(Catalog catalog, Path db) throws IOException {
     try (ReplayProgress progress = new ReplayProgress(disk, db, call.terminal());
         Replay replay = Replay.to(new Moment.Latest(), catalog, progress.workspace());
         KvView view = replay.machine().view()) {
-      return view.count(KeyRange.all(), view.currentRevision()) == 0 ? "it has no keys" : null;
-    } catch (IOException e) {
-      return Etcdutl.textOf(e);
+      return view.count(KeyRange.all(), view.currentRevision()) > 0;
     }
   }
 

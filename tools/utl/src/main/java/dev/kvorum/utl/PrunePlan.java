@@ -21,7 +21,7 @@ record PrunePlan(long limitMillis, String named, boolean isForced) {
   /// @param replacement null if the history stays, or its deletion is forced
   record Step(Summary history, boolean deletes, @Nullable Summary replacement, String why) {}
 
-  /// @param unusable the names of the histories whose latest moment cannot be restored, or has no keys
+  /// @param unusable the names of the histories that began empty, have no keys, or cannot be restored
   /// @return one step for each history, the latest first
   List<Step> decide(List<Summary> histories, Set<String> unusable) {
     List<Step> steps = new ArrayList<>();
@@ -45,7 +45,7 @@ record PrunePlan(long limitMillis, String named, boolean isForced) {
     if (isForced && !named.isEmpty()) {
       return new Step(history, true, null, "--force");
     }
-    String why = "no later history with keys has reached its revision";
+    String why = "no later usable history has reached its revision";
     for (Summary other : replacements) {
       if (other.lastMillis() > history.lastMillis() && other.revision() >= history.revision()) {
         if (other.clusterId() == history.clusterId() || !named.isEmpty()) {

@@ -2,6 +2,8 @@ package dev.kvorum.utl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.api.backuppb.Lineage;
+import dev.kvorum.api.backuppb.SegmentHeader;
 import dev.kvorum.backup.format.BackupKeys;
 import dev.kvorum.backup.format.History;
 import dev.kvorum.backup.format.ObjectName;
@@ -12,6 +14,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +76,24 @@ class BackupPruneTest {
     }
 
     assertThat(sample.run("prune", "--yes").err()).contains("it has no keys");
+    assertThat(sample.root().resolve(old)).exists();
+  }
+
+  @Test
+  void aHistoryThatBeganEmptyReplacesNothingAlthoughItHasKeysNow() throws IOException {
+    History later = History.all(new FileStore(new LinuxDisk(), sample.root()), BackupKeys.NONE).getFirst();
+    ObjectName tail = Objects.requireNonNull(later.tail());
+    ObjectName next = new ObjectName(ObjectName.Kind.LOG, tail.sequence() + 1, tail.index(), tail.end(), 1, tail.id());
+    SegmentHeader header =
+        SegmentHeader.newBuilder()
+            .setName(next.toString())
+            .setPrevious(tail.toString())
+            .setLineage(Lineage.newBuilder().setBeganEmpty(true))
+            .build();
+    later.write(next, 0, header::writeDelimitedTo, new SplittableRandom(1));
+    String old = addHistory(SAMPLE_CLUSTER, 5, 0);
+
+    assertThat(sample.run("prune", "--yes").err()).contains("began empty");
     assertThat(sample.root().resolve(old)).exists();
   }
 
