@@ -94,7 +94,9 @@ public final class LeaderCheck {
     } else {
       outline.read(
           own -> {
-            if (LogOutlines.conflict(own, other) == null) {
+            // Raft rejects such a candidate itself. Without pre-vote, no election ends unless it learns the term.
+            boolean isOlderCandidate = !claim.leads() && LogOutlines.compareAge(other, own) < 0;
+            if (isOlderCandidate || LogOutlines.conflict(own, other) == null) {
               admit(claim, held);
             } else {
               refuse(claim, own, other);
@@ -122,12 +124,10 @@ public final class LeaderCheck {
 
   /// If a quorum follows the other member, this member restarts, and its start finds the directory outdated.
   private void refuse(Claim claim, LogOutline own, LogOutline other) {
-    if (claim.leads() || LogOutlines.compareAge(other, own) >= 0) {
-      reportWait(
-          claim,
-          LogOutlines.conflict(own, other) + ", so one of the two may run on a copy from another history",
-          "start all members. Those whose data the majority does not continue are then outdated");
-    }
+    reportWait(
+        claim,
+        LogOutlines.conflict(own, other) + ", so one of the two may run on a copy from another history",
+        "start all members. Those whose data the majority does not continue are then outdated");
     if (!claim.leads()) {
       pending.remove(claim);
       return;
