@@ -10,6 +10,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.sim.client.MemberOperator;
 import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
@@ -29,6 +30,21 @@ class AutoJoinTest {
       assertThat(run.voters()).hasSize(size);
     }
     run.volume(run.cluster.nodes().getFirst()).wipe();
+    run.assertHeals();
+  }
+
+  @Test
+  void theSecondVoterTakesItsIdFromAnOperatorAlthoughThereIsALearner() {
+    HealingStage run = new HealingStage(1);
+    List<Node> added = run.cluster.addMachines(2);
+    MemberOperator operator = new MemberOperator(run.cluster, run.stage.random.split());
+    run.stage.scheduler.spawn(null, "operator", () -> operator.add(added.getFirst(), true));
+    run.stage.pass(SECOND);
+    run.stage.scheduler.spawn(null, "operator", () -> operator.add(added.getLast(), false));
+    run.await(() -> run.voters().size() == 2 && run.cluster.leader() == null);
+
+    added.forEach(Node::healSoon);
+
     run.assertHeals();
   }
 
