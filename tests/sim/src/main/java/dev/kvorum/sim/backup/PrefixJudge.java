@@ -63,9 +63,6 @@ final class PrefixJudge {
       History history =
           History.all(store, keys).stream().filter(each -> each.pathOf(name).equals(path)).findAny().orElseThrow();
       cluster.count("backup: stored " + name.kind());
-      if (name.kind() == ObjectName.Kind.GAP) {
-        cluster.excuse(Excuse.BACKUP_GAP);
-      }
       require(name.end().revision() == cluster.logs().revisionAt(name.index()), "the name has a wrong revision");
       if (name.kind() == ObjectName.Kind.SNAPSHOT) {
         checkSnapshot(history, name, writerId);
@@ -81,6 +78,9 @@ final class PrefixJudge {
     ObjectName previous = segment.previous();
     boolean isLinked = previous != null && previous.index() == segment.name().afterIndex();
     require(isLinked || segment.name().kind() == ObjectName.Kind.GAP, "a gap is not recorded");
+    if (previous != null && segment.name().kind() == ObjectName.Kind.GAP) {
+      cluster.excuse(Excuse.BACKUP_GAP);
+    }
     for (ByteBuffer records = segment.records().duplicate(); records.hasRemaining(); ) {
       LogRecord record = LogRecord.next(records);
       require(cluster.logs().isCommitted(record.entry()), "entry " + record.index() + " is not the committed one");

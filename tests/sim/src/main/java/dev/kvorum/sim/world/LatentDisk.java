@@ -104,7 +104,7 @@ public final class LatentDisk implements Disk {
     hangNanos = 0;
   }
 
-  /// After its process is gone: gives memory back.
+  /// After its process is gone: closes its maps.
   public void discard() {
     mappings.forEach(DiskFile.Mapping::close);
     mappings.clear();
