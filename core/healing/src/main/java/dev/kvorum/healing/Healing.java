@@ -62,6 +62,8 @@ public final class Healing implements Extension {
     if (isAutomatic) {
       leaderCheck.start(health);
       new Promotion(local, actions, health).start();
+    }
+    if (isAutomatic && local.startCheck() != Startup.Check.ALL_COPIES) {
       local.storage().diskLoop().schedule(RENEW_MARK_NANOS, this::renewMark);
     }
     if (local.startCheck().replacesData(local.config())) {
@@ -96,6 +98,9 @@ public final class Healing implements Extension {
   public void ready() {
     if (isAutomatic) {
       outline.complete();
+    }
+    if (local.startCheck() == Startup.Check.ALL_COPIES) {
+      local.storage().diskLoop().execute(this::renewMark);
     }
   }
 

@@ -159,7 +159,9 @@ public final class AutoStart {
     try {
       Startup.Check check = needsCheck ? check(OwnLog.of(boot, world.disk(), config)) : Startup.Check.SETTLED;
       directory.candidateId().clear(); // the ID must not outlive the WAL as that of a candidate
-      new OriginalMark(world.disk(), config).create();
+      if (check != Startup.Check.ALL_COPIES) { // these stay copies until they have a leader
+        new OriginalMark(world.disk(), config).create();
+      }
       return new Startup.Result(boot, check);
     } catch (IOException | RuntimeException e) {
       boot.close();

@@ -31,20 +31,20 @@ public final class Promotion {
       if (local.state().isLearner() && !local.isDamaged()) {
         leader.ask(JoinRequest.Kind.PROMOTE, 0, () -> {}, this::step);
       }
-    } else if (isExpectedByOtherCluster(health.now())) {
-      actions.restart(); // that cluster was down during the start
+    } else if (isPlaceTaken(health.now())) {
+      actions.restart(); // that leader did not exist during the start
     } else {
       start();
     }
   }
 
-  private boolean isExpectedByOtherCluster(ClusterHealth now) {
-    for (ClusterMember member : now.membership().members()) {
-      MemberStatus other = now.statuses().get(member.id());
-      if (other != null
-          && other.getIsLeader()
-          && other.getClusterId() != local.clusterId()
-          && Statuses.memberAt(Statuses.members(other), local.config().advertised().peer()) != null) {
+  /// Whether a leader expects another member at this member's peer URL: one of another cluster, or another ID.
+  private boolean isPlaceTaken(ClusterHealth now) {
+    for (MemberStatus other : now.statuses().values()) {
+      ClusterMember listed = Statuses.memberAt(Statuses.members(other), local.config().advertised().peer());
+      if (other.getIsLeader()
+          && listed != null
+          && (other.getClusterId() != local.clusterId() || listed.id() != local.memberId())) {
         return local.raft().lead() == 0 && now.etcdMembers().isEmpty() && !local.config().cluster().forceNew();
       }
     }

@@ -29,7 +29,6 @@ import dev.kvorum.raft.RaftState;
 import dev.kvorum.raft.RawNode;
 import dev.kvorum.raft.ReadState;
 import dev.kvorum.raft.Ready;
-import dev.kvorum.raft.SoftState;
 import dev.kvorum.raft.Status;
 import dev.kvorum.raft.StepResult;
 import java.util.ArrayDeque;
@@ -270,7 +269,11 @@ public final class RaftLoop implements ApplyLoop.Source {
   /// Raft passes over what a snapshot has overtaken.
   @Override
   public void reconfigured(long index, ConfChange change) {
-    loop.execute(() -> configured(node.applyConfChange(index, change)));
+    loop.execute(
+        () -> {
+          configured(node.applyConfChange(index, change));
+          publish(); // a promotion makes no Ready, but ends the reads of a sole voter
+        });
   }
 
   private void configured(ConfState conf) {
@@ -574,7 +577,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   /// that term again with less in its log, and win by votes that were given for more. Raft's storage work comes last in
   /// a Ready, and is never missing in one that begins a term.
   private void handle(Ready ready) {
-    publish(ready.softState());
+    publish();
     for (ReadState state : ready.readStates()) {
       readIndex.confirmed(state);
     }
@@ -631,7 +634,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   }
 
   /// Before anything of this Ready leaves: whoever sees an effect of a commit must also see the commit index.
-  private void publish(SoftState soft) {
+  private void publish() {
     RaftStatus before = status;
     RaftStatus now = RaftStatus.of(node, soleVoter);
     leaderAbsence.changed(before, now);

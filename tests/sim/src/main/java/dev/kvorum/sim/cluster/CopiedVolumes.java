@@ -1,6 +1,8 @@
 package dev.kvorum.sim.cluster;
 
 import dev.kvorum.env.Bytes;
+import dev.kvorum.member.host.HealingEvent;
+import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.sim.client.KvClient;
 import dev.kvorum.sim.client.Memory;
 import dev.kvorum.sim.client.Requests;
@@ -40,6 +42,7 @@ public final class CopiedVolumes {
   private final SelfHealing health;
   private final Set<Bytes> acknowledged = new HashSet<>();
   private int writes;
+  private boolean hasReplaced;
 
   public CopiedVolumes(Cluster cluster, SplittableRandom random) {
     this.cluster = cluster;
@@ -69,10 +72,19 @@ public final class CopiedVolumes {
       step();
     }
     cluster.network().heal();
+    cluster.onHealingStep(this::followAdvice);
     await("the members do not all serve the same keys", () -> health.isHealthy() && haveSameKeys());
   }
 
-  /// Between two copies, clients write, leaders change and members fall behind.
+  /// A member cannot tell a leader that it has removed from the former peer of a recovered member. It waits.
+  private void followAdvice(Node node, HealingEvent event) {
+    if (event.step() == HealingStep.WAITING && event.why().contains("this member has removed")) {
+      cluster.count("fault: operator empties a copy that has removed the leader");
+      scheduler.after(0, () -> new Volume(cluster, node).wipe());
+    }
+  }
+
+  /// Between two copies, clients write, leaders change, members fall behind, and one may be replaced.
   private Map<Node, SimDisk> takeCopies() {
     List<Node> order = new ArrayList<>(cluster.nodes());
     Collections.shuffle(order, random);
@@ -87,6 +99,11 @@ public final class CopiedVolumes {
         await("the cluster is not healthy between the copies", health::isHealthy);
       }
       write(random.nextInt(10));
+      if (!hasReplaced && cluster.nodes().size() > 2 && random.nextInt(8) == 0) {
+        hasReplaced = true;
+        new Volume(cluster, anyNode()).wipe();
+        await("a member is not replaced between the copies", health::isHealthy);
+      }
     }
     return copies;
   }

@@ -33,6 +33,7 @@ public final class HealingJudge {
 
   private final Map<Node, Long> defragmentationBegunNanos = new HashMap<>();
   private long defragmentationEndedNanos;
+  private final Map<Node, Long> lastIds = new HashMap<>();
   private long clusterId;
 
   public HealingJudge(Cluster cluster) {
@@ -45,7 +46,10 @@ public final class HealingJudge {
           "one cluster", "%s runs in cluster %x, beside %x".formatted(node.name(), member.clusterId(), clusterId));
     }
     clusterId = member.clusterId();
-    if (cluster.ledger().isLost(member.memberId())) {
+    if (!cluster.ledger().isLost(member.memberId())) {
+      lastIds.put(node, member.memberId());
+    } else if (!cluster.ledger().isRemovedByOperator(lastIds.getOrDefault(node, 0L))) {
+      // Without a successor, an old directory starts only to hear of its removal.
       cluster.found("no ID is reused", "%s runs as %x, whose data was lost".formatted(node.name(), node.id()));
     }
     checkSetAside(node);
