@@ -62,7 +62,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- the tests of healing and inspect use LiveMember and LiveCluster -->
+        <!-- the tests of other modules use LiveMember, LiveCluster and NoLinks -->
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>

@@ -60,12 +60,6 @@ import java.util.function.Function;
 
 /// Every method of etcd's API on one page, each with the callers that may use it. An [Extension] adds its own methods.
 public final class RpcTable {
-  /// What a damaged member still serves, besides the membership: an operator needs these to examine it.
-  private static final List<String> SERVED_WHEN_DAMAGED =
-      List.of(
-          "Maintenance/Alarm", "Maintenance/Status", "Maintenance/Hash", "Maintenance/HashKV", "Maintenance/MoveLeader",
-          "Auth/AuthStatus", "Auth/Authenticate");
-
   private final List<Rpc<?>> methods = new ArrayList<>();
   private final Admission admission;
   private final AuditListener audit;
@@ -113,22 +107,22 @@ public final class RpcTable {
 
   private void members(Member member) {
     var cluster = member.cluster();
-    unary("Cluster/MemberList", SIGNED_IN, MemberListRequest::parseFrom, cluster::memberList);
-    unary("Cluster/MemberAdd", ROOT, MemberAddRequest::parseFrom, cluster::memberAdd);
-    unary("Cluster/MemberRemove", ROOT, MemberRemoveRequest::parseFrom, cluster::memberRemove);
-    unary("Cluster/MemberUpdate", ROOT, MemberUpdateRequest::parseFrom, cluster::memberUpdate);
-    unary("Cluster/MemberPromote", ROOT, MemberPromoteRequest::parseFrom, cluster::memberPromote);
+    unaryWithoutData("Cluster/MemberList", SIGNED_IN, MemberListRequest::parseFrom, cluster::memberList);
+    unaryWithoutData("Cluster/MemberAdd", ROOT, MemberAddRequest::parseFrom, cluster::memberAdd);
+    unaryWithoutData("Cluster/MemberRemove", ROOT, MemberRemoveRequest::parseFrom, cluster::memberRemove);
+    unaryWithoutData("Cluster/MemberUpdate", ROOT, MemberUpdateRequest::parseFrom, cluster::memberUpdate);
+    unaryWithoutData("Cluster/MemberPromote", ROOT, MemberPromoteRequest::parseFrom, cluster::memberPromote);
   }
 
   private void maintenance(Member member) {
     var maintenance = member.maintenance();
-    unary("Maintenance/Alarm", RpcTable::alarm, AlarmRequest::parseFrom, maintenance::alarm);
-    unary("Maintenance/Status", SIGNED_IN, StatusRequest::parseFrom, maintenance::status);
+    unaryWithoutData("Maintenance/Alarm", RpcTable::alarm, AlarmRequest::parseFrom, maintenance::alarm);
+    unaryWithoutData("Maintenance/Status", SIGNED_IN, StatusRequest::parseFrom, maintenance::status);
     unary("Maintenance/Defragment", ROOT, DefragmentRequest::parseFrom, maintenance::defragment);
-    unary("Maintenance/Hash", ROOT, HashRequest::parseFrom, maintenance::hash);
-    unary("Maintenance/HashKV", ROOT, HashKVRequest::parseFrom, maintenance::hashKv);
+    unaryWithoutData("Maintenance/Hash", ROOT, HashRequest::parseFrom, maintenance::hash);
+    unaryWithoutData("Maintenance/HashKV", ROOT, HashKVRequest::parseFrom, maintenance::hashKv);
     stream("Maintenance/Snapshot", ROOT, SnapshotRequest::parseFrom, maintenance::snapshot);
-    unary("Maintenance/MoveLeader", ROOT, MoveLeaderRequest::parseFrom, maintenance::moveLeader);
+    unaryWithoutData("Maintenance/MoveLeader", ROOT, MoveLeaderRequest::parseFrom, maintenance::moveLeader);
     unary("Maintenance/Downgrade", ROOT, DowngradeRequest::parseFrom, member.downgrades()::downgrade);
   }
 
@@ -138,8 +132,8 @@ public final class RpcTable {
 
   private void users(Member member) {
     var auth = member.auth();
-    unary("Auth/AuthStatus", ANYBODY, in -> new AuthRequest.Status(), auth::status);
-    unary("Auth/Authenticate", ANYBODY, AuthenticateRequest::parseFrom, auth::authenticate);
+    unaryWithoutData("Auth/AuthStatus", ANYBODY, in -> new AuthRequest.Status(), auth::status);
+    unaryWithoutData("Auth/Authenticate", ANYBODY, AuthenticateRequest::parseFrom, auth::authenticate);
     unary("Auth/AuthEnable", ROOT, in -> new AuthRequest.Enable(), auth::ask);
     unary("Auth/AuthDisable", ROOT, in -> new AuthRequest.Disable(), auth::ask);
     unary("Auth/UserAdd", ROOT, in -> RpcRequests.of(AuthUserAddRequest.parseFrom(in)), auth::addUser);
@@ -196,18 +190,17 @@ public final class RpcTable {
 
   /// Adds a method that a damaged member serves, too, because it returns no keys or values.
   public <Q> void unaryWithoutData(String name, Access access, Rpc.Parse<Q> parse, Rpc.Handler<Q> handler) {
-    methods.add(new Rpc.Unary<>(full(name), false, parse, request -> access, admission, audit, handler));
+    unaryWithoutData(name, request -> access, parse, handler);
+  }
+
+  private <Q> void unaryWithoutData(
+      String name, Function<Q, Access> access, Rpc.Parse<Q> parse, Rpc.Handler<Q> handler) {
+    methods.add(new Rpc.Unary<>(full(name), false, parse, access, admission, audit, handler));
   }
 
   /// @param name `package.Service/Method`
   public <Q> void unary(String name, Access access, Rpc.Parse<Q> parse, Rpc.Handler<Q> handler) {
-    unary(name, request -> access, parse, handler);
-  }
-
-  private <Q> void unary(String name, Function<Q, Access> access, Rpc.Parse<Q> parse, Rpc.Handler<Q> handler) {
-    boolean isAlwaysServed = name.startsWith("Cluster/") || SERVED_WHEN_DAMAGED.contains(name);
-    Rpc.Handler<Q> guarded = isAlwaysServed ? handler : guard.unary(handler);
-    methods.add(new Rpc.Unary<>(full(name), false, parse, access, admission, audit, guarded));
+    unaryWithoutData(name, access, parse, guard.unary(handler));
   }
 
   private <Q> void repeated(String name, Access access, Rpc.Parse<Q> parse, Rpc.Handler<Q> handler) {

@@ -144,7 +144,7 @@ public final class LiveLinks {
 
     @Override
     public <A> void ask(long member, PeerQuestion<A> question, long timeoutNanos, Reply<A> caller) {
-      Reply<A> reply = Reply.on(Runnable::run, caller::complete, caller::refuse); // one object for each call
+      Reply<A> reply = Reply.of(caller::complete, caller::refuse); // one object for each call
       EtcdError refusal = refusals.poll();
       openCalls.put(reply, member);
       PeerService other = members.get(member);
@@ -153,7 +153,7 @@ public final class LiveLinks {
       } else if (other != null && connects(self, member)) {
         question.ask(
             interceptor.apply(other),
-            Reply.on(Runnable::run, answer -> complete(reply, answer), why -> refuse(reply, why)));
+            Reply.of(answer -> complete(reply, answer), why -> refuse(reply, why)));
       } else {
         refuse(reply, EtcdException.of(GrpcCode.UNAVAILABLE, "out of reach"));
       }

@@ -30,6 +30,7 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.member.host.MemberContext;
+import dev.kvorum.member.peer.NoLinks;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.state.request.Request;
 import java.io.IOException;
@@ -92,7 +93,7 @@ public final class LiveMember implements AutoCloseable {
   }
 
   public static LiveMember start(MemberConfig config, Disk disk, MemoryBudget memory) throws Exception {
-    return start(config, disk, memory, PeerLinks.toNobody(), FirstStart.founding(config));
+    return start(config, disk, memory, new NoLinks(), FirstStart.founding(config));
   }
 
   public static LiveMember start(
@@ -103,7 +104,7 @@ public final class LiveMember implements AutoCloseable {
 
   public static LiveMember start(MemberConfig config, Extension.Factory extensions) throws Exception {
     MemoryBudget memory = new MemoryBudget(MEMORY_BYTES);
-    return start(config, Disks.ofThisMachine(), memory, PeerLinks.toNobody(), FirstStart.founding(config), extensions);
+    return start(config, Disks.ofThisMachine(), memory, new NoLinks(), FirstStart.founding(config), extensions);
   }
 
   static LiveMember start(
@@ -117,7 +118,7 @@ public final class LiveMember implements AutoCloseable {
 
   private static LiveMember start(MemberConfig config, World world) throws Exception {
     MemoryBudget memory = new MemoryBudget(MEMORY_BYTES);
-    return start(config, world, memory, PeerLinks.toNobody(), FirstStart.founding(config), Extension.Factory.NONE);
+    return start(config, world, memory, new NoLinks(), FirstStart.founding(config), Extension.Factory.NONE);
   }
 
   private static LiveMember start(

@@ -23,7 +23,7 @@ import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.member.host.MemberContext;
-import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.peer.NoLinks;
 import dev.kvorum.member.watch.WatchSession;
 import dev.kvorum.state.request.AuthRequest;
 import dev.kvorum.state.request.Request;
@@ -247,7 +247,7 @@ class MemberTest {
     MemoryBudget memory = new MemoryBudget(LiveMember.MEMORY_BYTES);
     World real = RealWorld.create(2);
     World world = new World(clock, real.disk(), real.loops(), real.random());
-    MemberContext context = new MemberContext(world, memory, PeerLinks.toNobody(), lifecycle);
+    MemberContext context = new MemberContext(world, memory, new NoLinks(), lifecycle);
     Member started = Member.start(context, config, FirstStart.founding(config));
     assertThat(ready.await(30, TimeUnit.SECONDS)).as("ready within 30 s; failures %s", failures).isTrue();
     return started;

@@ -1,10 +1,6 @@
 package dev.kvorum.wal;
 
-import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
-import dev.kvorum.api.WireFormatException;
-import dev.kvorum.env.Bytes;
-import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.Failpoint;
@@ -89,48 +85,10 @@ public final class SnapStore {
     }
   }
 
-  private static int crc(byte[] data) {
+  static int crc(byte[] data) {
     CRC32C crc = new CRC32C();
     crc.update(data, 0, data.length);
     return (int) crc.getValue();
-  }
-
-  /// Reads one `.snap` file. @throws CorruptionException when it is not one
-  public static Snapshot read(Disk disk, Path path) throws IOException {
-    byte[] content = readAll(disk, path);
-    int crc = 0;
-    Bytes data = Bytes.EMPTY;
-    try {
-      ProtoReader in = new ProtoReader(content);
-      for (int field = in.next(); field != 0; field = in.next()) {
-        switch (field) {
-          case 1 -> crc = in.enumNumber();
-          case 2 -> data = Bytes.wrap(in.bytes());
-          default -> in.skip();
-        }
-      }
-      if (data.isEmpty() || crc == 0) {
-        throw new CorruptionException(path, 0, "snap: empty snapshot");
-      }
-      if (crc(data.array()) != crc) {
-        throw new CorruptionException(path, 0, "snap: crc mismatch");
-      }
-      return RaftCodec.decodeSnapshot(data.array());
-    } catch (WireFormatException e) {
-      throw new CorruptionException(path, 0, "snap: " + e.getMessage());
-    }
-  }
-
-  private static byte[] readAll(Disk disk, Path path) throws IOException {
-    try (DiskFile file = disk.open(path, Disk.OpenMode.READ)) {
-      long size = file.size();
-      if (size > Integer.MAX_VALUE - 64) {
-        throw new CorruptionException(path, 0, "snap: " + size + " bytes");
-      }
-      byte[] content = new byte[(int) size];
-      file.readFully(ByteBuffer.wrap(content), 0);
-      return content;
-    }
   }
 
   /// Where the database that belongs to a snapshot at `index` lies: `<index>.snap.db`.

@@ -44,7 +44,7 @@ class SnapStoreTest {
         "0000000000000002-0000000000000033.snap",
         "0000000000000002-0000000000000034.snap",
         "0000000000000003-0000000000000020.snap");
-    assertThat(SnapStore.read(disk, directory.resolve(SnapStore.fileName(3, 0x20)))).isEqualTo(snapshot(3, 0x20));
+    assertThat(SnapFiles.read(disk, directory.resolve(SnapStore.fileName(3, 0x20)))).isEqualTo(snapshot(3, 0x20));
   }
 
   @Test
@@ -55,7 +55,7 @@ class SnapStoreTest {
     bytes[bytes.length - 1] ^= 1;
     Files.write(file, bytes);
     assertThatExceptionOfType(CorruptionException.class)
-        .isThrownBy(() -> SnapStore.read(disk, file))
+        .isThrownBy(() -> SnapFiles.read(disk, file))
         .withMessageContaining("snap: crc mismatch");
   }
 

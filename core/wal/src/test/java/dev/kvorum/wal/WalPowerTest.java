@@ -132,7 +132,7 @@ class WalPowerTest {
     Snapshot loaded = null;
     for (String name : disk.list(LogLife.SNAPSHOTS)) {
       if (name.endsWith(".snap") && !name.startsWith("tmp")) {
-        Snapshot found = SnapStore.read(disk, LogLife.SNAPSHOTS.resolve(name)); // throws if it is half written
+        Snapshot found = SnapFiles.read(disk, LogLife.SNAPSHOTS.resolve(name)); // throws if it is half written
         if (marks.stream().anyMatch(mark -> mark.index() == found.index() && mark.term() == found.term())) {
           loaded = found;
         }

@@ -272,14 +272,14 @@ class WalRotTest {
       SimDisk cut = new SimDisk();
       cut.store(path, Arrays.copyOf(bytes, offset));
       assertThatExceptionOfType(CorruptionException.class)
-          .isThrownBy(() -> SnapStore.read(cut, path))
+          .isThrownBy(() -> SnapFiles.read(cut, path))
           .satisfies(e -> assertThat(e.file()).isEqualTo(path));
     }
   }
 
   private static void assertRefusedOrEqual(SimDisk rotten, Path path, Snapshot snapshot) throws IOException {
     try {
-      assertThat(SnapStore.read(rotten, path)).isEqualTo(snapshot);
+      assertThat(SnapFiles.read(rotten, path)).isEqualTo(snapshot);
     } catch (CorruptionException clean) {
       assertThat(clean.file()).isEqualTo(path);
     }

@@ -14,7 +14,7 @@ import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.EtcdMetrics;
-import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.peer.NoLinks;
 import dev.kvorum.node.call.CallTracer;
 import dev.kvorum.node.log.Rotation;
 import java.io.IOException;
@@ -55,7 +55,7 @@ class NodeTest {
   private NodeEnvironment onMachineDisk() {
     return new NodeEnvironment(
         RealWorld.create(Disks.ofThisMachine(), loops, Failpoints.NONE), new MemoryBudget(1 << 20), loops.workers(),
-        new EtcdMetrics(), PeerLinks.toNobody(), CallTracer.NONE, (what, cause) -> failures.add(cause));
+        new EtcdMetrics(), new NoLinks(), CallTracer.NONE, (what, cause) -> failures.add(cause));
   }
 
   @Test

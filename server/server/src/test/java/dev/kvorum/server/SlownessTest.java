@@ -22,7 +22,7 @@ import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.member.host.MemberContext;
-import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.peer.NoLinks;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.lang.reflect.InvocationTargetException;
@@ -130,7 +130,7 @@ class SlownessTest {
           }
         };
     World world = new World(clock, slow(Disk.class, real.disk(), syncs), real.loops(), real.random());
-    MemberContext context = new MemberContext(world, new MemoryBudget(64 << 20), PeerLinks.toNobody(), lifecycle);
+    MemberContext context = new MemberContext(world, new MemoryBudget(64 << 20), new NoLinks(), lifecycle);
     MemberConfig config =
         MemberSettings.of(TestServer.config(directory, flags))
             .withLog(log -> log.withWal(log.wal().withUnsafeNoSync(false)));

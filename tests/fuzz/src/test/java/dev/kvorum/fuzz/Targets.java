@@ -15,7 +15,6 @@ final class Targets {
     ALL.put("bolt-mend", BoltTargets.Broken::new);
     ALL.put("wal-damage", WalTargets.Damaged::new);
     ALL.put("wal-records", WalTargets.Made::new);
-    ALL.put("snap-file", SnapTarget::new);
     ALL.put("codecs", CodecTarget::new);
     ALL.put("state-records", StateTargets.Records::new);
     ALL.put("state-pages", StateTargets.Pages::new);
@@ -30,7 +29,7 @@ final class Targets {
     GROUPS.put("state", List.of("state-records", "state-pages", "state-file", "state-log"));
     GROUPS.put("bolt", List.of("bolt-edits", "bolt-file", "bolt-mend"));
     GROUPS.put("wal", List.of("wal-damage", "wal-records"));
-    GROUPS.put("wire", List.of("snap-file", "codecs", "front"));
+    GROUPS.put("wire", List.of("codecs", "front"));
   }
 
   private Targets() {}

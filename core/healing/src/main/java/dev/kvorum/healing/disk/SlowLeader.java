@@ -4,6 +4,7 @@ import dev.kvorum.api.healingpb.SyncQuery;
 import dev.kvorum.api.healingpb.SyncStatus;
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.GoDuration;
+import dev.kvorum.healing.health.ClusterHealth;
 import dev.kvorum.healing.health.HealthMonitor;
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
@@ -135,9 +136,10 @@ public final class SlowLeader {
     if (!backoff.allows(clock.nanos())) {
       return;
     }
+    ClusterHealth now = health.now();
     local.state().membership().voters().stream()
         .map(ClusterMember::id)
-        .filter(id -> health.now().isHealthy(id) && !unanswered.contains(id))
+        .filter(id -> now.isHealthy(id) && !unanswered.contains(id))
         .map(followers::get)
         .filter(Objects::nonNull)
         .filter(follower -> follower.canLead() && follower.syncs().isLeaderSlow(clock.nanos()))

@@ -66,7 +66,7 @@ public final class CoordinationService {
   }
 
   private <P> void read(PageReader<P> reader, Consumer<P> then, Reply<?> reply) {
-    Reply<P> page = Reply.on(Runnable::run, then, reply::refuse);
+    Reply<P> page = Reply.of(then, reply::refuse);
     inspection.local().clients().leases(
         (leases, revision) -> inspection.read(page, view -> reader.read(view, leases, revision)), reply::refuse);
   }

@@ -16,23 +16,24 @@ import dev.kvorum.api.inspectpb.PeerFacts;
 import dev.kvorum.api.inspectpb.ReportResponse;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.peer.PeerMethods;
-import dev.kvorum.member.peer.Survey;
 import dev.kvorum.state.alarm.AlarmMember;
 import dev.kvorum.state.alarm.AlarmType;
 import dev.kvorum.state.membership.ClusterMember;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
 /// Builds the answer of `Report` from the members' facts.
 ///
 /// @param isRoot other users learn only of the certificate that a TLS handshake shows, and of no file
-record ClusterReport(MemberView local, Survey<PeerFacts> answers, boolean isRoot) {
+record ClusterReport(
+    MemberView local, Map<Long, PeerFacts> answers, Map<Long, EtcdException> failures, boolean isRoot) {
   ReportResponse.Builder build(long historyBytes) {
     List<ExaminedMember> members =
         local.state().membership().members().stream()
-            .filter(member -> answers.values().containsKey(member.id()) || answers.failures().containsKey(member.id()))
+            .filter(member -> answers.containsKey(member.id()) || failures.containsKey(member.id()))
             .sorted(Comparator.comparing(ClusterMember::name))
             .map(this::examined)
             .toList();
@@ -52,7 +53,7 @@ record ClusterReport(MemberView local, Survey<PeerFacts> answers, boolean isRoot
     if (!unexamined.isEmpty()) {
       report.addUnchecked(Doctor.uncheckedSentence(unexamined));
     }
-    if (!isRoot && answers.values().values().stream().anyMatch(facts -> facts.getCertificatesCount() > 0)) {
+    if (!isRoot && answers.values().stream().anyMatch(facts -> facts.getCertificatesCount() > 0)) {
       report.addUnchecked("Peer and CA certificates are checked only for users with the root role.");
     }
     for (var finding : Doctor.examine(cluster)) {
@@ -83,7 +84,7 @@ record ClusterReport(MemberView local, Survey<PeerFacts> answers, boolean isRoot
   }
 
   private ExaminedMember examined(ClusterMember member) {
-    PeerFacts told = answers.values().get(member.id());
+    PeerFacts told = answers.get(member.id());
     MemberFacts facts =
         told != null && told.getMemberId() == member.id() && told.getClusterId() == local.clusterId()
             ? decode(told)
@@ -94,7 +95,7 @@ record ClusterReport(MemberView local, Survey<PeerFacts> answers, boolean isRoot
   }
 
   private boolean lacksMethod(long id) {
-    EtcdException why = answers.failures().get(id);
+    EtcdException why = failures.get(id);
     return why != null && PeerMethods.isUnknownMethod(why) && local.isConnectedTo(id);
   }
 
@@ -142,7 +143,7 @@ record ClusterReport(MemberView local, Survey<PeerFacts> answers, boolean isRoot
     if (facts == null) {
       return report;
     }
-    PeerFacts told = Objects.requireNonNull(answers.values().get(member.id()));
+    PeerFacts told = Objects.requireNonNull(answers.get(member.id()));
     return report
         .setHasDetails(true)
         .setIsDamaged(facts.isDamaged())

@@ -59,9 +59,9 @@ public final class DiagnosisService {
     inspection.ask(
         0, FACTS, DiagnosisQuery.getDefaultInstance(), caller,
         answers -> {
-          ClusterReport report = new ClusterReport(local, answers, isRoot);
+          ClusterReport report = new ClusterReport(local, answers.values(), answers.failures(), isRoot);
           new HistorySize(inspection).measure(
-              answers.values().values(), caller.home(),
+              report.answers().values(), caller.home(),
               bytes -> answer(caller, reply, header -> report.build(bytes).setHeader(header)));
         });
   }

@@ -39,7 +39,7 @@ class ActivityRecorderTest {
 
   private TopResponse summary(int seconds) {
     CompletableFuture<TopResponse> answer = new CompletableFuture<>();
-    recorder.summarize(seconds, Reply.on(Runnable::run, answer::complete, answer::completeExceptionally));
+    recorder.summarize(seconds, Reply.of(answer::complete, answer::completeExceptionally));
     return answer.join();
   }
 

@@ -70,6 +70,7 @@ public record DamageRemedy(MemberConfig config, boolean isAlone) {
       return start + "Restore a backup. To accept changed values instead, delete the files damaged and db-checksums in "
           + config.memberDir();
     }
-    return start + "Restore a backup. Without one, `bolt salvage` copies what is readable in " + config.dbFile();
+    return start + "Restore a backup. Without one, copy what is readable with `bolt salvage " + config.dbFile()
+        + " --output repaired.db`, and restore that file with --skip-hash-check";
   }
 }

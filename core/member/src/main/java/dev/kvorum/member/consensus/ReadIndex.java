@@ -18,7 +18,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -212,9 +211,8 @@ public final class ReadIndex {
   }
 
   private static void refuseLate(List<Reader> readers, long now) {
-    Predicate<Reader> isLate = reader -> now - reader.deadlineNanos >= 0;
-    List<Reader> late = readers.stream().filter(isLate).toList();
-    readers.removeIf(isLate);
+    List<Reader> late = new ArrayList<>();
+    readers.removeIf(reader -> now - reader.deadlineNanos >= 0 && late.add(reader));
     late.forEach(reader -> reader.refuse(EtcdError.TIMEOUT));
   }
 
@@ -237,8 +235,9 @@ public final class ReadIndex {
 
   void stop() {
     endRounds();
-    logAdvanced();
     List<Reader> all = gathering;
+    all.addAll(waitingForLog);
+    waitingForLog.clear();
     gathering = new ArrayList<>();
     all.forEach(reader -> reader.refuse(EtcdError.STOPPED));
   }

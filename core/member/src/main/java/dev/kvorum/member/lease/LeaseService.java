@@ -242,7 +242,7 @@ public final class LeaseService {
 
   /// Another member forwards one renewal with etcd's call. An expired lease is reported once it is revoked. Any thread.
   public void renewForPeer(long id, Reply<Long> reply) {
-    renewForPeer(List.of(id), Reply.on(Runnable::run, ttls -> answerPeer(id, ttls.getFirst(), reply), reply::refuse));
+    renewForPeer(List.of(id), Reply.of(ttls -> answerPeer(id, ttls.getFirst(), reply), reply::refuse));
   }
 
   private void answerPeer(long id, long ttlSeconds, Reply<Long> reply) {
@@ -258,7 +258,7 @@ public final class LeaseService {
   private void renewBatchForPeer(BytesValue ids, Reply<BytesValue> reply) {
     renewForPeer(
         RenewalBatch.decode(ids),
-        Reply.on(Runnable::run, ttlSeconds -> reply.complete(RenewalBatch.encode(ttlSeconds)), reply::refuse));
+        Reply.of(ttlSeconds -> reply.complete(RenewalBatch.encode(ttlSeconds)), reply::refuse));
   }
 
   private void renewForPeer(List<Long> ids, Reply<List<Long>> ttlSeconds) {

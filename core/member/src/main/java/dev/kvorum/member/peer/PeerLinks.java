@@ -13,11 +13,6 @@ public interface PeerLinks {
   /// [#activeSinceNanos] of a member that cannot be reached now.
   long INACTIVE = Long.MAX_VALUE;
 
-  /// Links that are all down: for a member that works without sockets, and alone.
-  static PeerLinks toNobody() {
-    return new NoLinks();
-  }
-
   /// Starts to deliver incoming traffic to `local`. Call it once, before all other methods.
   void start(PeerService local);
 

@@ -18,7 +18,7 @@ public record PeerMethod<Q extends MessageLite, A extends MessageLite>(
   }
 
   private Reply<byte[]> parsing(Reply<A> reply) {
-    return Reply.on(Runnable::run, bytes -> parse(bytes, reply), reply::refuse);
+    return Reply.of(bytes -> parse(bytes, reply), reply::refuse);
   }
 
   private void parse(byte[] bytes, Reply<A> reply) {

@@ -28,7 +28,7 @@ public final class PeerMethods {
           try {
             handler.accept(
                 method.requestParser().parseFrom(bytes),
-                Reply.on(Runnable::run, answer -> reply.complete(answer.toByteArray()), reply::refuse));
+                Reply.of(answer -> reply.complete(answer.toByteArray()), reply::refuse));
           } catch (InvalidProtocolBufferException e) {
             reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "invalid request: " + e.getMessage()));
           }

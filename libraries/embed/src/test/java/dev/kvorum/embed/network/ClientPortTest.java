@@ -13,7 +13,7 @@ import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.EtcdMetrics;
-import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.peer.NoLinks;
 import dev.kvorum.node.Node;
 import dev.kvorum.node.NodeEnvironment;
 import dev.kvorum.node.NodeSettings;
@@ -38,7 +38,7 @@ class ClientPortTest {
     NodeEnvironment environment =
         new NodeEnvironment(
             RealWorld.create(new MemoryDisk(), application.loops, Failpoints.NONE), new MemoryBudget(32 << 20),
-            application.loops.workers(), new EtcdMetrics(), PeerLinks.toNobody(), CallTracer.NONE,
+            application.loops.workers(), new EtcdMetrics(), new NoLinks(), CallTracer.NONE,
             (what, cause) -> application.failures.add(cause));
     Node node = Node.start(NodeSettings.of(member), environment, FirstStart.founding(member));
     node.whenReady().get(30, TimeUnit.SECONDS);

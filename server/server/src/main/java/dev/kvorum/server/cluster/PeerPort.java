@@ -39,7 +39,7 @@ public final class PeerPort implements HttpHandler {
   private static void announceCaller(PeerMethods starting, String urls) {
     if (!urls.isEmpty()) {
       StatusQuery query = StatusQuery.newBuilder().addAllCallerPeerUrls(List.of(urls.split(","))).build();
-      starting.call(HealthMonitor.STATUS.name(), query.toByteArray(), Reply.on(Runnable::run, status -> {}, why -> {}));
+      starting.call(HealthMonitor.STATUS.name(), query.toByteArray(), Reply.of(status -> {}, why -> {}));
     }
   }
 

@@ -63,7 +63,7 @@ public final class CanaryClient {
             reply.complete(answer);
           };
       Rpc<?> range = RpcTable.of(member).stream().filter(rpc -> rpc.name().endsWith("/Range")).findAny().orElseThrow();
-      call((Rpc.Unary<?>) range, request, from, Reply.on(Runnable::run, answered, reply::refuse));
+      call((Rpc.Unary<?>) range, request, from, Reply.of(answered, reply::refuse));
     });
     if (heard instanceof Heard.Refused refused && refused.why().text().equals(Damage.refusal().text())) {
       cluster.count("read: refused because of damage");

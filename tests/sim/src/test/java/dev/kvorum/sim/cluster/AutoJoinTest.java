@@ -163,7 +163,7 @@ class AutoJoinTest {
     Node leader = run.leader();
     Node removed = run.follower(0);
     MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(removed.id()).build();
-    Reply<Encoded> ignored = Reply.on(Runnable::run, answer -> {}, why -> {});
+    Reply<Encoded> ignored = Reply.of(answer -> {}, why -> {});
     run.stage.scheduler.spawn(
         leader.host(), "removal", () -> memberOf(leader).cluster().memberRemove(request, Caller.LOCAL, ignored));
     run.stage.pass(10 * SECOND);

@@ -83,7 +83,7 @@ class BackupCloneTest {
     List<String> urls = Node.urls("moved");
     CompletableFuture<Object> updated = new CompletableFuture<>();
     MemberUpdateRequest request = MemberUpdateRequest.newBuilder().setID(node.id()).addAllPeerURLs(urls).build();
-    Reply<Encoded> reply = Reply.on(Runnable::run, updated::complete, updated::completeExceptionally);
+    Reply<Encoded> reply = Reply.of(updated::complete, updated::completeExceptionally);
     HealingStage.memberOf(node).cluster().memberUpdate(request, Caller.LOCAL, reply);
     run.await(updated::isDone);
     assertThat(updated).isCompleted();

@@ -46,7 +46,7 @@ class FarReadsTest {
   private void readEveryMillisecond(Node node, int count) {
     Request.Range range = Request.Range.at(KEY, Bytes.EMPTY, 0);
     for (int i = 0; i < count; i++) {
-      Reply<Encoded> reply = Reply.on(Runnable::run, _ -> answers.add(OK), why -> answers.add(why.text()));
+      Reply<Encoded> reply = Reply.of(_ -> answers.add(OK), why -> answers.add(why.text()));
       stage.scheduler.spawn(
           null, "read", () -> Objects.requireNonNull(node.member()).kv().range(range, Caller.LOCAL, reply));
       stage.pass(MILLISECOND);

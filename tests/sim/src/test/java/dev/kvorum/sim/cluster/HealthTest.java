@@ -51,7 +51,7 @@ class HealthTest {
   }
 
   private static Reply<Encoded> reply(Consumer<String> done) {
-    return Reply.on(Runnable::run, _ -> done.accept(OK), (EtcdException why) -> done.accept(why.text()));
+    return Reply.of(_ -> done.accept(OK), (EtcdException why) -> done.accept(why.text()));
   }
 
   private static String probe(Stage stage, Node node, boolean linearizable) {

@@ -36,7 +36,7 @@ class LeadershipTransferTest {
       followers.get(i % 2).kv().put(
           Request.Put.of(Bytes.utf8("k"), Bytes.utf8("v")),
           Caller.LOCAL,
-          Reply.on(Runnable::run, response -> results.add("OK"), error -> results.add(error.text())));
+          Reply.of(response -> results.add("OK"), error -> results.add(error.text())));
       stage.pass(SECOND / 5000);
     }
 

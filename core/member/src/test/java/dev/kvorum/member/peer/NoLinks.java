@@ -11,8 +11,8 @@ import java.io.UncheckedIOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Links that are all down, for good.
-final class NoLinks implements PeerLinks {
+/// Links that are all down: for a member that works without sockets, and alone.
+public final class NoLinks implements PeerLinks {
   private @Nullable PeerService local;
 
   @Override
