@@ -80,7 +80,10 @@ class FarReadsTest {
       }
     });
     Objects.requireNonNull(leader.host()).pause(30 * SECOND);
-    readEveryMillisecond(follower, 400);
+    long firstRetry = stage.scheduler.now() + 500 * MILLISECOND;
+    while (stage.scheduler.now() < firstRetry) { // a step can take longer than a millisecond
+      readEveryMillisecond(follower, 1);
+    }
 
     assertThat(requests).hasSize(32);
   }
