@@ -161,12 +161,15 @@ final class Candidate {
     return response.hasObstacle() ? response.getObstacle() : null;
   }
 
-  /// Every running member must have the entry.
+  /// Every running member must have the entry, unless it [abstains][EntryRules#abstains].
   private @Nullable Origin addedByOperator(Answers answers, boolean isLeaderless) throws IOException {
     Origin added = null;
     for (Answers.Answer answer : answers.others()) {
       if (answer.isEtcd() || answer.status().getPhase() == MemberStatus.Phase.RUNNING) {
         RemoteCluster cluster = peers.ask(answer.urls(), (peer, reply) -> peer.members(Caller.LOCAL, reply));
+        if (isLeaderless && cluster != null && EntryRules.abstains(config, cluster, answer.status().getMemberId())) {
+          continue;
+        }
         added = cluster == null ? null : EntryRules.addedByOperator(config, cluster, isLeaderless);
         if (added == null) {
           return null;

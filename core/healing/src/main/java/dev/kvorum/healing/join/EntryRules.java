@@ -149,6 +149,14 @@ record EntryRules(
         : new Origin.Addition(own.id(), cluster);
   }
 
+  /// Whether the list of member `source` says nothing about this member's entry while there is no leader. A learner can
+  /// lag, so its list counts only if it shows that the entry has been used.
+  static boolean abstains(MemberConfig config, RemoteCluster cluster, long source) {
+    ClusterMember own = Statuses.memberAt(cluster.members(), config.advertised().peer());
+    return (own == null || !own.isStarted())
+        && cluster.members().stream().noneMatch(member -> member.id() == source && !member.isLearner());
+  }
+
   /// Equal on members that have the same list and token, and that all restore a backup or all do not.
   static long foundingHash(MemberConfig config, MayFound mayFound) {
     String settings = listed(config) + (mayFound.restores() ? " restore" : "");

@@ -48,6 +48,40 @@ class AutoJoinTest {
     run.assertHeals();
   }
 
+  /// A learner that has missed the addition does not stop the second voter. One that has it is no proof that the ID is
+  /// unused, because a learner can lag.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyTheFirstVoterSaysWhetherTheSecondMayTakeItsId(boolean hasLearnerMissedIt) {
+    HealingStage run = new HealingStage(1);
+    Node first = run.leader();
+    List<Node> added = run.cluster.addMachines(2);
+    Node learner = added.getFirst();
+    MemberOperator operator = new MemberOperator(run.cluster, run.stage.random.split());
+    learner.healSoon();
+    assertThat(run.stage.within(10 * SECOND, learner::isReady)).isTrue();
+    run.cluster.network().cut(learner.address(), first.address()); // it cannot ask for its promotion
+    if (hasLearnerMissedIt) {
+      run.isolate(List.of(learner));
+    }
+    for (int i = 0; i < 20 && run.voters().size() == 1; i++) {
+      run.stage.on(
+          () -> {
+            operator.add(added.getLast(), false);
+            return true;
+          });
+    }
+    run.await(() -> run.cluster.leader() == null);
+    run.cluster.network().heal();
+    run.isolate(List.of(first));
+
+    added.getLast().healSoon();
+    run.assertWaits(added.getLast(), "no leader answers");
+    run.cluster.network().heal();
+
+    run.assertHeals();
+  }
+
   @Test
   void aWipedMemberWaitsBehindAPartitionAndThenJoinsUnderANewId() {
     HealingStage run = new HealingStage(3);
