@@ -218,7 +218,7 @@ class HashComparisonTest {
       Function<SliceQuery.Builder, CompletableFuture<byte[]>> ask =
           query -> {
             CompletableFuture<byte[]> answer = new CompletableFuture<>();
-            Reply<byte[]> reply = Reply.on(Runnable::run, answer::complete, answer::completeExceptionally);
+            Reply<byte[]> reply = Reply.of(answer::complete, answer::completeExceptionally);
             cluster.network.service(member.memberId()).call("compare", query.build().toByteArray(), reply);
             return answer;
           };

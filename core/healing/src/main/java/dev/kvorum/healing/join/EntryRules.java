@@ -109,7 +109,7 @@ record EntryRules(
   private Decision found() {
     SortedMap<String, List<String>> listed = listed(config);
     List<ClusterMember> empty = emptyMembers(config, id, mayFound, answers);
-    Decision noCluster = new Decision.Wait(Obstacles.noCluster(answers.describe()));
+    Decision noCluster = new Decision.Wait(Obstacles.noCluster(answers));
     if (mayFound == MayFound.NONE) {
       return noCluster;
     } else if (empty.size() != listed.size()) {

@@ -35,11 +35,12 @@ final class Obstacles {
         "start all members of --initial-cluster, with the same list, token and --backup-auto-restore");
   }
 
-  static Obstacle noCluster(String answers) {
+  static Obstacle noCluster(Answers answers) {
     return of(
-        "no cluster answers, and this member founds none, because there has been one: " + answers,
-        "start the other members, or restore a backup. For a new, empty cluster, empty all data directories and"
-            + " restart all members with --initial-cluster-state=auto");
+        "no cluster answers, and this member founds none, because there has been one: " + answers.describe(),
+        (answers.others().isEmpty() ? "follow the advice of an earlier finding" : "start the other members")
+            + ", or restore a backup. For a new, empty cluster, empty all data directories and restart all members"
+            + " with --initial-cluster-state=auto");
   }
 
   static Obstacle noLeader(String answers) {
