@@ -1,7 +1,6 @@
 package dev.kvorum.sim;
 
-/// Each case in which a run ends early, or a judge skips a check or accepts a violation. The last line of a batch
-/// counts the runs with each.
+/// Each case in which a judge skips a check or accepts a violation. The last line of a batch counts the runs with each.
 public enum Excuse {
   /// Too few members are independent witnesses against a changed value. An operator repairs it, and the run goes on.
   TIE("tie left to an operator"),

@@ -24,8 +24,7 @@ public final class ConfirmationJudge {
   /// The machines whose configuration has one voter.
   private final Set<String> withSoleVoter = new HashSet<>();
 
-  /// The time of the first heartbeat after such a configuration. A leader may act as the sole voter until its next
-  /// Ready, because no other member can lead before that.
+  /// When such a configuration last ended.
   private long soleVoterEndedNanos = -1;
 
   private record Round(long term, Bytes context) {}
@@ -37,9 +36,6 @@ public final class ConfirmationJudge {
   }
 
   public void sent(Message message) {
-    if (message instanceof Message.Heartbeat) {
-      soleVoterEndedNanos = Math.min(soleVoterEndedNanos, nowNanos.getAsLong());
-    }
     if (message instanceof Message.Heartbeat beat && !beat.context().isEmpty()) {
       beganNanos.putIfAbsent(new Round(beat.term(), beat.context()), nowNanos.getAsLong());
     } else if (message instanceof Message.HeartbeatResponse response) {
@@ -53,7 +49,7 @@ public final class ConfirmationJudge {
     if (configuration.voters().size() == 1) {
       withSoleVoter.add(machine);
     } else if (withSoleVoter.remove(machine)) {
-      soleVoterEndedNanos = Long.MAX_VALUE;
+      soleVoterEndedNanos = nowNanos.getAsLong();
     }
   }
 

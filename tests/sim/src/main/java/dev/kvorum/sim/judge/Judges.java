@@ -76,7 +76,7 @@ public final class Judges {
   ///
   /// @return the store as far as answers tell of it
   /// @throws Finding.Found when there is none
-  public Store explained() {
+  private Store explained() {
     return switch (Linearizer.check(memory.operationsAtTheEnd(), history)) {
       case Linearizer.Verdict.Linearizable right -> right.end();
       case Linearizer.Verdict.Violation wrong -> throw new Finding.Found("linearizable", wrong.toString());
