@@ -45,7 +45,6 @@ public final class HashComparison {
   /// On the apply loop, whatever the options are: a member that does not compare still answers.
   public void start() {
     local.answer(SliceService.METHOD, service::answer);
-    dispute.start();
     states.restart();
     if (intervalNanos > 0) {
       new Confirmation(local, service, copies, this::newRound).start();

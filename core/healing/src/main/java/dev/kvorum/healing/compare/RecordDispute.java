@@ -33,10 +33,7 @@ final class RecordDispute {
     this.local = local;
     this.copies = copies;
     this.report = report;
-  }
-
-  void start() {
-    local.answer(METHOD, this::answer);
+    local.answer(METHOD, this::answer); // before any peer can call, or this member would look like an older version
   }
 
   /// False if the last dispute has found a member that runs etcd or an older Kvorum.

@@ -49,7 +49,7 @@ final class StartupPeers {
     this.sinceNanos = clock.nanos();
     this.status = Statuses.of(config, MemberStatus.Phase.OPENING).build();
     new TreeMap<>(config.cluster().initial()).values().forEach(this::learn);
-    PeerMethods methods = new PeerMethods();
+    PeerMethods methods = new PeerMethods("this member is starting");
     methods.answer(HealthMonitor.STATUS, this::answer);
     links.serve(methods);
   }

@@ -18,6 +18,16 @@ public final class PeerMethods {
   private static final String UNKNOWN_METHOD = "this member does not serve that method now";
 
   private final Map<String, BiConsumer<byte[], Reply<byte[]>>> handlers = new ConcurrentHashMap<>();
+  private final String refusal;
+
+  public PeerMethods() {
+    this(UNKNOWN_METHOD);
+  }
+
+  /// @param refusal the text for a method without a handler
+  public PeerMethods(String refusal) {
+    this.refusal = refusal;
+  }
 
   /// @param handler called on any thread; must not block
   public <Q extends MessageLite, A extends MessageLite> void answer(
@@ -44,7 +54,7 @@ public final class PeerMethods {
   public void call(String method, byte[] request, Reply<byte[]> reply) {
     BiConsumer<byte[], Reply<byte[]>> handler = handlers.get(method);
     if (handler == null) {
-      reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, UNKNOWN_METHOD));
+      reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, refusal));
     } else {
       handler.accept(request, reply);
     }

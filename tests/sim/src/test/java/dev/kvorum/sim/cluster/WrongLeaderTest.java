@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,20 @@ class WrongLeaderTest {
     run.cluster.network().heal();
     run.assertHeals();
     assertThat(run.stepsOf(leader)).contains(HealingStep.SET_ASIDE);
+  }
+
+  @Test
+  void aStartingMemberIsNotTakenForOneThatCannotDecide() {
+    SimDisk backup = third.disk().copy();
+    run.isolate(List.of(lagging));
+    changeLeadersValue();
+    run.volume(third).restoreFiles(backup);
+    run.cluster.network().heal();
+    run.cluster.network().partition(List.of(third.address()), List.of(leader.address()));
+
+    run.await(() -> run.stepsOf(lagging).contains(HealingStep.HASH_MISMATCH));
+    run.stage.pass(20 * SECOND);
+    assertThat(run.volume(lagging).holdsChangedCanary()).isFalse();
   }
 
   @Test
