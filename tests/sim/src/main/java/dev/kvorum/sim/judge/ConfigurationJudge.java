@@ -18,6 +18,7 @@ import java.util.function.BiConsumer;
 public final class ConfigurationJudge {
   private final BiConsumer<String, String> found;
   private final List<ConfState> configurations = new ArrayList<>();
+  private final boolean areFoundersDrawn;
   private long newestIndex;
 
   /// By member: the position in that sequence that it has reached since its start.
@@ -27,6 +28,7 @@ public final class ConfigurationJudge {
   /// @param founders the initial voters; empty if the first member to start reports them
   public ConfigurationJudge(BiConsumer<String, String> found, List<Long> founders) {
     this.found = found;
+    this.areFoundersDrawn = founders.isEmpty();
     configurations.add(configuration(new TreeSet<>(founders), new TreeSet<>()));
   }
 
@@ -77,7 +79,8 @@ public final class ConfigurationJudge {
   public void goesBy(String member, ConfState now) {
     int before = reached.getOrDefault(member, 0);
     ConfState same = configuration(new TreeSet<>(now.voters()), new TreeSet<>(now.learners()));
-    if (newest().voters().isEmpty()) {
+    // A founder that loses power before it has applied anything may found the cluster again, with other IDs.
+    if (areFoundersDrawn && newestIndex == 0 && !same.voters().isEmpty()) {
       configurations.set(0, same);
     }
     boolean founding =

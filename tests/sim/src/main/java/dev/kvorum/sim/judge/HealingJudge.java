@@ -41,7 +41,7 @@ public final class HealingJudge {
   }
 
   public void started(Node node, Member member) {
-    if (clusterId != 0 && clusterId != member.clusterId()) {
+    if (!idsWithData.isEmpty() && clusterId != member.clusterId()) {
       cluster.found(
           "one cluster", "%s runs in cluster %x, beside %x".formatted(node.name(), member.clusterId(), clusterId));
     }
@@ -94,6 +94,7 @@ public final class HealingJudge {
       case HASH_MISMATCH -> requireCause(ledger.hasAnyChangedCanary(), node, event);
       case SLOW_LEADER -> requireCause(ledger.wasSlowed(node.id()), node, event);
       case DISABLED -> requireCause(false, node, event);
+      case FOUNDED -> cluster.logs().founding();
       case SET_ASIDE -> recordSetAside(node);
       case DEFRAGMENTED -> {
         if (defragmentationBegunNanos.getOrDefault(node, 0L) < defragmentationEndedNanos) {

@@ -100,6 +100,13 @@ public final class LogJudge {
     }
   }
 
+  /// A member founds a cluster. An earlier founding does not count if no member has applied any of its entries.
+  public void founding() {
+    if (applied.isEmpty()) {
+      ever.clear();
+    }
+  }
+
   /// `member` has lost its log, and returns under another ID.
   public void forget(String member) {
     logs.remove(member);

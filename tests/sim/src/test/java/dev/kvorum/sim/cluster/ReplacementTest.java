@@ -106,7 +106,9 @@ class ReplacementTest {
     HealingStage run = new HealingStage(1);
     Node node = run.leader();
     assertThat(run.volume(node).changeCanary()).isTrue();
-    run.assertWaits(node, "no other member leads");
+    run.await(() -> run.stepsOf(node).contains(HealingStep.DAMAGE_FOUND));
+    run.stage.pass(10 * Stage.SECOND);
+    assertThat(run.stepsOf(node)).as("no advice to wait for other members").containsExactly(HealingStep.DAMAGE_FOUND);
     node.kill();
     run.assertWaits(node, "this member founds none");
   }
