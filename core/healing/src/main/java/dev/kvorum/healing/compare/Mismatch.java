@@ -9,6 +9,7 @@ import dev.kvorum.state.membership.MembershipView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -95,6 +96,12 @@ record Mismatch(Verdict verdict, String why) {
             supporters.add(id);
           }
         });
+    for (long id : idsOf(answers, RecordAnswer::getHasMajority)) {
+      Witness witness = witnesses.get(id);
+      if (witness != null) {
+        return new Mismatch(Verdict.THIS_MEMBER_DIFFERS, describe(membership, List.of(id), witness));
+      }
+    }
     return witnesses.isEmpty() ? null : decide(membership, witnesses, supporters);
   }
 
@@ -124,8 +131,8 @@ record Mismatch(Verdict verdict, String why) {
 
   private static String describe(MembershipView membership, List<Long> ids, Witness witness) {
     String names =
-        membership.members().stream()
-            .filter(member -> ids.contains(member.id()))
+        ids.stream()
+            .map(id -> Objects.requireNonNullElse(membership.member(id), ClusterMember.voter(id, List.of())))
             .map(ClusterMember::describe)
             .collect(Collectors.joining(" and "));
     return "this member differs from " + names + (witness.isIndependent() ? "" : COPY) + ": " + witness.difference();

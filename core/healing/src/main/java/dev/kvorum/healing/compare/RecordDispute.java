@@ -14,9 +14,13 @@ import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.Survey;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.keys.Revision;
+import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MembershipView;
+import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Decides which version of one record is right. Unlike a [Round], it also hears members that lag. Any thread.
 final class RecordDispute {
@@ -27,6 +31,9 @@ final class RecordDispute {
   private final Copies copies;
   private final Consumer<Mismatch> report;
   private volatile boolean canBeDecided = true;
+
+  /// The last record for which a majority had this member's version.
+  private volatile @Nullable Revision won;
 
   /// @param report runs on the apply loop
   RecordDispute(MemberView local, Copies copies, Consumer<Mismatch> report) {
@@ -50,7 +57,7 @@ final class RecordDispute {
     MembershipView membership = local.state().membership();
     long timeoutNanos = local.config().requestTimeoutNanos();
     Survey.<RecordAnswer>take(
-        membership.members(),
+        asked(membership),
         (member, reply) -> {
           RecordQuery.Builder query = RecordQuery.newBuilder().setClusterId(local.clusterId()).setId(id);
           query.setMemberId(member.id()).setIsDisputed(isDisputed && member.id() != local.memberId());
@@ -60,10 +67,23 @@ final class RecordDispute {
         survey -> {
           canBeDecided = survey.missing().stream().noneMatch(missing -> PeerMethods.isUnknownMethod(missing.why()));
           Mismatch mismatch = Mismatch.ofRecord(local.memberId(), membership, survey.values());
+          if (mismatch != null && mismatch.verdict() == Mismatch.Verdict.OTHER_MEMBER_DIFFERS) {
+            won = RevisionRange.decode(id);
+          }
           if (mismatch != null && !local.isDamaged()) {
             report.accept(mismatch);
           }
         });
+  }
+
+  /// A member that lags may not have read of itself or of the leader in its log yet.
+  private List<ClusterMember> asked(MembershipView membership) {
+    Stream<ClusterMember> unlisted =
+        Stream.of(local.memberId(), local.raft().lead())
+            .distinct()
+            .filter(id -> id != 0 && membership.member(id) == null)
+            .map(id -> ClusterMember.learner(id, List.of()));
+    return Stream.concat(membership.members().stream(), unlisted).toList();
   }
 
   private void answer(RecordQuery query, Reply<RecordAnswer> reply) {
@@ -82,7 +102,7 @@ final class RecordDispute {
   }
 
   private RecordAnswer read(Revision id) {
-    RecordAnswer.Builder answer = RecordAnswer.newBuilder();
+    RecordAnswer.Builder answer = RecordAnswer.newBuilder().setHasMajority(id.equals(won));
     try (KvView view = local.state().view()) {
       RevisionRange range = new RevisionRange(id, new Revision(id.main(), id.sub() + 1));
       SliceHasher.hash(view, range, view.compactRevision(), true).getRecordsList().forEach(answer::setRecord);

@@ -80,6 +80,22 @@ class WrongLeaderTest {
   }
 
   @Test
+  void aLaggingMemberWithAWrongValueIsReplacedAlthoughItKnowsTooFewOfThePresentMembers() {
+    run.cluster.addMachines(2).forEach(Node::healSoon);
+    run.awaitHealth();
+    run.await(() -> run.cluster.nodes().stream().noneMatch(node -> run.volume(node).holdsUnconfirmedCopy()));
+    run.isolate(List.of(lagging));
+    for (Node node : run.cluster.nodes().stream().filter(node -> node != lagging).limit(2).toList()) {
+      run.volume(node).wipe();
+      run.await(() -> node.isReady() && node.isIntactVoter());
+    }
+    run.write();
+    assertThat(run.volume(lagging).changeCanaryAndChecksums()).isTrue();
+    run.cluster.network().heal();
+    run.assertHeals();
+  }
+
+  @Test
   void aLaggingMemberWithAWrongValueOfItsOwnIsReplaced() {
     run.isolate(List.of(lagging));
     run.write();
