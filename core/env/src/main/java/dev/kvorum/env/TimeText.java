@@ -24,7 +24,7 @@ public final class TimeText {
   private static final Pattern NUMERIC =
       Pattern.compile("(\\d{4})-?(\\d\\d)-?(\\d\\d)(?:[Tt_]| +)(\\d\\d?):?(\\d\\d)(?::?(\\d\\d)(?:[.,](\\d+))?)?(.*)");
   private static final Pattern DATE_COMMAND =
-      Pattern.compile("\\w{3} (\\w{3}) +(\\d\\d?) (\\d\\d:\\d\\d:\\d\\d) (\\S+) (\\d{4})");
+      Pattern.compile("\\w{3} (\\w{3}) +(\\d\\d?) (\\d\\d:\\d\\d:\\d\\d)( [AP]M)? (\\S+) (\\d{4})");
 
   private TimeText() {}
 
@@ -45,9 +45,11 @@ public final class TimeText {
       }
       Matcher date = DATE_COMMAND.matcher(text);
       if (date.matches()) {
+        String pattern = date.group(4) == null ? "uuuu MMM d HH:mm:ss" : "uuuu MMM d hh:mm:ss a";
+        String zone = date.group(5);
         DateTimeFormatter format =
-            DateTimeFormatter.ofPattern("uuuu MMM d HH:mm:ss", Locale.US).withResolverStyle(ResolverStyle.STRICT);
-        return inZone(LocalDateTime.parse(date.replaceFirst("$5 $1 $2 $3"), format), date.group(4));
+            DateTimeFormatter.ofPattern(pattern, Locale.US).withResolverStyle(ResolverStyle.STRICT);
+        return inZone(LocalDateTime.parse(date.replaceFirst("$6 $1 $2 $3$4"), format), zone);
       }
       if (text.matches("\\w{3}, .*")) {
         DateTimeFormatter format = DateTimeFormatter.RFC_1123_DATE_TIME.withResolverStyle(ResolverStyle.STRICT);

@@ -69,7 +69,8 @@ class TypedTextTest {
         "2026-03-01T14:30:00Z", "2026-03-01t14:30z", "2026-03-01 14:30 UTC", "2026-03-01 15:30:00 +0100",
         "2026-03-01 15:30:00+01", "2026-03-01T09:30:00,000000400-05:00", "2026-03-01 15:30:00.000 +0100 CET",
         "2026-03-01 15:30 Europe/Berlin", "2026-03-01T15:30+01:00[Europe/Berlin]", "2026-03-01 9:30 UTC-5",
-        "20260301T143000Z", "Sun Mar  1 14:30:00 UTC 2026", "Sun, 01 Mar 2026 15:30:00 +0100", "@1772375400"
+        "20260301T143000Z", "Sun Mar  1 14:30:00 UTC 2026", "Sun, 01 Mar 2026 15:30:00 +0100", "@1772375400",
+        "Sun Mar  1 02:30:00 PM UTC 2026"
       })
   void aTimeIsTakenInItsUsualSpellings(String text) throws ParseException {
     assertThat(Instant.ofEpochMilli(TimeText.parse(text + "\n"))).isEqualTo("2026-03-01T14:30:00Z");

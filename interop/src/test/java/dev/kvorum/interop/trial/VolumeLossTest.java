@@ -43,6 +43,7 @@ class VolumeLossTest {
   @Test
   @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void theMembersRestoreTheLastStateAtAHigherRevisionTwice() throws IOException {
+    Files.createDirectories(directory.resolve("store"));
     Path key = Files.writeString(directory.resolve("key"), "5a".repeat(32));
     try (HealingCluster healing = cluster("--backup-auto-restore", "--backup-key-file=" + key, "--bcrypt-cost=4")) {
       List<Node> nodes = healing.growTo(3);

@@ -33,7 +33,8 @@ final class BackupRules {
         Problem.BACKUP_NOT_RESTORED, true, 0,
         "This cluster began empty, but its backup holds the data of an earlier cluster: " + history + ".",
         "If the volumes were lost, stop the clients, and restore that history with `etcdutl backup restore`. Otherwise"
-            + " delete its directory in the store, or give this cluster its own --backup-url.");
+            + " delete its directory in the store, or give this cluster its own --backup-url.",
+        Step.shell("etcdutl backup list \"$ETCD_BACKUP_URL\""));
   }
 
   private static Optional<Finding> lagging(ClusterFacts cluster, Backup backup) {

@@ -42,6 +42,7 @@ final class StoreWatch {
   Map<StoredHistory, History> read() throws IOException {
     Map<Long, Long> before = firstSeenNanos;
     firstSeenNanos = Collections.emptyMap();
+    target.store().requirePresent();
     long begunNanos = clock.nanos();
     Map<Long, Long> seen = new HashMap<>();
     Map<StoredHistory, History> histories = new LinkedHashMap<>();

@@ -35,6 +35,15 @@ public record FileStore(Disk disk, Path root) implements ObjectStore {
     return items;
   }
 
+  /// The first leader creates a missing directory, so that is no error directly on a mounted volume.
+  @Override
+  public void requirePresent() throws IOException {
+    Path parent = root.getParent();
+    if (!disk.isDirectory(root) && (parent == null || !disk.isMountPoint(parent))) {
+      throw new IOException("the directory " + root + " does not exist. Mount it, or create it for a new cluster");
+    }
+  }
+
   private List<String> names(String directory) throws IOException {
     try {
       return disk.list(root.resolve(directory));

@@ -37,6 +37,11 @@ public interface ObjectStore extends AutoCloseable {
   /// Removes what unfinished calls of [#put] have left in `directory`. Calls that still run may then fail.
   void discardUploads(String directory) throws IOException;
 
+  /// Call it before an empty listing is taken for an empty store.
+  ///
+  /// @throws IOException if the store may be somewhere else, for example on a volume that is not mounted
+  default void requirePresent() throws IOException {}
+
   /// Does not wait for running calls.
   @Override
   default void close() {}

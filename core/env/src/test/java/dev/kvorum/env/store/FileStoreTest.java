@@ -24,6 +24,13 @@ class FileStoreTest {
   }
 
   @Test
+  void aMissingDirectoryIsNoEmptyStore() throws IOException {
+    store.requirePresent();
+    ObjectStore unmounted = new FileStore(Disks.ofThisMachine(), root.resolve("volume/backup"));
+    assertThatThrownBy(unmounted::requirePresent).hasMessageContaining("does not exist");
+  }
+
+  @Test
   void anObjectIsListedOnlyWhenItIsComplete() throws IOException {
     store.put(
         "a/b",

@@ -6,10 +6,10 @@ import dev.kvorum.member.MemberView;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.peer.PeerMethod;
+import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.Survey;
 import dev.kvorum.state.membership.ClusterMember;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,7 +24,10 @@ public final class HealthMonitor {
 
   private final MemberView local;
   private final Map<Long, MemberStatus> statuses = new HashMap<>();
-  private final Set<Long> etcdMembers = new HashSet<>();
+
+  /// With the reason for which each counts as etcd.
+  private final Map<Long, String> etcdMembers = new HashMap<>();
+
   private final Map<Long, Long> appliedIndexes = new ConcurrentHashMap<>();
 
   public HealthMonitor(MemberView local) {
@@ -45,7 +48,7 @@ public final class HealthMonitor {
   public ClusterHealth now() {
     return new ClusterHealth(
         local.clusterId(), local.memberId(), local.isReady() && !local.needsReplacement(), local.state().membership(),
-        Map.copyOf(statuses), Set.copyOf(etcdMembers));
+        Map.copyOf(statuses), Set.copyOf(etcdMembers.keySet()));
   }
 
   /// The highest applied index that member `id` has told this process, or 0. Its log was durable that far. Any thread.
@@ -58,7 +61,7 @@ public final class HealthMonitor {
     List<ClusterMember> others = local.state().membership().others(local.memberId());
     List<Long> ids = others.stream().map(ClusterMember::id).toList();
     statuses.keySet().retainAll(ids);
-    etcdMembers.retainAll(ids);
+    etcdMembers.keySet().retainAll(ids);
     appliedIndexes.keySet().retainAll(ids);
     StatusQuery query = StatusQuery.newBuilder().addAllCallerPeerUrls(local.config().advertised().peer()).build();
     Survey.Call<MemberStatus> call = local.asking(STATUS.question(query), timeoutNanos(local.config()));
@@ -78,7 +81,12 @@ public final class HealthMonitor {
       case Survey.Missing<MemberStatus> missing -> {
         statuses.remove(id);
         if (missing.runsEtcd()) {
-          etcdMembers.add(id);
+          boolean isBehindProxy = missing.why().text().equals(PeerMethods.NOT_FORWARDED);
+          etcdMembers.put(
+              id,
+              isBehindProxy
+                  ? "is behind a proxy that does not forward /kvorum/"
+                  : "runs etcd, or a Kvorum without self-healing");
         }
       }
     }
@@ -89,7 +97,7 @@ public final class HealthMonitor {
       if (health.etcdMembers().contains(member.id())) {
         local.healingLog().reportState(
             HealingStep.DISABLED,
-            member.describe() + " runs etcd, or a Kvorum without self-healing",
+            member.describe() + " " + etcdMembers.get(member.id()),
             "self-healing begins when all members support it");
       }
     }

@@ -68,13 +68,16 @@ final class Obstacles {
   static Obstacle unconfirmedCopy(MemberConfig config, String answers) {
     return of(
         "the data directory is a copy, which may lack acknowledged writes, and no leader confirms it: " + answers,
-        "start the other members. If the copy is current, or the best data there is, delete "
+        "start the other members. If the copy is current, or the best data there is, remove the directory "
             + config.createdAtDir()
             + ". If the member still waits, stop all members and start them again");
   }
 
   static Obstacle otherOwner(String why) {
-    return of(why, "stop this member. Give it its own volume, or an empty data directory");
+    return of(
+        why,
+        "stop this member. Give it its own volume, or an empty data directory. If only a minority then has data, run"
+            + " `etcdutl recover` on the one with the best data");
   }
 
   static Obstacle setAsideLimit(Path root, int count) {
