@@ -82,6 +82,11 @@ public final class Healing implements Extension {
   }
 
   @Override
+  public boolean checksRemoval() {
+    return isAutomatic && leaderCheck.checksRemoval();
+  }
+
+  @Override
   public SnapStore.DatabaseCheck receiving(long index) throws IOException {
     return comparison.receiving(index);
   }

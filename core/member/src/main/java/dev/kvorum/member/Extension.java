@@ -39,6 +39,13 @@ public interface Extension {
     return true;
   }
 
+  /// A peer says that this member was removed. Any thread.
+  ///
+  /// @return true if the extension checks that, and then calls [MemberActions#retire] itself
+  default boolean checksRemoval() {
+    return false;
+  }
+
   /// The leader begins to send its database at `index`. Any thread, and the check may block.
   ///
   /// @return examines the whole file before the member keeps it

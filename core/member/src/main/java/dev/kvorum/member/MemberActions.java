@@ -29,6 +29,11 @@ public final class MemberActions {
     lifecycle.restartRequired();
   }
 
+  /// Stops this member, because the cluster has removed it.
+  public void retire() {
+    replica.removedByOthers();
+  }
+
   /// The request enters the log only if this member leads, and in the present term.
   ///
   /// @param applied runs on the apply loop

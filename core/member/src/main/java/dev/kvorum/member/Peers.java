@@ -61,7 +61,9 @@ final class Peers implements PeerService {
 
   @Override
   public void removed() {
-    replica.removedByOthers();
+    if (replica.extensions.stream().noneMatch(Extension::checksRemoval)) {
+      replica.removedByOthers();
+    }
   }
 
   @Override

@@ -32,6 +32,7 @@ public final class LeaderCheck {
   private final Set<Claim> pending = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Claim admittedLeader;
   private volatile boolean hasEnded;
+  private volatile boolean isSaidToBeRemoved;
 
   /// A member says that it leads in `term`, or asks for a vote.
   private record Claim(long from, long term, boolean leads) {}
@@ -45,10 +46,29 @@ public final class LeaderCheck {
   /// On the apply loop.
   public void start(HealthMonitor health) {
     ClusterHealth now = health.now();
-    hasEnded = now.membership().voters().stream().allMatch(voter -> isInOwnHistory(voter.id(), now));
-    if (!hasEnded) {
+    if (isSaidToBeRemoved && isRemovalConfirmed(now)) {
+      actions.retire();
+    } else if (!isSaidToBeRemoved && now.membership().voters().stream().allMatch(v -> isInOwnHistory(v.id(), now))) {
+      hasEnded = true;
+      if (isSaidToBeRemoved) { // just now
+        actions.retire();
+      }
+    } else {
       local.loop().schedule(local.electionNanos(), () -> start(health));
     }
+  }
+
+  /// A copy from another history may have removed this member. It never becomes ready beside this history's quorum.
+  public boolean checksRemoval() {
+    isSaidToBeRemoved = true;
+    return !hasEnded;
+  }
+
+  private boolean isRemovalConfirmed(ClusterHealth now) {
+    return !now.etcdMembers().isEmpty()
+        || now.statuses().values().stream()
+            .filter(status -> status.getIsReady() && status.getClusterId() == local.clusterId())
+            .anyMatch(status -> status.getMembersList().stream().noneMatch(each -> each.getId() == local.memberId()));
   }
 
   /// An older Kvorum does not tell its term.

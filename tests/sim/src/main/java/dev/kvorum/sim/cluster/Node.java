@@ -84,6 +84,10 @@ public final class Node {
   private boolean healed;
   private boolean startsAgain;
   private long id;
+
+  /// The last ID under which an entry was applied here. A founder can lose power before its first entry is durable.
+  private long idWithData;
+
   private long lastLeaderTerm;
   private int lives;
 
@@ -177,7 +181,7 @@ public final class Node {
 
   /// Whether its member knows that it votes, and the simulator has neither changed its data nor removed it.
   boolean isIntactVoter() {
-    return cluster.ledger().isIntact(id) && configuration.voters().contains(id);
+    return id == idWithData && cluster.ledger().isIntact(id) && configuration.voters().contains(id);
   }
 
   private boolean isQuarantined() {
@@ -439,6 +443,7 @@ public final class Node {
             .trace()
             .aside(scheduler.now(), process.name(), "applied " + entry.index() + " of term " + entry.term() + ": " + outcome);
       }
+      idWithData = id;
       ConfState before = cluster.configurations().newest();
       cluster.configurations().applied(entry, outcome);
       cluster.healingJudge().configured(id, before, cluster.configurations().newest());

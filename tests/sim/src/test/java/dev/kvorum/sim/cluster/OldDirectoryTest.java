@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.sim.world.SimHost;
 import dev.kvorum.simdisk.SimDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -80,6 +82,30 @@ class OldDirectoryTest {
 
     run.cluster.network().heal();
     run.assertHeals();
+  }
+
+  @Test
+  void aNewerImageDoesNotStopAMemberThatOnlyItsOwnHistoryHasReplaced() {
+    HealingStage run = new HealingStage(3);
+    Node newer = run.leader();
+    Node replaced = run.follower(0);
+    Node other = run.follower(1);
+    List<SimDisk> images = List.of(replaced.disk().copy(), other.disk().copy());
+    run.volume(replaced).wipe();
+    run.assertHeals();
+    run.write();
+    run.cluster.judgeOnly(Set.of("runs"));
+    run.isolate(List.of(newer));
+    run.volume(newer).restoreImage(newer.disk().copy());
+    run.volume(replaced).restoreImage(images.get(0));
+    run.volume(other).restoreImage(images.get(1));
+    run.await(() -> replaced.isReady() && other.isReady() && newer.member() != null);
+
+    SimHost process = replaced.host();
+    run.cluster.network().heal();
+    run.stage.pass(10 * Stage.SECOND);
+    assertThat(replaced.host()).isSameAs(process);
+    assertThat(run.cluster.finding()).isNull();
   }
 
   @Test
