@@ -73,6 +73,12 @@ final class Obstacles {
             + ". If the member still waits, stop all members and start them again");
   }
 
+  static Obstacle removedCopy() {
+    return of(
+        "the data directory is a copy, and its member has been removed from the cluster",
+        "disable this member. To add it again, empty its data directory");
+  }
+
   static Obstacle otherOwner(String why) {
     return of(
         why,

@@ -38,13 +38,16 @@ public final class Promotion {
     }
   }
 
-  /// Whether a leader expects another member at this member's peer URL: one of another cluster, or another ID.
+  /// Whether a leader expects another member at this member's peer URL: one of another cluster, or another ID. Or
+  /// this member has removed that leader, and so drops its messages.
   private boolean isPlaceTaken(ClusterHealth now) {
     for (MemberStatus other : now.statuses().values()) {
       ClusterMember listed = Statuses.memberAt(Statuses.members(other), local.config().advertised().peer());
       if (other.getIsLeader()
           && listed != null
-          && (other.getClusterId() != local.clusterId() || listed.id() != local.memberId())) {
+          && (other.getClusterId() != local.clusterId()
+              || listed.id() != local.memberId()
+              || now.membership().isRemoved(other.getMemberId()))) {
         return local.raft().lead() == 0 && now.etcdMembers().isEmpty() && !local.config().cluster().forceNew();
       }
     }

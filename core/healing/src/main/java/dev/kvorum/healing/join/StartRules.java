@@ -69,6 +69,8 @@ record StartRules(
     if (own.removedIds().contains(leader.getMemberId())) {
       // After `etcdutl recover`, the members that were removed can return and elect a leader of their own.
       return new Decision.Wait(Obstacles.removedLeader(answers.describe()));
+    } else if (record.getIsRemoved() && listed == null && isCopy) {
+      return new Decision.Wait(Obstacles.removedCopy()); // it has forgotten its votes, so it must send nothing
     } else if (record.getIsRemoved()) {
       // Without a successor, an operator has removed the member. It starts, hears of that, and stops.
       return listed == null

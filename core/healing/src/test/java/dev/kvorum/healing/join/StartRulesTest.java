@@ -120,6 +120,17 @@ class StartRulesTest {
     assertThat(new StartRules(config(1, 2), own, false, answers, 0, 0).decide()).isInstanceOf(Decision.Start.class);
   }
 
+  @Test
+  void aRemovedMemberStartsToHearOfThatUnlessItIsACopy() {
+    OwnLog own = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(2), List.of(), false);
+    MemberStatus.Builder leader = running(2, List.of(TestMembers.voter(2)));
+    leader.setRecord(LeaderRecord.newBuilder().setIsRemoved(true));
+    Answers answers = new Answers(List.of(answer(2, leader)), null);
+
+    assertThat(new StartRules(config(1, 2), own, true, answers, 0, 0).decide()).isInstanceOf(Decision.Wait.class);
+    assertThat(new StartRules(config(1, 2), own, false, answers, 0, 0).decide()).isInstanceOf(Decision.Start.class);
+  }
+
   /// Member 3 is on the list of the directory, and member 4 is not.
   @ParameterizedTest
   @ValueSource(ints = {3, 4})

@@ -70,7 +70,10 @@ final class DataFaults {
 
   void injectSomewhere() {
     List<Node> targets =
-        cluster.members().stream().filter(node -> hasMajorityWithout(node) && !node.isDiskSpoilt()).toList();
+        cluster.members().stream()
+            .filter(node -> !cluster.ledger().isRemovedByOperator(node.id())) // the machine is switched off
+            .filter(node -> hasMajorityWithout(node) && !node.isDiskSpoilt())
+            .toList();
     if (targets.isEmpty()) {
       return;
     }

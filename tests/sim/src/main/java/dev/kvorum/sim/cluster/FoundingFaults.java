@@ -4,6 +4,7 @@ import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.sim.net.Weather;
 import dev.kvorum.sim.world.Scheduler;
 import dev.kvorum.simdisk.Survival;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -16,6 +17,7 @@ final class FoundingFaults {
   private final Scheduler scheduler;
   private final Trouble trouble;
   private final SplittableRandom random;
+  private final List<Node> wiped = new ArrayList<>();
   private boolean hasStep;
 
   FoundingFaults(Cluster cluster, Trouble trouble, SplittableRandom random) {
@@ -77,11 +79,18 @@ final class FoundingFaults {
     scheduler.runUntil(() -> cluster.finding() != null, endNanos);
   }
 
+  /// A founder that has not entered yet has no data either, so a second wipe could leave a majority without data.
+  private boolean mayWipe(Node node) {
+    long intact = cluster.nodes().stream().filter(other -> other != node && other.isIntactVoter()).count();
+    return wiped.stream().allMatch(node::equals) || intact > cluster.nodes().size() / 2;
+  }
+
   private void injectOne(List<Node> minority) {
     Node node = minority.isEmpty() || random.nextInt(5) > 0 ? null : minority.get(random.nextInt(minority.size()));
-    if (node == null || node.isDiskSpoilt()) {
+    if (node == null || node.isDiskSpoilt() || !mayWipe(node)) {
       trouble.happen();
     } else {
+      wiped.add(node);
       cluster.count("fault: wipe during the founding");
       new Volume(cluster, node).wipe();
       node.startAfter(random.nextLong(SECOND));

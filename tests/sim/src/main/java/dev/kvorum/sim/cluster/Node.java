@@ -358,7 +358,9 @@ public final class Node {
     @Override
     public void halted(String what, Throwable cause) {
       scheduler.trace().event(scheduler.now(), process.name(), "halts: " + what + ": " + cause);
-      boolean knowsDamage = isQuarantined() || DamagedDataException.isDamage(cause);
+      // A key that changes after its page was verified looks like a wrong append. The next start finds the damage.
+      boolean isLastKeyChanged = "appended keys do not ascend".equals(cause.getMessage());
+      boolean knowsDamage = isQuarantined() || DamagedDataException.isDamage(cause) || isLastKeyChanged;
       if (config.healing().selfHeal() && cluster.ledger().isDamaged(id) && knowsDamage) {
         cluster.excuse(Excuse.HALT_ON_DAMAGE);
         startsAgain = true;
