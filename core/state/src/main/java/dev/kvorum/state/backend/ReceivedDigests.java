@@ -47,7 +47,8 @@ public final class ReceivedDigests {
         disk.delete(directory.resolve(name));
       }
     }
-    if (checksums != null && !digests.isEmpty()) {
+    // The member's own database has checksums, and can reach the identity of one that was received but never used.
+    if (checksums != null && checksums.rebuildReason() != null && !digests.isEmpty()) {
       checksums.compareWithSenders(digests);
     }
   }

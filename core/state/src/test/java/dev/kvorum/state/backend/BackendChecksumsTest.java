@@ -10,6 +10,7 @@ import dev.kvorum.bolt.PageScrub;
 import dev.kvorum.bolt.SnapshotCheck;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
+import dev.kvorum.env.Disk;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.simdisk.Fault;
 import dev.kvorum.simdisk.SimDisk;
@@ -344,6 +345,20 @@ class BackendChecksumsTest {
 
     assertThat(findings).isEmpty();
     assertThat(isVerifiedAtStart()).isTrue();
+  }
+
+  @Test
+  void aDatabaseWithItsOwnChecksumsIsNotTakenForAReceivedOne() throws IOException {
+    try (Backend backend = open()) {
+      Checksums checksums = Objects.requireNonNull(backend.checksums());
+      Path received = Backend.directoryOf(DB).resolveSibling("received");
+      disk.createDirectories(received);
+      disk.open(received.resolve(checksums.identity() + "1-2"), Disk.OpenMode.CREATE).close();
+
+      new ReceivedDigests(disk, DB).check(backend);
+
+      assertThat(checksums.hasFinding()).isFalse();
+    }
   }
 
   @Test
