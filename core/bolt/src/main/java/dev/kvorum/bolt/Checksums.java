@@ -96,9 +96,13 @@ public final class Checksums {
     }
   }
 
-  /// From now on, readers verify the pages that their results depend on. Any thread.
+  /// From now on, readers verify the pages that their results depend on. The listener also hears of an earlier finding.
   public void listen(Listener value) {
     listener = value;
+    CorruptionException known = finding.get();
+    if (known != null) {
+      value.damaged(known);
+    }
   }
 
   /// Saves checksums that were rebuilt. Otherwise the first commit does that.

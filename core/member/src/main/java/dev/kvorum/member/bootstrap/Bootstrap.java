@@ -94,7 +94,6 @@ public record Bootstrap(
         makeDurable(disk, config, start);
         isPlaceholder = false;
         disk.rename(snapStore.databaseFile(start.index()), config.dbFile());
-        disk.syncDirectory(config.snapDir());
         machine = Database.open(world, config, healing);
       }
       return restart(world, config, snapStore, machine, start, firstStart);

@@ -53,7 +53,7 @@ final class Database {
   }
 
   private static void requireAsReceived(World world, Backend backend) throws IOException {
-    new ReceivedDigests(world.disk(), backend.file()).check(backend);
+    new ReceivedDigests(world.disk(), backend.file()).forgetBefore(backend);
     Checksums checksums = backend.checksums();
     if (checksums != null) {
       checksums.requireUndamaged();

@@ -191,12 +191,11 @@ public final class BackendLoop {
           world.failpoints().reachDisk(Failpoint.APPLY_BEFORE_OPEN_SNAPSHOT);
           Defragmenting overtaken = giveUpDefragmentation();
           world.disk().rename(received, config.dbFile());
-          world.disk().syncDirectory(config.snapDir());
           StateMachine fresh = openReceived(machine);
           world.failpoints().reachDisk(Failpoint.APPLY_AFTER_OPEN_SNAPSHOT);
           backend = fresh.backend();
           connectChecksums();
-          new ReceivedDigests(world.disk(), config.dbFile()).check(backend);
+          new ReceivedDigests(world.disk(), config.dbFile()).forgetBefore(backend);
           loaded.accept(fresh);
           if (overtaken != null) {
             overtaken.end().overtaken();

@@ -102,6 +102,10 @@ public final class Backend implements AutoCloseable {
     try {
       if (!options.readOnly()) {
         removeTemporaries(disk, file); // ours, now that the file is
+        if (!options.noSync()) {
+          disk.syncDirectory(directoryOf(file)); // a killed process may have renamed the file
+        }
+        new ReceivedDigests(disk, file).compare(bolt.checksums()); // before a commit changes the identity
         createBuckets(bolt);
       }
       return new Backend(disk, file, options, failpoints, checked, new BoltFile(bolt));

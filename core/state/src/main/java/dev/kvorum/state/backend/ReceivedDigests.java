@@ -5,9 +5,9 @@ import dev.kvorum.bolt.SnapshotCheck;
 import dev.kvorum.env.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The digests of the databases that a member has received, until such a database has checksums of its own (ADR 18).
 /// Each is the name of an empty file in `member/received`.
@@ -32,24 +32,32 @@ public final class ReceivedDigests {
     disk.syncNames(marker);
   }
 
-  /// Reports damage to the checksums of a newly opened database if it was received, and has changed since. Forgets the
-  /// digests of older databases.
-  public void check(Backend opened) throws IOException {
-    if (!disk.isDirectory(directory)) {
+  /// Reports damage to the checksums of a newly opened database if it was received, and has changed since.
+  void compare(@Nullable Checksums checksums) throws IOException {
+    // The member's own database has checksums, and can reach the identity of one that was received but never used.
+    if (checksums == null || checksums.rebuildReason() == null) {
       return;
     }
-    Checksums checksums = opened.checksums();
-    List<String> digests = new ArrayList<>();
-    for (String name : disk.list(directory)) {
-      if (checksums != null && name.startsWith(checksums.identity())) {
-        digests.add(name.substring(checksums.identity().length()));
-      } else if (name.compareTo(HexFormat.of().toHexDigits(opened.committedIndex())) < 0) {
+    List<String> digests =
+        names().stream()
+            .filter(name -> name.startsWith(checksums.identity()))
+            .map(name -> name.substring(checksums.identity().length()))
+            .toList();
+    if (!digests.isEmpty()) {
+      checksums.compareWithSenders(digests);
+    }
+  }
+
+  /// Forgets the digests of the databases that are older than `opened`.
+  public void forgetBefore(Backend opened) throws IOException {
+    for (String name : names()) {
+      if (name.compareTo(HexFormat.of().toHexDigits(opened.committedIndex())) < 0) {
         disk.delete(directory.resolve(name));
       }
     }
-    // The member's own database has checksums, and can reach the identity of one that was received but never used.
-    if (checksums != null && checksums.rebuildReason() != null && !digests.isEmpty()) {
-      checksums.compareWithSenders(digests);
-    }
+  }
+
+  private List<String> names() throws IOException {
+    return disk.isDirectory(directory) ? disk.list(directory) : List.of();
   }
 }

@@ -350,14 +350,48 @@ class BackendChecksumsTest {
   @Test
   void aDatabaseWithItsOwnChecksumsIsNotTakenForAReceivedOne() throws IOException {
     try (Backend backend = open()) {
-      Checksums checksums = Objects.requireNonNull(backend.checksums());
+      String identity = Objects.requireNonNull(backend.checksums()).identity();
       Path received = Backend.directoryOf(DB).resolveSibling("received");
       disk.createDirectories(received);
-      disk.open(received.resolve(checksums.identity() + "1-2"), Disk.OpenMode.CREATE).close();
+      disk.open(received.resolve(identity + "1-2"), Disk.OpenMode.CREATE).close();
+    }
 
-      new ReceivedDigests(disk, DB).check(backend);
+    open().close();
 
-      assertThat(checksums.hasFinding()).isFalse();
+    assertThat(findings).isEmpty();
+  }
+
+  @Test
+  void aReceivedDatabaseIsComparedBeforeItsMissingBucketsAreCreated() throws IOException {
+    try (Backend backend = open(); BackendSnapshot snapshot = backend.openSnapshot()) {
+      copy(snapshot);
+      ReceivedDigests.verifyAndRecord(disk, COPY, Objects.requireNonNull(snapshot.digest()));
+    }
+    disk.rename(COPY, DB);
+    disk.delete(CHECKSUMS);
+    String content = new String(disk.contents(DB), StandardCharsets.ISO_8859_1);
+    for (MatchResult name : Pattern.compile("members_removed").matcher(content).results().toList()) {
+      disk.rot(DB, name.end() - 1, 1);
+    }
+
+    open().close();
+
+    assertThat(findings).singleElement().asString().contains("checksum of its sender");
+  }
+
+  @Test
+  void commitsSurviveAPowerLossAlthoughAKilledProcessHasRenamedTheDatabase() throws IOException {
+    disk.store(COPY, disk.contents(DB));
+    disk.syncNames(COPY);
+    disk.rename(COPY, DB);
+    try (Backend backend = open()) {
+      commit(backend, 1);
+    }
+
+    disk.restart(Survival.NOTHING, new SplittableRandom(0));
+
+    try (Backend backend = open()) {
+      assertThat(backend.committedIndex()).isEqualTo(revision - 1);
     }
   }
 
