@@ -2,7 +2,8 @@ package dev.kvorum.sim;
 
 /// Each case in which a judge skips a check or accepts a violation. The last line of a batch counts the runs with each.
 public enum Excuse {
-  /// Too few members are independent witnesses against a changed value. An operator repairs it, and the run goes on.
+  /// The faults have left the right value with no majority of independent witnesses. An operator repairs the members,
+  /// and the run goes on.
   TIE("tie left to an operator"),
 
   /// The simulator has damaged a member's files or disk, so its database is not compared at its start.

@@ -132,16 +132,19 @@ public final class SelfHealing {
     await("the cluster does not heal after a restart", this::isHealthy);
   }
 
-  /// Copies of a leader's database are no witnesses, so the members can be unable to tell which value is right. They
-  /// must then ask for an operator, and a member must still have the right value.
+  /// Copies of a leader's database are no witnesses. So the faults can leave the right value with no majority of
+  /// witnesses. The members must then ask for an operator, and one of them must still have the right value.
   ///
   /// @return whether that is the case, and the operator has repaired the others
   private boolean settleTie() {
-    List<Node> wrong =
-        cluster.members().stream().filter(node -> new Volume(cluster, node).holdsChangedCanary()).toList();
-    boolean hasCopy = cluster.members().stream().anyMatch(node -> new Volume(cluster, node).holdsUnconfirmedCopy());
+    List<Node> members = cluster.members();
+    List<Node> wrong = members.stream().filter(node -> new Volume(cluster, node).holdsChangedCanary()).toList();
+    long rightWitnesses =
+        members.stream()
+            .filter(node -> !wrong.contains(node) && !new Volume(cluster, node).holdsUnconfirmedCopy())
+            .count();
     boolean isReported = lastTieNanos != 0 && scheduler.now() - lastTieNanos < TIE_REPORT_NANOS;
-    if (wrong.isEmpty() || wrong.size() == cluster.members().size() || !hasCopy || !isReported) {
+    if (wrong.isEmpty() || wrong.size() == members.size() || rightWitnesses > members.size() / 2 || !isReported) {
       return false;
     }
     cluster.excuse(Excuse.TIE);
