@@ -2,6 +2,7 @@ package dev.kvorum.bolt;
 
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.DiskFile;
+import dev.kvorum.env.ReadableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -76,7 +77,7 @@ final class MetaPages {
     }
   }
 
-  static Both read(DiskFile file) throws IOException {
+  static Both read(ReadableFile file) throws IOException {
     Meta.Reading first = readAt(file, 0);
     Meta.Reading second = first.meta() != null ? readAt(file, first.meta().pageSize()) : probeSecond(file);
     Meta known = first.meta() != null ? first.meta() : second.meta();
@@ -89,7 +90,7 @@ final class MetaPages {
   /// The newest valid meta.
   ///
   /// @throws CorruptionException when there is none, or the file is shorter than it says
-  static Meta find(DiskFile file) throws IOException {
+  static Meta find(ReadableFile file) throws IOException {
     Both both = read(file);
     Meta meta = both.newest();
     if (meta == null) {
@@ -102,7 +103,7 @@ final class MetaPages {
   }
 
   /// Looks for the second meta page where it would be with each page size.
-  private static Meta.Reading probeSecond(DiskFile file) throws IOException {
+  private static Meta.Reading probeSecond(ReadableFile file) throws IOException {
     long size = file.size();
     for (int i = 0; i < 15; i++) {
       int at = SMALLEST_PAGE << i;
@@ -117,7 +118,7 @@ final class MetaPages {
     return Meta.Reading.flawed("invalid database");
   }
 
-  private static Meta.Reading readAt(DiskFile file, long at) throws IOException {
+  private static Meta.Reading readAt(ReadableFile file, long at) throws IOException {
     ByteBuffer page = ByteBuffer.allocate(PROBE_BYTES);
     while (page.hasRemaining() && file.read(page, at + page.position()) > 0) {
       // until the page is full or the file ends

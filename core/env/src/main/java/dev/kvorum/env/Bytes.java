@@ -3,6 +3,7 @@ package dev.kvorum.env;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.zip.CRC32C;
 
 /// An immutable string of bytes, ordered bytewise as unsigned (etcd's key order).
 ///
@@ -16,6 +17,12 @@ public final class Bytes implements Comparable<Bytes> {
 
   private Bytes(byte[] array) {
     this.array = array;
+  }
+
+  public static int crc32c(byte[] data) {
+    CRC32C crc = new CRC32C();
+    crc.update(data);
+    return (int) crc.getValue();
   }
 
   /// Takes ownership of `array`; no copy.

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/// A file as its device holds it, for the scrub. The view is read-only, and does not own `file`.
+/// A file as its device holds it, for the scrub. The view does not own `file`.
 ///
 /// A read error is a [CorruptionException] if it repeats while the device can read the start of the file. Other errors
 /// stay as they are, because one outage of shared storage must not mark the data of all members as damaged.
-public record DeviceView(DiskFile file) implements DiskFile {
+public record DeviceView(DiskFile file) implements ReadableFile {
   private static final int BLOCK_BYTES = 4096;
 
   @Override
@@ -50,42 +50,4 @@ public record DeviceView(DiskFile file) implements DiskFile {
   public long size() throws IOException {
     return file.size();
   }
-
-  @Override
-  public void write(ByteBuffer src, long position) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public void resize(long size) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public void allocate(long size) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public void sync() {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public Mapping map(long length) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public boolean tryFlock(boolean exclusive) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public boolean tryRecordLock() {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public void close() {}
 }

@@ -2,30 +2,13 @@ package dev.kvorum.env;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 
 /// One open file. Reads and writes name their position; there is no cursor. Not interrupted: storage loops never are.
-public interface DiskFile extends AutoCloseable {
-  Path path();
-
-  /// Reads up to `dst.remaining()` bytes. @return bytes read, or -1 at or past the end
-  int read(ByteBuffer dst, long position) throws IOException;
-
+public interface DiskFile extends ReadableFile, AutoCloseable {
   /// Like [#read], but from the device, and without a change of the page cache. Where the file system or this disk
   /// cannot do that, it is the same as [#read]. One thread at a time.
   default int readFromDevice(ByteBuffer dst, long position) throws IOException {
     return read(dst, position);
-  }
-
-  /// Fills `dst`. @throws java.io.EOFException when the file ends first
-  default void readFully(ByteBuffer dst, long position) throws IOException {
-    while (dst.hasRemaining()) {
-      int n = read(dst, position);
-      if (n < 0) {
-        throw new java.io.EOFException(path() + " ends before offset " + (position + dst.remaining()));
-      }
-      position += n;
-    }
   }
 
   /// Writes all of `src`, extending the file if need be.
@@ -39,8 +22,6 @@ public interface DiskFile extends AutoCloseable {
       position += length;
     }
   }
-
-  long size() throws IOException;
 
   /// From where on the file is known to be zeros without being read: blocks that are reserved, and holes. Its size,
   /// where the file system does not tell.

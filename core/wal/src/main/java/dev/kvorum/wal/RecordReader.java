@@ -4,7 +4,7 @@ import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.env.CorruptionException;
-import dev.kvorum.env.DiskFile;
+import dev.kvorum.env.ReadableFile;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,7 +42,7 @@ final class RecordReader {
   /// No batch of ours or etcd's comes near; beyond it an array could not hold the record.
   private static final long RECORD_BYTES_MAX = Integer.MAX_VALUE - 64;
 
-  private List<DiskFile> files;
+  private List<? extends ReadableFile> files;
   private final RollingCrc crc = new RollingCrc();
   private int current;
   private long fileSize;
@@ -61,7 +61,7 @@ final class RecordReader {
   private int dataStart;
   private int dataEnd;
 
-  RecordReader(List<DiskFile> files) throws IOException {
+  RecordReader(List<? extends ReadableFile> files) throws IOException {
     this.files = files;
     fileSize = files.getFirst().size();
     window = new byte[(int) Math.clamp(fileSize, HEAD_BYTES, WINDOW_BYTES)];
@@ -70,7 +70,7 @@ final class RecordReader {
   /// Continues the checksum chain in `segment` alone, and reads no record beyond `size`.
   ///
   /// @param offset 0 in the next segment, or [#validOffset] in a new opening of the current one
-  void resume(DiskFile segment, long offset, long size) {
+  void resume(ReadableFile segment, long offset, long size) {
     files = List.of(segment);
     current = 0;
     fileSize = Math.max(offset, size);
@@ -114,7 +114,7 @@ final class RecordReader {
     return recordsInSegment - 1;
   }
 
-  DiskFile file() {
+  ReadableFile file() {
     return files.get(current);
   }
 

@@ -4,7 +4,7 @@ import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
-import dev.kvorum.env.DiskFile;
+import dev.kvorum.env.ReadableFile;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.EntryType;
 import dev.kvorum.raft.HardState;
@@ -54,11 +54,11 @@ final class Replay {
     lastIndex = start.index();
   }
 
-  static Replay entriesAfter(WalSnapshot start, List<DiskFile> segments) throws IOException {
+  static Replay entriesAfter(WalSnapshot start, List<? extends ReadableFile> segments) throws IOException {
     return new Replay(new RecordReader(segments), start, true);
   }
 
-  static Replay snapshotsOf(List<DiskFile> segments) throws IOException {
+  static Replay snapshotsOf(List<? extends ReadableFile> segments) throws IOException {
     return new Replay(new RecordReader(segments), WalSnapshot.EMPTY, false);
   }
 

@@ -1,6 +1,7 @@
 package dev.kvorum.wal;
 
 import dev.kvorum.api.ProtoWriter;
+import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.Failpoint;
@@ -11,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.zip.CRC32C;
 
 /// The `.snap` files of one member, and the databases received beside them. Owned by no loop: it keeps no state, and
 /// purging beside a save takes but older files.
@@ -63,7 +63,7 @@ public final class SnapStore {
       return;
     }
     byte[] data = RaftCodec.encode(snapshot);
-    long crc = crc(data) & 0xFFFF_FFFFL;
+    long crc = Bytes.crc32c(data) & 0xFFFF_FFFFL;
     ProtoWriter out = ProtoWriter.measured(
         ProtoWriter.numberAlwaysSize(1, crc) + ProtoWriter.bytesAlwaysSize(2, data.length));
     out.numberAlways(1, crc);
@@ -83,12 +83,6 @@ public final class SnapStore {
       disk.delete(building);
       throw e;
     }
-  }
-
-  static int crc(byte[] data) {
-    CRC32C crc = new CRC32C();
-    crc.update(data, 0, data.length);
-    return (int) crc.getValue();
   }
 
   /// Where the database that belongs to a snapshot at `index` lies: `<index>.snap.db`.

@@ -4,6 +4,7 @@ import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.DeviceView;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
+import dev.kvorum.env.ReadableFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -64,7 +65,7 @@ public final class WalScrub {
     }
   }
 
-  private long check(DiskFile file, boolean isLast, int bytesMax) throws IOException {
+  private long check(ReadableFile file, boolean isLast, int bytesMax) throws IOException {
     Replay records = replay == null ? Replay.snapshotsOf(List.of(file)) : replay;
     replay = records;
     RecordReader reader = records.reader();

@@ -32,7 +32,7 @@ final class SnapFiles {
       if (data.isEmpty() || crc == 0) {
         throw new CorruptionException(path, 0, "snap: empty snapshot");
       }
-      if (SnapStore.crc(data.array()) != crc) {
+      if (Bytes.crc32c(data.array()) != crc) {
         throw new CorruptionException(path, 0, "snap: crc mismatch");
       }
       return RaftCodec.decodeSnapshot(data.array());

@@ -8,7 +8,6 @@ import dev.kvorum.backup.format.History;
 import dev.kvorum.backup.format.WrongKeyException;
 import dev.kvorum.backup.restore.HistoryEnd;
 import dev.kvorum.backup.ship.BackupTarget;
-import dev.kvorum.backup.ship.Owners;
 import dev.kvorum.backup.start.StoredHistory.Relation;
 import dev.kvorum.env.Clock;
 import dev.kvorum.member.config.MemberConfig;
@@ -74,7 +73,7 @@ final class StoreWatch {
     }
     Owner owner = header.getOwner();
     Relation relation = relationOf(owner);
-    boolean hasOwnToken = owner.getTokenHash() == Owners.tokenHash(config);
+    boolean hasOwnToken = owner.getTokenHash() == config.cluster().tokenHash();
     String writer = hasOwnToken ? String.join(",", owner.getPeerUrlsList()) : "a cluster with another token";
     Lineage lineage = header.getLineage();
     return new StoredHistory(
@@ -86,7 +85,7 @@ final class StoreWatch {
 
   private Relation relationOf(Owner owner) {
     List<String> listed = config.cluster().initial().values().stream().flatMap(List::stream).toList();
-    if (owner.getTokenHash() != Owners.tokenHash(config) || Collections.disjoint(listed, owner.getPeerUrlsList())) {
+    if (owner.getTokenHash() != config.cluster().tokenHash() || Collections.disjoint(listed, owner.getPeerUrlsList())) {
       return Relation.FOREIGN;
     }
     return listed.containsAll(owner.getPeerUrlsList()) ? Relation.OWN : Relation.LARGER;

@@ -5,6 +5,7 @@ import dev.kvorum.member.MemberView;
 import dev.kvorum.state.auth.AuthView;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,9 @@ final class StateHashes {
 
   private AuthView rights;
 
+  /// The hashes of `rights`, once a worker has computed them.
+  private AtomicReference<@Nullable StateHash> rightsHash = new AtomicReference<>();
+
   private record Change(long index, long leaseIds) {}
 
   StateHashes(MemberView local) {
@@ -32,6 +36,7 @@ final class StateHashes {
   void update() {
     if (rights != local.state().rights()) {
       rights = local.state().rights();
+      rightsHash = new AtomicReference<>();
       changes.clear();
     }
     if (changes.isEmpty() || changes.getLast().leaseIds() != local.leaseIdsHash()) {
@@ -52,12 +57,21 @@ final class StateHashes {
   /// @return computes the hash on any thread; null if the index is too old
   @Nullable Supplier<StateHash> at(long index) {
     AuthView then = rights;
+    AtomicReference<@Nullable StateHash> cache = rightsHash;
     for (Change change : changes.reversed()) {
       if (change.index() <= index) {
-        StateHash.Builder hash = StateHash.newBuilder().setLeaseIds(change.leaseIds());
-        return () -> hash.setUsers(then.usersHash()).setRoles(then.rolesHash()).build();
+        return () -> hashOf(then, cache).toBuilder().setLeaseIds(change.leaseIds()).build();
       }
     }
     return null;
+  }
+
+  private static StateHash hashOf(AuthView view, AtomicReference<@Nullable StateHash> cache) {
+    StateHash hash = cache.get();
+    if (hash == null) {
+      hash = StateHash.newBuilder().setUsers(view.usersHash()).setRoles(view.rolesHash()).build();
+      cache.set(hash);
+    }
+    return hash;
   }
 }

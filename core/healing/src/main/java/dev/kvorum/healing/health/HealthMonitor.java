@@ -81,7 +81,7 @@ public final class HealthMonitor {
       case Survey.Missing<MemberStatus> missing -> {
         statuses.remove(id);
         if (missing.runsEtcd()) {
-          boolean isBehindProxy = missing.why().text().equals(PeerMethods.NOT_FORWARDED);
+          boolean isBehindProxy = PeerMethods.isNotForwarded(missing.why());
           etcdMembers.put(
               id,
               isBehindProxy

@@ -26,7 +26,7 @@ record Answers(List<Answer> others, @Nullable MemberStatus atOwnUrl) {
 
     /// Whether the member is no etcd, although its calls are refused like those of etcd.
     boolean isBehindProxy() {
-      return failure != null && failure.text().equals(PeerMethods.NOT_FORWARDED);
+      return failure != null && PeerMethods.isNotForwarded(failure);
     }
 
     String describe() {

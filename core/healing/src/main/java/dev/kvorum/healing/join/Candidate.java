@@ -69,12 +69,13 @@ final class Candidate {
     if (id == 0) {
       drawId();
     }
+    MayFound offered = mayFound();
     MemberStatus.Builder status =
         Statuses.of(config, MemberStatus.Phase.CANDIDATE)
             .setMemberId(id)
             .setIsDamaged(isDamaged)
-            .setFoundingHash(mayFound() == MayFound.NONE ? 0 : EntryRules.foundingHash(config, mayFound()))
-            .setOnlyRestores(mayFound() == MayFound.RESTORED);
+            .setFoundingHash(offered == MayFound.NONE ? 0 : EntryRules.foundingHash(config, offered))
+            .setOnlyRestores(offered == MayFound.RESTORED);
     peers.announce(restoreObstacle == null ? status : status.setRestoreObstacle(restoreObstacle));
     restoreObstacle = null;
     Answers answers = peers.askAll(other -> false);
@@ -85,12 +86,13 @@ final class Candidate {
     }
     knowsOfData |= peers.knowsUnlistedMember();
     knowsOfCluster |= answers.find(a -> a.isEtcd() || a.status().getIsReady()) != null;
-    List<ClusterMember> empty = EntryRules.emptyMembers(config, id, mayFound(), answers);
+    MayFound allowed = mayFound(); // the answers can have reduced it
+    List<ClusterMember> empty = EntryRules.emptyMembers(config, id, allowed, answers);
     if (!empty.equals(emptyMembers)) {
       emptyMembers = empty;
       emptySinceNanos = world.clock().nanos();
     }
-    return new EntryRules(config, id, ownClusterId, mayFound(), answers, world.clock().nanos() - emptySinceNanos);
+    return new EntryRules(config, id, ownClusterId, allowed, answers, world.clock().nanos() - emptySinceNanos);
   }
 
   private MayFound mayFound() {

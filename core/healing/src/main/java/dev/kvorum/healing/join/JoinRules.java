@@ -82,7 +82,7 @@ record JoinRules(MemberConfig config, ClusterHealth health, long databaseBytes, 
     if (!config.healing().autoJoin()) {
       return Obstacles.leaderNotAutomatic();
     }
-    if (request.getTokenHash() != Statuses.tokenHash(config)) {
+    if (request.getTokenHash() != config.cluster().tokenHash()) {
       return Obstacles.otherToken();
     }
     for (ClusterMember member : members()) {

@@ -56,7 +56,7 @@ public final class JoinService {
         .setMemberId(memberId)
         .setName(config.name())
         .addAllPeerUrls(config.advertised().peer().stream().sorted().toList())
-        .setTokenHash(Statuses.tokenHash(config))
+        .setTokenHash(config.cluster().tokenHash())
         .setFreeBytes(freeBytes)
         .build();
   }

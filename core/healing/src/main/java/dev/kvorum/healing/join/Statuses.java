@@ -4,7 +4,6 @@ import dev.kvorum.api.healingpb.ListedMember;
 import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.state.membership.ClusterMember;
-import dev.kvorum.state.membership.MemberIds;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +15,8 @@ final class Statuses {
   static MemberStatus.Builder of(MemberConfig config, MemberStatus.Phase phase) {
     return MemberStatus.newBuilder()
         .setPhase(phase)
-        .setTokenHash(tokenHash(config))
+        .setTokenHash(config.cluster().tokenHash())
         .setJoinsAutomatically(config.healing().autoJoin());
-  }
-
-  static long tokenHash(MemberConfig config) {
-    return MemberIds.ofBootstrap(List.of(), config.cluster().token());
   }
 
   static ListedMember listed(ClusterMember member) {

@@ -2,13 +2,13 @@ package dev.kvorum.healing.log;
 
 import dev.kvorum.api.healingpb.LogOutline;
 import dev.kvorum.api.healingpb.TermRun;
+import dev.kvorum.env.Bytes;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.Founding;
 import dev.kvorum.raft.LogContents;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Makes and compares [LogOutline]s. Pure functions.
@@ -30,7 +30,7 @@ public final class LogOutlines {
       if (entry.term() != last.getTerm()) {
         runs.add(run(entry.term(), entry.index()));
       } else if (entry.index() == last.getFirstIndex() + 1 && entry.term() > Founding.TERM) {
-        runs.set(runs.size() - 1, last.toBuilder().setChecksum(checksum(entry.data().array())).build());
+        runs.set(runs.size() - 1, last.toBuilder().setChecksum(Bytes.crc32c(entry.data().array())).build());
       }
     }
     return LogOutline.newBuilder()
@@ -44,12 +44,6 @@ public final class LogOutlines {
 
   private static TermRun run(long term, long firstIndex) {
     return TermRun.newBuilder().setTerm(term).setFirstIndex(firstIndex).build();
-  }
-
-  static int checksum(byte[] data) {
-    CRC32C crc = new CRC32C();
-    crc.update(data);
-    return (int) crc.getValue();
   }
 
   /// The runs as far as they can no longer change.

@@ -2,6 +2,7 @@ package dev.kvorum.healing.log;
 
 import dev.kvorum.api.healingpb.StoredTerms;
 import dev.kvorum.api.healingpb.TermRun;
+import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.member.config.MemberConfig;
@@ -27,7 +28,7 @@ public record TermsFile(Disk disk, MemberConfig config, long clusterId, long mem
       byte[] content = Arrays.copyOf(bytes.array(), bytes.capacity() - Integer.BYTES);
       StoredTerms stored = StoredTerms.parseFrom(content);
       boolean isOwn = stored.getClusterId() == clusterId && stored.getMemberId() == memberId;
-      return isOwn && bytes.getInt(content.length) == LogOutlines.checksum(content) ? stored.getRunsList() : List.of();
+      return isOwn && bytes.getInt(content.length) == Bytes.crc32c(content) ? stored.getRunsList() : List.of();
     } catch (IOException unreadable) {
       return List.of();
     }
@@ -40,7 +41,7 @@ public record TermsFile(Disk disk, MemberConfig config, long clusterId, long mem
     Path temporary = path().resolveSibling("terms.tmp");
     disk.delete(temporary);
     try (DiskFile file = disk.open(temporary, Disk.OpenMode.CREATE_NEW)) {
-      file.write(bytes.put(content).putInt(LogOutlines.checksum(content)).flip(), 0);
+      file.write(bytes.put(content).putInt(Bytes.crc32c(content)).flip(), 0);
       file.sync();
     }
     disk.rename(temporary, path());

@@ -1,5 +1,6 @@
 package dev.kvorum.member.config;
 
+import dev.kvorum.state.membership.MemberIds;
 import java.util.List;
 import java.util.Map;
 
@@ -19,6 +20,11 @@ public record ClusterOptions(
   /// The founding of a new cluster by `members`.
   public static ClusterOptions founding(Map<String, List<String>> members) {
     return new ClusterOptions(members, "etcd-cluster", false, true, 1);
+  }
+
+  /// Stands for the token in messages to peers and in the backup.
+  public long tokenHash() {
+    return MemberIds.ofBootstrap(List.of(), token);
   }
 
   public ClusterOptions withInitial(Map<String, List<String>> value) {

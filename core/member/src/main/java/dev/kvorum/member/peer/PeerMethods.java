@@ -50,6 +50,10 @@ public final class PeerMethods {
     return refusal.code() == GrpcCode.UNIMPLEMENTED || refusal.text().contains(UNKNOWN_METHOD);
   }
 
+  public static boolean isNotForwarded(EtcdException refusal) {
+    return refusal.text().equals(NOT_FORWARDED);
+  }
+
   /// See [PeerApi#call].
   public void call(String method, byte[] request, Reply<byte[]> reply) {
     BiConsumer<byte[], Reply<byte[]>> handler = handlers.get(method);

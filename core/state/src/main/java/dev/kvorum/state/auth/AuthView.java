@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Users and roles at one moment. Any thread.
@@ -81,9 +80,7 @@ public final class AuthView {
   }
 
   private static long hash(Bytes record) {
-    CRC32C crc = new CRC32C();
-    crc.update(record.array());
-    return crc.getValue() << 1;
+    return Integer.toUnsignedLong(Bytes.crc32c(record.array())) << 1;
   }
 
   /// Members that have applied the same entries have equal ones.
