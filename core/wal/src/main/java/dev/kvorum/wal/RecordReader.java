@@ -49,7 +49,7 @@ final class RecordReader {
   private long validOffset;
   private int validCrc;
 
-  private byte[] window;
+  private byte[] window = new byte[0];
   private long windowStart;
   private int windowLength;
 
@@ -64,7 +64,6 @@ final class RecordReader {
   RecordReader(List<? extends ReadableFile> files) throws IOException {
     this.files = files;
     fileSize = files.getFirst().size();
-    window = new byte[(int) Math.clamp(fileSize, HEAD_BYTES, WINDOW_BYTES)];
   }
 
   /// Continues the checksum chain in `segment` alone, and reads no record beyond `size`.
@@ -321,8 +320,9 @@ final class RecordReader {
   /// Has `length` bytes at `offset` of the current file in the window. @return where
   private int load(long offset, int length) throws IOException {
     if (offset < windowStart || offset + length > windowStart + windowLength) {
-      if (window.length < length) {
-        window = new byte[length];
+      int wanted = Math.max(length, Math.clamp(fileSize - offset, 0, WINDOW_BYTES));
+      if (window.length < wanted) {
+        window = new byte[wanted];
       }
       windowStart = offset;
       windowLength = 0;

@@ -220,9 +220,9 @@ public final class WalOpening implements AutoCloseable {
 
   /// Most of a young segment is only reserved: reading that, too, would be a tenth of a start.
   private static boolean anythingBehind(DiskFile last, long offset) throws IOException {
-    ByteBuffer zeros = ByteBuffer.allocate(SCAN_BYTES);
-    ByteBuffer buffer = ByteBuffer.allocate(SCAN_BYTES);
     long end = last.writtenSize();
+    ByteBuffer zeros = ByteBuffer.allocate(Math.clamp(end - offset, 1, SCAN_BYTES));
+    ByteBuffer buffer = ByteBuffer.allocate(zeros.capacity());
     for (long at = offset; at < end && last.read(buffer.clear(), at) > 0; at += buffer.limit()) {
       buffer.flip();
       if (!buffer.equals(zeros.slice(0, buffer.limit()))) {
