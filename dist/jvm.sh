@@ -1,9 +1,23 @@
 # How our programs start a JVM: sourced by those in bin and by the training of their start-up caches (dist/pack), which
 # set `home`, the directory that bin, lib and runtime are in. The options of the JVM stand here and nowhere else.
+#
+# It needs a POSIX shell and POSIX tools, and uses what Linux has beyond them only where it is there. The usual start
+# of a tool on Linux runs no other program.
+
+has_utf8_locale() {
+  [ -d /usr/lib/locale/C.utf8 ] || [ -d /usr/lib/locale/C.UTF-8 ] && return
+  locales=$(locale -a 2>/dev/null) || return 0 # musl has no such program, and knows every name
+  case $locales in
+    *C.utf8* | *C.UTF-8*) ;;
+    *) return 1 ;;
+  esac
+}
 
 # Every byte of a file's name survives this locale. Some shells complain where the machine does not know it.
-{ LC_ALL=C.UTF-8; } 2>/dev/null
-export LC_ALL
+if has_utf8_locale; then
+  { LC_ALL=C.UTF-8; } 2>/dev/null
+  export LC_ALL
+fi
 # these make a JVM talk before anything else does, or load what is not ours
 unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS JDK_AOT_VM_OPTIONS CLASSPATH
 
@@ -13,16 +27,14 @@ fail() {
 }
 
 # The JVM would open its own files in the place of a closed standard stream. Go's runtime opens /dev/null there, too.
-if [ -d /proc/self/fd ]; then
-  [ -h /proc/self/fd/0 ] || exec </dev/null
-  [ -h /proc/self/fd/1 ] || exec >/dev/null
-  [ -h /proc/self/fd/2 ] || exec 2>/dev/null
-fi
+{ true 3<&0; } 2>/dev/null || exec </dev/null
+{ true 3>&1; } 2>/dev/null || exec >/dev/null
+true 3>&2 || exec 2>/dev/null
 
 # Opens the directory $1 as a descriptor that the caller has not passed in, and sets `descriptor` to its number.
 open_directory() {
   for descriptor in 9 8 7 6 5 4 3; do
-    if [ ! -h "/proc/self/fd/$descriptor" ]; then
+    if ! { true <&"$descriptor"; } 2>/dev/null; then
       eval "command exec $descriptor<\"\$1\""
       return
     fi
@@ -30,20 +42,48 @@ open_directory() {
   return 1
 }
 
-# In a checkout home is a copy of what was built, which later builds remove once nobody holds it.
+# In a checkout home is a copy of what was built, which later builds remove once nobody holds it. Without
+# `flock` they remove nothing.
 if [ -e "$home/../../pom.xml" ]; then
-  { open_directory "$home" && flock -s "$descriptor"; } 2>/dev/null || true
+  { command -v flock >/dev/null && open_directory "$home" && flock -s "$descriptor"; } 2>/dev/null || true
   [ -e "$home/lib" ] || exec "$0" "$@"
 fi
 
+# The portable archive has no runtime of its own.
 java=$home/runtime/bin/java
-if [ -n "${KVORUM_JAVA_HOME:-}" ]; then
-  java=$KVORUM_JAVA_HOME/bin/java
-  case $(cat "$KVORUM_JAVA_HOME/release" 2>/dev/null) in
-    *'JAVA_VERSION="25'[.\"]*) ;;
-    *) fail "KVORUM_JAVA_HOME is no Java 25: $KVORUM_JAVA_HOME" ;;
+has_own_runtime() {
+  [ -z "${KVORUM_JAVA_HOME:-}" ] && [ -d "$home/runtime" ]
+}
+
+is_java_25() {
+  if [ -r "${java%/bin/java}/release" ]; then
+    while read -r line || [ -n "$line" ]; do
+      case $line in
+        'JAVA_VERSION="25'[.\"-]*) return 0 ;;
+      esac
+    done <"${java%/bin/java}/release"
+    return 1
+  fi
+  # a link, or a program that chooses a Java
+  case $("$java" -Xmx16m -XX:+UseSerialGC -version 2>&1) in
+    *' version "25'[.\"-]*) ;;
+    *) return 1 ;;
   esac
-fi
+}
+
+# Sets java to the machine's, for a start without our own runtime.
+find_java() {
+  if [ -n "${KVORUM_JAVA_HOME:-}" ]; then
+    java=$KVORUM_JAVA_HOME/bin/java
+    is_java_25 || fail "KVORUM_JAVA_HOME is no Java 25: $KVORUM_JAVA_HOME"
+  elif [ -n "${JAVA_HOME:-}" ]; then
+    java=$JAVA_HOME/bin/java
+    is_java_25 || fail "JAVA_HOME is no Java 25: $JAVA_HOME; set KVORUM_JAVA_HOME to one"
+  else
+    java=$(command -v java) || fail "there is no java on the PATH; install Java 25, or set KVORUM_JAVA_HOME to it"
+    is_java_25 || fail "the java on the PATH is no Java 25: $java; set KVORUM_JAVA_HOME to one"
+  fi
+}
 
 case $home in
   *:*) fail "Java cannot run from a directory with a colon in its name: $home" ;;
@@ -57,10 +97,14 @@ exec_java() {
   # A JVM does not start in a removed directory. It starts in a directory where no file can be created, and resolves
   # relative paths through a descriptor of the removed one.
   if ! [ "${PWD:-}" -ef . ] && [ -z "$(pwd -P 2>/dev/null)" ]; then
+    [ -d /proc/self/task ] || fail "the working directory has been removed"
     ! open_directory . 2>/dev/null || set -- "-Duser.dir=/proc/self/fd/$descriptor" "$@"
     cd /proc/self/task || exit 1
   fi
-  [ -z "${KVORUM_JAVA_HOME:-}" ] || exec "$java" "$@"
+  if ! has_own_runtime; then
+    find_java
+    exec "$java" "$@"
+  fi
   # runtime/libexec has a copy of `java` for each name. Only a search of PATH makes sh pass the bare name as argument 0.
   PATH=$home/runtime/libexec:$PATH
   exec "$name" "$@"
@@ -98,17 +142,21 @@ tool_options="$jvm_options -XX:+UseSerialGC -XX:CompileThresholdScaling=10 -Djdk
 # start compilations that come too late.
 etcdctl_options="$tool_options -XX:TieredStopAtLevel=1 -XX:-AOTRecordTraining -XX:-AOTReplayTraining"
 # The library for TLS is in lib. Another Java may have a security policy, which only its own TLS obeys.
-[ -n "${KVORUM_JAVA_HOME:-}" ] || etcdctl_options="$etcdctl_options -Dkvorum.tls.native=true"
+! has_own_runtime || etcdctl_options="$etcdctl_options -Dkvorum.tls.native=true"
 native_libraries=-Djava.library.path=$home/lib
 # SIGHUP, SIGINT, SIGQUIT and SIGTERM kill the process, which a calling shell can tell from an exit status.
 default_signals="-Xrs -XX:+DisableAttachMechanism"
 etcdutl_options="$tool_options $default_signals"
 backup_options="$tool_options -XX:CompileThresholdScaling=1 -XX:MaxRAMPercentage=60"
 
-# The JVM takes a start-up cache, $1, only while the jar has the time it had in training, and not every copying keeps it.
+# Sets cache to the path of the start-up cache $1, or to nothing in an archive without caches. The JVM takes a cache
+# only while the jar has the time it had in training, and not every copying keeps it.
 jar_time=200001010000
-keep_jar_time() {
-  if [ "$home/lib/$1" -nt "$jar" ] || [ "$home/lib/$1" -ot "$jar" ]; then
+find_cache() {
+  cache=$home/lib/$1
+  if [ ! -e "$cache" ]; then
+    cache=
+  elif [ "$cache" -nt "$jar" ] || [ "$cache" -ot "$jar" ]; then
     TZ=UTC0 touch -t "$jar_time" "$home"/lib/*.jar "$home"/lib/*.aot 2>/dev/null
   fi
 }
@@ -118,7 +166,7 @@ lower_to() {
   case $1 in
     *[!0-9]* | '' | ????????????????*) return ;; # "max", or so much that nobody has it
   esac
-  [ $(($1 / 1024)) -ge "$memory_kib" ] || memory_kib=$(($1 / 1024))
+  [ -n "$memory_kib" ] && [ $(($1 / 1024)) -ge "$memory_kib" ] || memory_kib=$(($1 / 1024))
 }
 
 # Lowers memory_kib to the limit file $3 of the cgroup $2 below the mount $1, and of those above it.
@@ -134,6 +182,7 @@ lower_to_cgroup() {
 }
 
 # Sets memory_kib to what this process may use: what it is told, else the machine's, or less if its cgroups say so.
+# It is empty if nothing says how much that is.
 set_memory() {
   if [ -n "${KVORUM_MEMORY:-}" ]; then
     # 512MB and Kubernetes' 512Mi are 512m, too
@@ -154,10 +203,17 @@ set_memory() {
     [ "$memory_kib" -ge 131072 ] || fail "KVORUM_MEMORY is less than the 128m it takes: $KVORUM_MEMORY"
     return
   fi
-  memory_kib=4194304
-  while read -r name value _; do
-    [ "$name" = MemTotal: ] && memory_kib=$value && break
-  done </proc/meminfo
+  memory_kib=
+  if [ -r /proc/meminfo ]; then
+    while read -r name value _; do
+      [ "$name" = MemTotal: ] && memory_kib=$value && break
+    done </proc/meminfo
+  elif pages=$(getconf _PHYS_PAGES 2>/dev/null) && [ "$pages" -gt 0 ] 2>/dev/null; then
+    lower_to $((pages * $(getconf PAGESIZE)))
+  else
+    lower_to "$(PATH=$PATH:/usr/sbin:/sbin sysctl -n hw.memsize 2>/dev/null)"
+  fi
+  [ -r /proc/self/cgroup ] || return 0
   # "id:controllers:path" a line; version 2 has no controllers
   while IFS=: read -r _ controllers path; do
     case ,$controllers, in
@@ -175,6 +231,11 @@ set_memory() {
 # code, classes, the compiler's own needs and the pages of the db. docs/adr/0008 has the figures.
 set_heap() {
   set_memory
+  if [ -z "$memory_kib" ]; then
+    heap_options=-XX:MaxRAMPercentage=50
+    collector=
+    return
+  fi
   heap_kib=$((memory_kib / 2))
   [ "$memory_kib" -ge 393216 ] || heap_kib=$((memory_kib * 2 / 5))
   # From 32 GB on references are twice as long: such a heap holds no more than this one until it has some 45 GB, takes
@@ -213,6 +274,7 @@ lower_to_quota() {
 }
 
 # Sets processors to the number that the JVM will see: what it is told, else what the affinity mask and cgroups allow.
+# It is 0 without /proc.
 set_processors() {
   processors=0
   case ${KVORUM_JAVA_OPTS:-} in
@@ -222,6 +284,7 @@ set_processors() {
       return
       ;;
   esac
+  [ -r /proc/self/status ] && [ -r /proc/self/cgroup ] || return 0
   while read -r name ranges; do
     [ "$name" != Cpus_allowed_list: ] || break
   done </proc/self/status

@@ -25,7 +25,7 @@ final class StartupCache {
 
   private static String reason(File cache) {
     if (!cache.canRead()) {
-      return "the file is missing or unreadable";
+      return "the file is unreadable";
     }
     if (!System.getenv().getOrDefault("KVORUM_JAVA_HOME", "").isEmpty()) {
       return "KVORUM_JAVA_HOME selects another Java runtime";
