@@ -15,31 +15,33 @@ import (
 
 // origin describes the member whose data directories a folder holds. The IDs follow from the peer URL, which need not
 // be served.
-type origin struct{ pattern, name, peerURL string }
+type origin struct{ name, peerURL string }
 
-var origins = []origin{
-	{"cases/directories/*.tar.xz", "old", "http://127.0.0.1:35002"},
-	{"released/*/*.tar.xz", "released", "http://127.0.0.1:34002"},
+func TestEveryReleasedDirectoryOpensWhole(t *testing.T) {
+	archives := harness.Glob(t, filepath.Join(harness.Root(), "tests/released/*/*.tar.xz"))
+	openEach(t, archives, origin{"released", "http://127.0.0.1:34002"})
 }
 
-// TestEveryDirectoryOpensWhole also goes there and back: what the server under
-// test leaves behind, the real etcd must read alike.
 func TestEveryDirectoryOpensWhole(t *testing.T) {
+	openEach(t, harness.Shared(t, "cases/directories/*.tar.xz"), origin{"old", "http://127.0.0.1:35002"})
+}
+
+// openEach also goes there and back: what the server under test leaves behind,
+// the real etcd must read alike.
+func openEach(t *testing.T, archives []string, from origin) {
 	harness.Needs(t, "tar", "xz")
-	for _, from := range origins {
-		for _, archive := range shared(t, filepath.FromSlash(from.pattern)) {
-			name := strings.TrimSuffix(filepath.Base(archive), ".tar.xz")
-			t.Run(from.name+"/"+name, func(t *testing.T) {
-				m := unpack(t, archive, from)
-				user := ""
-				if strings.HasPrefix(name, "auth-") {
-					user = "--user=root:secret"
-				}
-				holds(t, m, archive, user)
-				m.Binary = harness.Reference()
-				holds(t, m, archive, user)
-			})
-		}
+	for _, archive := range archives {
+		name := strings.TrimSuffix(filepath.Base(archive), ".tar.xz")
+		t.Run(filepath.Base(filepath.Dir(archive))+"/"+name, func(t *testing.T) {
+			m := unpack(t, archive, from)
+			user := ""
+			if strings.HasPrefix(name, "auth-") {
+				user = "--user=root:secret"
+			}
+			holds(t, m, archive, user)
+			m.Binary = harness.Reference()
+			holds(t, m, archive, user)
+		})
 	}
 }
 

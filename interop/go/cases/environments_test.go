@@ -18,7 +18,7 @@ var slowOperations = []string{
 
 func TestEveryScriptOfOperationsPasses(t *testing.T) {
 	harness.Needs(t, "curl", "openssl", "pgrep", "python3")
-	for _, script := range shared(t, "cases", "operations", "*.sh") {
+	for _, script := range harness.Shared(t, "cases/operations/*.sh") {
 		t.Run(nameOf(script), func(t *testing.T) {
 			if slices.Contains(slowOperations, nameOf(script)) {
 				harness.LongTier(t)
@@ -32,7 +32,7 @@ func TestEveryScriptOfOperationsPasses(t *testing.T) {
 func TestEveryScriptOfNetworksPasses(t *testing.T) {
 	harness.LongTier(t)
 	harness.Needs(t, "curl", "haproxy", "nginx", "openssl", "python3", "qemu-x86_64")
-	for _, script := range shared(t, "cases", "network", "*.sh") {
+	for _, script := range harness.Shared(t, "cases/network/*.sh") {
 		t.Run(nameOf(script), func(t *testing.T) {
 			runIsolated(t, []string{"JAVA25=" + harness.Java()}, script, harness.ReleaseBin(), filepath.Dir(harness.Reference()))
 		})
@@ -61,7 +61,7 @@ func TestTheScriptsOfHardConditionsPass(t *testing.T) {
 	bin := harness.ReleaseBin()
 	for _, name := range conditions {
 		t.Run(filepath.Base(name), func(t *testing.T) {
-			script := shared(t, "cases", name+".sh")[0]
+			script := harness.Shared(t, "cases/"+name+".sh")[0]
 			runIsolated(t, []string{"ETCDCTL=" + filepath.Join(bin, "etcdctl")}, script, filepath.Join(bin, "etcd"))
 		})
 	}

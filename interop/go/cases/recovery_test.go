@@ -16,7 +16,7 @@ func TestTheScriptsOfHealingAndBackupPass(t *testing.T) {
 		"reports/restore-by-time-after-a-clock-jump.sh",
 		"reports/variables-of-a-backup-script.sh",
 	} {
-		for _, script := range shared(t, "cases", pattern) {
+		for _, script := range harness.Shared(t, "cases/"+pattern) {
 			t.Run(filepath.Base(script), func(t *testing.T) {
 				runIsolated(t, []string{"ETCDCTL=" + filepath.Join(bin, "etcdctl")}, script, filepath.Join(bin, "etcd"))
 			})

@@ -21,7 +21,7 @@ var required = regexp.MustCompile(`(?m)^command -v (\S+) `)
 func TestEveryScriptPasses(t *testing.T) {
 	harness.Needs(t, "curl")
 	etcdctl := patientEtcdctl(t)
-	for _, script := range shared(t, "cases", "scripts", "*.sh") {
+	for _, script := range harness.Shared(t, "cases/scripts/*.sh") {
 		t.Run(strings.TrimSuffix(filepath.Base(script), ".sh"), func(t *testing.T) {
 			text, err := os.ReadFile(script)
 			if err != nil {
@@ -55,18 +55,4 @@ func patientEtcdctl(t *testing.T) string {
 		t.Fatal(err)
 	}
 	return path
-}
-
-// shared lists what matches a pattern in the folder beside the repository.
-func shared(t *testing.T, pattern ...string) []string {
-	t.Helper()
-	folder := filepath.Join(harness.Root(), "..", "shared")
-	if _, err := os.Stat(folder); err != nil {
-		t.Skipf("the folder %s is missing", folder)
-	}
-	found, err := filepath.Glob(filepath.Join(append([]string{folder}, pattern...)...))
-	if err != nil || len(found) == 0 {
-		t.Fatalf("nothing at %v: %v", pattern, err)
-	}
-	return found
 }

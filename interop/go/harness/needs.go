@@ -1,7 +1,9 @@
 package harness
 
 import (
+	"os"
 	"os/exec"
+	"path/filepath"
 	"testing"
 )
 
@@ -13,6 +15,32 @@ func Needs(tb testing.TB, programs ...string) {
 			tb.Skipf("%s is not installed", program)
 		}
 	}
+}
+
+// Shared lists what matches a pattern in the optional folder ../shared beside
+// the repository, and skips the test if there is no such folder. The report of
+// a run knows the message.
+func Shared(tb testing.TB, pattern string) []string {
+	tb.Helper()
+	root, err := filepath.EvalSymlinks(Root())
+	if err != nil {
+		tb.Fatal(err)
+	}
+	folder := filepath.Join(root, "..", "shared")
+	if info, err := os.Stat(folder); err != nil || !info.IsDir() {
+		tb.Skip("needs the folder ../shared, which is not part of the repository")
+	}
+	return Glob(tb, filepath.Join(folder, pattern))
+}
+
+// Glob lists what matches a pattern, and fails the test if nothing does.
+func Glob(tb testing.TB, pattern string) []string {
+	tb.Helper()
+	found, err := filepath.Glob(pattern)
+	if err != nil || len(found) == 0 {
+		tb.Fatalf("nothing matches %s: %v", pattern, err)
+	}
+	return found
 }
 
 // NeedsNamespaces skips a test unless it may give processes a world of their own.

@@ -1,10 +1,8 @@
 package dev.kvorum.api;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
+import dev.kvorum.testing.SharedData;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
 /// etcd's facts as tables, kept beside the repository; tests that need them are skipped where they are absent.
@@ -21,8 +19,6 @@ final class Reference {
   }
 
   static List<String> lines(String file) throws IOException {
-    Path path = Path.of("../../../shared/reference").resolve(file);
-    assumeTrue(Files.isReadable(path), () -> path + " is absent");
-    return Files.readAllLines(path);
+    return Files.readAllLines(SharedData.require("reference/" + file));
   }
 }

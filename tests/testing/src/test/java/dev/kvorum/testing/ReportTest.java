@@ -2,6 +2,7 @@ package dev.kvorum.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.opentest4j.TestAbortedException;
 
 class ReportTest {
   private static final String PASSED = "<testcase classname='a.BTest' name='passes' time='1.5'/>";
@@ -54,7 +56,48 @@ class ReportTest {
             "SKIPPED ctl.TestZsh: a_test.go:3: zsh is not installed",
             "SKIPPED a.BTest.mounts: needs root",
             "1 passed, 0 failed, 2 skipped");
-    assertThat(report().allPassed()).isFalse();
+    assertThat(report().passes(true)).isFalse();
+  }
+
+  @Test
+  void aTestThatNeedsTheSharedFolderIsNamedAndMayBeSkippedOnlyWithoutThatFolder() throws IOException {
+    writeSkipOfSharedData(directory.resolve("shared"));
+    write(
+        "go",
+        "<testcase classname='cases' name='TestScripts'><skipped message='a_test.go:3: "
+            + Report.NEEDS_SHARED
+            + "&#xA;--- SKIP: TestScripts (0.00s)'/></testcase>");
+
+    assertThat(lines())
+        .containsExactly(
+            "SKIPPED cases.TestScripts: a_test.go:3: " + Report.NEEDS_SHARED,
+            "SKIPPED a.BTest.reads: Assumption failed: " + Report.NEEDS_SHARED,
+            "0 passed, 0 failed, 2 skipped");
+    assertThat(report().passes(true)).isTrue();
+    assertThat(report().passes(false)).isFalse();
+
+    write("other", "<testcase classname='a.BTest' name='mounts'><skipped>needs root</skipped></testcase>");
+    assertThat(report().passes(true)).isFalse();
+  }
+
+  @Test
+  void aSkipForAFileThatTheSharedFolderLacksIsNoPass() throws IOException {
+    writeSkipOfSharedData(Files.createDirectory(directory.resolve("shared")));
+
+    assertThat(lines()).first().asString().endsWith("table.tsv is missing");
+    assertThat(report().passes(true)).isFalse();
+  }
+
+  @Test
+  void theGoTestsGiveTheReasonThatTheReportKnows() {
+    assertThat(Repository.root().resolve("interop/go/harness/needs.go"))
+        .content(UTF_8)
+        .contains("Skip(\"" + Report.NEEDS_SHARED + "\")");
+  }
+
+  private void writeSkipOfSharedData(Path folder) throws IOException {
+    Exception skip = assertThrows(TestAbortedException.class, () -> SharedData.require(folder, "table.tsv"));
+    write("java", "<testcase classname='a.BTest' name='reads'><skipped>" + skip + "</skipped></testcase>");
   }
 
   @Test
@@ -68,7 +111,7 @@ class ReportTest {
     assertThat(lines())
         .containsExactly(
             "FAILED a.BTest.fails: 1 is not 2", "FAILED a.BTest.throws: closed", "1 passed, 2 failed, 0 skipped");
-    assertThat(report().allPassed()).isFalse();
+    assertThat(report().passes(true)).isFalse();
   }
 
   @Test
@@ -106,7 +149,7 @@ class ReportTest {
 
     assertThat(lines()).containsExactly("1 passed, 0 failed, 0 skipped");
     assertThat(report().list()).containsExactly("PASSED\t1.5\ta.BTest.passes", "OTHER_TIER\t0\tpatroni.TestFailover");
-    assertThat(report().allPassed()).isTrue();
+    assertThat(report().passes(false)).isTrue();
   }
 
   @Test
@@ -114,7 +157,7 @@ class ReportTest {
     Files.setLastModifiedTime(write("old", PASSED), FileTime.fromMillis(0));
 
     assertThat(lines()).containsExactly("No test ran.", "0 passed, 0 failed, 0 skipped");
-    assertThat(report().allPassed()).isFalse();
+    assertThat(report().passes(true)).isFalse();
   }
 
   @Test

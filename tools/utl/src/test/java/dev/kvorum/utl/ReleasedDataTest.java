@@ -10,6 +10,7 @@ import dev.kvorum.state.StateOptions;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.keys.RangeOptions;
+import dev.kvorum.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,9 +23,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Data directories and backups that released versions left, kept beside the repository; skipped where they are absent.
+/// Data directories and backups that released versions left (see `tests/released/README.md`).
 class ReleasedDataTest {
-  private static final Path RELEASED = Path.of("../../../shared/released");
+  private static final Path RELEASED = Repository.root().resolve("tests/released");
   private static final Pattern COUNT = Pattern.compile("\"count\":(\\d+)");
 
   @TempDir
@@ -66,7 +67,6 @@ class ReleasedDataTest {
   }
 
   private static List<Path> archives(String suffix) throws IOException {
-    assumeTrue(Files.isDirectory(RELEASED), () -> RELEASED + " is absent");
     try (Stream<Path> files = Files.walk(RELEASED)) {
       List<Path> archives = files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
       assertThat(archives).isNotEmpty();
@@ -76,7 +76,18 @@ class ReleasedDataTest {
 
   private static void unpack(Path archive, Path target) throws IOException, InterruptedException {
     int status = new ProcessBuilder("tar", "-xf", archive.toString(), "-C", target.toString()).start().waitFor();
+    if (status != 0 && archive.toString().endsWith(".xz")) { // GNU tar starts xz; BSD tar does not need it
+      assumeTrue(isXzInstalled(), "xz is not installed");
+    }
     assertThat(status).as(archive.toString()).isZero();
+  }
+
+  private static boolean isXzInstalled() throws InterruptedException {
+    try {
+      return new ProcessBuilder("xz", "--version").start().waitFor() == 0;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   /// The field `kvs` of `etcdctl get -w json`.

@@ -3,6 +3,7 @@ package dev.kvorum.raft.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import dev.kvorum.testing.SharedData;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -15,11 +16,11 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.opentest4j.TestAbortedException;
 
 /// Plays our scripts, and etcd raft's own where they are at hand beside the repository.
 class RaftScriptsTest {
   private static final Path OURS = Path.of("src/test/resources/testdata");
-  private static final Path ETCDS = Path.of("../../../shared/conformance/raft");
 
   @TestFactory
   Stream<DynamicTest> ourScriptsGiveWhatTheySay() throws IOException {
@@ -28,11 +29,12 @@ class RaftScriptsTest {
 
   @TestFactory
   Stream<DynamicTest> etcdsScriptsGiveWhatTheySay() throws IOException {
-    if (!Files.isDirectory(ETCDS)) {
+    try {
+      return tests(SharedData.require("conformance/raft"));
+    } catch (TestAbortedException skip) {
       // Surefire reports a skipped test, but not a skipped factory
-      return Stream.of(DynamicTest.dynamicTest("all", () -> abort("etcd raft's scripts are not in ../shared")));
+      return Stream.of(DynamicTest.dynamicTest("all", () -> abort(String.valueOf(skip.getMessage()))));
     }
-    return tests(ETCDS);
   }
 
   @Test
