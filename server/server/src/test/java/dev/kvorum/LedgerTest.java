@@ -5,76 +5,79 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// docs/BUGS.md claims only what a test shows, and names tests that exist.
+/// The pages of guarantees and of etcd's bugs claim only what a test shows. In their tables, all code in the last
+/// column is the name of a test that exists.
 class LedgerTest {
-  private static final Path ROOT = Repository.root();
-  private static final Pattern OF_JAVA = Pattern.compile("`([a-z-]+)/(\\w+Test)\\.(\\w+)`");
-  private static final Pattern OF_GO = Pattern.compile("`interop/go/(\\w+)\\.(Test\\w+)`");
+  private static final String GUARANTEES = "docs/guarantees.md";
+  private static final String BUGS = "docs/BUGS.md";
+  private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
-  private static List<String> rows() throws IOException {
-    return Files.readAllLines(ROOT.resolve("docs/BUGS.md")).stream()
-        .filter(line -> line.startsWith("| ") && !line.startsWith("| bug "))
-        .toList();
+  private final NamedTests tests = new NamedTests();
+
+  @ParameterizedTest
+  @ValueSource(strings = {GUARANTEES, BUGS})
+  void everyTestThatIsNamedExists(String page) throws IOException {
+    assertThat(rows(page).stream().flatMap(row -> names(row).stream()).filter(name -> !tests.exists(name))).isEmpty();
   }
 
-  @Test
-  void everyTestThatIsNamedExists() throws IOException {
-    List<String> missing = new ArrayList<>();
-    for (String row : rows()) {
-      for (Matcher named = OF_JAVA.matcher(row); named.find(); ) {
-        if (!declares(Repository.module(named.group(1)).resolve("src/test/java"), named.group(2) + ".java",
-            "> " + named.group(3) + "(", "void " + named.group(3) + "(")) {
-          missing.add(named.group());
-        }
-      }
-      for (Matcher named = OF_GO.matcher(row); named.find(); ) {
-        if (!declares(ROOT.resolve("interop/go/" + named.group(1)), "_test.go", "func " + named.group(2) + "(")) {
-          missing.add(named.group());
-        }
-      }
-    }
-    assertThat(missing).isEmpty();
-  }
-
-  /// @param declarations of which one is enough: a test, or a factory of tests
-  private static boolean declares(Path directory, String fileEnd, String... declarations) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return false;
-    }
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.filter(file -> file.toString().endsWith(fileEnd)).toList()) {
-        String source = Files.readString(file);
-        if (Stream.of(declarations).anyMatch(source::contains)) {
-          return true;
-        }
-      }
-      return false;
+  @ParameterizedTest
+  @ValueSource(strings = {GUARANTEES, BUGS})
+  void everyRowNamesATestOrSaysWhyThereIsNone(String page) throws IOException {
+    for (List<String> row : rows(page)) {
+      assertThat(row).hasSize(page.equals(BUGS) ? 3 : 2);
+      boolean cannotApply = page.equals(BUGS) && row.getLast().startsWith("cannot apply: ");
+      assertThat(cannotApply || !names(row).isEmpty()).as("%s", row).isTrue();
     }
   }
 
-  @Test
-  void everyRowNamesATestOrSaysWhyThereIsNone() throws IOException {
-    for (String row : rows()) {
-      String[] columns = row.split(" \\| ");
-      assertThat(columns).as(row).hasSize(3);
-      String shownBy = columns[2];
-      assertThat(OF_JAVA.matcher(shownBy).find() || OF_GO.matcher(shownBy).find()
-              || shownBy.startsWith("cannot apply: "))
-          .as(row)
-          .isTrue();
-    }
+  @ParameterizedTest
+  @ValueSource(strings = {GUARANTEES, BUGS})
+  void everyRowHasItsOwnSubject(String page) throws IOException {
+    assertThat(rows(page).stream().map(List::getFirst)).doesNotHaveDuplicates();
   }
 
-  @Test
-  void everyRowHasItsOwnId() throws IOException {
-    assertThat(rows().stream().map(row -> row.split(" \\| ")[0])).doesNotHaveDuplicates();
+  @ParameterizedTest
+  @CsvSource({
+    "server/LedgerTest, server/LedgeTest",
+    "server/LedgerTest, server/dgerTest",
+    "server/LedgerTest, member/LedgerTest",
+    "server/LedgerTest, servers/LedgerTest",
+    "server/LedgerTest, LedgerTest",
+    "server/LedgerTest, server/NamedTests",
+    "server/LedgerTest.aWrongNameIsNoticed, server/LedgerTest.aWrongName",
+    "member/WatchGuaranteesTest.ordered, member/WatchGuaranteesTest.play",
+    "interop/go/kill.TestNothingAcknowledgedIsLostByKills, interop/go/kill.TestNothing",
+    "interop/go/kill.TestNothingAcknowledgedIsLostByKills, interop/go/ctl.TestNothingAcknowledgedIsLostByKills",
+    "sim: linearizable, sim: serializable",
+    "sim: watch is ordered, sim: watch is sorted",
+    "bin/trial backup-s3, bin/trial s3",
+    "bin/trial kills, bin/trials kills",
+    "bin/mutants vote-twice, bin/mutants vote",
+    "bin/recipe-faults mutex, bin/recipe-faults lock"
+  })
+  void aWrongNameIsNoticed(String right, String wrong) {
+    assertThat(tests.exists(right)).isTrue();
+    assertThat(tests.exists(wrong)).isFalse();
+  }
+
+  /// The cells of each row of the page's tables, without the headings.
+  private static List<List<String>> rows(String page) throws IOException {
+    List<List<String>> rows =
+        Files.readAllLines(Repository.root().resolve(page)).stream()
+            .filter(line -> line.startsWith("| ") && !line.endsWith("| tests |"))
+            .map(line -> List.of(line.substring(2).split(" \\| | \\|$")))
+            .toList();
+    assertThat(rows).isNotEmpty();
+    return rows;
+  }
+
+  private static List<String> names(List<String> row) {
+    return CODE.matcher(row.getLast()).results().map(code -> code.group(1)).toList();
   }
 }

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -345,31 +344,6 @@ class TidyTest {
     assertThat(dead).isEmpty();
   }
 
-  /// `docs/BUGS.md` names them as `module/Class.method` and `interop/go/package.Test`.
-  @Test
-  void testsNamedAsProofExist() throws IOException {
-    Map<String, String> code = new HashMap<>();
-    for (String module : EDGES.keySet()) {
-      for (Path file : sources(module, "test")) {
-        code.merge(module + "/" + withoutEnding(file), Files.readString(file), String::concat);
-      }
-    }
-    try (Stream<Path> walk = Files.walk(ROOT.resolve("interop/go"))) {
-      for (Path file : (Iterable<Path>) walk.filter(path -> path.toString().endsWith("_test.go"))::iterator) {
-        code.merge(ROOT.relativize(file.getParent()).toString(), Files.readString(file), String::concat);
-      }
-    }
-    Matcher named =
-        Pattern.compile("`([\\w/-]+/\\w+)\\.(\\w+)`").matcher(Files.readString(ROOT.resolve("docs/BUGS.md")));
-    Set<String> missing = new TreeSet<>();
-    while (named.find()) {
-      if (!code.getOrDefault(named.group(1), "").contains(" " + named.group(2) + "(")) {
-        missing.add(named.group());
-      }
-    }
-    assertThat(missing).containsOnly("`module/Class.method`", "`interop/go/package.Test`");
-  }
-
   @Test
   void namesSayWhatThingsAre() throws IOException {
     Pattern weak = Pattern.compile(".*(Impl|Manager|Helpers?|Utils?|Base)\\.java");
@@ -395,10 +369,6 @@ class TidyTest {
       }
     }
     assertThat(without).isEmpty();
-  }
-
-  private static String withoutEnding(Path file) {
-    return file.getFileName().toString().replaceFirst("\\..*", "");
   }
 
   private static boolean isOurDocument(Path path) {
