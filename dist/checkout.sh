@@ -4,6 +4,8 @@
 # Each build is a directory of its own, build/kvorum.*, and never changes: members that run from it must not notice the
 # next. dist/target/kvorum leads to the newest. Whoever runs from one holds a lock on it (jvm.sh), also across the
 # process ids of containers; those that nobody holds go with the next build.
+#
+# This needs only POSIX tools. It uses flock, setsid and `find -cnewer` where they exist. Without flock, old builds stay.
 
 root=$home
 target=$root/dist/target
@@ -11,6 +13,10 @@ program=${0##*/}
 
 say() {
   echo "$program: $1" >&2
+}
+
+has() {
+  command -v "$1" >/dev/null 2>&1
 }
 
 # The modules that the program is made of, each with a space before it. Others only test or measure.
@@ -33,13 +39,16 @@ find_sources() (
 )
 
 checksum_of_sources() {
-  find_sources -type f | LC_ALL=C sort | (cd "$root" && xargs cksum) | cksum
+  sum=cksum
+  has cksum || sum=md5sum # some builds of BusyBox
+  find_sources -type f | LC_ALL=C sort | (cd "$root" && xargs $sum) | $sum
 }
 
 # Whether the build at home was made from the sources as they are. First by the times of files, the quick answer; where
-# those differ by what the files say, since a checkout there and back changes the one and not the other.
+# those differ by what the files say, since a checkout there and back changes the one and not the other. A find
+# without -cnewer prints an error, so the content decides.
 is_current() {
-  [ -n "$(find_sources -cnewer "$home.sources" -print -quit 2>&1)" ] || return 0
+  [ -n "$(find_sources -cnewer "$home.sources" 2>&1)" ] || return 0
   now=$(date +%Y%m%d%H%M.%S)
   { read -r built_from <"$home.sources"; } 2>/dev/null && [ "$built_from" = "$(checksum_of_sources)" ] || return
   touch -t "$now" "$home.sources" 2>/dev/null
@@ -51,28 +60,47 @@ find_current_build() {
   home=$(cd "$target/kvorum" 2>/dev/null && pwd -P) && is_current
 }
 
+# Gives the file $1 the time $2, such as 2026-01-31T09:15:04.123Z. Some touch programs take only whole seconds.
+set_time() {
+  touch -d "$2" "$1" 2>/dev/null || TZ=UTC0 touch -t "$(echo "${2%.*}" | sed 's/:\(..\)$/.\1/; s/[-T:]//g')" "$1"
+}
+
 # Takes in the directory $1 as the newest build, made from the sources as they were at the time $2.
 install_build() {
   new=$root/build/kvorum.${1##*.}
   mv "$1" "$new"
-  touch -d "$2" "$new.sources"
+  set_time "$new.sources" "$2"
   built_from=$(checksum_of_sources)
   # what changed while it was building may be in it or not
-  if [ -z "$(find_sources -cnewer "$new.sources" -print -quit)" ]; then
+  if [ -z "$(find_sources -cnewer "$new.sources" 2>/dev/null || find_sources -newer "$new.sources")" ]; then
     echo "$built_from" >"$new.sources"
-    touch -d "$2" "$new.sources"
+    set_time "$new.sources" "$2"
   fi
-  ln -s "../../build/${new##*/}" "$target/kvorum.new"
-  mv -T "$target/kvorum.new" "$target/kvorum"
+  # Moved into a directory, a link replaces the link of the same name atomically.
+  rm -rf "$target/link"
+  mkdir "$target/link"
+  ln -s "../../build/${new##*/}" "$target/link/kvorum"
+  mv -f "$target/link/kvorum" "$target"
+  rmdir "$target/link"
+  has flock || return 0
   for old in "$root"/build/kvorum.*/ "$root"/build/new.*/; do
     old=${old%/}
     [ "$old" = "$new" ] || [ ! -e "$old" ] || flock -xn "$old" rm -rf "$old" "$old.sources" || true
   done
 }
 
+# Kills the process $1 and its descendants. Each is stopped first, so that it starts no more.
+kill_tree() {
+  kill -STOP "$1" 2>/dev/null || return 0
+  for child in $(ps -A -o pid= -o ppid= | awk -v parent="$1" '$2 == parent { print $1 }'); do
+    kill_tree "$child"
+  done
+  kill -KILL "$1"
+}
+
 # Ends the build with all that it started, then us, by the signal $1.
 interrupted() {
-  kill -s KILL -- "-$builder"
+  kill -KILL "-$builder" 2>/dev/null || kill_tree "$builder"
   wait "$builder" 2>/dev/null
   trap - "$1"
   kill -s "$1" $$
@@ -84,20 +112,48 @@ build() {
     exit 1
   fi
   build_under_lock 8>"$root/build/lock" # the shell restores the caller's descriptor 8 afterwards
+  rm -f "$root/build/claim.$$"
+}
+
+# The lock without flock. A process holds it if it has the file build/claim.PID, and then sees no claim of another live
+# process. Of two waiting processes, the one with the higher ID withdraws its claim. Sets holder to the other's ID.
+try_claim() {
+  : >"$root/build/claim.$$"
+  holder=
+  for claim in "$root"/build/claim.*; do
+    pid=${claim##*.}
+    if ! kill -0 "$pid" 2>/dev/null; then
+      rm -f "$claim"
+    elif [ "$pid" != $$ ]; then
+      holder=$pid
+      [ "$pid" -gt $$ ] || rm -f "$root/build/claim.$$"
+    fi
+  done
+  [ -z "$holder" ]
+}
+
+lock() {
+  if has flock; then
+    flock -n 8 || { say "waiting for another start, which is building" && flock 8; }
+  elif ! try_claim; then
+    say "waiting for another start, which is building (build/claim.$holder)"
+    until try_claim; do
+      sleep 1
+    done
+  fi
 }
 
 build_under_lock() {
-  if ! flock -n 8; then
-    say "waiting for another start, which is building"
-    flock 8
-  fi
+  lock
   if [ -n "${KVORUM_REBUILD:-}" ] || ! find_current_build; then
     for signal in HUP INT TERM; do
       # shellcheck disable=SC2064
       trap "interrupted $signal" "$signal"
     done
-    # a session of its own, so that the whole of it can be ended
-    setsid "$root/dist/build" "${0##*/}" $$ &
+    # in a session of its own, one signal ends the whole of it
+    session=
+    ! has setsid || session=setsid
+    $session "$root/dist/build" "${0##*/}" $$ &
     builder=$!
     wait "$builder" || exit 1
     trap - HUP INT TERM
@@ -119,7 +175,7 @@ use_current_build_of() {
       sources="$sources */$module/pom.xml */$module/src/main"
     done
     # shellcheck disable=SC2086
-    [ -n "$(cd "$root" && find $sources -cnewer "$home.sources" -print -quit 2>&1)" ] || return 0
+    [ -n "$(cd "$root" && find $sources -cnewer "$home.sources" 2>&1)" ] || return 0
   fi
   use_current_build
 }

@@ -18,7 +18,7 @@ import (
 const maven = `#!/bin/sh
 echo "$$" >>builds
 echo '[INFO] Building env 0.1.0-SNAPSHOT                      [1/2]'
-start=$(date -u +%%Y-%%m-%%dT%%H:%%M:%%S.%%3NZ)
+start=$(/bin/date -u +%%Y-%%m-%%dT%%H:%%M:%%S.%%3NZ)
 if [ -e hang ]; then
   sleep 600 &
   echo "$!" >>builds
@@ -53,6 +53,21 @@ cp --parents core/env/pom.xml libraries/pom.xml "$2"
 echo first >"$2/core/env/src/main/Source.java"`, harness.Root(), dir)
 	must(t, os.WriteFile(filepath.Join(dir, "tools", "mvn"), fmt.Appendf(nil, maven, built), 0o755))
 	return checkout{t, dir, []string{"PATH=" + filepath.Join(dir, "tools") + ":" + os.Getenv("PATH")}}
+}
+
+// withEachToolSet runs a test with this machine's tools, and with BusyBox's
+// shell and tools. The second set lacks flock and setsid, as macOS does.
+func withEachToolSet(t *testing.T, test func(*testing.T, checkout)) {
+	t.Run("GNU", func(t *testing.T) { test(t, newCheckout(t)) })
+	t.Run("BusyBox", func(t *testing.T) {
+		tools := harness.BusyBox(t, "flock", "setsid")
+		c := newCheckout(t)
+		for _, scripts := range []string{"bin/*", "dist/build", "tools/mvn"} {
+			harness.UseShell(t, filepath.Join(tools, "sh"), c.path(scripts))
+		}
+		c.env = []string{"PATH=" + c.path("tools") + ":" + tools}
+		test(t, c)
+	})
 }
 
 func (c checkout) path(name string) string { return filepath.Join(c.dir, name) }
@@ -106,7 +121,10 @@ func await(t *testing.T, what string, isSo func() bool) {
 }
 
 func TestACheckoutIsBuiltOnceAndAgainWhenItsSourcesHaveChanged(t *testing.T) {
-	c := newCheckout(t)
+	withEachToolSet(t, isBuiltOnceAndAfterChanges)
+}
+
+func isBuiltOnceAndAfterChanges(t *testing.T, c checkout) {
 	const source = "core/env/src/main/Source.java"
 	o := c.run("bin/etcd", "--version")
 	if !strings.HasPrefix(o.Stdout, "etcd Version: ") {
@@ -146,8 +164,9 @@ func TestACheckoutIsBuiltOnceAndAgainWhenItsSourcesHaveChanged(t *testing.T) {
 	c.mustHaveBuilt(4, "it was asked for")
 }
 
-func TestStartsAtOnceBuildOnce(t *testing.T) {
-	c := newCheckout(t)
+func TestStartsAtOnceBuildOnce(t *testing.T) { withEachToolSet(t, startsAtOnceBuildOnce) }
+
+func startsAtOnceBuildOnce(t *testing.T, c checkout) {
 	outcomes := make(chan harness.Outcome)
 	for range 4 {
 		go func() { outcomes <- harness.Run(patience, "", c.env, c.path("bin/etcd"), "--version") }()
@@ -160,8 +179,9 @@ func TestStartsAtOnceBuildOnce(t *testing.T) {
 	c.mustHaveBuilt(1, "four starts")
 }
 
-func TestNothingOfABuildOutlivesItsStart(t *testing.T) {
-	c := newCheckout(t)
+func TestNothingOfABuildOutlivesItsStart(t *testing.T) { withEachToolSet(t, nothingOutlivesItsStart) }
+
+func nothingOutlivesItsStart(t *testing.T, c checkout) {
 	c.write("hang", "")
 	for _, signal := range []syscall.Signal{syscall.SIGHUP, syscall.SIGINT, syscall.SIGTERM, syscall.SIGKILL} {
 		before := len(c.processes())
@@ -225,6 +245,30 @@ func TestAMemberServesOnWhileItsBuildIsReplaced(t *testing.T) {
 	if _, err := os.Stat(first); !os.IsNotExist(err) {
 		t.Errorf("a build that nobody runs from is still there: %v", err)
 	}
+}
+
+func TestWithoutFlockOldBuildsAreKept(t *testing.T) {
+	c := newCheckout(t)
+	c.env = []string{"PATH=" + c.path("tools") + ":" + harness.BusyBox(t, "flock"), "KVORUM_REBUILD=1"}
+	c.run("bin/etcd", "--version")
+	c.run("bin/etcd", "--version")
+	if builds, _ := filepath.Glob(c.path("build/kvorum.*/lib")); len(builds) != 2 {
+		t.Errorf("the builds are %v", builds)
+	}
+}
+
+func TestWithoutMavenTheWrapperBuilds(t *testing.T) {
+	if _, err := os.Stat("/usr/share/maven"); err != nil || os.Getuid() != 0 {
+		t.Skip("needs root and the directory /usr/share/maven, to hide it")
+	}
+	c := newCheckout(t)
+	must(t, os.Rename(c.path("tools/mvn"), c.path("mvnw")))
+	o := harness.Run(patience, "", nil, "unshare", "--mount", "sh", "-c",
+		`mount -t tmpfs none /usr/share/maven && exec env -i "$1" --version`, "sh", c.path("bin/etcd"))
+	if o.Status != 0 {
+		t.Errorf("status %d\n%s", o.Status, o.Stderr)
+	}
+	c.mustHaveBuilt(1, "a start with only the wrapper")
 }
 
 func TestAMachineThatCannotBuildSaysWhatIsMissing(t *testing.T) {
