@@ -2,295 +2,47 @@ package launch
 
 import (
 	"fmt"
-	"os"
-	"os/exec"
 	"path/filepath"
-	"regexp"
+	"reflect"
 	"slices"
-	"strings"
 	"testing"
-	"time"
 
 	"kvorum.dev/interop/harness"
 )
 
-// These limits only end a paste that hangs.
-const (
-	pasteTimeout          = 10 * time.Minute
-	pasteWithMavenTimeout = 40 * time.Minute
-)
-
-// readmeLine is a line of a code block, with its continuation lines. The shell
-// shows one prompt for each.
-type readmeLine struct {
-	text string
-	// output is what the "#>" lines below a command show.
-	output []string
-}
-
-func (l readmeLine) isCommand() bool { return l.text != "" && !strings.HasPrefix(l.text, "#") }
-
-// readmeLines returns the lines of all fenced blocks of README.md, in order,
-// except for the blocks of Java and of a pom.
-func readmeLines(t *testing.T) (lines []readmeLine) {
-	t.Helper()
-	page, err := os.ReadFile(filepath.Join(harness.Root(), "README.md"))
-	must(t, err)
-	inBlock, forShell, continued, command := false, false, false, -1
-	for _, text := range strings.Split(string(page), "\n") {
-		if strings.HasPrefix(strings.TrimSpace(text), "```") {
-			inBlock = !inBlock
-			forShell = text != "```java" && text != "```xml"
-			continue
-		}
-		if !inBlock || !forShell {
-			continue
-		}
-		if continued {
-			lines[len(lines)-1].text += "\n" + text
-		} else {
-			lines = append(lines, readmeLine{text: text})
-		}
-		continued = strings.HasSuffix(text, `\`)
-		if output, ok := strings.CutPrefix(text, "#>"); ok {
-			lines[command].output = append(lines[command].output, strings.TrimPrefix(output, " "))
-		} else if lines[len(lines)-1].isCommand() {
-			command = len(lines) - 1
-		}
-	}
-	if command < 0 {
-		t.Fatal("README.md has no commands")
-	}
-	return lines
-}
-
-// terminal describes where the README is pasted.
-type terminal struct {
-	dir string
-	// realMaven runs Maven offline. Otherwise mvn only records its arguments.
-	realMaven bool
-	// before and after are scripts that run in the same network namespace.
-	before, after string
-}
-
-// lineResult is what the shell printed for one line, and the line's exit status.
-type lineResult struct {
-	output []string
-	status string
-}
-
-// transcript is the result of a paste.
-type transcript struct {
-	results    []lineResult
-	mavenCalls []string
-	// after is the output of terminal.after.
-	after string
-}
-
-// pasteScript is process 1 of its namespaces. The interactive shell has all of
-// the text on its standard input from the start, as after a paste, so a command
-// that reads standard input consumes the lines that follow. At the end, the
-// script lists the processes that still run.
-const pasteScript = `
-ip link set lo up
-cd "$1" || exit
-unset KVORUM_TIER "${!ETCD@}"
-%s
-PATH="$2:$PATH" HISTFILE= PS1= PS2= PROMPT_COMMAND='echo "@status $?"' \
-  setsid --wait bash --norc --noediting -i <"$2/pasted" >"$2/output" 2>&1
-%s
-for process in /proc/[0-9]*; do
-  if [ "$process" != /proc/1 ] && grep -qs . "$process/cmdline"; then
-    echo "still running: $(tr '\0' ' ' <"$process/cmdline")" >&2
-  fi
-done`
-
-var (
-	statusLine = regexp.MustCompile(`@status (\d+)\n`)
-	// notShown matches what the README omits: log lines, the progress of the
-	// first build, and the shell's messages about jobs and its missing terminal.
-	notShown = regexp.MustCompile(`^\{"level":|\tinfo\t|^etcd: (building|Maven has fetched) |^\[\d+\][-+ ]|^Terminated|^bash: .*tcsetattr: `)
-	// variable matches what differs between runs: lease IDs and the temporary directory.
-	variable = regexp.MustCompile(`lease [0-9a-f]{16}|/\S*/tmp\.\w{10}`)
-)
-
-// paste gives the lines to one interactive bash in its own network namespace,
-// where every port is free. The test fails unless the shell runs every line,
-// exits, and leaves no process behind.
-func (term terminal) paste(t *testing.T, lines []readmeLine) transcript {
-	t.Helper()
-	harness.NeedsNamespaces(t)
-	harness.Needs(t, "ip", "setsid")
-	work := openDir(t)
-	var text strings.Builder
-	for _, line := range lines {
-		text.WriteString(line.text + "\n")
-	}
-	must(t, os.WriteFile(filepath.Join(work, "pasted"), []byte(text.String()), 0o644))
-	timeout, maven := pasteTimeout, "cat >/dev/null" // like any program, Maven may read its standard input
-	if term.realMaven {
-		program, err := exec.LookPath("mvn")
-		must(t, err)
-		timeout, maven = pasteWithMavenTimeout, fmt.Sprintf(`exec '%s' --offline "$@"`, program)
-	}
-	calls := filepath.Join(work, "maven-calls")
-	must(t, os.WriteFile(calls, nil, 0o644))
-	must(t, os.WriteFile(filepath.Join(work, "mvn"), fmt.Appendf(nil, "#!/bin/sh\necho \"$*\" >>'%s'\n%s\n", calls, maven), 0o755))
-
-	o := harness.Run(timeout, "", nil, "unshare", "--net", "--pid", "--fork", "--mount-proc", "--kill-child",
-		"bash", "-c", fmt.Sprintf(pasteScript, term.before, term.after), "paste", term.dir, work)
-	output, _ := os.ReadFile(filepath.Join(work, "output"))
-	if o.Status != 0 || o.Stderr != "" {
-		t.Fatalf("status %d\n%s\nthe shell printed:\n%s", o.Status, o.Stderr, output)
-	}
-	results := resultsOf(string(output))
-	if len(results) != len(lines) {
-		t.Fatalf("the shell ran %d of %d lines; did a command read the others?\n%s", len(results), len(lines), output)
-	}
-	recorded, err := os.ReadFile(calls)
-	must(t, err)
-	return transcript{results, strings.Split(string(recorded), "\n"), o.Stdout}
-}
-
-// resultsOf splits the shell's output at its prompts. The first prompt comes
-// before the first line.
-func resultsOf(output string) (results []lineResult) {
-	prompts := statusLine.FindAllStringSubmatchIndex(output, -1)
-	for i := 1; i < len(prompts); i++ {
-		result := lineResult{status: output[prompts[i][2]:prompts[i][3]]}
-		for line := range strings.Lines(output[prompts[i-1][1]:prompts[i][0]]) {
-			if !notShown.MatchString(line) {
-				result.output = append(result.output, strings.TrimSuffix(line, "\n"))
-			}
-		}
-		results = append(results, result)
-	}
-	return results
-}
-
-// mustMatch checks that each command has succeeded and has printed what the
-// README shows. The README does not show Maven's output.
-func (tr transcript) mustMatch(t *testing.T, lines []readmeLine) {
-	t.Helper()
-	for i, line := range lines {
-		if !line.isCommand() {
-			continue
-		}
-		result := tr.results[i]
-		printed, shown := strings.Join(result.output, "\n"), strings.Join(line.output, "\n")
-		if result.status != "0" {
-			t.Errorf("%s\nexits with status %s:\n%s", line.text, result.status, printed)
-		} else if !strings.HasPrefix(line.text, "mvn ") &&
-			variable.ReplaceAllString(printed, "…") != variable.ReplaceAllString(shown, "…") {
-			t.Errorf("%s\nprints\n%s\ninstead of\n%s", line.text, printed, shown)
-		}
-	}
-	if !slices.Contains(tr.mavenCalls, "verify") {
-		t.Errorf("mvn verify was not called, only %q", tr.mavenCalls)
-	}
-}
-
-// builtCheckout returns this checkout after building it if necessary: the mvn
-// that only records its arguments cannot build.
-func builtCheckout(t *testing.T) string {
-	t.Helper()
-	if o := harness.Run(pasteTimeout, "", nil, filepath.Join(harness.Root(), "bin", "etcd"), "--version"); o.Status != 0 {
-		t.Fatalf("status %d\n%s", o.Status, o.Stderr)
-	}
-	return harness.Root()
-}
-
-// freshClone returns a repository with the files of this checkout, including
-// uncommitted changes, in which nothing is built.
-func freshClone(t *testing.T) string {
-	t.Helper()
-	dir, err := os.MkdirTemp("", "clone") // a short path, since the tests create Unix sockets below it
-	must(t, err)
-	t.Cleanup(func() { os.RemoveAll(dir) })
-	sh(t, `
-cd "$1"
-git ls-files -z --cached --others --exclude-standard | tar --null --ignore-failed-read -T - -cf - | tar -xf - -C "$2"
-cd "$2"
-git init -q
-git add -A
-git -c user.name=test -c user.email=test@localhost commit -q -m 'A fresh clone'`, harness.Root(), dir)
-	return dir
-}
-
-// TestTheReadmeWorksWhenPasted pastes all blocks twice into this checkout. In
-// the long tier it pastes them once into a fresh clone, with the real Maven.
-func TestTheReadmeWorksWhenPasted(t *testing.T) {
+// TestTheReadmeWorks runs the README's commands as its text says: the server in
+// a terminal of its own, and the tests after the server has stopped. The server
+// takes etcd's default ports, which are free in the namespace of the paste. In
+// the long tier, it runs in a fresh clone, with the real Maven.
+func TestTheReadmeWorks(t *testing.T) {
 	harness.Needs(t, "git")
-	lines := append(readmeLines(t), readmeLine{text: `[ -n "$demo" ] && [ ! -e "$demo" ] # the data is removed`})
 	var term terminal
 	if harness.IsLongTier() {
 		harness.Needs(t, "mvn")
 		term = terminal{dir: freshClone(t), realMaven: true}
 	} else {
-		term = terminal{dir: builtCheckout(t)}
-		lines = slices.Repeat(lines, 2)
+		// The checkout may have a developer's own default.etcd.
+		term = terminal{dir: t.TempDir()}
+		sh(t, `git init -q "$2"; ln -s "$1/bin" "$2"; cp "$1/.gitignore" "$2"`, builtCheckout(t), term.dir)
 	}
-	untracked := func() string { return sh(t, `git -C "$1" ls-files --others --exclude-standard`, term.dir) }
-	before := untracked()
-	term.paste(t, lines).mustMatch(t, lines)
-	if after := untracked(); after != before {
-		t.Errorf("untracked files before the paste:\n%s\nand after the paste:\n%s", before, after)
+	readme, log := pageLines(t, "README.md"), filepath.Join(t.TempDir(), "log")
+	server, clients, tests := readme[0], readme[1:len(readme)-1], readme[len(readme)-1]
+	start := []pageLine{
+		{text: fmt.Sprintf(`%s 2>'%s' & server=$!`, server.text, log)},
+		{text: fmt.Sprintf(`while kill -0 $server && ! grep -qs 'ready to serve client requests' '%s'; do sleep 1; done`, log)},
+		{text: fmt.Sprintf(`kill -0 $server || cat '%s'`, log)},
 	}
-}
+	stop := pageLine{text: `kill -INT $server && wait $server; [ -d default.etcd/member ]`}
 
-// besideEtcd is a terminal in whose network a real etcd already serves clients
-// on the port. After the paste, the terminal prints that etcd's state.
-func besideEtcd(t *testing.T, port int) terminal {
-	t.Helper()
-	return terminal{
-		dir: builtCheckout(t),
-		before: fmt.Sprintf(`
-url=http://127.0.0.1:%d etcdctl='%s'
-'%s' --data-dir '%s' --listen-client-urls $url --advertise-client-urls $url 2>/dev/null &
-etcd=$!
-until "$etcdctl" --endpoints=$url endpoint health >/dev/null 2>&1; do kill -0 $etcd || exit; done
-state() {
-  "$etcdctl" --endpoints=$url endpoint status -w fields | grep -E '"(Revision|RaftIndex)"'
-}
-before=$(state)`, port, harness.Tool("etcdctl"), harness.Reference(), filepath.Join(t.TempDir(), "etcd")),
-		// Every write, also of a lease or a user, raises the Raft index.
-		after: `
-after=$(state)
-if [ -n "$before" ] && [ "$after" = "$before" ]; then echo unchanged; else echo "$before, then $after"; fi
-kill $etcd
-wait $etcd 2>/dev/null`,
+	tr := term.pasteCleanly(t, slices.Concat(start, clients, []pageLine{stop, tests}))
+	if !slices.Contains(tr.mavenCalls, "verify") {
+		t.Errorf("mvn verify was not called, only %q", tr.mavenCalls)
 	}
 }
 
-// TestTheReadmeLeavesARunningEtcdAlone pastes the README while a real etcd runs.
-func TestTheReadmeLeavesARunningEtcdAlone(t *testing.T) {
-	lines := readmeLines(t)
-	t.Run("on the default port", func(t *testing.T) {
-		tr := besideEtcd(t, 2379).paste(t, lines)
-		tr.mustMatch(t, lines)
-		if tr.after != "unchanged\n" {
-			t.Errorf("the running etcd has changed: %s", tr.after)
-		}
-	})
-	// The README's server cannot start here, and the paste must still end.
-	t.Run("on the port of the README", func(t *testing.T) {
-		last := len(lines) - 1
-		showLog := readmeLine{text: `grep -o 'address already in use' "$demo/log"`}
-		tr := besideEtcd(t, 23790).paste(t, slices.Insert(slices.Clone(lines), last, showLog))
-		if tr.results[last].status != "0" {
-			t.Errorf("the log does not say why the server has exited: %q", tr.results[last].output)
-		}
-		if tr.after != "unchanged\n" {
-			t.Errorf("the running etcd has changed: %s", tr.after)
-		}
-	})
-}
-
-// TestTheReadmeEndsOutsideACheckout pastes the README where bin/etcd does not exist.
-func TestTheReadmeEndsOutsideACheckout(t *testing.T) {
-	dir := t.TempDir()
-	terminal{dir: dir}.paste(t, readmeLines(t))
-	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
-		t.Errorf("the paste has left %v (%v)", left, err)
+func TestTheChineseReadmeHasTheSameCommands(t *testing.T) {
+	english, chinese := pageLines(t, "README.md"), pageLines(t, "README.zh-CN.md")
+	if !reflect.DeepEqual(chinese, english) {
+		t.Errorf("README.zh-CN.md has\n%q\ninstead of\n%q", chinese, english)
 	}
 }
