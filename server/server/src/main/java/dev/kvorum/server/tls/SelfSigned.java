@@ -153,15 +153,18 @@ record SelfSigned(Path certificate, Path key) {
     byte[] point = open.parts().getLast().content();
     MessageDigest digest = MessageDigest.getInstance("SHA-1");
     digest.update(point, 1, point.length - 1);
-    return new Der[] {
-      // what the key may be used for: signatures, encipherment of keys, revocation lists
-      extension("2.5.29.15", true, Der.bits(1, (byte) 0b1010_0010)),
-      extension("2.5.29.37", false, usage),
-      // it is its own CA
-      extension("2.5.29.19", true, Der.of(Der.SEQUENCE, new Der(Der.BOOLEAN, new byte[] {-1}))),
-      extension("2.5.29.14", false, new Der(Der.OCTET_STRING, digest.digest())),
-      extension("2.5.29.17", false, Der.of(Der.SEQUENCE, names(hosts)))
-    };
+    List<Der> extensions = new ArrayList<>();
+    // what the key may be used for: signatures, encipherment of keys, revocation lists
+    extensions.add(extension("2.5.29.15", true, Der.bits(1, (byte) 0b1010_0010)));
+    extensions.add(extension("2.5.29.37", false, usage));
+    // it is its own CA
+    extensions.add(extension("2.5.29.19", true, Der.of(Der.SEQUENCE, new Der(Der.BOOLEAN, new byte[] {-1}))));
+    extensions.add(extension("2.5.29.14", false, new Der(Der.OCTET_STRING, digest.digest())));
+    Der[] names = names(hosts);
+    if (names.length > 0) {
+      extensions.add(extension("2.5.29.17", false, Der.of(Der.SEQUENCE, names)));
+    }
+    return extensions.toArray(Der[]::new);
   }
 
   private static Der extension(String name, boolean critical, Der value) {
@@ -171,11 +174,16 @@ record SelfSigned(Path certificate, Path key) {
         : Der.of(Der.SEQUENCE, Der.oid(name), content);
   }
 
+  /// An empty host and the path of a Unix socket are no names.
   private static Der[] names(List<String> hosts) {
     List<Der> names = new ArrayList<>();
     for (String host : hosts) {
       InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
-      names.add(address == null ? new Der(0x82, ascii(host)) : new Der(0x87, address.getAddress()));
+      if (address != null) {
+        names.add(new Der(0x87, address.getAddress()));
+      } else if (!host.isEmpty() && !host.contains("/")) {
+        names.add(new Der(0x82, ascii(host)));
+      }
     }
     return names.toArray(Der[]::new);
   }

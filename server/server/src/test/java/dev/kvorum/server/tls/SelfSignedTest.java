@@ -36,6 +36,23 @@ class SelfSignedTest {
   }
 
   @Test
+  void neitherAnEmptyHostNorThePathOfASocketBecomesAName() throws Exception {
+    assertThat(SubjectNames.of(certificateFor("", "/run/etcd.sock", "::1", "named.sock")).hosts())
+        .containsExactly("named.sock");
+  }
+
+  /// RFC 5280 forbids an empty list of names.
+  @Test
+  void aCertificateWithoutNamesHasNoExtensionForThem() throws Exception {
+    assertThat(certificateFor("/run/etcd.sock").getExtensionValue("2.5.29.17")).isNull();
+  }
+
+  private X509Certificate certificateFor(String... hosts) throws Exception {
+    SelfSigned files = SelfSigned.in(directory, List.of(hosts), 1);
+    return Identity.of(Files.readAllBytes(files.certificate()), Files.readAllBytes(files.key())).certificate();
+  }
+
+  @Test
   void itIsMadeOnce() throws Exception {
     SelfSigned files = SelfSigned.in(directory, List.of("a"), 1);
     byte[] made = Files.readAllBytes(files.certificate());
