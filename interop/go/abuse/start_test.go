@@ -89,7 +89,7 @@ func TestVersionAndHelpAnswerAtOnce(t *testing.T) {
 		if real.Status != ours.Status {
 			t.Errorf("%s: status %d of real, %d of ours", flag, real.Status, ours.Status)
 		}
-		if first := strings.SplitN(ours.Stdout, "\n", 2)[0]; flag == "--version" && first != "etcd Version: 3.7.4" {
+		if first := strings.SplitN(ours.Stdout, "\n", 2)[0]; flag == "--version" && first != "etcd Version: 3.7.5" {
 			t.Errorf("--version begins with %q", first)
 		}
 	}

@@ -210,7 +210,7 @@ func TestHealthAndMaintenanceAnswer(t *testing.T) {
 	}
 	must(c.Put(ctx, "a", "1"))(t)
 	status := must(c.Status(ctx, m.Endpoint()))(t)
-	if status.Version != "3.7.4" || status.Leader != status.Header.MemberId || len(status.Errors) > 0 {
+	if status.Version != "3.7.5" || status.Leader != status.Header.MemberId || len(status.Errors) > 0 {
 		t.Errorf("%v", status)
 	}
 	must(c.Defragment(ctx, m.Endpoint()))(t)

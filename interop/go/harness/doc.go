@@ -1,5 +1,5 @@
 // Package harness starts and stops etcd servers for the interop tests: the
-// real etcd 3.7.4 (the reference) and the server under test (the subject).
+// real etcd 3.7.5 (the reference) and the server under test (the subject).
 //
 // Start reading at [Member]. The rules it keeps: loopback only, reserved ports, a
 // directory of its own per member, and every process ended by its pid.

@@ -202,7 +202,7 @@ class JetcdTest {
   @Test
   void maintenanceAndMembershipAnswer() throws Exception {
     var status = await(client.getMaintenanceClient().statusMember(etcd.clientUrl()));
-    assertThat(status.getVersion()).isEqualTo("3.7.4");
+    assertThat(status.getVersion()).isEqualTo("3.7.5");
     assertThat(await(client.getClusterClient().listMember()).getMembers()).hasSize(1);
     assertThat(await(client.getMaintenanceClient().listAlarms()).getAlarms()).isEmpty();
     KeyValue absent = await(client.getKVClient().get(bytes("none"))).getKvs().stream().findFirst().orElse(null);

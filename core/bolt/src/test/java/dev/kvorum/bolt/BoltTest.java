@@ -199,6 +199,26 @@ class BoltTest {
     }
   }
 
+  /// Before 1.5.1, bbolt skipped every second nested bucket in this case, and lost its pages.
+  @Test
+  void deletingAChangedBucketFreesThePagesOfAllNestedBuckets() throws Exception {
+    try (Bolt bolt = open(FAST.withSyncFreelist(true))) {
+      try (WriteTx tx = bolt.beginWrite()) {
+        Bucket outer = tx.createBucket(bytes("b"));
+        for (int i = 0; i < 10; i++) {
+          outer.createBucket(number(i)).put(bytes("k"), new byte[10_000]);
+        }
+        tx.commit();
+      }
+      try (WriteTx tx = bolt.beginWrite()) {
+        tx.createBucketIfAbsent(bytes("b")).put(bytes("k"), bytes("v"));
+        assertThat(tx.deleteBucket(bytes("b"))).isTrue();
+        tx.commit();
+      }
+      assertSound(bolt);
+    }
+  }
+
   @Test
   void aTreeGrowsByAscendingAndRandomPutsAndShrinksToNothing() throws Exception {
     try (Bolt bolt = open(FAST.withPageSize(1024))) {

@@ -79,6 +79,23 @@ class CheckerTest {
   }
 
   @Test
+  void aFreePageThatIsTheOverflowOfAReachablePage() throws Exception {
+    long leaf;
+    try (Bolt bolt = Bolt.open(disk, FILE, BoltOptions.defaults().withInitialMapBytes(0).withSyncFreelist(true))) {
+      try (WriteTx tx = bolt.beginWrite()) {
+        tx.createBucket(new byte[] {'l'}).put(new byte[] {'k'}, new byte[2 * PAGE]);
+        tx.commit();
+      }
+      try (ReadTx tx = bolt.beginRead()) {
+        meta = tx.meta();
+        leaf = tx.bucket(new byte[] {'l'}).rootId;
+      }
+    }
+    after(b -> b.putLong(list(0), leaf + 1));
+    assertThat(found).contains("page " + (leaf + 1) + ": reachable freed");
+  }
+
+  @Test
   void aPageFreeTwiceAndOneThatIsLost() throws Exception {
     long[] lost = new long[2];
     after(b -> {

@@ -13,6 +13,7 @@ import dev.kvorum.api.etcdserverpb.RequestOp;
 import dev.kvorum.api.etcdserverpb.TxnRequest;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.state.alarm.AlarmType;
+import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.request.AuthRequest;
 import dev.kvorum.state.request.Compare;
 import dev.kvorum.state.request.Request;
@@ -183,6 +184,18 @@ class RequestCodecTest {
     System.arraycopy(unknown, 0, both, 0, unknown.length);
     System.arraycopy(put, 0, both, unknown.length, put.length);
     assertThat(RequestCodec.decodePut(both)).isEqualTo(Request.Put.of(A, Bytes.EMPTY));
+  }
+
+  /// Some versions of etcd read such a field as "all keys from `key` on", so it must not reach their log either.
+  @Test
+  void anEmptyRangeEndThatIsPresentMeansOneKeyAndIsNotProposed() throws Exception {
+    byte[] message = HexFormat.of().parseHex("0a0161" + "1200");
+
+    Request.DeleteRange delete = RequestCodec.decodeDeleteRange(message);
+
+    assertThat(KeyRange.decode(delete.key(), delete.rangeEnd()).isSingle()).isTrue();
+    assertThat(HexFormat.of().formatHex(RequestCodec.encode(HEADER, delete))).startsWith("2a03" + "0a0161");
+    assertThat(RequestCodec.decodeRange(message)).isEqualTo(Request.Range.of(A, Bytes.EMPTY));
   }
 
   @Test

@@ -5,9 +5,6 @@ import java.util.Locale;
 
 /// The version that this program reports. It is etcd's, because operators' tools compare it with etcd's versions.
 public final class BuildInfo {
-  /// The version of etcd whose behaviour this is.
-  public static final String ETCD_VERSION = MemberConfig.ETCD_VERSION;
-
   private static final String SHA_PROPERTY = "kvorum.git.sha";
 
   private BuildInfo() {}
@@ -36,7 +33,7 @@ public final class BuildInfo {
 
   /// The four lines of `--version`.
   public static String lines() {
-    return "etcd Version: " + ETCD_VERSION
+    return "etcd Version: " + MemberConfig.ETCD_VERSION
         + "\nGit SHA: " + gitSha()
         + "\nGo Version: " + runtime()
         + "\nGo OS/Arch: " + os() + "/" + architecture() + "\n";

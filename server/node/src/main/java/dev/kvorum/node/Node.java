@@ -14,6 +14,7 @@ import dev.kvorum.member.access.Credentials;
 import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.bootstrap.RestoreSource;
 import dev.kvorum.member.bootstrap.Startup;
+import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.AuditListener;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.HealingEvent;
@@ -171,7 +172,7 @@ public final class Node implements AutoCloseable {
     MemberObserver.readLive(metrics, member);
     MemoryMetrics.addTo(metrics.registry(), member);
     metrics.quotaBackendBytes.set(member.config().backend().quotaBytes());
-    metrics.serverVersion.labels(BuildInfo.ETCD_VERSION).set(1);
+    metrics.serverVersion.labels(MemberConfig.ETCD_VERSION).set(1);
     metrics.goVersion.labels(BuildInfo.runtime()).set(1);
     String id = Long.toHexString(member.memberId());
     metrics.serverId.labels(id).set(1);

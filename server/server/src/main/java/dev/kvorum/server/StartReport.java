@@ -3,6 +3,7 @@ package dev.kvorum.server;
 import dev.kvorum.env.ByteSize;
 import dev.kvorum.env.GoDuration;
 import dev.kvorum.env.Processors;
+import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.node.BuildInfo;
 import dev.kvorum.server.config.FeatureGates.Gate;
 import dev.kvorum.server.config.GoUrl;
@@ -94,7 +95,7 @@ final class StartReport {
   }
 
   private void program() {
-    add("etcd-version", BuildInfo.ETCD_VERSION);
+    add("etcd-version", MemberConfig.ETCD_VERSION);
     add("git-sha", BuildInfo.gitSha());
     add("go-version", BuildInfo.runtime());
     add("go-os", BuildInfo.os());

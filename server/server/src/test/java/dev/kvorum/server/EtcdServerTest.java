@@ -182,7 +182,7 @@ class EtcdServerTest {
       assertThat(get(address, "/health")).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");
       assertThat(get(address, "/metrics"))
           .contains(
-              "etcd_server_has_leader 1\n", "etcd_server_version{server_version=\"3.7.4\"} 1\n",
+              "etcd_server_has_leader 1\n", "etcd_server_version{server_version=\"3.7.5\"} 1\n",
               "etcd_server_feature_enabled{name=\"FastLeaseKeepAlive\",stage=\"BETA\"} 1\n");
     } finally {
       server.stop();

@@ -8,7 +8,7 @@ import dev.kvorum.cli.Program;
 /// What helps with the tool itself.
 final class UtilityCommands {
   /// The etcd whose command lines and output these are.
-  private static final String ETCD_VERSION = "3.7.4";
+  private static final String ETCD_VERSION = "3.7.5";
 
   private static final String API_VERSION = "3.7";
 

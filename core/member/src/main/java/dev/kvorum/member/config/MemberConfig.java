@@ -1,5 +1,6 @@
 package dev.kvorum.member.config;
 
+import dev.kvorum.state.schema.Version;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -33,7 +34,7 @@ public record MemberConfig(
     HealingOptions healing,
     String serverVersion) {
   /// The version of etcd whose behaviour this is.
-  public static final String ETCD_VERSION = "3.7.4";
+  public static final String ETCD_VERSION = Version.SERVER.toString();
 
   private static final long REQUEST_NANOS = 5_000_000_000L;
 

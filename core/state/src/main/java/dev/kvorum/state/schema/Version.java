@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param preRelease dot-separated, such as `rc.0`; empty for a release
 public record Version(long major, long minor, long patch, String preRelease) implements Comparable<Version> {
   /// What Kvorum is compatible with, and what it calls itself on the wire.
-  public static final Version SERVER = new Version(3, 7, 4, "");
+  public static final Version SERVER = new Version(3, 7, 5, "");
   /// What a cluster calls itself before its members' versions are known.
   public static final Version MIN_CLUSTER = of(3, 0);
 

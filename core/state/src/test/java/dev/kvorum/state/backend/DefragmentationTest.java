@@ -33,9 +33,10 @@ class DefragmentationTest {
   private Backend backend;
   private long main = 2;
 
-  /// A real disk that can refuse to rename.
+  /// A real disk that can refuse to rename, and knows which renames a power failure could undo.
   private static final class FailingDisk implements Disk {
     private final Disk real = Disks.ofThisMachine();
+    private final List<Path> unsyncedNames = new ArrayList<>();
     private boolean failsRename;
 
     @Override
@@ -69,6 +70,7 @@ class DefragmentationTest {
         throw new IOException("no rename today");
       }
       real.rename(from, to);
+      unsyncedNames.add(to);
     }
 
     @Override
@@ -84,6 +86,7 @@ class DefragmentationTest {
     @Override
     public void syncDirectory(Path path) throws IOException {
       real.syncDirectory(path);
+      unsyncedNames.removeIf(name -> path.equals(name.getParent()));
     }
   }
 
@@ -153,6 +156,18 @@ class DefragmentationTest {
     assertThat(directory).isDirectoryNotContaining(path -> path.getFileName().toString().startsWith("db.tmp"));
     backend = Backend.open(disk, file, UNSYNCED);
     assertThat(rows()).isEqualTo(before);
+  }
+
+  /// Before etcd 3.7.5, a power failure could bring back the old file, without the commits since the defragmentation.
+  @Test
+  void theNewFileHasItsNameDurablyBeforeTheNextCommit() throws IOException {
+    try (Defragmentation copying = backend.beginDefragmentation()) {
+      BackendCommit commit = Objects.requireNonNull(copying.step(100_000, 1 << 30));
+
+      assertThat(copying.hasSwapped()).isTrue();
+      assertThat(disk.unsyncedNames).isEmpty();
+      backend.committed(commit);
+    }
   }
 
   /// A txn's revisions differ in their sub number alone, and a step may end behind any of them.

@@ -36,7 +36,7 @@ class VersionTest {
         List.of("3.0.0", "3.6.0-alpha", "3.6.0-alpha.1", "3.6.0-alpha.beta", "3.6.0-beta.2", "3.6.0-beta.11",
             "3.6.0-rc.1", "3.6.0", "3.6.1", "3.10.0", "4.0.0");
     assertThat(ascending.reversed().stream().map(VersionTest::v).sorted().map(Version::toString)).isEqualTo(ascending);
-    assertThat(v("3.7.4+build")).isEqualTo(Version.SERVER);
+    assertThat(v("3.7.5+build")).isEqualTo(Version.SERVER);
   }
 
   static Stream<Arguments> clusterVersions() {

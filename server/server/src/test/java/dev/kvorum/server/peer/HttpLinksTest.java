@@ -234,6 +234,30 @@ class HttpLinksTest {
     assertThat(links.activeSinceNanos(PEER)).isEqualTo(PeerLinks.INACTIVE);
   }
 
+  /// etcd 22638: the read timeout did not apply to streams, so a member waited on a connection whose peer was gone.
+  @Test
+  void aStreamThatStaysOpenAndSilentIsClosedAndAskedForAgain() throws Exception {
+    BlockingQueue<String> closed = new LinkedBlockingQueue<>();
+    other.serve(
+        exchange -> {
+          String path = exchange.query().path();
+          if (path.startsWith("/raft/stream/message/")) {
+            exchange.whenClosed(() -> closed.add(path));
+            exchange.begin(HttpAnswer.empty(200).with("X-Server-Version", "3.7.5")).flush();
+          } else {
+            exchange.answer(HttpAnswer.notFound());
+          }
+        });
+    links.stop();
+    long never = TimeUnit.HOURS.toNanos(1);
+    long readNanos = TimeUnit.MILLISECONDS.toNanos(200);
+    start(new LinkSettings(List.of("http://127.0.0.1:1"), never, readNanos, never, Dialling.PLAIN));
+
+    meet(other.url().text());
+
+    assertThat(List.of(next(closed), next(closed))).containsOnly("/raft/stream/message/1fe5fea60ea7a394");
+  }
+
   /// The other member begins a message on each, and no deadline ends them.
   private void bothStreamsAreGivenUp(String version, long messageBytes) throws Exception {
     Set<String> closed = ConcurrentHashMap.newKeySet();
@@ -289,7 +313,7 @@ class HttpLinksTest {
         GET /raft/stream/msgapp/2bb1d0f680a7b5c5 HTTP/1.1
         Host: a
         X-Server-From: 2bb1d0f680a7b5c5
-        X-Server-Version: 3.7.4
+        X-Server-Version: 3.7.5
         X-Min-Cluster-Version: 3.0.0
         X-Etcd-Cluster-ID: e1efa7880d34c317
         X-Raft-To: 1fe5fea60ea7a394

@@ -274,7 +274,7 @@ class RaftHandlerTest {
     links.members(view(PEER));
     PeerAnswer removed = ask(stream("message/dead"));
     expect(removed, 410, "removed member");
-    assertThat(removed.headers().get("X-Server-Version")).isEqualTo("3.7.4");
+    assertThat(removed.headers().get("X-Server-Version")).isEqualTo("3.7.5");
     expect(ask(stream("message/7")), 404, "error sender not found");
     expect(ask(stream("message/xyz")), 404, "invalid from");
     expect(ask(stream("msgappv2/2bb1d0f680a7b5c5")), 404, "invalid path");

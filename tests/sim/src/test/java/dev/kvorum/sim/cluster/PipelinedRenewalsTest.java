@@ -85,6 +85,20 @@ class PipelinedRenewalsTest {
     assertThat(stream.refusal()).isNull();
   }
 
+  /// Before 3.7.5, etcd's former leader waited for a confirmation of its leadership until the request timeout.
+  @Test
+  void aLeaderWhoseLogHangsForwardsRenewalsOnceAnotherIsElected() {
+    leader.hangLog(60 * SECOND);
+    stage.ask(follower, new Request.LeaseGrant(30, 9));
+    assertThat(stage.within(10 * SECOND, () -> cluster.nodes().stream().anyMatch(n -> n != leader && leads(n))))
+        .isTrue();
+
+    streamTo(leader).renew(1);
+
+    awaitResponses(1, SECOND);
+    assertThat(responses).map(Response::ttlSeconds).containsExactly(60L);
+  }
+
   /// The acknowledgements of the first renewal's round wait for the leader's Raft loop.
   @Test
   void aDeposedLeaderDoesNotAnswerWithAConfirmationThatBeganEarlier() {
