@@ -6,7 +6,7 @@
 
   <groupId>dev.kvorum</groupId>
   <artifactId>kvorum</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Kvorum</name>
   <description>etcd, rebuilt in Java: the same wire, the same disk, the same operations.</description>
@@ -63,6 +63,8 @@
   </modules>
 
   <properties>
+    <!-- Kvorum's version. dist/release drops the suffix, and VersionTest lists the files that quote it. -->
+    <revision>0.3.0-SNAPSHOT</revision>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
@@ -343,6 +345,28 @@
         <artifactId>guava</artifactId>
         <version>33.6.0-jre</version>
       </dependency>
+      <!-- The libraries of the console. checks/console/package.json must have the same versions. -->
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>d3-hierarchy</artifactId>
+        <version>3.1.2</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>diff</artifactId>
+        <version>5.1.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>preact</artifactId>
+        <version>10.26.4</version>
+        <!-- The later WebJars, up to 10.28.0, have CVE-2026-22028. -->
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>uplot</artifactId>
+        <version>1.6.30</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -378,7 +402,6 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <fork>true</fork>
             <compilerArgs>
               <arg>-Xlint:all,-cast,-classfile,-exports,-options,-path,-processing,-requires-automatic,-restricted,-serial,-this-escape,-varargs</arg>
               <arg>-parameters</arg>
@@ -412,6 +435,14 @@
           <version>3.1.4</version>
         </plugin>
         <plugin>
+          <artifactId>maven-deploy-plugin</artifactId>
+          <version>3.1.4</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-dependency-plugin</artifactId>
+          <version>3.8.1</version>
+        </plugin>
+        <plugin>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.2</version>
         </plugin>
@@ -443,13 +474,10 @@
           <artifactId>flatten-maven-plugin</artifactId>
           <version>1.7.3</version>
           <configuration>
-            <flattenMode>oss</flattenMode>
+            <flattenMode>resolveCiFriendliesOnly</flattenMode>
             <outputDirectory>${project.build.directory}</outputDirectory>
             <flattenedPomFilename>published-pom.xml</flattenedPomFilename>
             <updatePomFile>true</updatePomFile>
-            <pomElements>
-              <profiles>remove</profiles>
-            </pomElements>
           </configuration>
           <executions>
             <execution>
@@ -488,6 +516,25 @@
   </build>
   <profiles>
     <profile>
+      <!-- all but the build that bin/etcd makes for itself -->
+      <id>publish</id>
+      <activation>
+        <property>
+          <name>kvorum.archive</name>
+          <value>!no</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- An installed pom must have the version in place of ${revision}. -->
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>checks</id>
       <!-- all but the build that bin/etcd makes for itself -->
       <activation>
@@ -517,6 +564,8 @@
             <plugin>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
+                <!-- for the -J options below. Without the checks, a Maven on JDK 25 compiles in its own JVM. -->
+                <fork>true</fork>
                 <compilerArgs combine.children="append">
                   <arg>-Werror</arg>
                   <arg>-XDcompilePolicy=simple</arg>

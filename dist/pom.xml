@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.kvorum</groupId>
     <artifactId>kvorum</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>dist</artifactId>
   <packaging>pom</packaging>
@@ -16,6 +16,7 @@
     <maven.build.timestamp.format>yyyy-MM-dd'T'HH:mm:ss.SSS'Z'</maven.build.timestamp.format>
     <!-- "no" leaves out the archive, and the publishing steps of libraries/pom.xml: bin/etcd needs the directory alone -->
     <kvorum.archive>yes</kvorum.archive>
+    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <dependencies>
@@ -26,6 +27,13 @@
     <dependency>
       <groupId>dev.kvorum</groupId>
       <artifactId>daemon</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- an annotation that no class needs at run time -->
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>animal-sniffer-annotations</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>
@@ -39,16 +47,30 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- not in kvorum.jar: dist/pack copies the module's kvorum-s3.jar -->
+      <!-- Provided: in the archive, and so in its list of libraries, but not as a jar inside kvorum.jar. -->
       <groupId>dev.kvorum</groupId>
       <artifactId>s3</artifactId>
       <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>d3-hierarchy</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>diff</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>preact</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>uplot</artifactId>
+      <scope>provided</scope>
     </dependency>
   </dependencies>
 
@@ -132,6 +154,122 @@
 
   <profiles>
     <profile>
+      <id>publish</id>
+      <activation>
+        <property>
+          <name>kvorum.archive</name>
+          <value>!no</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>license-maven-plugin</artifactId>
+            <!-- the newest that runs in Maven 3.8 -->
+            <version>2.7.1</version>
+            <executions>
+              <execution>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>add-third-party</goal>
+                </goals>
+                <configuration>
+                  <acceptPomPackaging>true</acceptPomPackaging>
+                  <excludedGroups>dev.kvorum</excludedGroups>
+                  <excludedArtifacts>^error_prone_annotation$</excludedArtifacts>
+                  <excludedScopes>test</excludedScopes>
+                  <failOnMissing>true</failOnMissing>
+                  <fileTemplate>${project.basedir}/third-party.ftl</fileTemplate>
+                  <force>true</force>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                  <licenseMerges>
+                    <licenseMerge>Apache-2.0|Apache 2|Apache 2.0|Apache License, Version 2.0|Apache License 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0</licenseMerge>
+                    <licenseMerge>BSD-3-Clause|Go License</licenseMerge>
+                  </licenseMerges>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>notices-of-the-libraries</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>unpack-dependencies</goal>
+                </goals>
+                <configuration>
+                  <excludeGroupIds>dev.kvorum,net.bytebuddy,org.apiguardian,org.assertj,org.junit,org.opentest4j</excludeGroupIds>
+                  <includes>**/*LICENSE*,**/*NOTICE*</includes>
+                  <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
+                  <outputDirectory>${project.build.directory}/notices</outputDirectory>
+                  <silent>true</silent>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- Logback's jars lack the text of their license. JUnit's jars have the same license, with its text. -->
+                <id>eclipse-public-license</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>unpack</goal>
+                </goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.junit.jupiter</groupId>
+                      <artifactId>junit-jupiter-api</artifactId>
+                      <version>${junit.version}</version>
+                      <includes>META-INF/LICENSE.md</includes>
+                    </artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${project.build.directory}/notices/EPL-2.0</outputDirectory>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- for NoticesTest -->
+                <id>all-libraries</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <outputFile>${project.build.directory}/libraries</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputFormat>json</outputFormat>
+                  <skipAttach>true</skipAttach>
+                  <skipNotDeployed>false</skipNotDeployed>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>checks</id>
       <activation>
         <property>
@@ -143,7 +281,6 @@
           <plugin>
             <!-- the libraries of the archive, for ServerAsDependencyTest -->
             <artifactId>maven-dependency-plugin</artifactId>
-            <version>3.8.1</version>
             <executions>
               <execution>
                 <phase>package</phase>

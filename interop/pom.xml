@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.kvorum</groupId>
     <artifactId>kvorum</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>interop</artifactId>
   <description>Our bytes and wire against the Go programs and other clients. Tests only.</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.kvorum</groupId>
     <artifactId>kvorum</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>bom</artifactId>
@@ -55,7 +55,9 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
         <configuration>
+          <flattenMode>oss</flattenMode>
           <pomElements>
+            <profiles>remove</profiles>
             <!-- those above, without the versions that the parent manages -->
             <dependencyManagement>interpolate</dependencyManagement>
             <dependencies>remove</dependencies>

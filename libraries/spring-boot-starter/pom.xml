@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.kvorum</groupId>
     <artifactId>libraries</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>spring-boot-starter</artifactId>
   <name>Kvorum Spring Boot starter</name>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.kvorum</groupId>
     <artifactId>kvorum</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>console</artifactId>
@@ -26,10 +26,8 @@
     </resources>
     <plugins>
       <plugin>
-        <!-- Copies the license and the needed files of each WebJar to lib/NAME/. checks/console/package.json must have
-             the same versions. -->
+        <!-- Copies the license and the needed files of each WebJar to lib/NAME/. dist/pom.xml lists the same WebJars. -->
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
         <executions>
           <execution>
             <phase>generate-resources</phase>
@@ -41,7 +39,6 @@
                 <artifactItem>
                   <groupId>org.webjars.npm</groupId>
                   <artifactId>d3-hierarchy</artifactId>
-                  <version>3.1.2</version>
                   <includes>**/d3-hierarchy/*/LICENSE,**/src/**/*.js</includes>
                   <fileMappers>
                     <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
@@ -53,7 +50,6 @@
                 <artifactItem>
                   <groupId>org.webjars.npm</groupId>
                   <artifactId>diff</artifactId>
-                  <version>5.1.0</version>
                   <includes>**/diff/*/LICENSE,**/lib/index.mjs</includes>
                   <fileMappers>
                     <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
@@ -65,8 +61,6 @@
                 <artifactItem>
                   <groupId>org.webjars.npm</groupId>
                   <artifactId>preact</artifactId>
-                  <!-- The later WebJars, up to 10.28.0, have CVE-2026-22028. -->
-                  <version>10.26.4</version>
                   <includes>**/preact/*/LICENSE,**/dist/preact.module.js,**/dist/hooks.module.js</includes>
                   <fileMappers>
                     <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
@@ -78,7 +72,6 @@
                 <artifactItem>
                   <groupId>org.webjars.npm</groupId>
                   <artifactId>uplot</artifactId>
-                  <version>1.6.30</version>
                   <includes>**/uplot/*/LICENSE,**/dist/uPlot.esm.js,**/dist/uPlot.min.css</includes>
                   <fileMappers>
                     <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>

@@ -6,12 +6,13 @@
   <parent>
     <groupId>dev.kvorum</groupId>
     <artifactId>kvorum</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>sim-disk</artifactId>
   <description>A simulated disk that loses power, fails and corrupts data. For tests only.</description>
   <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <exempt>SimDiskFaultsTest|SimDiskPowerTest|Survivors</exempt>
   </properties>
   <dependencies>

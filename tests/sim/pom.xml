@@ -6,11 +6,12 @@
   <parent>
     <groupId>dev.kvorum</groupId>
     <artifactId>kvorum</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>sim</artifactId>
   <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <exempt>CandidateTest|CheckpointTest|Cluster|DatabaseLives|Linearizer|LogLives|MutantsTest|PausedLeaderTest|ReconfigClient|RemovalTest|Requests|Stage|WatchClient</exempt>
     <!-- continuations are the JDK's own: see dev.kvorum.sim.world.Coroutine -->
     <continuations>--add-exports=java.base/jdk.internal.vm=ALL-UNNAMED</continuations>

@@ -6,12 +6,13 @@
   <parent>
     <groupId>dev.kvorum</groupId>
     <artifactId>kvorum</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>testing</artifactId>
   <description>What the tests of all modules share: tiers, seeds, reserved ports and the report of a run.</description>
   <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <!-- the report runs on Maven's own JVM -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>

@@ -33,7 +33,7 @@ func TestAPodRunsOnlyTheServerOfThisVersion(t *testing.T) {
 	pom, err := os.ReadFile(filepath.Join(harness.Root(), "pom.xml"))
 	must(t, err)
 	var project struct {
-		Version string `xml:"version"`
+		Version string `xml:"properties>revision"`
 	}
 	must(t, xml.Unmarshal(pom, &project))
 	spec := podTemplate(t).Spec

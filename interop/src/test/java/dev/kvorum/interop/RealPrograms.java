@@ -1,11 +1,16 @@
 package dev.kvorum.interop;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.kvorum.rig.Program;
 import dev.kvorum.testing.Repository;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// etcd's own programs, as `interop/build-etcd` builds them, and the last release of Kvorum.
@@ -45,6 +50,15 @@ public final class RealPrograms {
       return Path.of(output.lines().toList().getLast());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /// The archive that this build has made.
+  public static Path archive() throws IOException {
+    try (Stream<Path> files = Files.list(Repository.root().resolve("dist/target"))) {
+      List<Path> archives = files.filter(file -> file.toString().endsWith(".tar.gz")).toList();
+      assertThat(archives).as("archives in dist/target").hasSize(1);
+      return archives.getFirst();
     }
   }
 }

@@ -2,19 +2,17 @@ package dev.kvorum.interop.trial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
 import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
-import dev.kvorum.testing.Repository;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,7 +22,8 @@ class ArchiveSmokeTest {
 
   @Test
   void threeMembersKeepAKeyWhenTheLeaderIsKilledAndComesBack() throws IOException {
-    Commands.run("tar", "-xzf", archive().toString(), "--strip-components=1", "-C", directory.toString());
+    String archive = RealPrograms.archive().toString();
+    Commands.run("tar", "-xzf", archive, "--strip-components=1", "-C", directory.toString());
     Program server = new Program("the archive", directory.resolve("bin/etcd"));
 
     try (Cluster cluster = Cluster.start(directory.resolve("members"), Collections.nCopies(3, server))) {
@@ -42,14 +41,6 @@ class ArchiveSmokeTest {
       assertThat(etcdctl(leader, "snapshot", "save", snapshot)).contains("Snapshot saved");
       assertThat(Commands.run(directory.resolve("bin/etcdutl").toString(), "snapshot", "status", "-w=json", snapshot))
           .contains("\"totalKey\":2,");
-    }
-  }
-
-  private static Path archive() throws IOException {
-    try (Stream<Path> files = Files.list(Repository.root().resolve("dist/target"))) {
-      List<Path> archives = files.filter(file -> file.toString().endsWith(".tar.gz")).toList();
-      assertThat(archives).as("archives in dist/target").hasSize(1);
-      return archives.getFirst();
     }
   }
 
