@@ -1,6 +1,6 @@
 package dev.kvorum.bolt;
 
-import dev.kvorum.env.Linux;
+import dev.kvorum.env.Disks;
 import java.nio.file.Path;
 
 /// Ours.
@@ -17,7 +17,7 @@ final class BoltBenchmarkBolt implements BoltBenchmarkStore {
 
   @Override
   public void open(Path file, boolean listed) throws Exception {
-    bolt = Bolt.open(Linux.require().disk(), file, BoltOptions.defaults().withSyncFreelist(listed));
+    bolt = Bolt.open(Disks.preferLinux(), file, BoltOptions.defaults().withSyncFreelist(listed));
   }
 
   @Override

@@ -10,26 +10,35 @@ public final class Disks {
 
   /// The Linux disk if it is [available][Linux#find] and native access is enabled for it, and otherwise the portable
   /// disk. The JVM prints no warning in either case.
-  ///
-  /// @throws UnsupportedOperationException on Windows
   public static Disk ofThisMachine() {
     Optional<Linux> linux = Linux.find();
     return linux.isPresent() && hasNativeAccess(linux.get().getClass().getModule()) ? linux.get().disk() : portable();
   }
 
-  /// A disk that uses only the JDK's file API. Its locks are weaker: see [PortableDisk].
+  /// The Linux disk if it is [available][Linux#find], and otherwise the portable disk. The server and the tools prefer
+  /// the JVM's warning about native access to weaker locks.
+  public static Disk preferLinux() {
+    Optional<Linux> linux = Linux.find();
+    return linux.isPresent() ? linux.get().disk() : portable();
+  }
+
+  /// A disk that uses only the JDK's file API. Its locks are weaker: see [PortableDisk] and [WindowsDisk].
+  public static Disk portable() {
+    return Platform.IS_WINDOWS ? new WindowsDisk() : new PortableDisk();
+  }
+
+  /// As [#ofThisMachine], for a library, which has no start-up log in which to warn of a disk for development.
   ///
   /// @throws UnsupportedOperationException on Windows
-  public static Disk portable() {
+  public static Disk durable() {
     requirePosix(FileSystems.getDefault());
-    return new PortableDisk();
+    return ofThisMachine();
   }
 
   static void requirePosix(FileSystem files) {
     if (!files.supportedFileAttributeViews().contains("unix")) {
       throw new UnsupportedOperationException(
-          "a data directory is not supported on Windows, where Java can neither sync a directory nor replace an open "
-              + "file; keep the data in memory");
+          "a data directory is not supported on Windows, where Java cannot sync a directory; keep the data in memory");
     }
   }
 

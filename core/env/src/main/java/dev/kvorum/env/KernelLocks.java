@@ -32,7 +32,7 @@ final class KernelLocks {
             .filter(line -> line.contains(": FLOCK ") && line.contains(id))
             .anyMatch(line -> exclusive || line.contains(" WRITE "));
       }
-    } catch (IOException notLinuxOrRenamed) {
+    } catch (IOException | UnsupportedOperationException notLinuxOrRenamed) {
       return false;
     }
   }

@@ -1,9 +1,12 @@
 package dev.kvorum.env;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// What needs Linux's own system calls. The module `env-linux` implements it, and is optional at run time.
+/// Programs reach that module only through [#find], and do without it what the JDK alone allows (ADR 15).
 public interface Linux {
   /// The machine's file system, with the locks of Go programs, `fallocate` and `mmap`.
   Disk disk();
@@ -18,6 +21,22 @@ public interface Linux {
   ///
   /// @throws IOException when the system's limit (`ulimit -l`) does not allow it
   void lockMemory() throws IOException;
+
+  /// Gives a signal its default action. The JVM refuses to change a signal that the parent process has ignored.
+  void restoreSignal(int number);
+
+  /// Ends this process by a signal whose default action does so. Returns if the signal is blocked, and in process 1.
+  void dieOf(int signalNumber);
+
+  /// Starts a program as Go does, with `/dev/null` as its stdin, and with the stdout and stderr of this process. All
+  /// text is [NativeText].
+  ///
+  /// @param arguments beginning with the program's name
+  /// @param environment entries of the form `NAME=value`
+  /// @param descriptors the descriptors above 2 that stay open in the child
+  /// @throws IOException with the system's reason as its message, such as `permission denied`
+  ChildProcess start(String file, List<String> arguments, List<String> environment, Set<Integer> descriptors)
+      throws IOException;
 
   /// The implementation, if this is Linux on amd64 or arm64, Java is 25 or newer, and `env-linux` is on the class path.
   /// Its first use makes the JVM print a warning, unless native access is enabled.
@@ -36,17 +55,5 @@ public interface Linux {
     } catch (ReflectiveOperationException e) {
       throw new InvariantViolation("the module env-linux does not match the module env", e);
     }
-  }
-
-  /// As [#find], for programs that must not run without it.
-  ///
-  /// @throws IllegalStateException when it is not available
-  static Linux require() {
-    Optional<Linux> linux = find();
-    if (linux.isEmpty()) {
-      throw new IllegalStateException(
-          "this needs Linux on amd64 or arm64, Java 25 or newer, and dev.kvorum:env-linux on the class path");
-    }
-    return linux.get();
   }
 }

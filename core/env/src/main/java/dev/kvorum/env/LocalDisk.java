@@ -31,8 +31,6 @@ import org.jspecify.annotations.Nullable;
 public abstract class LocalDisk implements Disk {
   protected static final FileAttribute<Set<PosixFilePermission>> FILE_MODE =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-  private static final FileAttribute<Set<PosixFilePermission>> DIRECTORY_MODE =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
   private static final int SET_GROUP_ID = 02000;
   private static final int GROUP_WRITE = 020;
   private static final int OTHERS_WRITE = 02;
@@ -131,7 +129,7 @@ public abstract class LocalDisk implements Disk {
       createDirectories(parent);
     }
     try {
-      Files.createDirectory(directory, DIRECTORY_MODE);
+      Files.createDirectory(directory, Platform.createdWith("rwx------"));
     } catch (FileAlreadyExistsException e) {
       if (isDirectory(directory)) {
         return;
@@ -198,7 +196,7 @@ public abstract class LocalDisk implements Disk {
           new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-              Files.delete(file);
+              delete(file);
               return FileVisitResult.CONTINUE;
             }
 

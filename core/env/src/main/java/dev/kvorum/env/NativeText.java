@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A [Path] keeps the bytes that it was made of, and hands them on to paths below it. Its text does not: no path may be
 /// made of the `toString` of another.
+///
+/// Windows has text instead of bytes, and the JVM's reading of it is used as it is.
 public final class NativeText {
   private static final char UNREADABLE = '\uFFFD';
   private static final char BYTE_0 = '\uDC00';
@@ -85,6 +87,9 @@ public final class NativeText {
   /// What one of this process' files under `/proc` lists; nothing where there are none.
   private static List<String> entries(String file) {
     List<String> entries = new ArrayList<>();
+    if (Platform.IS_WINDOWS) {
+      return entries; // any user may create `\proc` there
+    }
     try {
       byte[] all = Files.readAllBytes(PROCESS.resolve(file));
       int start = 0;
@@ -164,7 +169,7 @@ public final class NativeText {
     if (text.indexOf('\0') >= 0) {
       throw new IllegalArgumentException("a zero in a file's name");
     }
-    return isAscii(text) ? Path.of(text) : ofBytes(encode(text));
+    return isAscii(text) || Platform.IS_WINDOWS ? Path.of(text) : ofBytes(encode(text));
   }
 
   /// What [#name] makes that path of.
@@ -184,7 +189,7 @@ public final class NativeText {
   /// The JVM resolves relative paths by itself where it cannot read the name of its directory, and misses it.
   private static boolean isWorkingDirectoryKnown() {
     String directory = System.getProperty("user.dir", "");
-    return IS_UTF_8 ? isWhole(directory) : isAscii(directory) && directory.indexOf('?') < 0;
+    return IS_UTF_8 || Platform.IS_WINDOWS ? isWhole(directory) : isAscii(directory) && directory.indexOf('?') < 0;
   }
 
   /// The path by which the launcher passes a working directory that was removed; null if the directory exists. The
@@ -252,7 +257,7 @@ public final class NativeText {
   /// What the system calls `path`, without a zero behind it.
   public static byte[] bytes(Path path) {
     String text = path.toString();
-    if (isAscii(text) || (IS_UTF_8 && isWhole(text))) {
+    if (isAscii(text) || Platform.IS_WINDOWS || (IS_UTF_8 && isWhole(text))) {
       return text.getBytes(StandardCharsets.UTF_8);
     }
     // absolute, and with a slash at the end if a directory is there

@@ -49,6 +49,9 @@ public class PortableDisk extends LocalDisk {
       if (mark != null) {
         mark.close();
       }
+      if (content == null) {
+        forget(key);
+      }
       throw e;
     }
     if (content == null) {
@@ -82,7 +85,7 @@ public class PortableDisk extends LocalDisk {
   }
 
   @Override
-  public final void syncDirectory(Path directory) throws IOException {
+  public void syncDirectory(Path directory) throws IOException {
     try (AsynchronousFileChannel channel = openChannel(directory, OpenMode.READ)) {
       channel.force(true);
     }

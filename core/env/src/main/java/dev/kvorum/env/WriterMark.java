@@ -41,7 +41,7 @@ final class WriterMark implements Closeable {
     } catch (OverlappingFileLockException marked) {
       new WriterMark(directory).close();
       return null;
-    } catch (IOException absentOrUnsupported) {
+    } catch (IOException | UnsupportedOperationException absentOrUnsupported) {
       return new WriterMark(directory);
     }
   }

@@ -43,7 +43,6 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] words) {
-    Linux.require(); // a server process never uses the portable disk
     System.setProperty(DebugPages.MAIN_CLASS_PROPERTY, Main.class.getName());
     run(NativeText.words(words)).endProcess();
   }
@@ -119,6 +118,7 @@ public final class Main {
       return new Ending(1);
     }
     Logs.write(notes);
+    warnIfPortable();
     StartupCache.warnIfUnused();
     try {
       ServerConfig located = FallbackDataDirectory.apply(config);
@@ -133,6 +133,17 @@ public final class Main {
       // out of threads, or a class is missing: a half-started server would hold its ports and directory without serving
       Logs.fatal(logger(), e).log("cannot go on");
       return new Ending(1);
+    }
+  }
+
+  private static void warnIfPortable() {
+    if (Linux.find().isEmpty()) {
+      logger()
+          .atWarn()
+          .addKeyValue("os", System.getProperty("os.name"))
+          .addKeyValue("arch", System.getProperty("os.arch"))
+          .addKeyValue("hint", "production needs Linux on amd64 or arm64, and the classes of env-linux")
+          .log("running on the portable disk; this platform is for development only");
     }
   }
 

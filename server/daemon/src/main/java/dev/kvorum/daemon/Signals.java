@@ -1,9 +1,10 @@
 package dev.kvorum.daemon;
 
-import dev.kvorum.env.linux.Posix;
+import dev.kvorum.env.Linux;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import sun.misc.Signal;
 import sun.misc.SignalHandler;
 
@@ -49,20 +50,35 @@ final class Signals {
   static Signals catching(Consumer<Cause> whileStarting) {
     Signals signals = new Signals(whileStarting);
     for (Cause cause : Cause.values()) {
-      Signal signal = new Signal(cause.shortName);
+      Signal signal = named(cause.shortName);
+      if (signal == null) {
+        continue;
+      }
       SignalHandler handler = ignored -> signals.come(cause);
       boolean wasIgnored = Signal.handle(signal, handler) == SignalHandler.SIG_IGN;
       // Whoever started us may have left it ignored, and the JVM respects that. Shells do so to SIGINT behind "&", which
       // is not meant for us; nohup does it to SIGHUP, which is.
       if (wasIgnored && cause != Cause.HANGUP) {
-        Posix.restoreSignal(signal.getNumber());
+        Linux.find().ifPresent(linux -> linux.restoreSignal(signal.getNumber()));
         Signal.handle(signal, handler);
       }
     }
     for (String name : IGNORED) {
-      Signal.handle(new Signal(name), SignalHandler.SIG_IGN);
+      Signal signal = named(name);
+      if (signal != null) {
+        Signal.handle(signal, SignalHandler.SIG_IGN);
+      }
     }
     return signals;
+  }
+
+  /// Null if this system has no such signal. macOS lacks SIGPWR, and Windows has few signals.
+  private static @Nullable Signal named(String name) {
+    try {
+      return new Signal(name);
+    } catch (IllegalArgumentException unknown) {
+      return null;
+    }
   }
 
   private void come(Cause cause) {
@@ -91,15 +107,15 @@ final class Signals {
   }
 
   /// Ends the process as the signal would have, so that whoever started it sees how it died. As pid 1, which signals do
-  /// not kill, it exits with 0. Does not return.
+  /// not kill, it exits with 0. Without [Linux], it exits with the status that a shell shows for the signal. Does not
+  /// return.
   static void dieOf(Cause cause) {
     Runtime runtime = Runtime.getRuntime();
     if (ProcessHandle.current().pid() == 1) {
       runtime.halt(0);
     }
     Signal signal = new Signal(cause.shortName);
-    Signal.handle(signal, SignalHandler.SIG_DFL);
-    Posix.raise(signal.getNumber());
+    Linux.find().ifPresent(linux -> linux.dieOf(signal.getNumber()));
     runtime.halt(128 + signal.getNumber());
   }
 }

@@ -1,6 +1,7 @@
 package dev.kvorum.s3;
 
 import dev.kvorum.api.tls.SecretFiles;
+import dev.kvorum.env.Platform;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -118,7 +119,9 @@ record CredentialSources(AwsSettings settings, Function<AwsCredentialsProvider, 
     if (command != null) {
       return explained(
           "credential_process of the AWS profile " + profile.name(),
-          ProcessCredentialsProvider.builder().command(List.of("/bin/sh", "-c", command)).build());
+          ProcessCredentialsProvider.builder()
+              .command(Platform.IS_WINDOWS ? List.of("cmd.exe", "/C", command) : List.of("/bin/sh", "-c", command))
+              .build());
     }
     // Each request reads the files, so that new keys need no restart.
     return () -> {

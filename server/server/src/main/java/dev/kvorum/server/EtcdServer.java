@@ -93,7 +93,7 @@ public final class EtcdServer {
         () -> {
           ProcessMemory.log(shared.budget().plan());
           if (config.backend().lockMemory()) {
-            Linux.require().lockMemory();
+            Linux.find().orElseThrow(() -> new IOException("--memory-mlock needs Linux and Java 25")).lockMemory();
           }
         };
     return start(config, MemberSettings.ofNode(config, stallNanos), shared.environment(), onHalt, setup);

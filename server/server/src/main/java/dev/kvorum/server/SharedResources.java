@@ -3,7 +3,6 @@ package dev.kvorum.server;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.Disks;
 import dev.kvorum.env.Failpoints;
-import dev.kvorum.env.Linux;
 import dev.kvorum.env.Loops;
 import dev.kvorum.env.Processors;
 import dev.kvorum.env.RealWorld;
@@ -60,9 +59,7 @@ record SharedResources(
   }
 
   static SharedResources create(MemoryBudget budget, Failpoints failpoints) {
-    // Also without enabled native access: a server prefers the JVM's warning to weaker locks.
-    Disk disk = Linux.find().map(Linux::disk).orElseGet(Disks::portable);
-    return create(disk, Processors.usable(), budget, failpoints);
+    return create(Disks.preferLinux(), Processors.usable(), budget, failpoints);
   }
 
   /// The resources of a [ThrowAwayCluster], which ends them with [#endEventLoops]. Its other threads end when idle.

@@ -1,7 +1,8 @@
 package dev.kvorum.cli;
 
+import dev.kvorum.env.Linux;
 import dev.kvorum.env.NativeText;
-import dev.kvorum.env.linux.Posix;
+import dev.kvorum.env.Platform;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// The context of a running tool: its three streams and its environment variables, as [NativeText].
 public final class Terminal {
   private static final int SIGPIPE = 13;
+  private static final String STDOUT = "/proc/self/fd/1";
+  private static final String STDERR = "/proc/self/fd/2";
 
   private final Input in;
   private final Output out;
@@ -59,12 +62,12 @@ public final class Terminal {
 
   /// Whether [#err] is a terminal, and not a file or a pipe.
   public boolean showsErrors() {
-    return isTerminal("/proc/self/fd/2");
+    return isTerminal(STDERR);
   }
 
   /// Whether [#out] is a terminal.
   public boolean showsOutput() {
-    return isTerminal("/proc/self/fd/1");
+    return isTerminal(STDOUT);
   }
 
   private boolean isTerminal(String descriptor) {
@@ -75,7 +78,8 @@ public final class Terminal {
       String device = Files.readSymbolicLink(Path.of(descriptor)).toString();
       return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty") || device.equals("/dev/console");
     } catch (IOException e) {
-      return false; // without /proc, assume that it is no terminal
+      // The JDK has a console if stdin and stdout are a terminal. That of Windows may not know escape sequences.
+      return descriptor.equals(STDOUT) && !Platform.IS_WINDOWS && System.console() != null;
     }
   }
 
@@ -83,7 +87,7 @@ public final class Terminal {
   int reportFailure(IOException failure) {
     if (StandardOutput.isBrokenPipe(failure)) {
       if (isOfProcess) {
-        Posix.dieOf(SIGPIPE);
+        Linux.find().ifPresent(linux -> linux.dieOf(SIGPIPE));
       }
       return ExitStatus.BROKEN_PIPE;
     }

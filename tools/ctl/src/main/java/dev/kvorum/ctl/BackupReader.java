@@ -8,10 +8,12 @@ import dev.kvorum.cli.ToolException;
 import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.KeyValue;
 import dev.kvorum.env.NativeText;
+import dev.kvorum.env.Platform;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.File;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -97,7 +99,6 @@ final class BackupReader implements AutoCloseable {
   private synchronized Child start(String subject, String history, long from, long to) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(
-            System.getProperty("kvorum.etcdutl", "etcdutl"), // bin/etcdctl sets the property
             BackupRecord.COMMAND,
             subject,
             "--url=" + call.text("backup-url"),
@@ -107,6 +108,7 @@ final class BackupReader implements AutoCloseable {
             "--range-end=" + HexFormat.of().formatHex(range.end().toByteArray()),
             "--from=" + from,
             "--to=" + to);
+    builder.command().addAll(0, etcdutl());
     for (String variable : SECRET_FILE_VARIABLES) {
       String file = builder.environment().get(variable);
       if (file != null && call.text("backup-url").regionMatches(true, 0, "s3:", 0, "s3:".length())) {
@@ -119,6 +121,17 @@ final class BackupReader implements AutoCloseable {
     children.add(process);
     process.getOutputStream().close();
     return new Child(process, new DataInputStream(process.getInputStream()), own);
+  }
+
+  /// The words that start `etcdutl`. Its `.cmd` launcher would interpret characters of a URL, such as `&`.
+  private static List<String> etcdutl() {
+    if (!Platform.IS_WINDOWS) {
+      return List.of(System.getProperty("kvorum.etcdutl", "etcdutl")); // bin/etcdctl sets the property
+    }
+    List<String> words = new ArrayList<>(List.of(System.getProperty("java.home") + "\\bin\\java.exe"));
+    words.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+    words.addAll(List.of("-cp", System.getProperty("java.class.path"), "dev.kvorum.utl.Main"));
+    return words;
   }
 
   private record Child(Process process, DataInputStream records, Path directory) {

@@ -2,8 +2,10 @@ package dev.kvorum.ctl;
 
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.GoText;
+import dev.kvorum.env.ChildProcess;
+import dev.kvorum.env.Linux;
 import dev.kvorum.env.NativeText;
-import dev.kvorum.env.linux.NativeProcess;
+import dev.kvorum.env.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +15,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /// Runs the command of `lock` or `watch` with the environment and the descriptors of the caller of `etcdctl`.
@@ -50,10 +53,15 @@ final class ChildCommand {
 
   /// @param variables added to the caller's environment
   /// @throws IOException with Go's text for a command that cannot be started
-  static NativeProcess start(List<String> words, Map<String, String> variables) throws IOException {
-    String file = find(words.getFirst());
+  static ChildProcess start(List<String> words, Map<String, String> variables) throws IOException {
+    String file = Platform.IS_WINDOWS ? words.getFirst() : find(words.getFirst());
+    Map<String, String> environment = callersVariables();
+    environment.putAll(variables);
+    Optional<Linux> linux = Linux.find();
     try {
-      return NativeProcess.start(file, words, environment(variables), inheritedDescriptors());
+      return linux.isPresent()
+          ? linux.get().start(file, words, entries(environment), inheritedDescriptors())
+          : PortableChild.start(file, words.subList(1, words.size()), environment);
     } catch (IOException e) {
       throw new IOException("fork/exec " + file + ": " + e.getMessage(), e);
     }
@@ -79,9 +87,7 @@ final class ChildCommand {
     return path.substring(0, second).endsWith(LAUNCHER_ENTRY) ? path.substring(second) : path;
   }
 
-  private static List<String> environment(Map<String, String> added) {
-    Map<String, String> variables = callersVariables();
-    variables.putAll(added);
+  private static List<String> entries(Map<String, String> variables) {
     List<String> entries = new ArrayList<>();
     for (Map.Entry<String, String> variable : variables.entrySet()) {
       entries.add(variable.getKey() + "=" + variable.getValue());

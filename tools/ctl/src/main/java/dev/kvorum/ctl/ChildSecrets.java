@@ -17,6 +17,8 @@ import java.util.Map;
 ///
 /// Such a secret is copied into a file that is already deleted, and the children open that file through `/proc`.
 final class ChildSecrets implements AutoCloseable {
+  private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
+
   private final Path directory;
   private final Map<Path, String> names = new HashMap<>();
   private final List<OutputStream> copies = new ArrayList<>();
@@ -32,6 +34,9 @@ final class ChildSecrets implements AutoCloseable {
     boolean isOrdinary = Files.isRegularFile(file) && !DescriptorPaths.matches(file);
     if (isOrdinary || Files.isDirectory(file) || !Files.exists(file)) {
       return name;
+    }
+    if (!Files.isDirectory(DESCRIPTORS)) {
+      throw new IOException(name + " must be a regular file on this system");
     }
     String copy = names.get(file);
     if (copy == null) {
@@ -52,7 +57,7 @@ final class ChildSecrets implements AutoCloseable {
   }
 
   private static Path descriptorOf(Path openFile) throws IOException {
-    try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(Path.of("/proc/self/fd").toRealPath())) {
+    try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(DESCRIPTORS.toRealPath())) {
       for (Path descriptor : descriptors) {
         if (isSameFile(descriptor, openFile)) {
           return descriptor;

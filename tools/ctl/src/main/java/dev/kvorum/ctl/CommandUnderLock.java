@@ -7,7 +7,7 @@ import dev.kvorum.client.Lease;
 import dev.kvorum.client.Lock;
 import dev.kvorum.client.RequestException;
 import dev.kvorum.client.Txn;
-import dev.kvorum.env.linux.NativeProcess;
+import dev.kvorum.env.ChildProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +27,7 @@ record CommandUnderLock(Etcd etcd, Lease lease, Lock lock) {
   void run(List<String> words) throws ToolException {
     CompletableFuture<Void> hangup = new CompletableFuture<>();
     try (Interruption _ = Interruption.onHangup(() -> hangup.complete(null))) {
-      NativeProcess child = start(words);
+      ChildProcess child = start(words);
       ProcessTree tree = new ProcessTree(child.pid(), KEY_VARIABLE + "=" + lock.key().text());
       CompletableFuture<Integer> status =
           CompletableFuture.supplyAsync(child::waitFor, Thread.ofPlatform().daemon().name("command")::start);
@@ -45,7 +45,7 @@ record CommandUnderLock(Etcd etcd, Lease lease, Lock lock) {
     }
   }
 
-  private NativeProcess start(List<String> words) throws ToolException {
+  private ChildProcess start(List<String> words) throws ToolException {
     if (!lock.isHeld()) {
       throw new ToolException(ExitStatus.ERROR, "lock lost before the command started: " + whyLost());
     }

@@ -1,7 +1,8 @@
 package dev.kvorum.ctl;
 
 import dev.kvorum.cli.ExitStatus;
-import dev.kvorum.env.linux.Posix;
+import dev.kvorum.env.Linux;
+import dev.kvorum.env.Platform;
 import java.util.ArrayList;
 import java.util.List;
 import sun.misc.Signal;
@@ -12,6 +13,7 @@ import sun.misc.SignalHandler;
 /// As in Go, SIGHUP and SIGINT stay ignored if the caller ignored them, unless a command waits for SIGINT.
 final class Interruption implements AutoCloseable {
   private static final List<String> SIGNALS = List.of("INT", "TERM");
+  private static final List<String> HANGUP = Platform.IS_WINDOWS ? List.of() : List.of("HUP");
 
   private final List<String> names;
   private final List<SignalHandler> before = new ArrayList<>();
@@ -19,7 +21,9 @@ final class Interruption implements AutoCloseable {
   /// Makes signals kill this process at once, as they kill a Go program. A shell leaves its loop only if the command
   /// has died of SIGINT, not if it exits with a status.
   static void killsThisProcess() {
-    Signal.handle(new Signal("HUP"), SignalHandler.SIG_DFL);
+    for (String name : HANGUP) {
+      Signal.handle(new Signal(name), SignalHandler.SIG_DFL);
+    }
     Signal.handle(new Signal("INT"), SignalHandler.SIG_DFL);
     handleEvenIfIgnored(new Signal("TERM"), SignalHandler.SIG_DFL);
   }
@@ -28,7 +32,7 @@ final class Interruption implements AutoCloseable {
   private static SignalHandler handleEvenIfIgnored(Signal signal, SignalHandler handler) {
     SignalHandler before = Signal.handle(signal, handler);
     if (before == SignalHandler.SIG_IGN) {
-      Posix.restoreSignal(signal.getNumber());
+      Linux.find().ifPresent(linux -> linux.restoreSignal(signal.getNumber()));
       Signal.handle(signal, handler);
     }
     return before;
@@ -55,7 +59,7 @@ final class Interruption implements AutoCloseable {
         SIGNALS,
         signal -> {
           lastWork.run();
-          Posix.dieOf(signal.getNumber());
+          Linux.find().ifPresent(linux -> linux.dieOf(signal.getNumber()));
           Runtime.getRuntime().halt(ExitStatus.INTERRUPTED);
         },
         false);
@@ -63,7 +67,7 @@ final class Interruption implements AutoCloseable {
 
   /// Runs `action` on SIGHUP instead of ending the process.
   static Interruption onHangup(Runnable action) {
-    return new Interruption(List.of("HUP"), signal -> action.run(), false);
+    return new Interruption(HANGUP, signal -> action.run(), false);
   }
 
   @Override

@@ -3,6 +3,8 @@ package dev.kvorum.ctl;
 import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.Terminal;
 import dev.kvorum.cli.ToolException;
+import dev.kvorum.env.Platform;
+import java.io.Console;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 
@@ -16,6 +18,9 @@ final class PasswordPrompt {
   /// @param prompt such as `Password: `
   /// @throws ToolException also where there is no `stty`
   static String ask(Terminal terminal, String prompt) throws ToolException {
+    if (Platform.IS_WINDOWS) {
+      return askConsole(prompt);
+    }
     terminal.out().text(prompt).flush();
     try (Interruption _ = Interruption.delayedBy(PasswordPrompt::showAgain)) { // restores the echo after Ctrl-C
       return askHidden(terminal);
@@ -24,6 +29,19 @@ final class PasswordPrompt {
     } finally {
       terminal.out().line("").flush();
     }
+  }
+
+  /// Windows has no `stty`.
+  private static String askConsole(String prompt) throws ToolException {
+    Console console = System.console();
+    if (console == null) {
+      throw new ToolException(
+          ExitStatus.ERROR,
+          "on Windows, the password prompt needs a console for both input and output; give the password in a flag, "
+              + "such as --user NAME:PASSWORD, or in ETCDCTL_PASSWORD");
+    }
+    char[] password = console.readPassword("%s", prompt);
+    return password == null ? "" : new String(password).strip();
   }
 
   private static String askHidden(Terminal terminal) throws IOException {

@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 /// A command and all processes that it has started.
 ///
 /// The command has no process group of its own, because it would lose the terminal. So its processes are found by their
-/// parents. A process whose parent has exited is found by an entry in its environment.
+/// parents. A process whose parent has exited is found by an entry in its environment, where there is a `/proc`.
 final class ProcessTree {
   /// The time between SIGTERM and SIGKILL. It is short, because the next holder of a lost lock may already be running.
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -83,7 +83,7 @@ final class ProcessTree {
   /// The JDK counts a zombie as alive, and in a container no process may ever wait for one.
   private List<Long> running() {
     return processes.stream()
-        .filter(process -> process.isAlive() && !stat(process.pid(), STATE, "Z").equals("Z"))
+        .filter(process -> process.isAlive() && !stat(process.pid(), STATE, "").equals("Z"))
         .map(ProcessHandle::pid)
         .toList();
   }
@@ -101,7 +101,7 @@ final class ProcessTree {
     return line.isEmpty() ? ifGone : line.substring(line.lastIndexOf(')') + 2).split(" ")[column];
   }
 
-  /// Empty if the process is gone or belongs to another user.
+  /// Empty if the process is gone or belongs to another user, and on other systems than Linux.
   private static byte[] read(long pid, String file) {
     try {
       return Files.readAllBytes(Path.of("/proc", Long.toString(pid), file));

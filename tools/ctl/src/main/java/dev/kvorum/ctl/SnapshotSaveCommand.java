@@ -12,9 +12,9 @@ import dev.kvorum.client.rpc.CallStream;
 import dev.kvorum.env.ByteSize;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.FailureReason;
 import dev.kvorum.env.NativeText;
-import dev.kvorum.env.linux.LinuxDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ final class SnapshotSaveCommand {
   /// @return the version of the server
   private static String save(Invocation call, Session member, CallOptions patience, String name)
       throws ToolException, IOException, InterruptedException {
-    Disk disk = new LinuxDisk();
+    Disk disk = Disks.preferLinux();
     String asideName = name + ".part";
     Path aside = NativeText.path(asideName);
     DiskFile file = create(disk, aside, asideName);

@@ -7,6 +7,7 @@ import dev.kvorum.cli.Terminal;
 import dev.kvorum.cli.ToolException;
 import dev.kvorum.env.FailureReason;
 import dev.kvorum.env.NativeText;
+import dev.kvorum.env.Platform;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -82,7 +83,7 @@ final class UndoCommands {
 
   static Path temporaryDirectory(Terminal terminal) {
     String directory = terminal.variables().getOrDefault("TMPDIR", "");
-    return NativeText.path(directory.isEmpty() ? "/tmp" : directory);
+    return NativeText.path(directory.isEmpty() ? Platform.temporaryDirectory() : directory);
   }
 
   static IOException temporaryFileFailure(IOException cause) {

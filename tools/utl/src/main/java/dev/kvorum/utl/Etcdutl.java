@@ -5,8 +5,9 @@ import dev.kvorum.cli.ExitStatus;
 import dev.kvorum.cli.Invocation;
 import dev.kvorum.cli.ToolException;
 import dev.kvorum.env.CorruptionException;
+import dev.kvorum.env.Disk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.FailureReason;
-import dev.kvorum.env.linux.LinuxDisk;
 import dev.kvorum.member.config.MemberConfig;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -27,7 +28,7 @@ final class Etcdutl {
   }
 
   private static void dispatch(Invocation call) throws IOException, ToolException, InterruptedException {
-    LinuxDisk disk = new LinuxDisk();
+    Disk disk = Disks.preferLinux();
     switch (call.path()) {
       case "backup export" -> BackupRestore.toSnapshot(disk, call);
       case "backup list" -> BackupList.run(disk, call);

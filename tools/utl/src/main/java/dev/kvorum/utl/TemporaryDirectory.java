@@ -3,6 +3,7 @@ package dev.kvorum.utl;
 import dev.kvorum.cli.Terminal;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.FailureReason;
+import dev.kvorum.env.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ record TemporaryDirectory(Disk disk, Path path) implements AutoCloseable {
   /// @param parent if empty, `$TMPDIR` or `/tmp`
   static TemporaryDirectory in(Disk disk, String parent, Terminal terminal) throws IOException {
     String chosen = parent.isEmpty() ? terminal.variables().getOrDefault("TMPDIR", "") : parent;
-    return in(disk, Database.path(chosen.isEmpty() ? "/tmp" : chosen));
+    return in(disk, Database.path(chosen.isEmpty() ? Platform.temporaryDirectory() : chosen));
   }
 
   @Override

@@ -6,7 +6,7 @@ import dev.kvorum.backup.format.BackupKeys;
 import dev.kvorum.backup.format.History;
 import dev.kvorum.backup.format.ObjectName;
 import dev.kvorum.backup.restore.Catalog;
-import dev.kvorum.env.linux.LinuxDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.store.FileStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -89,7 +89,7 @@ class BackupDamageTest {
       sample.restore(data, "--revision", before);
     }
     SampleBackup.assertHolds(data.resolve("member/snap/db"), before == null ? SampleBackup.LAST_REVISION : before);
-    new LinuxDisk().deleteTree(data);
+    Disks.preferLinux().deleteTree(data);
   }
 
   /// As after a fault of the writer's memory.
@@ -101,7 +101,7 @@ class BackupDamageTest {
   void aWrongEntryUnderAValidChecksumIsFoundByTheReplay(int segment, String right, String wrong, String problem)
       throws IOException {
     SampleBackup sample = SampleBackup.copy("plain", temp.resolve("store"));
-    History history = History.all(new FileStore(new LinuxDisk(), sample.root()), BackupKeys.NONE).getFirst();
+    History history = History.all(new FileStore(Disks.preferLinux(), sample.root()), BackupKeys.NONE).getFirst();
     ObjectName name = Catalog.read(history).log().get(segment);
     ByteArrayOutputStream content = new ByteArrayOutputStream();
     history.read(name, content);

@@ -8,7 +8,7 @@ import dev.kvorum.backup.format.BackupKeys;
 import dev.kvorum.backup.format.History;
 import dev.kvorum.backup.format.ObjectName;
 import dev.kvorum.backup.format.Position;
-import dev.kvorum.env.linux.LinuxDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.store.FileStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ class BackupPruneTest {
 
   /// Its objects are empty, because only the replacement is read.
   private String addHistory(long clusterId, long revision, long millis) throws IOException {
-    History history = new History(new FileStore(new LinuxDisk(), sample.root()), BackupKeys.NONE, clusterId, 1);
+    History history = new History(new FileStore(Disks.preferLinux(), sample.root()), BackupKeys.NONE, clusterId, 1);
     for (ObjectName.Kind kind : List.of(ObjectName.Kind.GAP, ObjectName.Kind.SNAPSHOT)) {
       ObjectName name = new ObjectName(kind, 1, 9, new Position(9, 0, revision, millis), 1, 0);
       history.store().put(history.pathOf(name), 0, out -> {});
@@ -81,7 +81,7 @@ class BackupPruneTest {
 
   @Test
   void aHistoryThatBeganEmptyReplacesNothingAlthoughItHasKeysNow() throws IOException {
-    History later = History.all(new FileStore(new LinuxDisk(), sample.root()), BackupKeys.NONE).getFirst();
+    History later = History.all(new FileStore(Disks.preferLinux(), sample.root()), BackupKeys.NONE).getFirst();
     ObjectName tail = Objects.requireNonNull(later.tail());
     ObjectName next = new ObjectName(ObjectName.Kind.LOG, tail.sequence() + 1, tail.index(), tail.end(), 1, tail.id());
     SegmentHeader header =

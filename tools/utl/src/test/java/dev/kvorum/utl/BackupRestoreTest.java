@@ -7,7 +7,7 @@ import dev.kvorum.backup.format.History;
 import dev.kvorum.backup.format.LogRecord;
 import dev.kvorum.backup.restore.Catalog;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.linux.LinuxDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.store.FileStore;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.StateOptions;
@@ -87,7 +87,8 @@ class BackupRestoreTest {
 
   @Test
   void aTimeWithinASegmentStopsBeforeTheFirstLaterEntry() throws IOException {
-    Catalog catalog = Catalog.read(History.all(new FileStore(new LinuxDisk(), plain.root()), BackupKeys.NONE).get(0));
+    Catalog catalog =
+        Catalog.read(History.all(new FileStore(Disks.preferLinux(), plain.root()), BackupKeys.NONE).get(0));
     LogRecord put = LogRecord.next(catalog.history().readSegment(catalog.log().get(5)).records());
 
     assertThat(plain.restore(data, "--time", put.position().time()).status()).isZero();
@@ -165,6 +166,6 @@ class BackupRestoreTest {
   }
 
   private StateMachine open() throws IOException {
-    return StateMachine.open(new LinuxDisk(), db, StateOptions.defaults());
+    return StateMachine.open(Disks.preferLinux(), db, StateOptions.defaults());
   }
 }

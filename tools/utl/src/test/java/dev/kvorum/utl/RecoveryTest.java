@@ -2,7 +2,7 @@ package dev.kvorum.utl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.env.linux.LinuxDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
@@ -44,8 +44,8 @@ class RecoveryTest {
   /// What a follower holds and has not heard to be committed, though the client has its answer.
   private void receive(long index, String key) throws Exception {
     MemberConfig member = MemberConfig.of("a", data);
-    var mark = Wal.validSnapshots(new LinuxDisk(), member.walDir()).getLast();
-    Wal.Opened log = Wal.open(new LinuxDisk(), member.walDir(), mark, WalOptions.DEFAULT);
+    var mark = Wal.validSnapshots(Disks.preferLinux(), member.walDir()).getLast();
+    Wal.Opened log = Wal.open(Disks.preferLinux(), member.walDir(), mark, WalOptions.DEFAULT);
     byte[] put = RequestCodec.encode(RequestHeader.of(index), SavedDb.put(key, "value"));
     log.wal().append(HardState.EMPTY, List.of(Entry.normal(1, index, dev.kvorum.env.Bytes.wrap(put))));
     log.wal().sync();
@@ -82,7 +82,7 @@ class RecoveryTest {
   void aMemberInUseIsLeftAlone() throws Exception {
     MemberConfig member = MemberConfig.of("a", data);
     try (var inUse = dev.kvorum.bolt.Bolt.open(
-        new LinuxDisk(), member.dbFile(), dev.kvorum.bolt.BoltOptions.defaults())) {
+        Disks.preferLinux(), member.dbFile(), dev.kvorum.bolt.BoltOptions.defaults())) {
       assertThat(inUse.openReaders()).isZero();
       for (String command : List.of("recover", "defrag")) {
         assertThat(Run.of(command, "--data-dir", data, "--timeout=1ms").err()).contains("is in use");

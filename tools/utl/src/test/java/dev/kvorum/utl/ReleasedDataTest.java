@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.kvorum.api.mvccpb.KeyValue;
-import dev.kvorum.env.linux.LinuxDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.StateOptions;
 import dev.kvorum.state.keys.KeyRange;
@@ -94,7 +94,7 @@ class ReleasedDataTest {
   private static String keysAsJson(Path db) throws IOException {
     StringJoiner json = new StringJoiner(",", "\"kvs\":[", "]");
     Base64.Encoder base64 = Base64.getEncoder();
-    try (StateMachine state = StateMachine.open(new LinuxDisk(), db, StateOptions.defaults());
+    try (StateMachine state = StateMachine.open(Disks.preferLinux(), db, StateOptions.defaults());
         KvView view = state.view()) {
       for (byte[] record : view.range(KeyRange.all(), RangeOptions.LATEST).kvs()) {
         KeyValue kv = KeyValue.parseFrom(record);

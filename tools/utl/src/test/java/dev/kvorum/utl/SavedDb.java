@@ -1,7 +1,7 @@
 package dev.kvorum.utl;
 
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.linux.LinuxDisk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.state.RequestHeader;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.StateOptions;
@@ -22,7 +22,7 @@ final class SavedDb {
   static Path write(Path file, int puts) throws Exception {
     Path live = file.resolveSibling("live");
     byte[] pages;
-    try (StateMachine machine = StateMachine.open(new LinuxDisk(), live, StateOptions.defaults())) {
+    try (StateMachine machine = StateMachine.open(Disks.preferLinux(), live, StateOptions.defaults())) {
       for (int i = 1; i <= puts; i++) {
         machine.applier().apply(i, 1, RequestHeader.of(i), put("key" + i, "value"));
       }

@@ -1,5 +1,6 @@
 package dev.kvorum.api.tls;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -38,13 +39,15 @@ final class SystemRoots {
   static List<byte[]> read(Map<String, String> variables) throws IOException {
     String bundle = variables.getOrDefault("SSL_CERT_FILE", "");
     String directories = variables.getOrDefault("SSL_CERT_DIR", "");
+    boolean isUnix = File.separatorChar == '/'; // on Windows, any user may create `\etc`
     List<byte[]> roots = new ArrayList<>();
-    for (String file : bundle.isEmpty() ? BUNDLES : List.of(bundle)) {
+    for (String file : bundle.isEmpty() && isUnix ? BUNDLES : List.of(bundle)) {
       if (addFile(Path.of(file), roots)) {
         break;
       }
     }
-    for (String directory : (directories.isEmpty() ? DIRECTORIES : directories).split(":", -1)) {
+    String searched = directories.isEmpty() && isUnix ? DIRECTORIES : directories;
+    for (String directory : searched.split(File.pathSeparator, -1)) {
       if (!directory.isEmpty()) {
         addDirectory(directory, roots);
       }

@@ -17,8 +17,8 @@ import dev.kvorum.bolt.SalvageReport;
 import dev.kvorum.bolt.Surgery;
 import dev.kvorum.bolt.tool.Arguments.UsageException;
 import dev.kvorum.env.Disk;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.InvariantViolation;
-import dev.kvorum.env.Linux;
 import dev.kvorum.env.NativeText;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -79,7 +79,7 @@ public final class BoltTool {
 
   public static void main(String[] arguments) {
     PrintStream out = new PrintStream(new java.io.FileOutputStream(java.io.FileDescriptor.out), false, UTF_8);
-    int status = new BoltTool(Linux.require().disk(), System.in, out, System.err).run(NativeText.words(arguments));
+    int status = new BoltTool(Disks.preferLinux(), System.in, out, System.err).run(NativeText.words(arguments));
     out.flush();
     System.exit(status);
   }

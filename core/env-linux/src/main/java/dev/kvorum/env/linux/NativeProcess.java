@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import dev.kvorum.env.ChildProcess;
 import dev.kvorum.env.NativeText;
 import java.io.File;
 import java.io.IOException;
@@ -18,7 +19,7 @@ import java.util.Set;
 ///
 /// [ProcessBuilder] closes every descriptor above 2, passes on the signals that the launcher ignores, and re-encodes
 /// arguments. A child of a Go program has none of these effects.
-public record NativeProcess(int pid) {
+record NativeProcess(int pid) implements ChildProcess {
   private static final int EINTR = 4;
   private static final int ENOEXEC = 8;
   private static final int SIGCHLD = 17;
@@ -34,13 +35,8 @@ public record NativeProcess(int pid) {
   /// Descriptors that other threads may open between the listing and the start.
   private static final int DESCRIPTOR_MARGIN = 32;
 
-  /// Starts a program with `/dev/null` as its stdin, and with the stdout and stderr of this process.
-  ///
-  /// @param arguments beginning with the program's name
-  /// @param environment entries of the form `NAME=value`
-  /// @param descriptors the descriptors above 2 that stay open in the child
-  /// @throws IOException with the system's reason as its message, such as `permission denied`
-  public static NativeProcess start(
+  /// As [dev.kvorum.env.Linux#start].
+  static NativeProcess start(
       String file, List<String> arguments, List<String> environment, Set<Integer> descriptors) throws IOException {
     Posix.restoreSignal(SIGCHLD); // while it is ignored, the kernel discards exit statuses
     try (Arena arena = Arena.ofConfined()) {
@@ -69,9 +65,7 @@ public record NativeProcess(int pid) {
     }
   }
 
-  /// Waits for the end of the process. Call it once.
-  ///
-  /// @return the exit status, or 128 + N if signal N killed the process
+  @Override
   public int waitFor() {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = arena.allocate(JAVA_INT);

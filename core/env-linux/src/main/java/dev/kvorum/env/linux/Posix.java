@@ -117,17 +117,12 @@ public final class Posix {
     }
   }
 
-  /// Sends this process a signal; the JDK's own `raise` refuses those that have their default action.
-  public static void raise(int number) {
-    try (Arena arena = Arena.ofConfined()) {
-      call(RAISE, callState(arena), number, 0, 0);
-    }
-  }
-
   /// Ends this process by a signal whose default action does so. Returns if the signal is blocked, and in process 1.
   public static void dieOf(int number) {
     restoreSignal(number);
-    raise(number);
+    try (Arena arena = Arena.ofConfined()) {
+      call(RAISE, callState(arena), number, 0, 0); // the JDK's own `raise` refuses a signal with its default action
+    }
   }
 
   /// Calls a function of the C library that returns an int.

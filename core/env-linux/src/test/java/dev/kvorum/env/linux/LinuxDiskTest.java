@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.Disks;
-import dev.kvorum.env.Linux;
 import dev.kvorum.env.NativeText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -105,7 +104,7 @@ class LinuxDiskTest extends LocalDiskContract {
   @Test
   void theWarmUpDiskHasMappingsOfTheSameClass() throws Exception {
     try (DiskFile real = disk.open(directory.resolve("f"), Disk.OpenMode.CREATE);
-        DiskFile warmUp = Linux.require().warmUpDisk(4096).open(Path.of("/f"), Disk.OpenMode.CREATE);
+        DiskFile warmUp = new NativeLinux().warmUpDisk(4096).open(Path.of("/f"), Disk.OpenMode.CREATE);
         DiskFile.Mapping realMap = real.map(1L << 33);
         DiskFile.Mapping warmUpMap = warmUp.map(1L << 33)) {
       warmUp.write(bytes("abc"), 4094);

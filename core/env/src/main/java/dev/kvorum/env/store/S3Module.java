@@ -1,5 +1,6 @@
 package dev.kvorum.env.store;
 
+import dev.kvorum.env.Platform;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -9,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Loads the optional module `s3`, from the class path or from `kvorum-s3.jar` beside the program's only jar.
 final class S3Module {
+  private static final String UNIX_JAR = "(?s)/[^:]*/(kvorum|etcdctl)\\.jar";
+  private static final String WINDOWS_JAR = "\\p{Alpha}:\\\\[^;]*\\\\kvorum\\.jar";
+
   private static @Nullable ClassLoader loader;
 
   private S3Module() {}
@@ -32,7 +36,7 @@ final class S3Module {
       // The launchers pass one absolute path. The directory of any other application is not searched.
       String classPath = System.getProperty("java.class.path", "");
       URL[] jars =
-          classPath.matches("(?s)/[^:]*/(kvorum|etcdctl)\\.jar")
+          classPath.matches(Platform.IS_WINDOWS ? WINDOWS_JAR : UNIX_JAR)
               ? new URL[] {Path.of(classPath).resolveSibling("kvorum-s3.jar").toUri().toURL()}
               : new URL[0];
       loader = new URLClassLoader("s3", jars, S3Module.class.getClassLoader());

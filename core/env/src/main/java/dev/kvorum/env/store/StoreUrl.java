@@ -2,6 +2,7 @@ package dev.kvorum.env.store;
 
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.NativeText;
+import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -28,7 +29,8 @@ public sealed interface StoreUrl {
 
     @Override
     public String toString() {
-      return "file://" + StoreUrlSyntax.escape(NativeText.text(path));
+      String text = NativeText.text(path).replace(File.separatorChar, '/');
+      return (text.startsWith("/") ? "file://" : "file:///") + StoreUrlSyntax.escape(text);
     }
   }
 

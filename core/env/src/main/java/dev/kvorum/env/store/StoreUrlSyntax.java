@@ -1,9 +1,11 @@
 package dev.kvorum.env.store;
 
 import dev.kvorum.env.NativeText;
+import dev.kvorum.env.Platform;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.InvalidPathException;
 import java.text.ParseException;
 import java.util.HexFormat;
 import java.util.Map;
@@ -39,7 +41,12 @@ final class StoreUrlSyntax {
     require(
         (host.isEmpty() || host.equalsIgnoreCase("localhost")) && !path.isEmpty(),
         "a file URL needs three slashes and an absolute path, as in file:///var/backups/etcd");
-    return new StoreUrl.Directory(NativeText.path(path));
+    boolean hasDrive = Platform.IS_WINDOWS && path.matches("(?s)/\\p{Alpha}:.*"); // file:///C:/backups
+    try {
+      return new StoreUrl.Directory(NativeText.path(hasDrive ? path.substring(1) : path));
+    } catch (InvalidPathException e) {
+      throw new ParseException("a file URL has a character that this system does not allow in a path", 0);
+    }
   }
 
   private static StoreUrl bucket(String name, String path, Map<String, String> parameters) throws ParseException {

@@ -3,7 +3,7 @@ package dev.kvorum.state.keys;
 import com.sun.management.ThreadMXBean;
 import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.env.Linux;
+import dev.kvorum.env.Disks;
 import dev.kvorum.env.ThreadLoops;
 import dev.kvorum.state.StateOptions;
 import dev.kvorum.state.backend.Backend;
@@ -45,7 +45,7 @@ public final class KvBenchmark {
     this.keys = keys;
     this.value = new byte[valueBytes];
     random.nextBytes(value);
-    backend = Backend.open(Linux.require().disk(), file, BoltOptions.defaults());
+    backend = Backend.open(Disks.preferLinux(), file, BoltOptions.defaults());
     store = KvStore.open(backend, LeaseBinding.NONE, StateOptions.CHANGES_HELD_MAX, nobody -> {});
   }
 
@@ -79,7 +79,7 @@ public final class KvBenchmark {
     before = heap();
     resetPeak();
     long start = System.nanoTime();
-    backend = Backend.open(Linux.require().disk(), file, BoltOptions.defaults());
+    backend = Backend.open(Disks.preferLinux(), file, BoltOptions.defaults());
     long opened = System.nanoTime();
     long cpu = processCpu();
     Executor workers = new ThreadLoops(PROCESSORS).workers();

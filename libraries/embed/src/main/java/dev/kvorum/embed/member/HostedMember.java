@@ -135,7 +135,7 @@ public final class HostedMember {
 
   void start() throws IOException {
     if (disk == null) {
-      disk = plan.inMemory() ? new MemoryDisk() : Disks.ofThisMachine();
+      disk = plan.inMemory() ? new MemoryDisk() : Disks.durable();
     }
     MemberRun next = new MemberRun(plan, scheduler, disk, faults);
     try {

@@ -25,7 +25,7 @@ public final class DirectoryLayout {
   public static void prepare(Path dataDir, List<MemberPlan> plans) throws IOException {
     Disk disk;
     try {
-      disk = Disks.ofThisMachine();
+      disk = Disks.durable();
     } catch (UnsupportedOperationException e) {
       throw new IOException(e.getMessage(), e);
     }

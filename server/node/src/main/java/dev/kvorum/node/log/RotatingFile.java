@@ -2,6 +2,7 @@ package dev.kvorum.node.log;
 
 import dev.kvorum.env.DescriptorPaths;
 import dev.kvorum.env.NativeText;
+import dev.kvorum.env.Platform;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -13,7 +14,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,10 +41,10 @@ public final class RotatingFile implements WritableByteChannel {
   private static final DateTimeFormatter STAMP =
       DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH-mm-ss.SSS", Locale.ROOT);
   private static final String GZIP = ".gz";
-  private static final FileAttribute<?> PRIVATE =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+  private static final FileAttribute<?>[] PRIVATE = Platform.createdWith("rw-------");
   /// The mode follows the group, so that another group does not get the rights of this one.
-  private static final List<String> RIGHTS = List.of("unix:gid", "unix:mode", "unix:uid");
+  private static final List<String> RIGHTS =
+      Platform.IS_WINDOWS ? List.of() : List.of("unix:gid", "unix:mode", "unix:uid");
 
   private final Path path;
   private final String stem;

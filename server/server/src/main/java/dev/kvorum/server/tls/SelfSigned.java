@@ -2,6 +2,7 @@ package dev.kvorum.server.tls;
 
 import dev.kvorum.api.tls.Der;
 import dev.kvorum.api.tls.Pem;
+import dev.kvorum.env.Platform;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -12,8 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -62,7 +61,7 @@ record SelfSigned(Path certificate, Path key) {
     Path home = directory.toAbsolutePath();
     SelfSigned files = new SelfSigned(home.resolve("cert.pem"), home.resolve("key.pem"));
     if (!Files.exists(files.certificate) || !Files.exists(files.key)) {
-      Files.createDirectories(home, only(home, "rwx------"));
+      Files.createDirectories(home, Platform.createdWith("rwx------"));
       files.make(hosts, YEAR.multipliedBy(years));
     }
     return files;
@@ -88,16 +87,9 @@ record SelfSigned(Path certificate, Path key) {
   private void writeSecret(byte[] secret) throws IOException {
     Files.deleteIfExists(key);
     Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-    try (SeekableByteChannel file = Files.newByteChannel(key, options, only(key, "rw-------"))) {
+    try (SeekableByteChannel file = Files.newByteChannel(key, options, Platform.createdWith("rw-------"))) {
       file.write(ByteBuffer.wrap(secret));
     }
-  }
-
-  /// Empty where the file system has no POSIX permissions.
-  private static FileAttribute<?>[] only(Path path, String permissions) {
-    return path.getFileSystem().supportedFileAttributeViews().contains("posix")
-        ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))}
-        : new FileAttribute<?>[0];
   }
 
   // ---- RFC 5280 ----
