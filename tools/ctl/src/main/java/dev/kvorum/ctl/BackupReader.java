@@ -8,7 +8,6 @@ import dev.kvorum.cli.ToolException;
 import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.KeyValue;
 import dev.kvorum.env.NativeText;
-import dev.kvorum.env.Platform;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.File;
@@ -123,14 +122,16 @@ final class BackupReader implements AutoCloseable {
     return new Child(process, new DataInputStream(process.getInputStream()), own);
   }
 
-  /// The words that start `etcdutl`. Its `.cmd` launcher would interpret characters of a URL, such as `&`.
+  /// The words that start `etcdutl`. `etcdctl.cmd` names the main class instead of a launcher, because cmd.exe would
+  /// interpret characters of a URL, such as `&`.
   private static List<String> etcdutl() {
-    if (!Platform.IS_WINDOWS) {
+    String mainClass = System.getProperty("kvorum.etcdutl.main");
+    if (mainClass == null) {
       return List.of(System.getProperty("kvorum.etcdutl", "etcdutl")); // bin/etcdctl sets the property
     }
-    List<String> words = new ArrayList<>(List.of(System.getProperty("java.home") + "\\bin\\java.exe"));
+    List<String> words = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
     words.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-    words.addAll(List.of("-cp", System.getProperty("java.class.path"), "dev.kvorum.utl.Main"));
+    words.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
     return words;
   }
 
