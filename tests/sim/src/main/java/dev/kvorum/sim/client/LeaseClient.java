@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// it renewed it last, and when it learned that it is gone.
 public final class LeaseClient {
   private static final int RENEWALS_PER_STREAM_MAX = 6;
+  private static final long PAUSE_NANOS_MAX = 3_000_000_000L;
 
   private final Cluster cluster;
   private final Scheduler scheduler;
@@ -48,9 +49,10 @@ public final class LeaseClient {
         null,
         "lease" + number,
         () -> {
-          while (!cluster.isHealing()) {
-            scheduler.sleep(random.nextLong(3_000_000_000L));
+          scheduler.sleep(random.nextLong(PAUSE_NANOS_MAX));
+          while (!cluster.isHealing()) { // a later lease could expire after the last read of the run
             hold();
+            scheduler.sleep(random.nextLong(PAUSE_NANOS_MAX));
           }
         });
   }
