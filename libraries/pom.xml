@@ -50,7 +50,8 @@
         <pluginManagement>
           <plugins>
             <plugin>
-              <!-- The descriptor is added to the finished jar, because the compiler cannot see relocated packages. -->
+              <!-- The descriptor is added to the finished jar, because the compiler cannot see relocated packages.
+                   The plugin writes local times, so .mvn/jvm.config sets the time zone. -->
               <groupId>org.moditect</groupId>
               <artifactId>moditect-maven-plugin</artifactId>
               <executions>
