@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,6 +45,7 @@ class NativeTextTest {
   }
 
   @SeededTest
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs file names that are not UTF-8")
   void everyByteOfANameSurvives(long seed) throws IOException {
     SplittableRandom random = new SplittableRandom(seed);
     for (int i = 0; i < 2_000; i++) {
@@ -88,6 +91,7 @@ class NativeTextTest {
   /// Also from within a directory whose name the JVM cannot read, and with a locale that knows no letters but English.
   @ParameterizedTest
   @ValueSource(strings = {"C.UTF-8", "C"})
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs file names that are not UTF-8")
   void wordsAndVariablesLeadToTheDirectoriesTheyName(String locale) throws Exception {
     Path here = Files.createDirectory(directory.resolve(NativeText.path(latin1("où"))));
     List<Path> places = new ArrayList<>();

@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /// `/proc` is a mount point on every Linux.
 class SyncNamesTest {
@@ -25,12 +27,14 @@ class SyncNamesTest {
       };
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc as a mount point")
   void allDirectoriesOfTheVolumeAreSyncedAndNoneAboveIt() throws IOException {
     disk.syncNames(Path.of("/proc/self/fd/new"));
     assertThat(synced).containsExactly("/proc/self/fd", "/proc/self", "/proc");
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc as a mount point")
   void theNameOfAMountPointIsNotSynced() throws IOException {
     disk.syncNames(Path.of("/proc"));
     assertThat(synced).isEmpty();

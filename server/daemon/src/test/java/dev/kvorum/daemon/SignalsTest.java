@@ -15,8 +15,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /// Sends signals to a process of its own.
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs GNU env and the signals of Linux")
 class SignalsTest {
   /// The shell command that ignores these signals.
   private static final String IGNORING = "trap '' HUP INT TERM; ";

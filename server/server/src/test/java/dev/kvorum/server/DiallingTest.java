@@ -13,6 +13,8 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class DiallingTest {
@@ -30,6 +32,7 @@ class DiallingTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs 127.0.0.7 as a local address")
   void othersAreDialledFromThere() throws Exception {
     InetAddress from = InetAddress.ofLiteral("127.0.0.7");
     EventLoops loops = new EventLoops(1);

@@ -29,6 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
@@ -143,6 +145,7 @@ class DirectoryUseTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "only the Linux disk gives files away")
   void whatRootWritesInSomebodysDirectoryIsTheirs() throws Exception {
     assumeTrue(Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0), "only root can give files away");
     Path data = Files.createDirectory(directory.resolve("data"));

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the program in `src/test/resources/application` with nothing but the published jars.
@@ -51,6 +53,7 @@ class ApplicationTest {
 
   /// With native access, the member uses the relocated `env-linux`.
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the Linux disk")
   void onTheModulePathTheLinesReachTheApplicationsSlf4j(@TempDir Path directory) throws Exception {
     String logging = Jvm.path(List.of(Jars.logging("slf4j-2"), Jars.logging("simple-2")));
     List<String> output =

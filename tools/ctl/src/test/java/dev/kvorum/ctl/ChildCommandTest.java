@@ -9,12 +9,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class ChildCommandTest {
   @TempDir private Path directory;
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "the JDK passes only text to a process")
   void anyBytesReachTheCommand() throws IOException {
     Path seen = directory.resolve("seen");
     String word = "a 'é' \"$HOME\" %s \\n \udcff\n\n";

@@ -8,7 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
+@EnabledOnOs(value = OS.LINUX, disabledReason = "finds orphans through /proc")
 class ProcessTreeTest {
   /// Prints the IDs of a child without an environment and of an orphan.
   private static final String SCRIPT = "env -i sleep 60 & echo $!; echo $(sleep 60 >/dev/null & echo $!); wait";

@@ -14,6 +14,8 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /// What both disks on the machine's file system must do in addition.
 abstract class LocalDiskContract extends DiskContract {
@@ -31,6 +33,7 @@ abstract class LocalDiskContract extends DiskContract {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc/locks")
   void aFileThatAPortableDiskHasLockedIsRefusedAndStaysLocked() throws Exception {
     Path path = directory.resolve("db");
     try (DiskFile held = Disks.portable().open(path, Disk.OpenMode.CREATE)) {
@@ -62,6 +65,7 @@ abstract class LocalDiskContract extends DiskContract {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the system calls of Linux")
   void aFlockIsRefusedWhileAGoProgramHoldsOne() throws Exception {
     Path path = directory.resolve("db");
     try (DiskFile file = disk.open(path, Disk.OpenMode.CREATE)) {

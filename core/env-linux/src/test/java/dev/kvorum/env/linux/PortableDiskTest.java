@@ -21,6 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /// In this module, because the tests of its locks need the Linux disk as the other party.
 class PortableDiskTest extends LocalDiskContract {
@@ -29,6 +31,7 @@ class PortableDiskTest extends LocalDiskContract {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc/locks")
   void closingASecondHandleKeepsTheLock() throws Exception {
     Path path = directory.resolve("0.wal");
     try (DiskFile segment = disk.open(path, Disk.OpenMode.CREATE)) {
@@ -42,6 +45,7 @@ class PortableDiskTest extends LocalDiskContract {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc/locks")
   void aDiskOfAnotherClassLoaderIsRefusedAndDoesNotReleaseTheLock() throws Exception {
     Path path = directory.resolve("db");
     URL[] env = {Disks.class.getProtectionDomain().getCodeSource().getLocation()};
@@ -61,6 +65,7 @@ class PortableDiskTest extends LocalDiskContract {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the system calls of Linux")
   void etcdsLockOnASegmentExcludesIt() throws Exception {
     Path path = directory.resolve("0.wal");
     try (DiskFile etcd = new LinuxDisk().open(path, Disk.OpenMode.CREATE);
@@ -108,6 +113,7 @@ class PortableDiskTest extends LocalDiskContract {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc/locks")
   void anInterruptNeitherClosesTheFileNorIsLost() throws Exception {
     Path path = directory.resolve("db");
     Thread.currentThread().interrupt();
@@ -138,6 +144,7 @@ class PortableDiskTest extends LocalDiskContract {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc/self/fd")
   void closedFilesLeaveNoDescriptor() throws Exception {
     Path path = directory.resolve("f");
     disk.open(path, Disk.OpenMode.CREATE).close();

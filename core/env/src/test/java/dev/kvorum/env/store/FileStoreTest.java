@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -52,6 +54,7 @@ class FileStoreTest {
   @CsvSource({
     "2770, 2770, 660", "775, 2770, 660", "2777, 2770, 660", "755, 700, 600", "1777, 700, 600"
   })
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the set-group-ID bit of Linux")
   void theGroupKeepsItsAccessOnlyInASharedDirectory(String volume, String directories, String files)
       throws IOException {
     Files.setAttribute(root, "unix:mode", Integer.parseInt(volume, 8));

@@ -25,6 +25,7 @@ import java.util.TimeZone;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.condition.OS;
 
 /// The program around the sockets under test. It provides their threads, and notices what they leave in the process.
 final class Application {
@@ -96,9 +97,13 @@ final class Application {
     return Map.copyOf(System.getProperties());
   }
 
-  /// The selectors and TCP sockets of this process. The JDK keeps one unix socket for itself.
+  /// The selectors and TCP sockets of this process. The JDK keeps one unix socket for itself. Empty on other
+  /// systems than Linux, where only the other leftovers are checked.
   private static Set<String> networkDescriptors() {
     Set<String> found = new HashSet<>();
+    if (!OS.LINUX.isCurrentOs()) {
+      return found;
+    }
     try (Stream<Path> all = Files.list(Path.of("/proc/self/fd"))) {
       String unix = Files.readString(Path.of("/proc/self/net/unix"));
       for (Path descriptor : all.toList()) {

@@ -24,6 +24,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class AuditLogTest {
@@ -111,6 +113,7 @@ class AuditLogTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /dev/full")
   void aFullDiskHoldsUpNobodyAndWhatItCostIsCounted() throws Exception {
     Path path = Files.createSymbolicLink(directory.resolve("audit.log"), Path.of("/dev/full"));
     AuditLog log = open(path);

@@ -15,6 +15,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Outputs that fail, hold up, go and come back.
@@ -113,6 +115,7 @@ class LineWriterTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /dev/full")
   void loggingResumesOnceAFullDiskHasRoom() throws Exception {
     Path log = Files.createSymbolicLink(directory.resolve("log"), Path.of("/dev/full"));
     LineWriter writer = writerTo(new LogFile(log));

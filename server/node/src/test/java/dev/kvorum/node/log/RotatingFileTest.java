@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class RotatingFileTest {
@@ -131,6 +133,7 @@ class RotatingFileTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs file names that are not UTF-8")
   void theNextFileHasTheRightsOfTheLastAndTheBytesOfItsName() throws IOException {
     Path path = directory.resolve(NativeText.name("donn\uDCE9es.log"));
     try (RotatingFile file = new RotatingFile(path, new Rotation(1, 0, 1, false, true), clock)) {
