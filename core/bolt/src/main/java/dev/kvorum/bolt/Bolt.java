@@ -55,7 +55,8 @@ public final class Bolt implements AutoCloseable {
     this.file = file;
     this.pageSize = meta.pageSize();
     this.fileBytes = file.size();
-    this.mapped = map(Math.max(fileBytes, options.initialMapBytes()));
+    long aheadBytes = options.initialMapBytes();
+    this.mapped = map(aheadBytes > fileBytes && file.canMapAhead(aheadBytes) ? aheadBytes : fileBytes);
     try {
       Pages pages = new Pages(mapped.mapping, pageSize, meta.pageCount(), file.path());
       if (!options.readOnly()) {

@@ -7,7 +7,8 @@ package dev.kvorum.bolt;
 /// @param syncFreelist writes the free page list with each commit, for bbolt's sake, which then opens faster. That costs
 ///     each commit eight bytes per free page, ten million of them 80 MB: the reason why etcd does without. We walk all
 ///     pages at opening in any case
-/// @param initialMapBytes address space mapped at once; larger files are mapped in whole. Costs no memory
+/// @param initialMapBytes address space mapped at once, if the process can spare it; larger files are mapped in whole.
+///     Costs no memory
 /// @param pageSize bytes per page of a file created by this open, a power of two from 1024 to 65536
 public record BoltOptions(
     boolean readOnly, boolean noSync, boolean syncFreelist, long initialMapBytes, int pageSize) {

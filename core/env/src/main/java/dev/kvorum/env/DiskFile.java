@@ -44,6 +44,11 @@ public interface DiskFile extends ReadableFile, AutoCloseable {
   /// through. Reading past the file's end is an error, as it is with mmap.
   Mapping map(long length) throws IOException;
 
+  /// Whether the process can spare `length` bytes of address space for a view that reaches far past the end.
+  default boolean canMapAhead(long length) {
+    return true;
+  }
+
   /// BSD `flock`, what bbolt uses. The record lock of another opening may exclude it, too.
   ///
   /// @return false when another holder excludes it

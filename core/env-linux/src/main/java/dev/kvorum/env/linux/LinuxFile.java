@@ -4,6 +4,7 @@ import dev.kvorum.env.DiskFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -89,7 +90,14 @@ final class LinuxFile implements DiskFile {
   @Override
   public Mapping map(long length) throws IOException {
     Arena scope = Arena.ofShared();
-    return new NativeMapping(Posix.map(descriptor(), length, path, scope), () -> unmap(scope));
+    MemorySegment segment = Posix.map(descriptor(), length, path, scope);
+    return new NativeMapping(segment, PageCache.IS_NEEDED ? new PageCache(descriptor()) : null, () -> unmap(scope));
+  }
+
+  /// The JVM takes up to half of a limit, and a defragmentation or a snapshot maps further files.
+  @Override
+  public boolean canMapAhead(long length) {
+    return length <= Posix.addressSpaceBytesMax() / 8;
   }
 
   private void unmap(Arena scope) {

@@ -6,6 +6,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /// A view of native memory. It is the only class of mapping that `bin/etcd` uses, so the JIT compiler inlines its
 /// methods into the searches of the storage engine.
@@ -14,13 +15,16 @@ final class NativeMapping implements DiskFile.Mapping {
   private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   private final MemorySegment segment;
+  private final @Nullable PageCache cache;
   private final Runnable onClose;
   private final SeenPages seen = new SeenPages();
   private final AtomicBoolean closed = new AtomicBoolean();
 
+  /// @param cache to ask instead of `mincore`; it is closed with this mapping
   /// @param onClose ends the scope of `segment`
-  NativeMapping(MemorySegment segment, Runnable onClose) {
+  NativeMapping(MemorySegment segment, @Nullable PageCache cache, Runnable onClose) {
     this.segment = segment;
+    this.cache = cache;
     this.onClose = onClose;
   }
 
@@ -65,7 +69,7 @@ final class NativeMapping implements DiskFile.Mapping {
     if (page > last) {
       return true;
     }
-    if (!Posix.isInMemory(segment, from, length)) {
+    if (!isInMemory(from, length, page, last)) {
       return false;
     }
     for (; page <= last; page++) {
@@ -74,9 +78,20 @@ final class NativeMapping implements DiskFile.Mapping {
     return true;
   }
 
+  private boolean isInMemory(long from, long length, long firstUnseenPage, long lastPage) {
+    if (cache != null) {
+      return cache.holds(firstUnseenPage, lastPage);
+    }
+    // without a file, these are pages of the process's own memory
+    return PageCache.IS_NEEDED || Posix.isInMemory(segment, from, length);
+  }
+
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
+      if (cache != null) {
+        cache.close();
+      }
       onClose.run();
     }
   }

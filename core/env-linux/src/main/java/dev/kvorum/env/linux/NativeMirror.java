@@ -27,6 +27,7 @@ final class NativeMirror implements MemoryDisk.Mirror {
   public DiskFile.Mapping mapping(Runnable onClose) {
     return new NativeMapping(
         memory.asReadOnly(),
+        null,
         () -> {
           onClose.run();
           scope.close();

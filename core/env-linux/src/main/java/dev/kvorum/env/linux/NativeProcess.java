@@ -12,7 +12,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 
 /// A child process, started by posix_spawn(3). All text is [NativeText].
@@ -55,7 +54,7 @@ record NativeProcess(int pid) implements ChildProcess {
           return start("/bin/sh", script, environment, descriptors);
         }
         if (error != 0) {
-          throw new IOException(reason(error, arena));
+          throw new IOException(Posix.reason(error));
         }
         return new NativeProcess(pid.get(JAVA_INT, 0));
       } finally {
@@ -74,7 +73,7 @@ record NativeProcess(int pid) implements ChildProcess {
         result = Posix.call("waitpid", pid, state.address(), 0);
       } while (result == -EINTR);
       if (result != pid) {
-        throw new IllegalStateException("waitpid: " + reason(-result, arena));
+        throw new IllegalStateException("waitpid: " + Posix.reason(-result));
       }
       int status = state.get(JAVA_INT, 0);
       int signal = status & 0x7f;
@@ -120,12 +119,6 @@ record NativeProcess(int pid) implements ChildProcess {
       }
     }
     return highest;
-  }
-
-  private static String reason(int error, Arena arena) {
-    MemorySegment text = arena.allocate(STRUCT_BYTES);
-    Posix.call("__xpg_strerror_r", error, text.address(), STRUCT_BYTES);
-    return text.getString(0).toLowerCase(Locale.ROOT);
   }
 
   /// The address of a C string.

@@ -18,6 +18,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.OptionalLong;
 
 /// The few system calls the JDK does not offer: locks that Go's programs respect, maps past the end of a file, reserved
@@ -35,6 +36,7 @@ public final class Posix {
   private static final short F_WRLCK = 1;
   private static final int PROT_READ = 1;
   private static final int MAP_SHARED = 1;
+  private static final int RWF_NOWAIT = 8;
   private static final int SEEK_DATA = 3;
   private static final int SEEK_HOLE = 4;
   private static final int EINTR = 4;
@@ -45,7 +47,8 @@ public final class Posix {
   private static final int MCL_CURRENT = 1;
   private static final int MCL_FUTURE = 2;
   private static final int MCL_ONFAULT = 4;
-  private static final int ENOSPC = 28;
+  private static final int RLIMIT_AS = 9;
+  private static final int REASON_BYTES_MAX = 256;
   private static final int AT_SYMLINK_NOFOLLOW = 0x100;
   private static final int ROOT = 0;
   private static final int EOPNOTSUPP = 95;
@@ -71,6 +74,7 @@ public final class Posix {
   private static final MemorySegment MMAP = function("mmap");
   private static final MemorySegment MUNMAP = function("munmap");
   private static final MemorySegment MINCORE = function("mincore");
+  private static final MemorySegment PREADV2 = function("preadv2");
   static final long PAGE_BYTES = pageBytes();
   private static final MemorySegment FALLOCATE = function("posix_fallocate");
   private static final MemorySegment SIGNAL = function("signal");
@@ -271,6 +275,26 @@ public final class Posix {
     }
   }
 
+  /// The limit of `ulimit -v`.
+  static long addressSpaceBytesMax() {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment limits = arena.allocate(JAVA_LONG, 2);
+      long soft = call("getrlimit", RLIMIT_AS, limits.address()) == 0 ? limits.get(JAVA_LONG, 0) : -1;
+      return soft < 0 ? Long.MAX_VALUE : soft;
+    }
+  }
+
+  /// Whether the byte of a file at `position` can be read without waiting for the disk. Not all file systems can tell,
+  /// and that counts as not.
+  static boolean isCached(int fd, long position) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment vector = arena.allocate(JAVA_LONG, 3); // struct iovec, and its buffer
+      vector.setAtIndex(JAVA_LONG, 0, vector.address() + 2 * Long.BYTES);
+      vector.setAtIndex(JAVA_LONG, 1, 1);
+      return call(PREADV2, callState(arena), fd, vector.address(), 1, position, RWF_NOWAIT, 0) == 1;
+    }
+  }
+
   /// Whether the system holds all pages of these bytes of `map` in memory. What it cannot tell counts as not.
   static boolean isInMemory(MemorySegment map, long from, long length) {
     long first = (map.address() + from) / PAGE_BYTES * PAGE_BYTES;
@@ -328,8 +352,15 @@ public final class Posix {
   }
 
   private static IOException failure(String call, Path file, int errno) {
-    return errno == ENOSPC
-        ? new IOException(call + " " + file + ": no space left on device")
-        : new IOException(call + " " + file + ": errno " + errno);
+    return new IOException(call + " " + file + ": " + reason(errno));
+  }
+
+  /// The C library's text for an error number, in lower case as Go has it.
+  static String reason(int errno) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment text = arena.allocate(REASON_BYTES_MAX);
+      call("__xpg_strerror_r", errno, text.address(), REASON_BYTES_MAX);
+      return text.getString(0).toLowerCase(Locale.ROOT);
+    }
   }
 }
