@@ -1,6 +1,8 @@
 package dev.kvorum.daemon;
 
 import dev.kvorum.server.metrics.ProcessMetrics;
+import dev.kvorum.server.net.Connections;
+import java.io.IOException;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,6 +15,16 @@ public final class Descriptors {
   private static final Duration EVERY = Duration.ofMinutes(1);
 
   private Descriptors() {}
+
+  /// Refuses, as etcd does, a limit that leaves no descriptors for clients.
+  static void requireEnough() throws IOException {
+    long limit = ProcessMetrics.maxFiles();
+    if (limit > 0 && limit <= Connections.DESCRIPTORS_KEPT) {
+      throw new IOException(
+          "file descriptor limit of etcd process is too low; please set higher: it is " + limit + ", and clients get"
+              + " only what exceeds " + Connections.DESCRIPTORS_KEPT);
+    }
+  }
 
   /// From now until the process ends.
   public static void watch() {

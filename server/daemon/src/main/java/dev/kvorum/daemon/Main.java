@@ -3,6 +3,7 @@ package dev.kvorum.daemon;
 import dev.kvorum.api.net.NameCache;
 import dev.kvorum.daemon.log.LogMarkers;
 import dev.kvorum.daemon.log.Logs;
+import dev.kvorum.daemon.systemd.InitDaemon;
 import dev.kvorum.daemon.warmup.WarmUp;
 import dev.kvorum.env.Linux;
 import dev.kvorum.env.NativeText;
@@ -121,6 +122,7 @@ public final class Main {
     warnIfPortable();
     StartupCache.warnIfUnused();
     try {
+      Descriptors.requireEnough();
       ServerConfig located = FallbackDataDirectory.apply(config);
       Ending ending = serveUntilToldToStop(located, signals, true);
       while (ending == null) {

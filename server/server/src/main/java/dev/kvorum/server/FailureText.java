@@ -3,8 +3,8 @@ package dev.kvorum.server;
 import dev.kvorum.env.FailureReason;
 import dev.kvorum.server.net.NetworkAddress;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.SocketAddress;
+import java.net.SocketException;
 import java.nio.channels.UnresolvedAddressException;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,7 @@ final class FailureText {
       if (at instanceof UnresolvedAddressException) {
         return "no such host";
       }
-      if (at instanceof BindException && at.getMessage() != null) {
+      if (at instanceof SocketException && at.getMessage() != null) {
         return FailureReason.lowerFirst(at.getMessage().replaceFirst(" \\(.*\\)$", ""));
       }
     }

@@ -1,5 +1,6 @@
 package dev.kvorum.cli;
 
+import dev.kvorum.env.ServiceUnit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -75,12 +76,24 @@ public final class Program {
       Thread.currentThread().interrupt();
       status = ExitStatus.INTERRUPTED;
       message = "interrupted";
+    } catch (OutOfMemoryError noThread) { // a full heap ends the JVM by itself
+      status = ExitStatus.ERROR;
+      message = String.valueOf(noThread.getMessage());
     }
     terminal.out().flush();
     if (!message.isEmpty()) {
       terminal.err().text("Error: ").line(message).text(advice);
+      hint(terminal.err(), message);
     }
     return status;
+  }
+
+  /// Under systemd, names the settings of the unit that can cause `failure`.
+  public static void hint(Output err, String failure) {
+    String hint = ServiceUnit.hint(failure);
+    if (!hint.isEmpty()) {
+      err.text("Hint: ").line(hint);
+    }
   }
 
   private void perform(List<String> words, Terminal terminal) throws ToolException, IOException, InterruptedException {

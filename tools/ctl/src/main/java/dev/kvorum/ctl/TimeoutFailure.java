@@ -1,6 +1,7 @@
 package dev.kvorum.ctl;
 
 import dev.kvorum.cli.Output;
+import dev.kvorum.cli.Program;
 import dev.kvorum.cli.ToolException;
 
 /// Ends a command with etcd's `context deadline exceeded`, which scripts match. A log line before it names the cause.
@@ -22,5 +23,6 @@ final class TimeoutFailure extends ToolException {
 
   static void log(Output err, String reason) {
     LogLines.write(err, "warn", "request failed", "error", reason);
+    Program.hint(err, reason);
   }
 }

@@ -20,6 +20,7 @@ import dev.kvorum.env.Disk;
 import dev.kvorum.env.Disks;
 import dev.kvorum.env.InvariantViolation;
 import dev.kvorum.env.NativeText;
+import dev.kvorum.env.ServiceUnit;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -102,7 +103,8 @@ public final class BoltTool {
   }
 
   private int failed(String message) {
-    err.println("Error: " + message);
+    String hint = ServiceUnit.hint(message);
+    err.println("Error: " + message + (hint.isEmpty() ? "" : "\nHint: " + hint));
     return 1;
   }
 

@@ -2,6 +2,7 @@ package dev.kvorum.daemon.log;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
+import dev.kvorum.daemon.systemd.Journal;
 import dev.kvorum.env.FailureReason;
 import dev.kvorum.node.log.LogFile;
 import dev.kvorum.node.log.RotatingFile;
@@ -47,17 +48,22 @@ public final class Logs {
     context.reset();
     context.setMaxCallerDataDepth(32);
     context.addTurboFilter(new ThrowAwayFilter());
-    List<WritableByteChannel> outputs;
+    StandardStream stderr = new StandardStream(FileDescriptor.err);
+    List<WritableByteChannel> outputs = List.of(stderr);
+    String noJournal = null;
     try {
-      outputs = open(logging);
+      // The configuration allows no other output beside the journal.
+      outputs = logging.outputs().contains(JOURNAL) ? List.of(Journal.open(stderr)) : open(logging);
+    } catch (IOException e) {
+      noJournal = e.getMessage();
     } catch (ValueException e) {
-      attach(context, FALLBACK, List.of(new StandardStream(FileDescriptor.err)));
+      attach(context, FALLBACK, outputs);
       throw e;
     }
     attach(context, logging, outputs);
     quietLibraries(context, logging.level());
-    if (logging.outputs().contains(JOURNAL)) {
-      logger().info("the journal is written through stderr");
+    if (noJournal != null) {
+      logger().atWarn().addKeyValue("error", noJournal).log("can't find journal; logging to stderr");
     }
   }
 
@@ -148,7 +154,7 @@ public final class Logs {
     for (String output : logging.outputs()) {
       outputs.add(
           switch (output) {
-            case "default", "stderr", JOURNAL -> new StandardStream(FileDescriptor.err);
+            case "default", "stderr" -> new StandardStream(FileDescriptor.err);
             case "stdout" -> new StandardStream(FileDescriptor.out);
             default -> openFile(output, logging);
           });

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.StackTraceElementProxy;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.encoder.EncoderBase;
+import dev.kvorum.env.ServiceUnit;
 import dev.kvorum.env.log.CallSite;
 import dev.kvorum.env.log.JsonText;
 import java.nio.charset.StandardCharsets;
@@ -20,8 +21,8 @@ import org.slf4j.event.KeyValuePair;
 /// Makes a line of one event in the shape that zap gives etcd's lines.
 ///
 /// JSON: `level`, `ts`, `logger` (for named loggers only), `caller`, `msg`, the event's own keys in their order,
-/// `error`, and from error upwards `stacktrace`. Console: time, level, logger, caller and message between tabs, then
-/// the keys as one JSON object, then the stack trace on lines of its own.
+/// `error`, under systemd a `hint` at its cause, and from error upwards `stacktrace`. Console: time, level, logger,
+/// caller and message between tabs, then the keys as one JSON object, then the stack trace on lines of its own.
 final class ZapEncoder extends EncoderBase<ILoggingEvent> {
   /// Loggers by these names are named in the line; all others are known by their caller.
   private static final List<String> NAMED = List.of("raft", "bbolt", "etcd-client", "client");
@@ -96,20 +97,26 @@ final class ZapEncoder extends EncoderBase<ILoggingEvent> {
 
   private static void fields(StringBuilder to, ILoggingEvent event, JsonText json) {
     List<KeyValuePair> pairs = event.getKeyValuePairs();
-    boolean hasError = false;
+    String error = null;
+    boolean hasHint = false;
     boolean first = to.isEmpty();
     if (pairs != null) {
       for (KeyValuePair pair : pairs) {
-        hasError |= pair.key.equals("error");
+        error = pair.key.equals("error") ? String.valueOf(pair.value) : error;
+        hasHint |= pair.key.equals("hint");
         json.field(first ? to : to.append(json.comma()), pair.key, pair.value);
         first = false;
       }
     }
     IThrowableProxy thrown = event.getThrowableProxy();
-    if (thrown != null && !hasError) {
+    if (thrown != null && error == null) {
       String message = thrown.getMessage();
-      String text = message == null || message.isEmpty() ? thrown.getClassName() : message;
-      json.field(first ? to : to.append(json.comma()), "error", text);
+      error = message == null || message.isEmpty() ? thrown.getClassName() : message;
+      json.field(first ? to : to.append(json.comma()), "error", error);
+    }
+    String hint = error == null || hasHint || event.getLevel() == Level.INFO ? "" : ServiceUnit.hint(error);
+    if (!hint.isEmpty()) {
+      json.field(to.append(json.comma()), "hint", hint);
     }
   }
 

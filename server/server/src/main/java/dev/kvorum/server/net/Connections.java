@@ -16,7 +16,7 @@ import jdk.net.ExtendedSocketOptions;
 /// segment.
 public final class Connections {
   /// The descriptors that etcd reserves for everything except client connections.
-  private static final int DESCRIPTORS_KEPT = 150;
+  public static final int DESCRIPTORS_KEPT = 150;
 
   private static final int SILENT_SECONDS = 30;
   private static final int PROBE_SECONDS = 15;
