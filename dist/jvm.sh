@@ -67,6 +67,7 @@ is_java_25() {
   # a link, or a program that chooses a Java
   case $("$java" -Xmx16m -XX:+UseSerialGC -version 2>&1) in
     *' version "25'[.\"-]*) ;;
+    *'during initialization of VM'*) ;; # a limit or a sandbox, and no reason to blame the version
     *) return 1 ;;
   esac
 }
@@ -90,6 +91,91 @@ case $home in
 esac
 jar=$home/lib/kvorum.jar
 
+# Sets space_bytes, data_bytes and tasks to the limits on address space, data and threads, or to nothing.
+read_limits() {
+  space_bytes='' data_bytes='' tasks=''
+  [ -r /proc/self/limits ] || return 0
+  while read -r _ first second third _; do
+    case $first:$second:$third in
+      data:size:[0-9]*) data_bytes=$third ;;
+      processes:[0-9]*) tasks=$second tasks_setting='LimitNPROC= (ulimit -u)' ;;
+      address:space:[0-9]*) space_bytes=$third && break ;;
+      address:*) break ;;
+    esac
+  done </proc/self/limits
+}
+read_limits
+
+# Lowers memory_kib to what the setting $1, of $2 bytes, leaves: beyond the first $3 MiB, one part in $4.
+lower_to_setting() {
+  [ $(($2 >> 20)) -ge $(($3 + $4 * least_mib)) ] ||
+    fail "$1 allows $(($2 >> 20)) MiB; this needs at least $(($3 + $4 * least_mib)) MiB"
+  lower_to $((($2 - ($3 << 20)) / $4))
+}
+
+# Lowers memory_kib, but not below $1 MiB, until a JVM fits into the limits, and sets space_options for that.
+space_options=
+fit_into_limits() {
+  least_mib=$1
+  # Classes, code and stacks come first. Mapped databases take half of the remaining address space.
+  [ -z "$data_bytes" ] || lower_to_setting 'LimitDATA= (ulimit -d)' "$data_bytes" 192 1
+  [ -n "$space_bytes" ] || return 0
+  lower_to_setting 'LimitAS= (ulimit -v)' "$space_bytes" 512 2
+  space_options=-XX:CompressedClassSpaceSize=64m
+  export MALLOC_ARENA_MAX=1 # each further one reserves 64 MiB
+}
+
+# The same for a tool, whose JVM would take its sizes from the machine's memory alone.
+limit_tool() {
+  [ -n "$space_bytes$data_bytes" ] || return 0
+  find_memory
+  fit_into_limits 64
+  space_options="$space_options -XX:ReservedCodeCacheSize=32m ${memory_kib:+-XX:MaxRAM=${memory_kib}k}
+    -XX:MaxRAMPercentage=60"
+}
+
+# Lowers tasks to the limit of the cgroup $1, which is a directory.
+lower_to_tasks() {
+  { read -r most <"$1/pids.max"; } 2>/dev/null && [ "$most" != max ] || return 0
+  [ -n "$tasks" ] && [ "$tasks" -le "$most" ] || tasks=$most tasks_setting='TasksMax= (pids.max)'
+}
+
+# Names the setting under which the JVM $1 cannot start; the JVM itself gives a wrong cause. $2 is the number of
+# threads that it needs. It takes some milliseconds.
+check_sandbox() {
+  if [ -r /proc/self/cgroup ]; then
+    while IFS=: read -r _ controllers path; do
+      case $controllers in
+        '' | pids) lower_to_tasks "/sys/fs/cgroup/$controllers$path" ;;
+      esac
+    done </proc/self/cgroup
+  fi
+  [ "${tasks:-$2}" -ge "$2" ] || fail "$tasks_setting allows $tasks threads; this needs at least $2"
+  # A JVM tries to make memory executable before it reads its options, and ends at the first unknown one.
+  case $("$1" -XX:+NoSuchOption 2>&1) in
+    *'page as executable'*)
+      fail "Java needs writable, executable memory, which MemoryDenyWriteExecute=yes or a security module denies"
+      ;;
+    *'failed to map segment'*) fail "the libraries of $1 may not be executed; see NoExecPaths= and ExecPaths=" ;;
+    *libjli*) [ -d /proc/self ] || fail "Java needs /proc; see InaccessiblePaths= and MountAPIVFS=" ;;
+  esac
+}
+
+# Sets programs to the directory of the copy of `java` that is named $1.
+#
+# Debian's init scripts find a server with `start-stop-daemon --exec FILE`. That compares FILE with the file that
+# /proc/PID/exe names, less a final " (deleted)", and never matches a script. So a server that may come from an init
+# script runs a copy with that ending, beside a link to its launcher (see dist/pack). Other servers do not, because
+# tools such as needrestart take that process for outdated.
+find_programs() {
+  programs=$home/runtime/libexec
+  [ "$1" = etcd ] && [ -h "$0" ] && [ $$ != 1 ] || return 0
+  [ -x /sbin/start-stop-daemon ] && [ ! -d /run/systemd/system ] || return 0
+  for directory in "$home"/runtime/init*; do
+    [ ! "$directory/etcd" -ef "$0" ] || programs=$directory/path
+  done
+}
+
 # Replaces the shell with a JVM whose process is named $1. The other arguments are the JVM's.
 exec_java() {
   name=$1
@@ -101,12 +187,22 @@ exec_java() {
     ! open_directory . 2>/dev/null || set -- "-Duser.dir=/proc/self/fd/$descriptor" "$@"
     cd /proc/self/task || exit 1
   fi
-  if ! has_own_runtime; then
+  if has_own_runtime; then
+    find_programs "$name"
+    java=$programs/$name
+    [ -x "$java" ] || fail "$java is missing or may not be executed; see NoExecPaths= and ExecPaths="
+  else
     find_java
-    exec "$java" "$@"
   fi
-  # runtime/libexec has a copy of `java` for each name. Only a search of PATH makes sh pass the bare name as argument 0.
-  PATH=$home/runtime/libexec:$PATH
+  # Tools are checked only in a systemd unit, because they start so often.
+  if [ "$name" = etcd ]; then
+    check_sandbox "$java" 32
+  elif [ -n "${INVOCATION_ID:-}" ]; then
+    check_sandbox "$java" 16
+  fi
+  has_own_runtime || exec "$java" "$@"
+  # Only a search of PATH makes sh pass the bare name as argument 0.
+  PATH=$programs:$PATH
   exec "$name" "$@"
 }
 
@@ -181,28 +277,28 @@ lower_to_cgroup() {
   done
 }
 
-# Sets memory_kib to what this process may use: what it is told, else the machine's, or less if its cgroups say so.
-# It is empty if nothing says how much that is.
-set_memory() {
-  if [ -n "${KVORUM_MEMORY:-}" ]; then
-    # 512MB and Kubernetes' 512Mi are 512m, too
-    amount=${KVORUM_MEMORY%[bB]}
-    amount=${amount%i}
-    number=${amount%[kKmMgG]}
-    case $number in
-      *[!0-9]* | '' | ????????????????*)
-        fail "KVORUM_MEMORY takes an amount such as 512m, 2g or 536870912, not $KVORUM_MEMORY"
-        ;;
-    esac
-    case $amount in
-      *[kK]) memory_kib=$number ;;
-      *[mM]) memory_kib=$((number * 1024)) ;;
-      *[gG]) memory_kib=$((number * 1048576)) ;;
-      *) memory_kib=$((number / 1024)) ;;
-    esac
-    [ "$memory_kib" -ge 131072 ] || fail "KVORUM_MEMORY is less than the 128m it takes: $KVORUM_MEMORY"
-    return
-  fi
+# Sets memory_kib to KVORUM_MEMORY.
+read_memory() {
+  # 512MB and Kubernetes' 512Mi are 512m, too
+  amount=${KVORUM_MEMORY%[bB]}
+  amount=${amount%i}
+  number=${amount%[kKmMgG]}
+  case $number in
+    *[!0-9]* | '' | ????????????????*)
+      fail "KVORUM_MEMORY takes an amount such as 512m, 2g or 536870912, not $KVORUM_MEMORY"
+      ;;
+  esac
+  case $amount in
+    *[kK]) memory_kib=$number ;;
+    *[mM]) memory_kib=$((number * 1024)) ;;
+    *[gG]) memory_kib=$((number * 1048576)) ;;
+    *) memory_kib=$((number / 1024)) ;;
+  esac
+  [ "$memory_kib" -ge 131072 ] || fail "KVORUM_MEMORY is less than the 128m it takes: $KVORUM_MEMORY"
+}
+
+# Sets memory_kib to the machine's memory, or less if the cgroups of this process say so. It is empty if nothing tells.
+find_memory() {
   memory_kib=
   if [ -r /proc/meminfo ]; then
     while read -r name value _; do
@@ -230,7 +326,12 @@ set_memory() {
 # Divides memory_kib: half of it (less on small machines) for the heap, an eighth for network buffers. The rest is for
 # code, classes, the compiler's own needs and the pages of the db. docs/adr/0008 has the figures.
 set_heap() {
-  set_memory
+  if [ -n "${KVORUM_MEMORY:-}" ]; then
+    read_memory
+  else
+    find_memory
+  fi
+  fit_into_limits 128
   if [ -z "$memory_kib" ]; then
     heap_options=-XX:MaxRAMPercentage=50
     collector=
