@@ -1,6 +1,7 @@
 package cases
 
 import (
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -63,6 +64,30 @@ func TestTheScriptsOfHardConditionsPass(t *testing.T) {
 		t.Run(filepath.Base(name), func(t *testing.T) {
 			script := harness.Shared(t, "cases/"+name+".sh")[0]
 			runIsolated(t, []string{"ETCDCTL=" + filepath.Join(bin, "etcdctl")}, script, filepath.Join(bin, "etcd"))
+		})
+	}
+}
+
+// services are the cases of init scripts, the journal and the limits of a unit.
+var services = []string{
+	"init-script-finds-and-stops-the-server", "journal-gets-the-priority-of-a-line",
+	"tools-under-a-limit-on-address-space", "unit-denies-writable-code",
+}
+
+func TestTheScriptsOfServiceManagersPass(t *testing.T) {
+	harness.LongTier(t)
+	harness.Needs(t, "curl", "python3")
+	bin := harness.ReleaseBin()
+	// Init scripts are for machines without systemd.
+	withoutSystemd := filepath.Join(t.TempDir(), "without-systemd")
+	text := `exec unshare --mount sh -c 'mount -t tmpfs none /run && exec bash "$@"' sh "$@"`
+	if err := os.WriteFile(withoutSystemd, []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range services {
+		t.Run(name, func(t *testing.T) {
+			script := harness.Shared(t, "cases/reports/"+name+".sh")[0]
+			runIsolated(t, []string{"ETCDCTL=" + filepath.Join(bin, "etcdctl")}, withoutSystemd, script, filepath.Join(bin, "etcd"))
 		})
 	}
 }
