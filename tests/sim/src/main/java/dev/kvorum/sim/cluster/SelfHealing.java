@@ -139,12 +139,14 @@ public final class SelfHealing {
   private boolean settleTie() {
     List<Node> members = cluster.members();
     List<Node> wrong = members.stream().filter(node -> new Volume(cluster, node).holdsChangedCanary()).toList();
+    List<Long> voters = cluster.configurations().newest().voters();
     long rightWitnesses =
         members.stream()
+            .filter(node -> voters.contains(node.id()))
             .filter(node -> !wrong.contains(node) && !new Volume(cluster, node).holdsUnconfirmedCopy())
             .count();
     boolean isReported = lastTieNanos != 0 && scheduler.now() - lastTieNanos < TIE_REPORT_NANOS;
-    if (wrong.isEmpty() || wrong.size() == members.size() || rightWitnesses > members.size() / 2 || !isReported) {
+    if (wrong.isEmpty() || wrong.size() == members.size() || rightWitnesses > voters.size() / 2 || !isReported) {
       return false;
     }
     cluster.excuse(Excuse.TIE);
