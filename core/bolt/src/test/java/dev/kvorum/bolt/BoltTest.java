@@ -15,6 +15,8 @@ import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class BoltTest {
@@ -396,6 +398,7 @@ class BoltTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "two portable disks in one JVM cannot share a lock")
   void oneWriterOrManyReadersHoldTheFile() throws Exception {
     try (Bolt writer = open(FAST)) {
       assertThatThrownBy(() -> open(FAST)).isInstanceOf(FileLockedException.class);

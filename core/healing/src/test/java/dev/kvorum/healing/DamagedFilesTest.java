@@ -43,6 +43,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A lone member whose files are changed, while it is stopped and while it runs.
@@ -131,6 +133,7 @@ class DamagedFilesTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "reads the WAL of a running member")
   void filesAndPagesThatNoStartNeedsMayHoldAnything() throws Exception {
     MemberConfig config =
         config(FAST_SCRUB)
@@ -191,6 +194,7 @@ class DamagedFilesTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "the portable disk reads from its own cache")
   void aReadFindsAChangedValueWithoutTheScrub() throws Exception {
     fill();
     try (LiveMember live = start(0)) {
@@ -205,6 +209,7 @@ class DamagedFilesTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "the portable disk reads from its own cache")
   void aWatchDoesNotGetTheChangedValueThatItHasRead() throws Exception {
     fill();
     try (LiveMember live = start(0)) {
