@@ -124,5 +124,7 @@ func TestThePortableArchiveUnderWine(t *testing.T) {
 	i.mustPrint("windows/amd64", "etcd", "--version")
 	i.etcdctl(i.members[0], "locked/", "lock", "locked", "--", "cmd", "/c", "set", "ETCD_LOCK_KEY")
 	i.mustRefuse("needs a console", "etcdctl", "--endpoints="+i.members[0].clientURL(), "--user=root", "get", "k")
+	i.mustRefuse("invalid file name", "etcdctl", "--endpoints="+i.members[0].clientURL(), "snapshot", "save", "a?b")
+	i.mustRefuse("invalid file name", "bolt", "check", "a?b")
 	i.checkFilesInUse("file:///C:/work/backup")
 }

@@ -3,6 +3,7 @@ package dev.kvorum.cli;
 import dev.kvorum.env.ServiceUnit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.InvalidPathException;
 import java.util.List;
 import java.util.Objects;
 
@@ -72,6 +73,9 @@ public final class Program {
     } catch (IOException e) {
       status = ExitStatus.IO;
       message = String.valueOf(e.getMessage());
+    } catch (InvalidPathException e) { // Windows refuses characters such as `?`
+      status = ExitStatus.ERROR;
+      message = "invalid file name: " + e.getMessage();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       status = ExitStatus.INTERRUPTED;

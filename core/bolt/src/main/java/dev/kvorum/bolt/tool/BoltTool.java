@@ -27,6 +27,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -95,6 +96,8 @@ public final class BoltTool {
       return failed("database file \"" + e.getFile() + "\" doesn't exist");
     } catch (FileAlreadyExistsException e) {
       return failed("output file \"" + e.getFile() + "\" exists already");
+    } catch (InvalidPathException e) {
+      return failed("invalid file name: " + e.getMessage());
     } catch (FileLockedException e) {
       return failed("timeout: the file is in use: " + e.getMessage());
     } catch (IOException | InvariantViolation e) {
