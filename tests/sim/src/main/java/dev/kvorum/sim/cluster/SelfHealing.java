@@ -142,7 +142,7 @@ public final class SelfHealing {
     List<Long> voters = cluster.configurations().newest().voters();
     long rightWitnesses =
         members.stream()
-            .filter(node -> voters.contains(node.id()))
+            .filter(node -> voters.contains(node.id()) && !hasLostItsData(node))
             .filter(node -> !wrong.contains(node) && !new Volume(cluster, node).holdsUnconfirmedCopy())
             .count();
     boolean isReported = lastTieNanos != 0 && scheduler.now() - lastTieNanos < TIE_REPORT_NANOS;
@@ -152,6 +152,11 @@ public final class SelfHealing {
     cluster.excuse(Excuse.TIE);
     wrong.forEach(node -> new Volume(cluster, node).repairCanary());
     return true;
+  }
+
+  private boolean hasLostItsData(Node node) {
+    Member member = node.member();
+    return !cluster.ledger().isIntact(node.id()) && (member == null || member.damage().needsReplacement());
   }
 
   /// Whether each machine runs a ready voter with the right data, and there is no other member.
