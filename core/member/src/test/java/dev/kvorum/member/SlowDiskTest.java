@@ -124,7 +124,7 @@ class SlowDiskTest {
   void aFollowerDropsEntriesWhileItsLogIsTooFarBehind() throws Exception {
     MemoryBudget memory = new MemoryBudget(1L << 20);
     try (LiveMember live = startAmongOthers(memory)) {
-      long last = live.member.appliedIndex();
+      long last = live.member.committedIndex(); // the applied index is published only after the member is ready
       long term = live.member.raftTerm();
       List<Message> appends = new ArrayList<>();
       for (int i = 1; i <= 40; i++) {
