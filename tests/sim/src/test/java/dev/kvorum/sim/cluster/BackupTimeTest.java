@@ -50,7 +50,7 @@ class BackupTimeTest {
     long jumpedAt = clock.wallMillis();
     clock.jump(60_000);
     writeAndShip();
-    long afterWrite = clock.wallMillis();
+    long afterWrite = clock.wallMillis() - 1; // the next write can have the present millisecond
     writeAndShip();
 
     assertThatIOException().isThrownBy(() -> revisionAt(jumpedAt + 30_000)).withMessageContaining("has no record");
