@@ -162,25 +162,33 @@ record StartRules(
   }
 
   private boolean startsFirst(MemberStatus other) {
-    if (!other.getIsCopy() || other.getPhase() == MemberStatus.Phase.RUNNING) {
+    if (isReplaced(other)) {
+      return false;
+    } else if (!other.getIsCopy() || other.getPhase() == MemberStatus.Phase.RUNNING) {
       return true;
     }
     int age = LogOutlines.compareAge(other.getLog(), own.outline());
     return age > 0 || (age == 0 && other.getMemberId() < own.memberId());
   }
 
+  /// Whether the volume of `other` is older than the replacement of its member. Such a member has no vote.
+  private boolean isReplaced(MemberStatus other) {
+    long id = other.getMemberId();
+    return own.removedIds().contains(id) && own.members().stream().noneMatch(member -> member.id() == id);
+  }
+
   private boolean areAllCopies() {
     return answers.statuses().allMatch(status -> status.getIsCopy() && !status.getIsReady());
   }
 
-  /// Whether exactly the members of this log have answered, and all of them vote.
+  /// Whether exactly the members of this log, or their predecessors, have answered, and all of these members vote.
   private boolean areAllVoters() {
     return own.members().size() == answers.others().size() + 1
-        && own.members().stream()
-            .allMatch(
-                member ->
-                    !member.isLearner()
-                        && (member.id() == own.memberId()
-                            || answers.at(member.peerUrlsOrNone()).getMemberId() == member.id()));
+        && own.members().stream().allMatch(member -> !member.isLearner() && isAccountedFor(member));
+  }
+
+  private boolean isAccountedFor(ClusterMember member) {
+    MemberStatus status = answers.at(member.peerUrlsOrNone());
+    return member.id() == own.memberId() || status.getMemberId() == member.id() || isReplaced(status);
   }
 }

@@ -109,6 +109,21 @@ class StartRulesTest {
     return new StartRules(config, own, copies.get(self), new Answers(others, null), LONG_NANOS, completeNanos).decide();
   }
 
+  /// Member 2 runs. The volume of member 3 holds a copy of member 9, which member 3 has replaced.
+  @Test
+  void aCopyOfAReplacedMemberDoesNotKeepANeededCopyWaiting() {
+    MemberStatus.Builder second = running(2, voters(3)).setLog(log(5, 10));
+    MemberStatus.Builder replaced = running(9, voters(3)).setIsCopy(true).setLog(log(4, 7));
+    Answers answers = new Answers(List.of(answer(2, second), answer(3, replaced)), null);
+    OwnLog newer = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(3), List.of(9L), false);
+    OwnLog unaware = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(3), List.of(), false);
+
+    assertThat(new StartRules(config(1, 3), newer, true, answers, LONG_NANOS, 0).decide())
+        .isInstanceOf(Decision.Start.class);
+    assertThat(new StartRules(config(1, 3), unaware, true, answers, LONG_NANOS, 0).decide())
+        .isInstanceOf(Decision.Wait.class);
+  }
+
   @Test
   void aMemberBehindAProxyDoesNotConfirmACopy() {
     OwnLog own = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(2), List.of(), false);
