@@ -35,7 +35,7 @@ class PeerJsonTest {
 
   @Test
   void versionsAreReadAlsoFromMembersThatHaveFewer() throws Exception {
-    String text = "{\"etcdserver\":\"3.7.4\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}";
+    String text = "{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}";
     ServerVersions versions = new ServerVersions(Version.SERVER, Version.V3_7, Version.V3_7);
     assertThat(PeerJson.versions(versions)).isEqualTo(text);
     assertThat(PeerJson.readVersions(text)).isEqualTo(versions);
