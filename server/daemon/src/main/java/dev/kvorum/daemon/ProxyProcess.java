@@ -2,6 +2,7 @@ package dev.kvorum.daemon;
 
 import dev.kvorum.daemon.Main.Ending;
 import dev.kvorum.daemon.log.Logs;
+import dev.kvorum.daemon.systemd.InitDaemon;
 import dev.kvorum.env.Processors;
 import dev.kvorum.proxy.DiscoveredMembers;
 import dev.kvorum.proxy.GrpcProxy;
