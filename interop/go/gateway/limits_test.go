@@ -175,6 +175,9 @@ func compare(t *testing.T, real, ours server, q request, how style, status int) 
 			texts[i] = receivedSize.ReplaceAllString(texts[i], "(N vs.")
 		}
 	}
+	// etcd's gateway and its gRPC server each have a timer for a deadline. The first to expire decides the text.
+	texts[0] = strings.Replace(texts[0], "stream terminated by RST_STREAM with error code: CANCEL",
+		"context deadline exceeded", 1)
 	if texts[0] != texts[1] {
 		t.Errorf("%s %.60s (%d bytes) %v\nreal: %.400s\nours: %.400s", q.path, q.body, len(q.body), q.headers, texts[0], texts[1])
 	}
