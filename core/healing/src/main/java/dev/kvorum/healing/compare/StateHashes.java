@@ -5,7 +5,6 @@ import dev.kvorum.member.MemberView;
 import dev.kvorum.state.auth.AuthView;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +20,6 @@ final class StateHashes {
 
   private AuthView rights;
 
-  /// The hashes of `rights`, once a worker has computed them.
-  private AtomicReference<@Nullable StateHash> rightsHash = new AtomicReference<>();
-
   private record Change(long index, long leaseIds) {}
 
   StateHashes(MemberView local) {
@@ -36,7 +32,6 @@ final class StateHashes {
   void update() {
     if (rights != local.state().rights()) {
       rights = local.state().rights();
-      rightsHash = new AtomicReference<>();
       changes.clear();
     }
     if (changes.isEmpty() || changes.getLast().leaseIds() != local.leaseIdsHash()) {
@@ -57,21 +52,16 @@ final class StateHashes {
   /// @return computes the hash on any thread; null if the index is too old
   @Nullable Supplier<StateHash> at(long index) {
     AuthView then = rights;
-    AtomicReference<@Nullable StateHash> cache = rightsHash;
     for (Change change : changes.reversed()) {
       if (change.index() <= index) {
-        return () -> hashOf(then, cache).toBuilder().setLeaseIds(change.leaseIds()).build();
+        return () ->
+            StateHash.newBuilder()
+                .setUsers(then.usersHash())
+                .setRoles(then.rolesHash())
+                .setLeaseIds(change.leaseIds())
+                .build();
       }
     }
     return null;
-  }
-
-  private static StateHash hashOf(AuthView view, AtomicReference<@Nullable StateHash> cache) {
-    StateHash hash = cache.get();
-    if (hash == null) {
-      hash = StateHash.newBuilder().setUsers(view.usersHash()).setRoles(view.rolesHash()).build();
-      cache.set(hash);
-    }
-    return hash;
   }
 }

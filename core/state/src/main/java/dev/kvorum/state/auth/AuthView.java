@@ -16,6 +16,9 @@ public final class AuthView {
   private final Map<String, Role> roles;
   /// Computed on a user's first request. Only existing users are cached, so invented names cannot fill it.
   private final ConcurrentHashMap<String, Rights> rights = new ConcurrentHashMap<>();
+  /// Zero until it is computed. Two threads may both compute it.
+  private volatile long usersHash;
+  private volatile long rolesHash;
 
   AuthView(boolean enabled, long revision, Map<String, User> users, Map<String, Role> roles) {
     this.enabled = enabled;
@@ -69,14 +72,20 @@ public final class AuthView {
   /// Covers names and roles, and whether authentication is on. Password hashes do not count, because each member of
   /// etcd 3.4 has salted them itself.
   public long usersHash() {
-    return (enabled ? 1 : 0)
-        + users.values().stream()
-            .mapToLong(user -> hash(new User(user.name(), Bytes.EMPTY, user.roles(), user.options()).encode()))
-            .sum();
+    if (usersHash == 0) {
+      usersHash =
+          users.values().stream()
+              .mapToLong(user -> hash(new User(user.name(), Bytes.EMPTY, user.roles(), user.options()).encode()))
+              .sum();
+    }
+    return usersHash + (enabled ? 1 : 0);
   }
 
   public long rolesHash() {
-    return roles.values().stream().mapToLong(role -> hash(role.encode())).sum();
+    if (rolesHash == 0) {
+      rolesHash = roles.values().stream().mapToLong(role -> hash(role.encode())).sum();
+    }
+    return rolesHash;
   }
 
   private static long hash(Bytes record) {
