@@ -176,7 +176,7 @@ public final class Main {
     // a member that halts before it is ready ends the process in die()
     CompletableFuture.anyOf(server.whenReady().exceptionallyCompose(halted -> new CompletableFuture<>()), end).join();
     if (isFirstStart && !end.isDone()) {
-      CompletableFuture.anyOf(WarmUp.start(server, config.warmUpNanos()), end).join();
+      CompletableFuture.anyOf(WarmUp.start(server, config.warmUpNanos(), end), end).join();
     }
     if (!end.isDone()) {
       try {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -32,14 +33,16 @@ public final class WarmUp {
   private static final long FREE_HEAP_BYTES_MIN = 64 << 20;
 
   private final EtcdServer server;
+  private final Future<?> end;
   private final Member member;
   private final Idleness idleness;
   private final CompletableFuture<Void> mayServe = new CompletableFuture<>();
   private final CompletableFuture<Void> standingBy = new CompletableFuture<>();
   private int sent;
 
-  private WarmUp(EtcdServer server) {
+  private WarmUp(EtcdServer server, Future<?> end) {
     this.server = server;
+    this.end = end;
     this.member = server.member();
     this.idleness = new Idleness(server.node());
   }
@@ -47,12 +50,13 @@ public final class WarmUp {
   /// Starts the warm-up of a server that is ready and does not serve clients yet.
   ///
   /// @param timeoutNanos how long clients may be kept waiting; 0 or less for no warm-up at all
+  /// @param end done when the server is to stop, which ends the warm-up
   /// @return completes when the server is to serve clients
-  public static CompletableFuture<Void> start(EtcdServer server, long timeoutNanos) {
+  public static CompletableFuture<Void> start(EtcdServer server, long timeoutNanos, Future<?> end) {
     if (timeoutNanos <= 0) {
       return CompletableFuture.completedFuture(null);
     }
-    WarmUp warmUp = new WarmUp(server);
+    WarmUp warmUp = new WarmUp(server, end);
     warmUp.member.standBy(timeoutNanos, () -> warmUp.standingBy.complete(null), () -> warmUp.mayServe.complete(null));
     Thread.ofPlatform().daemon().name("warm-up").start(warmUp::run);
     return warmUp.mayServe;
@@ -76,7 +80,7 @@ public final class WarmUp {
         send("before serving", () -> !mayServe.isDone());
       }
       member.endStandby();
-      while (idleness.await(this::isIncomplete) && hasMemory()) {
+      while (idleness.await(this::isNeeded) && hasMemory()) {
         send("while idle", idleness::continues);
       }
     } catch (ExecutionException e) {
@@ -86,6 +90,10 @@ public final class WarmUp {
     } finally {
       member.endStandby();
     }
+  }
+
+  private boolean isNeeded() {
+    return isIncomplete() && !end.isDone();
   }
 
   private boolean isIncomplete() {
@@ -105,7 +113,7 @@ public final class WarmUp {
             () -> {
               try (ThrowAwayCluster cluster = ThrowAwayCluster.like(server);
                   Workload workload = new Workload(cluster)) {
-                while (isIncomplete() && allowed.getAsBoolean()) {
+                while (isNeeded() && allowed.getAsBoolean()) {
                   sent += workload.step();
                 }
               }
