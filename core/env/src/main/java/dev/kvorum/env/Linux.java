@@ -8,6 +8,15 @@ import java.util.Set;
 /// What needs Linux's own system calls. The module `env-linux` implements it, and is optional at run time.
 /// Programs reach that module only through [#find], and do without it what the JDK alone allows (ADR 15).
 public interface Linux {
+  /// A socket that sends to one receiver.
+  interface Datagrams extends AutoCloseable {
+    /// Waits while the receiver's queue is full.
+    void send(byte[] datagram) throws IOException;
+
+    @Override
+    void close();
+  }
+
   /// The machine's file system, with the locks of Go programs, `fallocate` and `mmap`.
   Disk disk();
 
@@ -37,6 +46,11 @@ public interface Linux {
   /// @throws IOException with the system's reason as its message, such as `permission denied`
   ChildProcess start(String file, List<String> arguments, List<String> environment, Set<Integer> descriptors)
       throws IOException;
+
+  /// Opens a datagram socket of the Unix family, as systemd's journal and its notifications need.
+  ///
+  /// @param path of the receiver; begins with `@` in the abstract namespace
+  Datagrams sendTo(String path) throws IOException;
 
   /// The implementation, if this is Linux on amd64 or arm64, Java is 25 or newer, and `env-linux` is on the class path.
   /// Its first use makes the JVM print a warning, unless native access is enabled.

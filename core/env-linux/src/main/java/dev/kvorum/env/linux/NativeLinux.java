@@ -36,6 +36,11 @@ public final class NativeLinux implements Linux {
   }
 
   @Override
+  public Datagrams sendTo(String path) throws IOException {
+    return new UnixDatagrams(path);
+  }
+
+  @Override
   public ChildProcess start(String file, List<String> arguments, List<String> environment, Set<Integer> descriptors)
       throws IOException {
     return NativeProcess.start(file, arguments, environment, descriptors);

@@ -1,5 +1,6 @@
 package dev.kvorum.daemon.systemd;
 
+import dev.kvorum.env.Linux;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.slf4j.Logger;
@@ -18,7 +19,7 @@ public final class InitDaemon {
     LOG.info("notifying init daemon");
     String path = System.getenv(SOCKET_VARIABLE);
     if (path != null && !path.isEmpty()) {
-      try (UnixDatagrams socket = new UnixDatagrams(path)) {
+      try (Linux.Datagrams socket = connect(path)) {
         socket.send(READY);
       } catch (IOException e) {
         LOG.atError().addKeyValue("error", e.getMessage()).log("failed to notify systemd for readiness");
@@ -26,5 +27,11 @@ public final class InitDaemon {
       }
     }
     LOG.info("successfully notified init daemon");
+  }
+
+  static Linux.Datagrams connect(String path) throws IOException {
+    return Linux.find()
+        .orElseThrow(() -> new IOException("systemd's sockets need Linux on amd64 or arm64, and the module env-linux"))
+        .sendTo(path);
   }
 }

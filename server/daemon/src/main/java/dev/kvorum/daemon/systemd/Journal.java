@@ -2,6 +2,7 @@ package dev.kvorum.daemon.systemd;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.kvorum.env.Linux;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -22,10 +23,10 @@ public final class Journal implements WritableByteChannel {
 
   private static final int HEAD_BYTES_MAX = 160;
 
-  private final UnixDatagrams socket;
+  private final Linux.Datagrams socket;
   private final WritableByteChannel fallback;
 
-  private Journal(UnixDatagrams socket, WritableByteChannel fallback) {
+  private Journal(Linux.Datagrams socket, WritableByteChannel fallback) {
     this.socket = socket;
     this.fallback = fallback;
   }
@@ -35,7 +36,7 @@ public final class Journal implements WritableByteChannel {
     if (!Files.exists(Path.of(SOCKET))) {
       throw new IOException("there is no " + SOCKET);
     }
-    return new Journal(new UnixDatagrams(SOCKET), fallback);
+    return new Journal(InitDaemon.connect(SOCKET), fallback);
   }
 
   @Override
