@@ -30,7 +30,8 @@ modules() (
 # find, over all that the program is made of.
 find_sources() (
   cd "$root" || exit
-  sources="pom.xml libraries/pom.xml bin/etcd bin/etcdctl bin/etcdutl bin/bolt bin/cluster dist/pom.xml dist/pack dist/jvm.sh"
+  sources="pom.xml libraries/pom.xml bin/etcd bin/etcdctl bin/etcdutl bin/bolt bin/cluster"
+  sources="$sources dist/pom.xml dist/pack dist/layout.sh dist/jvm.sh"
   for module in $(modules); do
     sources="$sources $module/pom.xml $module/src/main"
   done
@@ -170,7 +171,7 @@ use_current_build() {
 # The same for a tool, which may be called a thousand times: looks at no more than the modules $@ that it is made of.
 use_current_build_of() {
   if [ -z "${KVORUM_REBUILD:-}" ] && home=$(cd "$target/kvorum" 2>/dev/null && pwd -P); then
-    sources="pom.xml libraries/pom.xml dist/pack dist/jvm.sh"
+    sources="pom.xml libraries/pom.xml dist/pack dist/layout.sh dist/jvm.sh"
     for module; do
       sources="$sources */$module/pom.xml */$module/src/main"
     done

@@ -165,8 +165,8 @@ check_sandbox() {
 #
 # Debian's init scripts find a server with `start-stop-daemon --exec FILE`. That compares FILE with the file that
 # /proc/PID/exe names, less a final " (deleted)", and never matches a script. So a server that may come from an init
-# script runs a copy with that ending, beside a link to its launcher (see dist/pack). Other servers do not, because
-# tools such as needrestart take that process for outdated.
+# script runs a copy with that ending, beside a link to its launcher (see dist/layout.sh). Other servers do not,
+# because tools such as needrestart take that process for outdated.
 find_programs() {
   programs=$home/runtime/libexec
   [ "$1" = etcd ] && [ -h "$0" ] && [ $$ != 1 ] || return 0
