@@ -13,11 +13,13 @@ final class Cluster implements Server {
   private static final String STATUS = "/etcdserverpb.Maintenance/Status";
 
   private final String label;
+  private final Path binary;
   private final List<ServerProcess> members = new ArrayList<>();
   private double readySeconds;
 
   Cluster(String label, Path binary, Site site, int size) throws IOException {
     this.label = label;
+    this.binary = binary;
     for (int i = 0; i < size; i++) {
       members.add(new ServerProcess(label, binary, site));
     }
@@ -33,6 +35,10 @@ final class Cluster implements Server {
   void useMutualTls(Path certificates) {
     members.forEach(member -> member.useMutualTls(certificates));
     setInitialCluster();
+  }
+
+  Path binary() {
+    return binary;
   }
 
   List<ServerProcess> members() {

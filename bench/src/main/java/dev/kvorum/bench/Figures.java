@@ -21,7 +21,7 @@ final class Figures {
   /// @param toIdle p99 of the puts, as a multiple of theirs with no work beside
   record During(double seconds, double cpuSeconds, Tally puts, double toIdle) {}
 
-  private static final String NOTHING = "–";
+  static final String HEAD = "| figure | ours / other |\n|---|---|\n";
 
   private final Map<String, Figure> figures = new LinkedHashMap<>();
   private final Map<String, During> during = new LinkedHashMap<>();
@@ -50,16 +50,14 @@ final class Figures {
     return during.values().stream().mapToLong(work -> work.puts().refused() + work.puts().unanswered()).sum();
   }
 
-  /// Both tables in markdown: medians of the rounds, and the median of the ratios taken round by round.
+  /// Both tables in Markdown, with a [Cell] for each figure.
   static String tables(List<Figures> ours, List<Figures> other) {
-    StringBuilder out = new StringBuilder();
-    out.append("| figure | ours | other | ratio |\n|---|---|---|---|\n");
+    StringBuilder out = new StringBuilder(HEAD);
     for (String name : names(ours, other, f -> f.figures)) {
       String unit = unit(ours, other, name);
       out.append("| ").append(name).append(", ").append(unit);
       ToDoubleFunction<Figures> value = f -> f.figures.containsKey(name) ? f.figures.get(name).value() : Double.NaN;
-      out.append(" | ").append(side(ours, value)).append(" | ").append(side(other, value));
-      out.append(" | ").append(ratio(ours, other, value)).append(" |\n");
+      out.append(" | ").append(cell(ours, other, value)).append(" |\n");
     }
     List<String> works = names(ours, other, f -> f.during);
     if (!works.isEmpty()) {
@@ -100,35 +98,10 @@ final class Figures {
       StringBuilder out, List<Figures> ours, List<Figures> other, String name, ToDoubleFunction<During> figure) {
     ToDoubleFunction<Figures> value =
         f -> f.during.containsKey(name) ? figure.applyAsDouble(f.during.get(name)) : Double.NaN;
-    out.append(" | ");
-    if (other.isEmpty() || ours.isEmpty()) {
-      out.append(side(ours.isEmpty() ? other : ours, value));
-    } else {
-      out.append(side(ours, value)).append(" / ").append(side(other, value));
-      String ratio = ratio(ours, other, value);
-      out.append(ratio.equals(NOTHING) ? "" : " = **" + ratio + "**");
-    }
+    out.append(" | ").append(cell(ours, other, value));
   }
 
-  private static String side(List<Figures> side, ToDoubleFunction<Figures> value) {
-    double[] values = side.stream().mapToDouble(value).filter(v -> !Double.isNaN(v)).toArray();
-    if (values.length == 0) {
-      return NOTHING;
-    }
-    double median = Report.median(values);
-    return String.format(Locale.ROOT, median >= 100 ? "%,.0f" : median >= 10 ? "%.1f" : "%.2f", median);
-  }
-
-  private static String ratio(List<Figures> ours, List<Figures> other, ToDoubleFunction<Figures> value) {
-    List<Double> ratios = new ArrayList<>();
-    for (int i = 0; i < Math.min(ours.size(), other.size()); i++) {
-      double ratio = value.applyAsDouble(ours.get(i)) / value.applyAsDouble(other.get(i));
-      if (Double.isFinite(ratio)) {
-        ratios.add(ratio);
-      }
-    }
-    return ratios.isEmpty()
-        ? NOTHING
-        : String.format(Locale.ROOT, "%.2f", Report.median(ratios.stream().mapToDouble(r -> r).toArray()));
+  private static String cell(List<Figures> ours, List<Figures> other, ToDoubleFunction<Figures> value) {
+    return Cell.of(ours.stream().mapToDouble(value).toArray(), other.stream().mapToDouble(value).toArray());
   }
 }

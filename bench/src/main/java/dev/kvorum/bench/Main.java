@@ -46,6 +46,9 @@ public final class Main {
             case Backup.COMMAND -> new Backup(Backup.Options.parse(root, words)).run();
             case Large.PAUSES, Large.RESTART, Large.VALUES -> new Large(Large.Options.parse(root, words)).run();
             case ListStorm.COMMAND -> new ListStorm(ListStorm.Options.parse(root, words)).run();
+            case Failover.COMMAND -> Failover.run(root, words);
+            case EtcdctlCalls.COMMAND -> EtcdctlCalls.run(root, words);
+            case Page.COMMAND -> new Page(root, words).run();
             default -> measureRows(Options.parse(root, words));
           };
     } catch (IllegalArgumentException e) {

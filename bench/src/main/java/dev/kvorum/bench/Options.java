@@ -38,7 +38,8 @@ record Options(
   static final String USAGE =
       """
       usage: bench/run ROW[,ROW...]|steady|crowd|cold|million|heartbeat|laggard|list-storm [options]
-             bench/run pauses|restart|large-values|healing|backup|inspect [options]
+             bench/run pauses|restart|large-values|healing|backup|inspect|failover|etcdctl [options]
+             bench/run page --against PATH
 
       rows: put, txn, range, range-many, watch, lease-keepalive, mixed; all
 
@@ -108,6 +109,16 @@ record Options(
         --rate N           puts per second meanwhile (default 500)
         --seconds N        for which they are timed before, when nothing happens (default 15)
         --rounds N         runs per cluster, in turns (default 1)
+
+      failover: the time without service after the leader of three members is killed
+
+        --rounds N         runs per cluster, in turns (default 5)
+
+      etcdctl: the time of one put with the etcdctl beside each server
+
+        --rounds N         runs per server, in turns (default 3)
+
+      page: runs the benchmarks of docs/PERFORMANCE.md, and writes its tables
 
       healing: the time until a wiped member votes again, and the CPU cost of checksums and scrub (Kvorum only)
 

@@ -18,7 +18,8 @@ class ReportTest {
     report.add(
         new Report.Line(
             ROW, List.of(sample(100), sample(900), sample(400)), List.of(sample(100), sample(100), sample(200))));
-    assertThat(report.table()).contains("| put 1x1 | 400 / 100 = **2.00** | 1.00 / 1.00 = **1.00** |");
+    assertThat(report.table())
+        .contains("| put 1x1 | 400 / 100 = **2.00** (1.00–9.00) | 1.00 / 1.00 = **1.00** (1.00–1.00) |");
   }
 
   @Test
@@ -27,7 +28,7 @@ class ReportTest {
     report.add(new Report.Line(ROW, List.of(), List.of(sample(1_234), sample(1_236))));
     report.add(new Report.Line(ROW, List.of(), List.of()));
     assertThat(report.table())
-        .contains("| put 1x1 | 1,235 | 1.00 | 2.00 | 3.00 | 4.00 | 5 |")
+        .contains("| put 1x1 | 1,235 (1,234–1,236) | 1.00 (1.00–1.00) | 2.00 (2.00–2.00) | 3.00 (3.00–3.00) |")
         .contains("| put 1x1 | – | – | – | – | – | – |");
   }
 }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/// Reads the rows that [BoltBenchmark] and its sibling in Go printed, from standard input, and prints the tables of
-/// docs/PERFORMANCE.md: medians over all runs, and ours over bbolt's.
+/// Reads the rows that [BoltBenchmark] and its sibling in Go printed, from standard input, and prints tables:
+/// medians over all runs, and ours over bbolt's.
 public final class BoltBenchmarkTable {
   private record Sample(double wallNanos, double processorNanos) {}
 

@@ -4,8 +4,8 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.SplittableRandom;
 
-/// What free pages cost at 100,000, a million and ten million of them, fragmented: the program behind the row of
-/// docs/PERFORMANCE.md. No argument; needs 1 GB of memory at the most.
+/// What free pages cost at 100,000, a million and ten million of them, fragmented.
+/// No argument; needs 1 GB of memory at the most.
 public final class FreelistBenchmark {
   private static final int OPERATIONS = 1_000_000;
 
