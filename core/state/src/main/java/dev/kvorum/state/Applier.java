@@ -82,14 +82,15 @@ public final class Applier {
     return backend.batch().consistentIndex();
   }
 
-  /// As the five-argument form, with somebody waiting for the answer.
+  /// As the five-argument form, with the whole response.
   public ApplyOutcome apply(long index, long term, RequestHeader header, Request request) throws IOException {
-    return apply(index, term, header, request, true);
+    return apply(index, term, header, request, true).completed();
   }
 
   /// Applies a normal entry.
   ///
-  /// @param answered whether anybody waits here for the answer. If not, what only reads is not read
+  /// @param answered whether anybody waits here for the answer. If not, what only reads is not read. If so,
+  ///     the result can be [Result.Incomplete]
   /// @throws UnappliableException when this member must stop; nothing was changed
   /// @throws CorruptionException when the db cannot be read; the member must stop and its batch must not be committed
   public ApplyOutcome apply(long index, long term, RequestHeader header, Request request, boolean answered)
@@ -202,6 +203,7 @@ public final class Applier {
   }
 
   private ApplyOutcome pastQuota(ApplyOutcome outcome) {
+    outcome.discard();
     List<Effect> effects = new ArrayList<>(outcome.effects());
     if (!alarms.isRaised(AlarmType.NOSPACE)) {
       effects.add(new Effect.RaiseNoSpace());
@@ -215,7 +217,7 @@ public final class Applier {
       case Request.Put put -> write(answered, writer -> writer.put(put));
       case Request.Txn txn -> write(answered, writer -> writer.txn(txn));
       case Request.DeleteRange delete -> write(answered, writer -> writer.deleteRange(delete));
-      case Request.Range range -> answered ? write(true, writer -> writer.range(range)) : unread();
+      case Request.Range range -> answered ? write(true, writer -> writer.range(range)).completed() : unread();
       case Request.Compact compact -> compact(compact);
       case Request.LeaseGrant grant -> grant(grant);
       case Request.LeaseRevoke revoke -> revoke(revoke);
@@ -258,13 +260,19 @@ public final class Applier {
   private ApplyOutcome write(boolean answered, KvOperation operation) throws CorruptionException {
     KvTxn txn = keys.begin();
     KvWriter writer = new KvWriter(txn, leases, answered);
+    LateReads late = writer.lateReads();
     Result result;
     try {
-      result = new Result.Answered(operation.in(writer));
+      Response response = operation.in(writer);
+      result = late.isEmpty() ? new Result.Answered(response) : new Result.Incomplete(response, late);
+    } catch (CorruptionException damage) {
+      late.close();
+      throw damage;
     } catch (EtcdException refusal) {
       // Refusals come before the first change, or it is a bug that would tear a txn in two.
       Invariant.check(
           txn.revision() == txn.beginRevision(), () -> "a txn failed after it had changed something: " + refusal);
+      late.close();
       result = new Result.Refused(refusal);
     }
     TxnResult ended = txn.end();

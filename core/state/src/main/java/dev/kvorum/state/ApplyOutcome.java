@@ -2,6 +2,7 @@ package dev.kvorum.state;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
+import dev.kvorum.env.CorruptionException;
 import dev.kvorum.state.keys.Changes;
 import dev.kvorum.state.keys.Event;
 import java.util.List;
@@ -23,6 +24,10 @@ public record ApplyOutcome(Result result, long revision, Changes changes, List<E
   /// The result for the proposer, if it waits on this member.
   public sealed interface Result {
     record Answered(Response response) implements Result {}
+
+    /// The request was applied, but its response lacks long reads. The receiver of the outcome must call
+    /// [ApplyOutcome#completed] or [ApplyOutcome#discard].
+    record Incomplete(Response response, LateReads reads) implements Result {}
 
     /// Nothing changed. The exception is `NO_SPACE` with the effect [Effect.RaiseNoSpace]: that request was applied.
     record Refused(EtcdException cause) implements Result {
@@ -55,6 +60,20 @@ public record ApplyOutcome(Result result, long revision, Changes changes, List<E
 
   static ApplyOutcome refused(EtcdException cause, long revision) {
     return new ApplyOutcome(new Result.Refused(cause), revision, Changes.NONE, List.of());
+  }
+
+  /// This outcome with its whole response. Any thread. It can take long for a [Result.Incomplete].
+  public ApplyOutcome completed() throws CorruptionException {
+    return result instanceof Result.Incomplete(Response response, LateReads reads)
+        ? new ApplyOutcome(new Result.Answered(reads.complete(response)), revision, changes, effects, use)
+        : this;
+  }
+
+  /// Frees what a [Result.Incomplete] holds, if its response is not needed.
+  public void discard() {
+    if (result instanceof Result.Incomplete incomplete) {
+      incomplete.reads().close();
+    }
   }
 
   /// The key changes in order; empty when no key changed. A large list is rebuilt on each call.

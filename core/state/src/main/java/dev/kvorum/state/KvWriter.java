@@ -6,6 +6,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvTxn;
+import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.keys.RangeOptions;
 import dev.kvorum.state.keys.StoredKv;
 import dev.kvorum.state.lease.Leases;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Every member checks the whole txn against the state before it, even if no client waits there and the ranges are not
 /// read. A member that skipped the check of a range at a compacted revision would apply a txn that the others refuse
-/// (etcd issue 18667).
+/// (etcd issue 18667). The member that answers reads only short ranges here, and leaves the others to [LateReads].
 ///
 /// Source: etcd `server/etcdserver/txn/`.
 final class KvWriter {
@@ -29,6 +30,7 @@ final class KvWriter {
   private final Leases leases;
   private final boolean answered;
   private final KvReads reads;
+  private final LateReads late = new LateReads();
   private int ranges;
   private int puts;
   private int deletes;
@@ -48,6 +50,11 @@ final class KvWriter {
   KvUse use() {
     int txns = (looked > 1 ? 1 : 0) + (ranges + puts + deletes > 1 ? 1 : 0);
     return new KvUse(looked + ranges, puts, deletes, putBytes, txns);
+  }
+
+  /// The reads that the response still lacks.
+  LateReads lateReads() {
+    return late;
   }
 
   Response.Put put(Request.Put put) throws CorruptionException {
@@ -95,9 +102,15 @@ final class KvWriter {
     KeyRange keys = delete.keys();
     deletes++;
     ranges += delete.prevKv() ? 1 : 0;
-    byte[][] previous = answered && delete.prevKv() ? txn.range(keys, RangeOptions.LATEST).kvs() : NONE;
+    boolean isRead = answered && delete.prevKv();
+    KvView before = isRead && !txn.isShort(keys) ? txn.view() : null;
+    byte[][] previous = isRead && before == null ? txn.range(keys, RangeOptions.LATEST).kvs() : NONE;
     long deleted = txn.deleteRange(keys);
-    return new Response.DeleteRange(txn.revision(), deleted, previous);
+    Response.DeleteRange response = new Response.DeleteRange(txn.revision(), deleted, previous);
+    if (before != null) {
+      late.add(response, before, keys, RangeOptions.LATEST);
+    }
+    return response;
   }
 
   /// @throws EtcdException before anything was changed
@@ -145,8 +158,13 @@ final class KvWriter {
 
   Response.Range range(Request.Range range) throws CorruptionException {
     ranges += answered ? 1 : 0;
-    return answered
-        ? KvReader.response(txn.range(range.keys(), range.options()))
-        : new Response.Range(txn.revision(), NONE, false, 0);
+    if (answered && (range.countOnly() && range.revision() == 0 || txn.isShort(range.keys()))) {
+      return KvReader.response(txn.range(range.keys(), range.options()));
+    }
+    Response.Range placeholder = new Response.Range(txn.revision(), NONE, false, 0);
+    if (answered) {
+      late.add(placeholder, txn.view(), range.keys(), range.options());
+    }
+    return placeholder;
   }
 }

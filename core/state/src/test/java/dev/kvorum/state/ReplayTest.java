@@ -158,7 +158,7 @@ class ReplayTest {
         outcome = state.applier().applyMembershipChange(index, 2, entry.change());
       } else if (entry.request() != null) {
         Proposal proposal = RequestCodec.decode(RequestCodec.encode(RequestHeader.of(index), entry.request()));
-        outcome = state.applier().apply(index, 2, proposal.header(), proposal.request(), true);
+        outcome = state.applier().apply(index, 2, proposal.header(), proposal.request());
       } else {
         state.applier().applyEmpty(index, 2);
         return "empty";

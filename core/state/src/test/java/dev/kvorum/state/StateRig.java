@@ -67,7 +67,7 @@ final class StateRig implements AutoCloseable {
     Proposal proposal = RequestCodec.decode(RequestCodec.encode(header, request));
     ApplyOutcome outcome = state.applier().apply(at, TERM, proposal.header(), proposal.request(), answered);
     index = Math.max(index, at);
-    return outcome;
+    return outcome.completed();
   }
 
   ApplyOutcome apply(MembershipChange change) throws IOException {

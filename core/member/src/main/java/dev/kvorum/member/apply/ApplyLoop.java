@@ -50,8 +50,8 @@ public final class ApplyLoop {
   private final List<Event> events = new ArrayList<>();
   /// Whether there were too many events to hold: then watchers read all of the turn from history.
   private boolean overflown;
-  private final List<Done> done = new ArrayList<>();
-  private final List<Done> reconfigured = new ArrayList<>();
+  private final Queue<Done> done = new ArrayDeque<>();
+  private final Queue<Done> reconfigured = new ArrayDeque<>();
   private final List<Message> responses = new ArrayList<>();
   /// Whose entries this turn has applied; null when none.
   private @Nullable Source source;
@@ -141,10 +141,12 @@ public final class ApplyLoop {
     this.index = startIndex;
     this.term = startTerm;
     this.appliedIndex = startIndex;
-    this.loop =
-        world
-            .loops()
-            .loop("apply", Integer.MAX_VALUE, this::endTurn, failure -> halt.because("apply loop", failure));
+    this.loop = world.loops().loop("apply", Integer.MAX_VALUE, this::endTurn, failure -> failed(failure, halt));
+  }
+
+  private void failed(Throwable failure, Halt halt) {
+    done.forEach(unanswered -> unanswered.outcome().discard()); // their views would keep the db open
+    halt.because("apply loop", failure);
   }
 
   public Loop loop() {
@@ -387,11 +389,10 @@ public final class ApplyLoop {
     turnBytes = 0;
   }
 
-  private static void answer(List<Done> waiting) {
-    for (Done one : waiting) {
+  private static void answer(Queue<Done> waiting) {
+    for (Done one = waiting.poll(); one != null; one = waiting.poll()) {
       one.waiter().applied(one.outcome());
     }
-    waiting.clear();
   }
 
   private void runBlocked() {

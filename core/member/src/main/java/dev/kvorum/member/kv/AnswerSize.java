@@ -7,6 +7,7 @@ import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.keys.RangeOptions;
 import dev.kvorum.state.request.Request;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 
 /// What answers that come whole will take, told beforehand: the memory budget is asked before anything is read.
@@ -99,12 +100,16 @@ final class AnswerSize {
     }
   }
 
-  /// What a range takes while it is read, filtered and sorted whole. A limit counts only where it is obeyed while
-  /// reading.
+  /// What a range takes while it is read, filtered and sorted whole. A limit counts only where it is obeyed before
+  /// the records are read.
   ///
   /// @throws EtcdException `COMPACTED` or `FUTURE_REV`
   static long ofWhole(KvView view, Request.Range request) throws IOException {
     RangeOptions options = request.options();
+    int[] lengths = view.rankedLengths(request.keys(), options);
+    if (lengths != null) {
+      return Arrays.stream(lengths).mapToLong(length -> length + KEY_OVERHEAD_BYTES).sum();
+    }
     return KeyScan.suits(options)
         ? whole(view, request.keys(), options)
         : whole(view, request.keys(), RangeOptions.LATEST.at(options.revision()));

@@ -17,7 +17,9 @@ import dev.kvorum.member.call.StreamReply;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.Proposals;
 import dev.kvorum.member.consensus.ReadIndex;
+import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.maintenance.CompactionJob;
+import dev.kvorum.state.ApplyOutcome;
 import dev.kvorum.state.KvReader;
 import dev.kvorum.state.RequestChecks;
 import dev.kvorum.state.ResponseCodec;
@@ -402,7 +404,7 @@ public final class KvService {
   private void propose(Request request, Caller caller, Reply<Encoded> reply) {
     if (!AnswerSize.mayBeLarge(request) || admission.refusal(request, caller) != null) {
       // the permission may have been granted in the meantime, which only the apply can tell
-      proposals.propose(caller, request, outcome -> headers.answer(outcome, reply), reply::refuse);
+      proposals.propose(caller, request, outcome -> answer(outcome, reply), reply::refuse);
       return;
     }
     KvView view = newest(request, caller, reply);
@@ -423,7 +425,7 @@ public final class KvService {
   private void proposeCharged(KvView view, Request request, Caller caller, Reply<Encoded> reply) {
     try {
       if (charged(view, request, caller)) {
-        proposals.propose(caller, request, outcome -> headers.answer(outcome, reply), reply::refuse);
+        proposals.propose(caller, request, outcome -> answer(outcome, reply), reply::refuse);
       } else {
         reply.refuse(MemoryBudget.refusal());
       }
@@ -431,6 +433,27 @@ public final class KvService {
       reply.refuse(refusal);
     } catch (IOException e) {
       reply.refuse(DiskFailure.refusal(e));
+    }
+  }
+
+  /// On the apply loop. Long reads of the response run on a worker.
+  private void answer(ApplyOutcome outcome, Reply<Encoded> reply) {
+    if (!(outcome.result() instanceof ApplyOutcome.Result.Incomplete)) {
+      headers.answer(outcome, reply);
+      return;
+    }
+    try {
+      workers.execute(() -> completeAndAnswer(outcome, reply));
+    } catch (RejectedExecutionException full) {
+      completeAndAnswer(outcome, reply); // `too many requests` would say that nothing was written
+    }
+  }
+
+  private void completeAndAnswer(ApplyOutcome outcome, Reply<Encoded> reply) {
+    try {
+      headers.answer(outcome.completed(), reply);
+    } catch (IOException damage) {
+      reply.refuse(Damage.refusal()); // unlike the error of a read, it leaves the outcome open
     }
   }
 }

@@ -116,11 +116,7 @@ record KvState(
     IndexView.Walk walk = index.walk(range);
     boolean more = true;
     while (more && walk.nextLive(rev)) {
-      more =
-          visitor.visit(
-              keysOnly
-                  ? StoredKv.describe(walk.key(), walk.foundCreated(), walk.foundMain(), walk.foundVersion())
-                  : record(walk.foundMain(), walk.foundSub()));
+      more = visitor.visit(keysOnly ? Matches.describe(walk) : record(walk.foundMain(), walk.foundSub()));
     }
   }
 

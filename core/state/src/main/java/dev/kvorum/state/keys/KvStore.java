@@ -154,6 +154,11 @@ public final class KvStore implements AutoCloseable {
     return state(revision, index.peek(), false);
   }
 
+  /// The same as a view that later changes do not affect. It is not published.
+  KvView viewAt(long revision) {
+    return new KvView(state(revision, index.view(), false));
+  }
+
   private KvState state(long revision, IndexView keys, boolean indexIsAhead) {
     return new KvState(keys, indexIsAhead, backend.pending(), backend.read(), revision, compactRevision, hashes);
   }

@@ -25,6 +25,8 @@ public final class KvTxn {
 
   /// To find a lease's deletions in the index, so many keys at most may be passed for each.
   private static final int KEYS_PASSED_MAX = 16;
+  /// A range that passes more entries of the index is not [short][#isShort].
+  private static final int SHORT_RANGE_ENTRIES_MAX = 128;
 
   private final KvStore store;
   private final long beginRevision;
@@ -61,6 +63,25 @@ public final class KvTxn {
   /// @throws dev.kvorum.api.EtcdException `COMPACTED` or `FUTURE_REV`
   public RangeResult range(KeyRange range, RangeOptions options) throws CorruptionException {
     return state().range(range, options);
+  }
+
+  /// Whether a range passes only a few entries of the index. Deleted keys count, because a read has to skip them.
+  public boolean isShort(KeyRange range) {
+    if (range.isSingle()) {
+      return true;
+    }
+    IndexView.Walk walk = state().index().walk(range);
+    for (int left = Math.min(SHORT_RANGE_ENTRIES_MAX, store.changesHeldMax()); walk.next(); left--) {
+      if (left == 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// What this transaction sees now, for any thread. The caller must close the view, and may use it only for ranges.
+  public KvView view() {
+    return store.viewAt(revision());
   }
 
   /// As [KvView#forEach].

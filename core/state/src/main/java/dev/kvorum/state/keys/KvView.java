@@ -98,6 +98,12 @@ public final class KvView implements AutoCloseable {
     return state.rangeWithin(range, options, bytesMax);
   }
 
+  /// The lengths of the records that a range reads, if the index chooses a few of its keys by a filter or an order.
+  /// Null for any other range.
+  public int @Nullable [] rankedLengths(KeyRange range, RangeOptions options) throws CorruptionException {
+    return RangeQuery.rankedLengths(state, range, options);
+  }
+
   /// Receives key values.
   @FunctionalInterface
   public interface RecordVisitor {

@@ -1,0 +1,81 @@
+package dev.kvorum.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.env.Bytes;
+import dev.kvorum.state.ApplyOutcome.Result;
+import dev.kvorum.state.request.Request;
+import dev.kvorum.testing.SeededTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LateReadsTest {
+  private static final ResponseCodec.Responder RESPONDER = new ResponseCodec.Responder(1, 2, 3);
+
+  @TempDir Path directory;
+
+  private static StateOptions deferringAll(StateOptions options) {
+    return new StateOptions(
+        options.quota(), options.leaseTtlMinSeconds(), options.learnersMax(), options.persistCheckpoints(),
+        options.bolt(), options.failpoints(), 0);
+  }
+
+  private static String text(ApplyOutcome outcome) {
+    Response response = outcome.response();
+    return response == null
+        ? String.valueOf(outcome.refusal())
+        : Bytes.wrap(ResponseCodec.encode(response, RESPONDER).toByteArray()).toString();
+  }
+
+  @SeededTest
+  void readsThatRunAfterLaterWritesAndACompactionGiveTheResponseOfTheirMoment(long seed) throws IOException {
+    Random random = new Random(seed);
+    RandomRequests requests = new RandomRequests(random, 25);
+    List<String> expected = new ArrayList<>();
+    List<ApplyOutcome> outcomes = new ArrayList<>();
+    try (StateRig atOnce = new StateRig(directory.resolve("at-once"));
+        StateRig late = new StateRig(directory.resolve("late"), deferringAll(StateRig.OPTIONS))) {
+      for (int index = 1; index <= 1_500; index++) {
+        Request request =
+            switch (random.nextInt(40)) {
+              case 0 -> new Request.Compact(atOnce.state.keys().currentRevision(), false);
+              case 1, 2 -> requests.delete();
+              default -> random.nextBoolean() ? requests.put() : requests.txn(2);
+            };
+        ApplyOutcome direct = atOnce.state.applier().apply(index, 1, RequestHeader.of(index), request, true);
+        expected.add(text(direct));
+        outcomes.add(late.state.applier().apply(index, 1, RequestHeader.of(index), request, true));
+        if (random.nextInt(50) == 0) {
+          late.finishCompactions();
+        }
+      }
+      assertThat(outcomes).filteredOn(outcome -> outcome.result() instanceof Result.Incomplete).isNotEmpty();
+
+      for (int i = 0; i < outcomes.size(); i++) {
+        assertThat(text(outcomes.get(i).completed())).as("entry %d", i + 1).isEqualTo(expected.get(i));
+      }
+    }
+    new StateRig(directory.resolve("late")).close(); // an open view would keep the file locked
+  }
+
+  @Test
+  void aRequestPastTheQuotaClosesItsViews() throws IOException {
+    Path file = directory.resolve("db");
+    try (StateRig rig = new StateRig(file, deferringAll(StateRig.OPTIONS.withQuota(Quota.ofFlag(1))))) {
+      Request.Put put = Request.Put.of(Bytes.utf8("b"), Bytes.utf8("1"));
+      Request.Range range = Request.Range.of(Bytes.utf8("a"), Bytes.utf8("z"));
+
+      ApplyOutcome outcome = rig.apply(new Request.Txn(List.of(), List.of(put, range), List.of()));
+
+      assertThat(outcome.refusal()).extracting(EtcdException::error).isEqualTo(EtcdError.NO_SPACE);
+    }
+    new StateRig(file).close();
+  }
+}
