@@ -111,6 +111,13 @@ class NoticesTest {
   }
 
   @Test
+  void theDataThatALibraryBundlesUnderAnotherLicenseHasItsNotice() throws IOException {
+    String list = "org/publicsuffix/list/effective_tld_names.dat";
+    assertThat(entries(home.resolve("lib/kvorum-s3.jar"))).contains(list);
+    assertThat(home.resolve("share/licenses/public-suffix-list.txt")).content().contains(list, "MPL/2.0");
+  }
+
+  @Test
   void aMissingRowOrTextIsFound() throws IOException {
     Set<String> dropped = Set.of("re2j", "preact");
 
