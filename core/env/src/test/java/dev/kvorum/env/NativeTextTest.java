@@ -73,7 +73,7 @@ class NativeTextTest {
     for (String text : List.of("", "données 😀", "a b\n\"c'", "\uFFFD")) {
       assertThat(NativeText.decode(StandardCharsets.UTF_8.encode(text))).isEqualTo(text);
       assertThat(NativeText.printable(text)).isSameAs(text);
-      assertThat(NativeText.path(text)).hasToString(text);
+      assertThat(NativeText.bytes(NativeText.path(text))).isEqualTo(text.getBytes(StandardCharsets.UTF_8));
     }
   }
 

@@ -60,7 +60,7 @@ class RaftHandlerTest {
   private static final String CLUSTER = "e1efa7880d34c317";
   private static final String PEER_URL = "http://127.0.0.1:" + Ports.reserve();
 
-  @TempDir Path directory;
+  private Path directory;
 
   private final World world = RealWorld.create(1);
   private final EventLoops loops = new EventLoops(2);
@@ -73,7 +73,8 @@ class RaftHandlerTest {
   private TestPort port;
 
   @BeforeEach
-  void serve() throws Exception {
+  void serve(@TempDir Path memberDirectory) throws Exception {
+    directory = Files.createDirectory(memberDirectory.resolve("snap")); // digests are kept beside it
     member = new StubMember(SELF, directory);
     member.removed.add(REMOVED);
     port = new TestPort(loops);
