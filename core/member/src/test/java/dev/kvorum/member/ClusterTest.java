@@ -335,6 +335,8 @@ class ClusterTest {
       long deletion = cluster.leader().put("gone", "v") + 1;
       cluster.leader().delete("gone");
       cluster.leader().compact(deletion, false);
+      // As in etcd, a member that applied it only after the restart would answer with the hash of that compaction.
+      cluster.awaitApplied();
       cluster.restartAll();
       assertEqualHashes(cluster, 0, deletion);
       assertEqualHashes(cluster, deletion, deletion);

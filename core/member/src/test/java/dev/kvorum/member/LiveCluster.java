@@ -155,12 +155,17 @@ public final class LiveCluster implements AutoCloseable {
     return members.stream().filter(live -> live != leader).findFirst().orElseThrow();
   }
 
-  /// Waits until all members have applied what the leader has, and hold the same.
-  public void converge() throws Exception {
+  /// Waits until all members have applied what the leader has.
+  public void awaitApplied() {
     long index = leader().member.appliedIndex();
     for (LiveMember live : members) {
       await("applied " + index, () -> live.member.appliedIndex() >= index);
     }
+  }
+
+  /// The same, and checks that they hold the same keys.
+  public void converge() throws Exception {
+    awaitApplied();
     long revision = leader().member.currentRevision();
     List<Integer> hashes = new ArrayList<>();
     for (LiveMember live : members) {
