@@ -377,9 +377,9 @@ class RaftHandlerTest {
 
   @Test
   void aDatabaseIsKeptOnlyIfItMatchesItsDigest(@TempDir Path sender) throws Exception {
+    Path db = Files.createDirectory(sender.resolve("snap")).resolve("db"); // a backend also reads beside `snap`
     try (Backend backend =
-            Backend.open(
-                world.disk(), sender.resolve("db"), BoltOptions.defaults(), Failpoints.NONE, sender.resolve("sums"));
+            Backend.open(world.disk(), db, BoltOptions.defaults(), Failpoints.NONE, sender.resolve("sums"));
         BackendSnapshot sent = backend.openSnapshot()) {
       byte[] database = new byte[(int) sent.sizeBytes()];
       sent.read(ByteBuffer.wrap(database));
