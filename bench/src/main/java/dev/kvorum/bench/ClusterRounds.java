@@ -24,6 +24,18 @@ final class ClusterRounds {
     this.round = round;
   }
 
+  /// Runs a benchmark whose only options are `--rounds` and those of [Sides].
+  ///
+  /// @return the exit status
+  static int runCommand(Path root, String[] args, int members, int defaultRounds, Round round)
+      throws InterruptedException {
+    Arguments arguments = new Arguments(args);
+    int rounds = arguments.number("--rounds", defaultRounds, 1, 100);
+    Sides sides = Sides.parse(root, arguments);
+    arguments.mustBeUsedUp();
+    return new ClusterRounds(sides, members, round).run(rounds);
+  }
+
   /// The exit status.
   int run(int rounds) throws InterruptedException {
     List<Figures> ours = new ArrayList<>();

@@ -9,16 +9,13 @@ final class EtcdctlCalls {
   static final String COMMAND = "etcdctl";
 
   private static final int CALLS = 21;
+  private static final int ROUNDS = 3;
 
   private EtcdctlCalls() {}
 
   /// The exit status.
   static int run(Path root, String[] args) throws InterruptedException {
-    Arguments arguments = new Arguments(args);
-    int rounds = arguments.number("--rounds", 3, 1, 100);
-    Sides sides = Sides.parse(root, arguments);
-    arguments.mustBeUsedUp();
-    return new ClusterRounds(sides, 1, EtcdctlCalls::measure).run(rounds);
+    return ClusterRounds.runCommand(root, args, 1, ROUNDS, EtcdctlCalls::measure);
   }
 
   private static void measure(Cluster cluster, Figures figures) throws IOException, InterruptedException {

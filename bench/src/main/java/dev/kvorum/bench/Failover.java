@@ -14,6 +14,7 @@ final class Failover {
   static final String COMMAND = "failover";
 
   private static final int MEMBERS = 3;
+  private static final int ROUNDS = 5;
   private static final int PUTS_PER_SECOND = 200;
   private static final int VALUE_BYTES = 256;
   private static final Duration LOAD_BEFORE_KILL = Duration.ofSeconds(3);
@@ -23,11 +24,7 @@ final class Failover {
 
   /// The exit status.
   static int run(Path root, String[] args) throws InterruptedException {
-    Arguments arguments = new Arguments(args);
-    int rounds = arguments.number("--rounds", 5, 1, 100);
-    Sides sides = Sides.parse(root, arguments);
-    arguments.mustBeUsedUp();
-    return new ClusterRounds(sides, MEMBERS, Failover::measure).run(rounds);
+    return ClusterRounds.runCommand(root, args, MEMBERS, ROUNDS, Failover::measure);
   }
 
   private static void measure(Cluster cluster, Figures figures) throws IOException, InterruptedException {
