@@ -21,4 +21,12 @@ public interface Loops {
 
   /// A bounded pool for long reads that own nothing (large ranges, watch catch-up, hashing). Order is not kept.
   Executor workers();
+
+  /// How many long reads should run at the same time. The pool has [#workerThreads] for that, so that other tasks find
+  /// a free one.
+  int parallelism();
+
+  static int workerThreads(int parallelism) {
+    return 2 * parallelism + 1;
+  }
 }

@@ -13,14 +13,16 @@ public final class ThreadLoops implements Loops {
   private static final int WORKER_BACKLOG_MAX = 65_536;
 
   private final Executor workers;
+  private final int parallelism;
   private final boolean borrowable;
 
-  public ThreadLoops(int workerCount) {
-    this(pool(workerCount), true);
+  public ThreadLoops(int parallelism) {
+    this(pool(Loops.workerThreads(parallelism)), parallelism, true);
   }
 
-  private ThreadLoops(Executor workers, boolean borrowable) {
+  private ThreadLoops(Executor workers, int parallelism, boolean borrowable) {
     this.workers = workers;
+    this.parallelism = parallelism;
     this.borrowable = borrowable;
   }
 
@@ -54,12 +56,17 @@ public final class ThreadLoops implements Loops {
 
   @Override
   public Loops withoutBorrowing() {
-    return new ThreadLoops(workers, false);
+    return new ThreadLoops(workers, parallelism, false);
   }
 
   @Override
   public Executor workers() {
     return workers;
+  }
+
+  @Override
+  public int parallelism() {
+    return parallelism;
   }
 
   private static Thread daemon(Runnable task, String name) {

@@ -158,7 +158,7 @@ class CoordinationTest {
 
   private static WatchSession watch(LiveMember live, String key, int count) throws Exception {
     WatchSession session = live.member.watches().open(() -> {});
-    session.client(ANN.remote());
+    session.client(ANN.client());
     for (int i = 0; i < count; i++) {
       session.create(WatchCreateRequest.newBuilder().setKey(bytes(key)).build(), ANN.login());
     }

@@ -5,6 +5,7 @@ import dev.kvorum.api.etcdserverpb.ResponseHeader;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.fair.Fairness;
 import dev.kvorum.member.lease.LeaseClients;
 import dev.kvorum.member.watch.WatcherScan;
 import dev.kvorum.state.auth.PermissionCheck;
@@ -26,6 +27,10 @@ public final class ClientView {
 
   public ResponseHeader header(long revision) {
     return replica.headers.at(revision);
+  }
+
+  public Fairness fairness() {
+    return replica.fairness;
   }
 
   public PermissionCheck rightsOf(Caller caller) {

@@ -6,6 +6,7 @@ import dev.kvorum.env.World;
 import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.apply.AppliedState;
 import dev.kvorum.member.auth.AuthService;
+import dev.kvorum.member.auth.FairPasswords;
 import dev.kvorum.member.bootstrap.Bootstrap;
 import dev.kvorum.member.bootstrap.DamageRemedy;
 import dev.kvorum.member.bootstrap.DamagedDataException;
@@ -19,6 +20,7 @@ import dev.kvorum.member.cluster.ClusterService;
 import dev.kvorum.member.cluster.DowngradeService;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.ReadIndex;
+import dev.kvorum.member.fair.Fairness;
 import dev.kvorum.member.host.AuditListener;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.HealingLog;
@@ -92,7 +94,7 @@ public final class Member {
     this.kv =
         new KvService(
             world, config, own.proposals, readIndex, own.quota, state::view, admission, headers, jobs.compaction(),
-            own.times, memory);
+            own.times, memory, own.fairness);
     this.leases =
         new LeaseService(
             world, config, context.links(), own.leaderCalls, state, own.applyLoop, own.raftLoop, own.proposals,
@@ -108,7 +110,9 @@ public final class Member {
             state::membership, headers, context.meters());
     this.auth =
         new AuthService(
-            readIndex, own.proposals, state::rights, context.credentials(), state::currentRevision, headers);
+            readIndex, own.proposals, state::rights, context.credentials(),
+            new FairPasswords(own.fairness, context.credentials().passwords(), world.loops()), state::currentRevision,
+            headers);
     this.downgrades =
         new DowngradeService(readIndex, own.proposals, state::membership, state::currentRevision, headers);
     this.peers = new Peers(config, own, boot.snapStore(), admission, leases, cluster);
@@ -210,6 +214,10 @@ public final class Member {
   /// The memory budget for requests in flight. The transports charge it, too.
   public MemoryBudget memory() {
     return memory;
+  }
+
+  public Fairness fairness() {
+    return replica.fairness;
   }
 
   // ---- Status ----

@@ -25,6 +25,7 @@ import dev.kvorum.member.consensus.RequestIds;
 import dev.kvorum.member.corruption.ClusterHashes;
 import dev.kvorum.member.corruption.CorruptionChecks;
 import dev.kvorum.member.corruption.RestoreCheck;
+import dev.kvorum.member.fair.Fairness;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.Lifecycle;
@@ -73,6 +74,7 @@ final class Replica {
   /// From the moment a member applies its own removal to the moment it stops.
   private static final long REMOVED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  final Fairness fairness;
   final Headers headers;
   final AppliedState state;
   final StateMachine machine;
@@ -117,6 +119,7 @@ final class Replica {
     this.context = context;
     this.startCheck = startCheck;
     this.healingLog = new HealingLog(world.clock(), context.lifecycle());
+    this.fairness = new Fairness(config.requests().isFair(), world.clock(), context.memory());
     this.machine = boot.machine();
     this.state = new AppliedState(machine, memberId);
     this.membershipLog = new MembershipLog(boot.clusterId(), memberId);
@@ -141,10 +144,10 @@ final class Replica {
     this.raftLoop =
         new RaftLoop(
             context, config, boot.node(), boot.log(), logLoop, applyLoop, snapshotSending, ids, waiters,
-            jobs.memory(), this::haltRaft);
+            jobs.memory(), fairness, this::haltRaft);
 
     this.headers = new Headers(boot.clusterId(), memberId, () -> raftLoop.status().term());
-    this.proposals = new Proposals(config, ids, waiters, raftLoop, applyLoop, jobs.memory(), times, state::rights);
+    this.proposals = new Proposals(config, ids, waiters, raftLoop, applyLoop, jobs.memory(), times, state, fairness);
     this.quota = new QuotaGuard(new Quota(config.backend().quotaBytes()), machine, memberId);
     this.leaderCalls = new LeaderCalls(world, config, raftLoop, applyLoop, links);
     this.leaseKeeper =
@@ -171,7 +174,7 @@ final class Replica {
     this.roster = new Roster(state, boot.joined(), links, this::retire);
     this.watchHub =
         new WatchHub(
-            world, state::view, state::rights, headers, context.meters().watches(), context.memory(),
+            world, state::view, state::rights, headers, context.meters().watches(), context.memory(), fairness,
             config.requests().bytesMax() + WatchHub.FRAGMENT_OVERHEAD_BYTES, config.requests().progressNanos(),
             config.batches(), machine.keys().currentRevision(), damage::isFound,
             failure -> halt("watch loop", failure));

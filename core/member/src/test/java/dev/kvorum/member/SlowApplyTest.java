@@ -40,7 +40,11 @@ class SlowApplyTest {
 
   @Test
   void leasesAreRevokedWhileOtherWritesAreTurnedAway() throws Exception {
-    MemberConfig config = LiveMember.config(directory).withLeases(leases -> leases.withRevokeFirst(true));
+    // With fair admission, only the proposals of an etcd member can get so far ahead of the apply loop.
+    MemberConfig config =
+        LiveMember.config(directory)
+            .withLeases(leases -> leases.withRevokeFirst(true))
+            .withRequests(requests -> requests.withFair(false));
     try (LiveMember live = LiveMember.start(config, Disks.ofThisMachine())) {
       Member member = live.member;
       live.grant(LEASE, 3_600);

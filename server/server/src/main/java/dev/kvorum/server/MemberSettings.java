@@ -98,6 +98,7 @@ public final class MemberSettings {
                 requests.withBytesMax(toInt(config.limits().maxRequestBytes()))
                     .withTxnOperationsMax(toInt(config.limits().maxTxnOps()))
                     .withSlowNanos(config.limits().warningApplyNanos())
+                    .withFair(config.limits().fairAdmission())
                     .withProgressNanos(config.limits().watchProgressNotifyNanos()));
   }
 

@@ -7,14 +7,15 @@ import dev.kvorum.env.Loops;
 import dev.kvorum.env.Processors;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.ThreadLoops;
+import dev.kvorum.member.access.Passwords;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.node.InMemoryNode;
 import dev.kvorum.server.failpoint.FailpointServer;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.tls.Handshakes;
 import java.io.IOException;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -40,9 +41,6 @@ record SharedResources(
     MemoryBudget budget) {
   /// Peer traffic is a fraction of client traffic.
   private static final int PROCESSORS_PER_PEER_THREAD = 4;
-
-  /// So many log-ins may wait: with etcd's default cost that is a few seconds.
-  private static final int LOGINS_MAX = 128;
 
   private static @Nullable SharedResources ofThisProcess;
 
@@ -74,16 +72,17 @@ record SharedResources(
         new EventLoops(processors),
         new EventLoops("peers", Math.ceilDiv(processors, PROCESSORS_PER_PEER_THREAD)),
         new Handshakes(processors, budget),
-        hashing(Math.max(1, processors / 2)),
+        hashing(Passwords.threads(processors)),
         failpoints,
         budget);
   }
 
+  /// The members limit how many passwords they give to this pool.
   private static Executor hashing(int threads) {
     ThreadFactory named = Thread.ofPlatform().daemon().name("passwords-", 0).factory();
     ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
-            threads, threads, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(LOGINS_MAX), named);
+            threads, threads, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), named);
     pool.allowCoreThreadTimeOut(true);
     return pool;
   }

@@ -37,6 +37,7 @@ public final class AuthService {
   private final Proposals proposals;
   private final Supplier<AuthView> rights;
   private final Credentials credentials;
+  private final FairPasswords passwords;
   private final LongSupplier currentRevision;
   private final Headers headers;
 
@@ -45,12 +46,14 @@ public final class AuthService {
       Proposals proposals,
       Supplier<AuthView> rights,
       Credentials credentials,
+      FairPasswords passwords,
       LongSupplier currentRevision,
       Headers headers) {
     this.readIndex = readIndex;
     this.proposals = proposals;
     this.rights = rights;
     this.credentials = credentials;
+    this.passwords = passwords;
     this.currentRevision = currentRevision;
     this.headers = headers;
   }
@@ -69,7 +72,7 @@ public final class AuthService {
 
   /// Handles the requests without a password. Even the reads go through the log, as in etcd.
   public void ask(AuthRequest request, Caller caller, Reply<Encoded> reply) {
-    proposals.propose(caller, request, outcome -> headers.answer(outcome, reply), reply::refuse);
+    proposals.propose(caller, request, outcome -> headers.answer(outcome, reply), reply);
   }
 
   /// Adds a user. The password is hashed before the proposal.
@@ -79,6 +82,7 @@ public final class AuthService {
     } else {
       hash(
           request.password(),
+          caller,
           hash -> ask(new AuthRequest.UserAdd(request.name(), "", request.options(), hash), caller, reply),
           reply);
     }
@@ -91,18 +95,18 @@ public final class AuthService {
     } else {
       hash(
           request.password(),
+          caller,
           hash -> ask(new AuthRequest.UserChangePassword(request.name(), "", hash), caller, reply),
           reply);
     }
   }
 
-  private void hash(String password, Consumer<String> hashed, Reply<Encoded> reply) {
+  private void hash(String password, Caller caller, Consumer<String> hashed, Reply<Encoded> reply) {
     if (password.getBytes(StandardCharsets.UTF_8).length > PASSWORD_BYTES_MAX) {
       reply.refuse(EtcdException.of(EtcdError.PASSWORD_TOO_LONG));
       return;
     }
-    credentials.passwords().hash(
-        password, Reply.of(hash -> hashed.accept(Base64.getEncoder().encodeToString(hash.array())), reply::refuse));
+    passwords.hash(password, caller, hash -> hashed.accept(Base64.getEncoder().encodeToString(hash.array())), reply);
   }
 
   // ---- Signing in ----
@@ -135,7 +139,7 @@ public final class AuthService {
             reply.refuse(EtcdException.of(EtcdError.AUTH_FAILED));
           }
         };
-    credentials.passwords().check(request.getPassword(), user.passwordHash(), Reply.of(checked, reply::refuse));
+    passwords.check(request.getPassword(), user.passwordHash(), caller, checked, reply);
   }
 
   private static @Nullable EtcdError unfit(AuthView known, @Nullable User user) {
@@ -162,7 +166,7 @@ public final class AuthService {
             answer(outcome, reply);
           }
         },
-        reply::refuse);
+        reply);
   }
 
   private void answer(ApplyOutcome outcome, Reply<Encoded> reply) {

@@ -45,6 +45,10 @@ public record Caller(
     return new Caller(token, certificateName, remote, home, account, login, own);
   }
 
+  public ClientId client() {
+    return ClientId.of(login, certificateName, remote);
+  }
+
   /// Omits the token, which must not be logged.
   @Override
   public String toString() {

@@ -107,6 +107,12 @@ public final class MemoryBudget {
     return false;
   }
 
+  /// Counts a request that was refused because its client holds its share of the budget.
+  public void countShortage() {
+    refusals.incrementAndGet();
+    shortages.incrementAndGet();
+  }
+
   /// Whether an answer of so many bytes would find room now, for who makes one and lets it go at once.
   public boolean hasRoomForAnswer(long bytes) {
     if (tryTakeForAnswer(bytes)) {

@@ -1,17 +1,36 @@
 package dev.kvorum.member.call;
 
+import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.EtcdException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /// A response that is produced in steps, at the pace of the client. Steps run on workers, one at a time, until [#end].
 public final class PacedAnswer {
-  private final Executor workers;
+  private final Workers workers;
   private final Runnable step;
   private final BooleanSupplier isDue;
-  private final Runnable refused;
+  private final Consumer<EtcdException> refused;
   private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.RESTING);
+
+  /// Runs either `step` on a worker, or `refuse` on any thread.
+  @FunctionalInterface
+  public interface Workers {
+    void run(Runnable step, Consumer<EtcdException> refuse);
+
+    static Workers of(Executor pool) {
+      return (step, refuse) -> {
+        try {
+          pool.execute(step);
+        } catch (RejectedExecutionException full) {
+          refuse.accept(EtcdException.of(EtcdError.TOO_MANY_REQUESTS));
+        }
+      };
+    }
+  }
 
   private enum Phase {
     RESTING,
@@ -22,7 +41,7 @@ public final class PacedAnswer {
   /// @param step produces what the client accepts now, and calls [#end] after the last part
   /// @param isDue whether the next step may run at once; otherwise it waits for [#proceed]
   /// @param refused called instead of a step if no worker accepts it; must call [#end]
-  public PacedAnswer(Executor workers, Runnable step, BooleanSupplier isDue, Runnable refused) {
+  public PacedAnswer(Workers workers, Runnable step, BooleanSupplier isDue, Consumer<EtcdException> refused) {
     this.workers = workers;
     this.step = step;
     this.isDue = isDue;
@@ -34,11 +53,7 @@ public final class PacedAnswer {
     if (!phase.compareAndSet(Phase.RESTING, Phase.STEPPING)) {
       return; // the running step checks again
     }
-    try {
-      workers.execute(this::stepNow);
-    } catch (RejectedExecutionException full) {
-      refused.run();
-    }
+    workers.run(this::stepNow, refused);
   }
 
   private void stepNow() {

@@ -17,6 +17,9 @@ public final class RequestTrace {
   private long queueNanos;
   private long logNanos;
   private long replicationNanos;
+  private @Nullable Resource limitedBy;
+  private long delayNanos;
+  private boolean isOverShare;
 
   public enum Phase {
     /// Waiting for Raft to take a write, or for a worker.
@@ -45,6 +48,9 @@ public final class RequestTrace {
     queueNanos = 0;
     logNanos = 0;
     replicationNanos = 0;
+    limitedBy = null;
+    delayNanos = 0;
+    isOverShare = false;
   }
 
   public long startNanos() {
@@ -59,6 +65,35 @@ public final class RequestTrace {
 
   public String user() {
     return user;
+  }
+
+  /// The request has waited for its turn. Of several resources, the one that took most of the time is kept.
+  public void delayed(Resource resource, long nanos) {
+    if (clock != null) {
+      limitedBy = nanos >= delayNanos ? resource : limitedBy;
+      delayNanos += nanos;
+    }
+  }
+
+  /// The request is refused because its client has more than its share.
+  public void overShare(Resource resource) {
+    if (clock != null) {
+      limitedBy = resource;
+      isOverShare = true;
+    }
+  }
+
+  /// What fair admission has delayed or refused the request for, or null.
+  public @Nullable Resource limitedBy() {
+    return limitedBy;
+  }
+
+  public long delayNanos() {
+    return delayNanos;
+  }
+
+  public boolean isOverShare() {
+    return isOverShare;
   }
 
   public void enter(Phase next) {

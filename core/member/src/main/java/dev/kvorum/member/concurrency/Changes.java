@@ -27,7 +27,7 @@ final class Changes {
     this.ready = ready;
     this.told = told;
     this.session = hub.open(this::proceed);
-    session.client(caller.remote());
+    session.client(caller.client());
   }
 
   /// Watches keys for changes after `revision`.

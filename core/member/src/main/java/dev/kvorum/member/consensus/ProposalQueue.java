@@ -5,98 +5,155 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Clock;
+import dev.kvorum.member.apply.CommitTime;
 import dev.kvorum.member.apply.Waiters;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.RequestTrace;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.consensus.ProposalWindow.Sample;
+import dev.kvorum.member.fair.FairGate;
+import dev.kvorum.member.fair.Fairness;
 import dev.kvorum.raft.RawNode;
 import dev.kvorum.raft.StepResult;
 import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 
 /// This member's proposals on their way into Raft. Those of one turn form a batch. Owned by the raft loop.
 ///
-/// A proposal waits while there is no leader, or while the [WriteBacklog] is full. Small proposals overtake large ones.
-/// A waiting proposal is charged to the memory budget, because its call may end and return its own charge.
+/// A proposal waits at a [FairGate] while there is no leader, or while the [ProposalWindow] or the [WriteBacklog] is
+/// full. A waiting proposal is charged to the memory budget, because its call may end and return its own charge.
 final class ProposalQueue {
-  /// More get `too many requests`.
-  static final int PROPOSALS_MAX = 16_384;
+  static final int WAITING_MAX = 32_768;
 
   /// The payload of one batch. A follower forwards a batch as one message, and links drop oversized messages.
   private static final long BATCH_BYTES_MAX = 1_000_000;
 
+  private static final EtcdException CANCELLED = EtcdException.of(GrpcCode.CANCELED, "context canceled");
+
   private final RawNode node;
+  private final MemberConfig config;
   private final WriteBacklog backlog;
   private final MemoryBudget memory;
   private final Waiters waiters;
   private final Clock clock;
-  private final int stalledTicksMax;
-  private final List<Proposal> arrived = new ArrayList<>();
-  private final List<Proposal> waiting = new ArrayList<>();
-  private final List<Proposal> batch = new ArrayList<>();
+  private final ProposalWindow window;
+  private final FairGate<PendingProposal> gate;
+
+  private final List<PendingProposal> arrived = new ArrayList<>();
+  private final List<PendingProposal> batch = new ArrayList<>();
+  private final Set<PendingProposal> inRaft = new LinkedHashSet<>();
+  private final Queue<PendingProposal> ended = new ConcurrentLinkedQueue<>();
   private long batchBytes;
-
-  /// Whether a large proposal has found no room in this turn. The later ones stay behind it.
-  private boolean isBlocked;
-
+  private int members = 1;
   private int stalledTicks;
 
-  /// @param id what its waiter is parked under
-  /// @param leadership the only term in which it may enter the log, with this member leading; or [RaftLoop#ANY_TERM]
-  record Proposal(Bytes data, long id, long leadership, RequestTrace trace) {}
+  /// The leader that has got the proposals in [#inRaft].
+  private long lead;
 
-  /// @param stalledTicksMax the waiting proposals are refused if the backlog takes none of them for so many ticks
   ProposalQueue(
-      RawNode node, WriteBacklog backlog, MemoryBudget memory, Waiters waiters, Clock clock, int stalledTicksMax) {
+      RawNode node, MemberConfig config, WriteBacklog backlog, MemoryBudget memory, Waiters waiters,
+      Fairness fairness) {
     this.node = node;
+    this.config = config;
     this.backlog = backlog;
     this.memory = memory;
     this.waiters = waiters;
-    this.clock = clock;
-    this.stalledTicksMax = stalledTicksMax;
+    this.clock = fairness.clock();
+    this.window = new ProposalWindow(clock.nanos());
+    this.gate = new FairGate<>(fairness, fairness.isEnabled() ? window::size : () -> Long.MAX_VALUE, WAITING_MAX);
   }
 
-  void add(Proposal proposal) {
-    if (arrived.size() + waiting.size() < PROPOSALS_MAX) {
-      arrived.add(proposal);
-    } else {
-      waiters.refuse(proposal.id(), EtcdException.of(EtcdError.TOO_MANY_REQUESTS));
-    }
+  void add(PendingProposal proposal) {
+    arrived.add(proposal);
+  }
+
+  /// The proposal's waiter has heard its outcome. Any thread.
+  void ended(PendingProposal proposal) {
+    ended.add(proposal);
   }
 
   /// Gives Raft the proposals that need not wait.
   void propose() {
-    isBlocked = false;
-    if (node.lead() != 0 && removeWaiting(this::tryAdd)) {
-      stalledTicks = 0;
+    releaseEnded();
+    if (lead != node.lead()) {
+      lead = node.lead();
+      release(proposal -> true); // they may be lost
     }
-    for (Proposal proposal : arrived) {
-      if (node.lead() == 0 || !tryAdd(proposal)) {
+    if (lead != 0) {
+      addWaiting();
+    }
+    for (PendingProposal proposal : arrived) {
+      if (lead != 0 && fitsBacklog(proposal) && gate.tryEnter(proposal)) {
+        addToBatch(proposal);
+      } else {
         startWaiting(proposal);
       }
     }
     arrived.clear();
+    if (gate.waitingCount() > 0 && !gate.hasRoom()) {
+      window.full();
+    }
     proposeBatch();
   }
 
-  /// @return false if the proposal has to wait
-  private boolean tryAdd(Proposal entry) {
-    if (entry.leadership() != RaftLoop.ANY_TERM && !(node.isLeader() && node.term() == entry.leadership())) {
-      waiters.refuse(entry.id(), EtcdException.of(EtcdError.LEADER_CHANGED));
-      return true;
+  private void releaseEnded() {
+    long now = ended.isEmpty() ? 0 : clock.nanos();
+    for (PendingProposal proposal = ended.poll(); proposal != null; proposal = ended.poll()) {
+      proposal.hasEnded = true;
+      gate.leave(proposal);
+      CommitTime committed = proposal.committed;
+      if (inRaft.remove(proposal) && committed != null) {
+        long passedCost = backlog.appliedCost() - proposal.appliedCostWhenSent;
+        window.measure(new Sample(proposal.cost(), proposal.sentNanos, committed.atNanos(), now, passedCost), members);
+      }
     }
-    int bytes = entry.data().size();
-    boolean isLarge = !WriteBacklog.isSmall(bytes);
-    if (isLarge && isBlocked || !backlog.admitsOwn(bytes, batchBytes)) {
-      isBlocked |= isLarge;
-      return false;
+  }
+
+  /// Frees the window of proposals whose waiters go on waiting.
+  private void release(Predicate<PendingProposal> mayBeLost) {
+    for (Iterator<PendingProposal> all = inRaft.iterator(); all.hasNext(); ) {
+      PendingProposal proposal = all.next();
+      if (!mayBeLost.test(proposal)) {
+        return;
+      }
+      all.remove();
+      gate.leave(proposal);
     }
-    if (batchBytes + bytes > BATCH_BYTES_MAX) {
+  }
+
+  private void addWaiting() {
+    for (PendingProposal next = gate.next(); next != null && gate.hasRoom() && fitsBacklog(next); next = gate.next()) {
+      gate.enterNext();
+      memory.give(next.data.size());
+      stalledTicks = 0;
+      if (isAbandoned(next)) {
+        drop(next);
+      } else {
+        addToBatch(next);
+      }
+    }
+  }
+
+  private boolean fitsBacklog(PendingProposal proposal) {
+    return backlog.admitsOwn(proposal.data.size(), batchBytes);
+  }
+
+  private void addToBatch(PendingProposal entry) {
+    if (entry.leadership != RaftLoop.ANY_TERM && !(node.isLeader() && node.term() == entry.leadership)) {
+      refuse(entry, EtcdException.of(EtcdError.LEADER_CHANGED));
+      return;
+    }
+    if (batchBytes + entry.data.size() > BATCH_BYTES_MAX) {
       proposeBatch();
     }
     batch.add(entry);
-    batchBytes += bytes;
-    return true;
+    batchBytes += entry.data.size();
   }
 
   private void proposeBatch() {
@@ -105,49 +162,80 @@ final class ProposalQueue {
     }
     List<Bytes> data = new ArrayList<>(batch.size());
     long now = clock.nanos();
-    for (Proposal proposal : batch) {
+    long appliedCost = backlog.appliedCost();
+    for (PendingProposal proposal : batch) {
       proposal.trace().enter(RequestTrace.Phase.COMMIT, now);
-      data.add(proposal.data());
+      proposal.sentNanos = now;
+      proposal.appliedCostWhenSent = appliedCost;
+      data.add(proposal.data);
     }
     long before = node.lastIndex();
     StepResult result = node.propose(data);
     backlog.count(before, batch.size(), batchBytes);
-    if (!result.isOk()) {
-      batch.forEach(proposal -> waiters.refuse(proposal.id(), EtcdException.of(GrpcCode.UNKNOWN, result.text())));
+    if (result.isOk()) {
+      inRaft.addAll(batch);
+    } else {
+      batch.forEach(proposal -> refuse(proposal, EtcdException.of(GrpcCode.UNKNOWN, result.text())));
     }
     batch.clear();
     batchBytes = 0;
   }
 
-  private void startWaiting(Proposal proposal) {
-    if (memory.tryTake(proposal.data().size())) {
-      waiting.add(proposal);
-    } else {
-      waiters.refuse(proposal.id(), MemoryBudget.refusal());
+  private void startWaiting(PendingProposal proposal) {
+    int bytes = proposal.data.size();
+    if (!(WriteBacklog.isSmall(bytes) ? memory.tryTake(bytes) : memory.tryTakeForLargeRequest(bytes))) {
+      refuse(proposal, MemoryBudget.refusal());
+    } else if (!gate.tryWait(proposal)) {
+      memory.give(bytes);
+      refuse(proposal, MemoryBudget.refusal());
     }
   }
 
-  /// @return whether any was removed
-  private boolean removeWaiting(Predicate<Proposal> isDone) {
-    return !waiting.isEmpty()
-        && waiting.removeIf(
-            proposal -> {
-              boolean done = isDone.test(proposal);
-              if (done) {
-                memory.give(proposal.data().size());
-              }
-              return done;
-            });
+  private static boolean isAbandoned(PendingProposal proposal) {
+    return proposal.hasEnded || proposal.isCancelled.getAsBoolean();
   }
 
-  /// Drops the proposals whose time is up. If the backlog does not shrink, as with a hung disk, the others are refused
-  /// early. Unlike a timeout, this tells their clients that nothing was written.
-  void tick() {
-    removeWaiting(proposal -> !waiters.isParked(proposal.id()));
-    stalledTicks = waiting.isEmpty() || node.lead() == 0 ? 0 : stalledTicks + 1;
-    if (stalledTicks >= stalledTicksMax) {
-      waiting.forEach(proposal -> waiters.refuse(proposal.id(), MemoryBudget.refusal()));
-      clear();
+  private void drop(PendingProposal proposal) {
+    gate.countDrop(proposal);
+    refuse(proposal, CANCELLED);
+  }
+
+  private void refuse(PendingProposal proposal, EtcdException why) {
+    gate.leave(proposal);
+    waiters.refuse(proposal.id, why);
+  }
+
+  private List<PendingProposal> removeWaiting(Predicate<PendingProposal> isUnwanted) {
+    List<PendingProposal> removed = gate.removeWaiting(isUnwanted);
+    removed.forEach(proposal -> memory.give(proposal.data.size()));
+    return removed;
+  }
+
+  /// Drops the waiting proposals whose clients have gone. Those that would not be applied in time are refused, which
+  /// tells their clients, unlike a timeout, that nothing was written.
+  ///
+  /// @param memberCount of the cluster
+  void tick(int memberCount) {
+    members = memberCount;
+    releaseEnded();
+    long now = clock.nanos();
+    long electionNanos = config.raft().electionNanos();
+    if (!node.isLeader() && node.applied() == node.committed()) {
+      release(proposal -> now - proposal.sentNanos >= electionNanos); // lost on the way to the leader
+    }
+    removeWaiting(ProposalQueue::isAbandoned).forEach(this::drop);
+    PendingProposal next = gate.next();
+    if (next == null || node.lead() == 0) {
+      stalledTicks = 0;
+      return;
+    }
+    stalledTicks = fitsBacklog(next) ? 0 : stalledTicks + 1;
+    boolean isStalled = stalledTicks >= config.raft().electionTicks(); // as with a hung disk
+    long waitNanosMax = config.requestTimeoutNanos() - electionNanos;
+    for (PendingProposal late :
+        removeWaiting(one -> now - one.waitingSinceNanos() >= waitNanosMax || isStalled && !fitsBacklog(one))) {
+      gate.countRefusal(late);
+      refuse(late, MemoryBudget.refusal());
     }
   }
 

@@ -3,6 +3,7 @@ package dev.kvorum.member.consensus;
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
+import dev.kvorum.member.apply.AppliedState;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.CommitTime;
 import dev.kvorum.member.apply.Memberships;
@@ -12,8 +13,11 @@ import dev.kvorum.member.apply.Waiter;
 import dev.kvorum.member.apply.Waiters;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Login;
+import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.call.RequestTrace;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.consensus.PendingProposal.Source;
+import dev.kvorum.member.fair.Fairness;
 import dev.kvorum.state.ApplyOutcome;
 import dev.kvorum.state.RequestCodec;
 import dev.kvorum.state.RequestHeader;
@@ -23,7 +27,6 @@ import dev.kvorum.state.auth.PermissionCheck;
 import dev.kvorum.state.membership.MembershipChange;
 import dev.kvorum.state.request.Request;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The way into the log: checks that the member keeps up, encodes, parks the proposer, and hands on to raft. Any thread.
@@ -41,7 +44,8 @@ public final class Proposals {
   private final ApplyLoop applyLoop;
   private final StateMemory memory;
   private final RequestTimes times;
-  private final Supplier<AuthView> rights;
+  private final AppliedState state;
+  private final Fairness fairness;
 
   public Proposals(
       MemberConfig config,
@@ -51,7 +55,8 @@ public final class Proposals {
       ApplyLoop applyLoop,
       StateMemory memory,
       RequestTimes times,
-      Supplier<AuthView> rights) {
+      AppliedState state,
+      Fairness fairness) {
     this.config = config;
     this.ids = ids;
     this.waiters = waiters;
@@ -59,7 +64,8 @@ public final class Proposals {
     this.applyLoop = applyLoop;
     this.memory = memory;
     this.times = times;
-    this.rights = rights;
+    this.state = state;
+    this.fairness = fairness;
   }
 
   /// Proposes `request` for whoever is signed in as `login`: applying it judges whether he may. `applied` hears the
@@ -69,13 +75,15 @@ public final class Proposals {
   /// the disks of all.
   public void propose(
       Login login, Request request, Consumer<ApplyOutcome> applied, Consumer<EtcdException> refused) {
-    propose(login, RequestTrace.NONE, RaftLoop.ANY_TERM, request, applied, refused);
+    propose(login, Source.MEMBER, RaftLoop.ANY_TERM, request, applied, refused);
   }
 
   /// The same for a client, whose trace gets the phases of the request.
-  public void propose(
-      Caller caller, Request request, Consumer<ApplyOutcome> applied, Consumer<EtcdException> refused) {
-    propose(caller.login(), caller.trace(), RaftLoop.ANY_TERM, request, applied, refused);
+  ///
+  /// @param reply gets a refusal. If it is cancelled while the proposal waits for its turn, nothing is proposed
+  public void propose(Caller caller, Request request, Consumer<ApplyOutcome> applied, Reply<?> reply) {
+    Source source = new Source(fairness.queuedAs(caller.client()), caller.trace(), reply::isCancelled);
+    propose(caller.login(), source, RaftLoop.ANY_TERM, request, applied, reply::refuse);
   }
 
   /// As [#propose], for what this member decides as the leader.
@@ -83,12 +91,12 @@ public final class Proposals {
   /// @param leadership the term in which it must lead still, or the request is refused: the next leader may know better
   public void proposeIn(
       long leadership, Request request, Consumer<ApplyOutcome> applied, Consumer<EtcdException> refused) {
-    propose(Login.MEMBER, RequestTrace.NONE, leadership, request, applied, refused);
+    propose(Login.MEMBER, Source.MEMBER, leadership, request, applied, refused);
   }
 
   private void propose(
       Login login,
-      RequestTrace trace,
+      Source source,
       long leadership,
       Request request,
       Consumer<ApplyOutcome> applied,
@@ -103,7 +111,7 @@ public final class Proposals {
       refused.accept(EtcdException.of(EtcdError.TOO_MANY_REQUESTS));
       return;
     }
-    AuthView users = rights.get();
+    AuthView users = state.rights();
     Identity who = login.in(users);
     long id = ids.next();
     byte[] data = RequestCodec.encode(header(id, who), request);
@@ -119,29 +127,36 @@ public final class Proposals {
       refused.accept(EtcdException.of(forbidden));
       return;
     }
+    RequestTrace trace = source.trace();
+    PendingProposal proposal =
+        new PendingProposal(
+            Bytes.wrap(data), id, leadership, source, ProposalCost.of(request, data.length, state::view));
     waiters.park(
         id,
         new Waiter() {
           @Override
           public void committed(CommitTime time) {
+            proposal.committed = time;
             trace.committed(time.atNanos(), time.walNanos());
           }
 
           @Override
           public void applied(ApplyOutcome outcome) {
+            raftLoop.ended(proposal);
             times.answered(type, true, begun);
             applied.accept(outcome);
           }
 
           @Override
           public void refused(EtcdException why) {
+            raftLoop.ended(proposal);
             times.answered(type, false, begun);
             times.failed(why);
             refused.accept(why);
           }
         });
     trace.enter(RequestTrace.Phase.QUEUE, begun);
-    raftLoop.propose(Bytes.wrap(data), id, leadership, trace);
+    raftLoop.propose(proposal);
   }
 
   private static @Nullable EtcdError refusal(AuthView users, Request toNobody) {

@@ -12,8 +12,8 @@ import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.Halt;
 import dev.kvorum.member.apply.StateMemory;
 import dev.kvorum.member.apply.Waiters;
-import dev.kvorum.member.call.RequestTrace;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.fair.Fairness;
 import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.host.RaftTap;
@@ -48,6 +48,9 @@ import java.util.stream.Stream;
 ///
 /// Raft works in memory only, so the tasks of a request are short tasks, which the thread that brings them may run.
 public final class RaftLoop implements ApplyLoop.Source {
+  /// Proposals and reads that may wait for a turn.
+  private static final int OFFERED_MAX = 16_384;
+
   /// Messages of others that may wait for a turn.
   private static final int RECEIVED_MAX = 8_192;
 
@@ -90,6 +93,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private boolean unflushed;
   private boolean resigning;
   private boolean soleVoter;
+  private int voters;
   private boolean campaignWanted;
   private final AtomicInteger received = new AtomicInteger();
   private volatile boolean started;
@@ -117,6 +121,7 @@ public final class RaftLoop implements ApplyLoop.Source {
       RequestIds ids,
       Waiters waiters,
       StateMemory stateMemory,
+      Fairness fairness,
       Halt halt) {
     this.world = context.world();
     this.config = config;
@@ -145,10 +150,10 @@ public final class RaftLoop implements ApplyLoop.Source {
     this.loop =
         world
             .loops()
-            .loop("raft", ProposalQueue.PROPOSALS_MAX, this::afterBatch, failure -> halt.because("raft loop", failure));
+            .loop("raft", OFFERED_MAX, this::afterBatch, failure -> halt.because("raft loop", failure));
     int electionTicks = config.raft().electionTicks();
     this.backlog = new WriteBacklog(node, context.memory(), stateMemory);
-    this.proposals = new ProposalQueue(node, backlog, context.memory(), waiters, world.clock(), electionTicks);
+    this.proposals = new ProposalQueue(node, config, backlog, context.memory(), waiters, fairness);
     this.forwarded = new ForwardedProposals(node, backlog, context.memory(), electionTicks);
     this.standby = new Standby(node, links, world.clock());
     this.fastElection = new FastElection(node, config.raft(), loop, standby);
@@ -250,15 +255,16 @@ public final class RaftLoop implements ApplyLoop.Source {
     return loop;
   }
 
-  /// Proposes `data` as a normal entry. Any thread.
-  ///
-  /// @param id what its waiter is parked under; refused from here if the entry is not taken
-  /// @param leadership [#ANY_TERM], or the term in which this member leads and decided on it: no later leader is told
-  void propose(Bytes data, long id, long leadership, RequestTrace trace) {
-    boolean taken = loop.offerShort(() -> proposals.add(new ProposalQueue.Proposal(data, id, leadership, trace)));
-    if (!taken) {
-      waiters.refuse(id, refusal());
+  /// Proposes a normal entry. Its waiter is refused from here if the entry is not taken. Any thread.
+  void propose(PendingProposal proposal) {
+    if (!loop.offerShort(() -> proposals.add(proposal))) {
+      waiters.refuse(proposal.id, refusal());
     }
+  }
+
+  /// See [ProposalQueue#ended]. The loop notices it in its next turn, which each applied entry causes.
+  void ended(PendingProposal proposal) {
+    proposals.ended(proposal);
   }
 
   /// Why this loop takes nothing in. Any thread.
@@ -278,6 +284,7 @@ public final class RaftLoop implements ApplyLoop.Source {
 
   private void configured(ConfState conf) {
     soleVoter = conf.votersOutgoing().isEmpty() && conf.voters().equals(List.of(node.id()));
+    voters = conf.voters().size();
     ownRemoval.limitCommit();
     tap.configured(conf);
   }
@@ -488,7 +495,7 @@ public final class RaftLoop implements ApplyLoop.Source {
           leaderAbsence.tick(node.lead());
           readIndex.tick(isLogStalled());
           waiters.refuseLate(timeoutCause);
-          proposals.tick();
+          proposals.tick(voters);
           proposedChanges.removeIf(change -> !waiters.isParked(change.id()));
           scheduleTick();
         });

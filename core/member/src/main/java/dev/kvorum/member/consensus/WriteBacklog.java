@@ -29,6 +29,7 @@ final class WriteBacklog {
   private final StateMemory state;
   private final ArrayDeque<Run> unapplied = new ArrayDeque<>();
   private long unappliedBytes;
+  private long appliedBytes;
 
   /// Entries that were appended together.
   private record Run(long lastIndex, long bytes) {}
@@ -95,10 +96,22 @@ final class WriteBacklog {
     }
   }
 
+  /// Rises by the [ProposalCost#ofLog] of each entry that is applied, whichever member has proposed it.
+  long appliedCost() {
+    removeApplied();
+    return appliedBytes + node.applied() * (ProposalCost.ENTRY - ENTRY_BYTES);
+  }
+
   private long heldBytes() {
-    while (!unapplied.isEmpty() && unapplied.getFirst().lastIndex() <= node.applied()) {
-      unappliedBytes -= unapplied.removeFirst().bytes();
-    }
+    removeApplied();
     return unappliedBytes + state.pendingBytes();
+  }
+
+  private void removeApplied() {
+    while (!unapplied.isEmpty() && unapplied.getFirst().lastIndex() <= node.applied()) {
+      long bytes = unapplied.removeFirst().bytes();
+      unappliedBytes -= bytes;
+      appliedBytes += bytes;
+    }
   }
 }

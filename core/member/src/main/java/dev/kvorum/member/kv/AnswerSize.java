@@ -5,6 +5,7 @@ import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KeyScan;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.keys.RangeOptions;
+import dev.kvorum.state.request.Compare;
 import dev.kvorum.state.request.Request;
 import java.io.IOException;
 import java.util.Arrays;
@@ -45,12 +46,13 @@ final class AnswerSize {
     return false;
   }
 
-  /// How many keys there are to be measured, at most.
+  /// How many keys a request reads, at most.
   static long keysAtMost(KvView view, Request request) {
     return switch (request) {
-      case Request.Range range -> range.countOnly() ? 1 : keys(view, range.keys());
+      case Request.Range range -> range.countOnly() && range.revision() <= 0 ? 1 : keys(view, range.keys());
       case Request.DeleteRange delete -> delete.prevKv() ? keys(view, delete.keys()) : 1;
-      case Request.Txn txn -> keysAtMost(view, txn.success()) + keysAtMost(view, txn.failure());
+      case Request.Txn txn ->
+          keysCompared(view, txn) + keysAtMost(view, txn.success()) + keysAtMost(view, txn.failure());
       default -> 1;
     };
   }
@@ -59,6 +61,14 @@ final class AnswerSize {
     long sum = 0;
     for (Request.Op op : ops) {
       sum += op instanceof Request request ? keysAtMost(view, request) : 1;
+    }
+    return sum;
+  }
+
+  private static long keysCompared(KvView view, Request.Txn txn) {
+    long sum = 0;
+    for (Compare compare : txn.compares()) {
+      sum += keys(view, compare.keys());
     }
     return sum;
   }

@@ -11,12 +11,15 @@ import dev.kvorum.member.apply.RequestTimes;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Headers;
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.call.PacedAnswer;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.call.RequestTrace;
 import dev.kvorum.member.call.StreamReply;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.Proposals;
 import dev.kvorum.member.consensus.ReadIndex;
+import dev.kvorum.member.fair.FairWorkers;
+import dev.kvorum.member.fair.Fairness;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.maintenance.CompactionJob;
 import dev.kvorum.state.ApplyOutcome;
@@ -28,8 +31,6 @@ import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.request.Request;
 import java.io.IOException;
 import java.util.Objects;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,9 @@ public final class KvService {
   /// A response with more bytes of records is chunked, if the request allows that.
   private static final long WHOLE_BYTES_MAX = 1L << 20;
 
+  /// For the estimate of a read. The time that it really takes is charged afterwards.
+  private static final long KEY_NANOS = 100;
+
   private final MemberConfig config;
   private final Proposals proposals;
   private final ReadIndex readIndex;
@@ -58,7 +62,7 @@ public final class KvService {
   private final Headers headers;
   private final CompactionJob compaction;
   private final World world;
-  private final Executor workers;
+  private final FairWorkers workers;
   private final RequestTimes times;
   private final LargeReads largeReads;
 
@@ -73,7 +77,8 @@ public final class KvService {
       Headers headers,
       CompactionJob compaction,
       RequestTimes times,
-      MemoryBudget memory) {
+      MemoryBudget memory,
+      Fairness fairness) {
     this.config = config;
     this.proposals = proposals;
     this.readIndex = readIndex;
@@ -83,9 +88,9 @@ public final class KvService {
     this.headers = headers;
     this.compaction = compaction;
     this.world = world;
-    this.workers = world.loops().workers();
+    this.workers = new FairWorkers(fairness, world.loops());
     this.times = times;
-    this.largeReads = new LargeReads(memory);
+    this.largeReads = new LargeReads(memory, fairness);
   }
 
   public void range(Request.Range request, Caller caller, Reply<Encoded> reply) {
@@ -122,10 +127,10 @@ public final class KvService {
         read(view, request, caller, reply);
       }
     } else if (keys <= KEYS_WHOLE_MAX || !inPieces(request, reply)) {
-      onWorker(view, caller, reply, () -> read(view, request, caller, reply));
+      onWorker(view, keys, caller, reply, () -> read(view, request, caller, reply));
     } else {
       view.close();
-      readInPieces(request, caller, reply);
+      readInPieces(request, keys, caller, reply);
     }
   }
 
@@ -160,7 +165,7 @@ public final class KvService {
 
   /// An upper bound of the keys to be read, if that is above [#KEYS_INLINE_MAX].
   private static long keysAtMost(KvView view, Request.Range request) {
-    if (request.rangeEnd().isEmpty() || request.countOnly()) {
+    if (request.rangeEnd().isEmpty() || request.countOnly() && request.revision() <= 0) {
       return 1;
     }
     boolean cut =
@@ -172,20 +177,23 @@ public final class KvService {
     return cut ? Math.min(keys, request.limit()) : keys;
   }
 
-  private void onWorker(KvView view, Caller caller, Reply<Encoded> reply, Runnable read) {
+  /// Closes `view` afterwards.
+  private void onWorker(KvView view, long keys, Caller caller, Reply<Encoded> reply, Runnable read) {
     caller.trace().enter(RequestTrace.Phase.QUEUE);
-    try {
-      workers.execute(
-          () -> {
-            try (view) {
-              caller.trace().enter(RequestTrace.Phase.APPLY);
-              read.run();
-            }
-          });
-    } catch (RejectedExecutionException full) {
-      view.close();
-      reply.refuse(EtcdException.of(EtcdError.TOO_MANY_REQUESTS));
-    }
+    workers.run(
+        caller,
+        keys * KEY_NANOS,
+        reply::isCancelled,
+        () -> {
+          try (view) {
+            caller.trace().enter(RequestTrace.Phase.APPLY);
+            read.run();
+          }
+        },
+        why -> {
+          view.close();
+          reply.refuse(why);
+        });
   }
 
   private void read(KvView view, Request.Range request, Caller caller, Reply<Encoded> reply) {
@@ -196,9 +204,10 @@ public final class KvService {
       if (answer != null) {
         complete(answer, caller, reply);
       } else if (inPieces(request, reply)) {
-        readInPieces(request, caller, reply);
+        readInPieces(request, KEYS_WHOLE_MAX, caller, reply);
       } else {
-        onWorker(view.retain(), caller, reply, () -> readWhole(view, request, caller, reply));
+        long keys = keysAtMost(view, request);
+        onWorker(view.retain(), keys, caller, reply, () -> readWhole(view, request, caller, reply));
       }
     } catch (EtcdException refusal) {
       times.ranged(false, begun);
@@ -212,9 +221,9 @@ public final class KvService {
     return reply.takesPieces() && KeyScan.suits(request.options());
   }
 
-  private void readInPieces(Request.Range request, Caller caller, Reply<Encoded> reply) {
-    largeReads.submit(
-        new LargeRange(request, () -> judged(request, caller), headers, workers, largeReads, reply));
+  private void readInPieces(Request.Range request, long keys, Caller caller, Reply<Encoded> reply) {
+    LargeRange range = new LargeRange(request, () -> judged(request, caller), headers, workers, caller, reply);
+    largeReads.submit(caller, keys * KEY_NANOS, range);
   }
 
   /// Reads a large range that cannot be streamed, because the caller needs it whole or sorted. The range is measured
@@ -262,7 +271,9 @@ public final class KvService {
     }
     int bytesMax = config.requests().bytesMax();
     Supplier<KvView> seen = () -> judged(request, caller);
-    Runnable serve = () -> new RangeStreamer(request, seen, headers, bytesMax, world, times, reply).start();
+    PacedAnswer.Workers steps = workers.forSteps(caller);
+    Runnable serve =
+        () -> new RangeStreamer(request, seen, headers, bytesMax, world.failpoints(), steps, times, reply).start();
     if (request.serializable()) {
       serve.run();
     } else {
@@ -304,8 +315,9 @@ public final class KvService {
     if (view == null) {
       return;
     }
-    if (AnswerSize.keysAtMost(view, request) > KEYS_INLINE_MAX || !ResidencyCheck.isAll(view, request)) {
-      onWorker(view, caller, reply, () -> readTxn(view, request, caller, reply));
+    long keys = AnswerSize.keysAtMost(view, request);
+    if (keys > KEYS_INLINE_MAX || !ResidencyCheck.isAll(view, request)) {
+      onWorker(view, keys, caller, reply, () -> readTxn(view, request, caller, reply));
     } else {
       try (view) {
         readTxn(view, request, caller, reply);
@@ -345,7 +357,7 @@ public final class KvService {
             headers.answer(outcome, reply);
           }
         },
-        reply::refuse);
+        reply);
   }
 
   private Reply<Encoded> timed(String type, Request request, Reply<Encoded> reply) {
@@ -404,15 +416,16 @@ public final class KvService {
   private void propose(Request request, Caller caller, Reply<Encoded> reply) {
     if (!AnswerSize.mayBeLarge(request) || admission.refusal(request, caller) != null) {
       // the permission may have been granted in the meantime, which only the apply can tell
-      proposals.propose(caller, request, outcome -> answer(outcome, reply), reply::refuse);
+      proposals.propose(caller, request, outcome -> answer(outcome, caller, reply), reply);
       return;
     }
     KvView view = newest(request, caller, reply);
     if (view == null) {
       return;
     }
-    if (AnswerSize.keysAtMost(view, request) > KEYS_INLINE_MAX || !ResidencyCheck.isAll(view, request)) {
-      onWorker(view, caller, reply, () -> proposeCharged(view, request, caller, reply));
+    long keys = AnswerSize.keysAtMost(view, request);
+    if (keys > KEYS_INLINE_MAX || !ResidencyCheck.isAll(view, request)) {
+      onWorker(view, keys, caller, reply, () -> proposeCharged(view, request, caller, reply));
     } else {
       try (view) {
         proposeCharged(view, request, caller, reply);
@@ -425,7 +438,7 @@ public final class KvService {
   private void proposeCharged(KvView view, Request request, Caller caller, Reply<Encoded> reply) {
     try {
       if (charged(view, request, caller)) {
-        proposals.propose(caller, request, outcome -> answer(outcome, reply), reply::refuse);
+        proposals.propose(caller, request, outcome -> answer(outcome, caller, reply), reply);
       } else {
         reply.refuse(MemoryBudget.refusal());
       }
@@ -437,16 +450,24 @@ public final class KvService {
   }
 
   /// On the apply loop. Long reads of the response run on a worker.
-  private void answer(ApplyOutcome outcome, Reply<Encoded> reply) {
+  private void answer(ApplyOutcome outcome, Caller caller, Reply<Encoded> reply) {
     if (!(outcome.result() instanceof ApplyOutcome.Result.Incomplete)) {
       headers.answer(outcome, reply);
       return;
     }
-    try {
-      workers.execute(() -> completeAndAnswer(outcome, reply));
-    } catch (RejectedExecutionException full) {
-      completeAndAnswer(outcome, reply); // `too many requests` would say that nothing was written
-    }
+    workers.run(
+        caller,
+        KEYS_INLINE_MAX * KEY_NANOS,
+        reply::isCancelled,
+        () -> completeAndAnswer(outcome, reply),
+        why -> {
+          if (reply.isCancelled()) {
+            outcome.discard();
+            reply.refuse(why);
+          } else {
+            completeAndAnswer(outcome, reply); // `too many requests` would say that nothing was written
+          }
+        });
   }
 
   private void completeAndAnswer(ApplyOutcome outcome, Reply<Encoded> reply) {

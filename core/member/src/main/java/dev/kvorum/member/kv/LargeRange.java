@@ -7,15 +7,17 @@ import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.member.apply.DiskFailure;
+import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Headers;
 import dev.kvorum.member.call.PacedAnswer;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.call.StreamReply;
+import dev.kvorum.member.fair.FairSlots;
+import dev.kvorum.member.fair.FairWorkers;
 import dev.kvorum.state.keys.KeyScan;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.request.Request;
 import java.io.IOException;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// All chunks are read at one revision, but each from the newest view, so a slow client does not prevent the reuse of
 /// db pages. If the revision is compacted meanwhile, the read keeps the last view that has it.
-final class LargeRange implements LargeReads.Read {
+final class LargeRange implements FairSlots.Job {
   /// The size of one chunk, and of the transport's buffers.
   static final int PIECE_BYTES = 1 << 20;
 
@@ -36,7 +38,6 @@ final class LargeRange implements LargeReads.Read {
   private final Request.Range request;
   private final Supplier<KvView> views;
   private final Headers headers;
-  private final LargeReads turns;
   private final Reply<Encoded> reply;
   private final PacedAnswer pace;
 
@@ -45,25 +46,25 @@ final class LargeRange implements LargeReads.Read {
   private @Nullable StreamReply<Encoded> stream;
   private byte[] header = new byte[0];
   private boolean begun;
+  private Runnable freeSlot = () -> {};
 
   LargeRange(
       Request.Range request,
       Supplier<KvView> views,
       Headers headers,
-      Executor workers,
-      LargeReads turns,
+      FairWorkers workers,
+      Caller caller,
       Reply<Encoded> reply) {
     this.request = request;
     this.views = views;
     this.headers = headers;
-    this.turns = turns;
     this.reply = reply;
-    Runnable refused = () -> fail(EtcdException.of(EtcdError.TOO_MANY_REQUESTS));
-    this.pace = new PacedAnswer(workers, this::step, this::isDue, refused);
+    this.pace = new PacedAnswer(workers.forSteps(caller), this::step, this::isDue, this::fail);
   }
 
   @Override
-  public void begin() {
+  public void begin(Runnable end) {
+    freeSlot = end;
     pace.proceed();
   }
 
@@ -183,6 +184,6 @@ final class LargeRange implements LargeReads.Read {
     if (last != null) {
       last.close();
     }
-    turns.ended();
+    freeSlot.run();
   }
 }

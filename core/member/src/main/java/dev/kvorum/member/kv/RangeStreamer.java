@@ -9,7 +9,6 @@ import dev.kvorum.api.etcdserverpb.RangeStreamResponse;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Failpoint;
 import dev.kvorum.env.Failpoints;
-import dev.kvorum.env.World;
 import dev.kvorum.member.apply.DiskFailure;
 import dev.kvorum.member.apply.RequestTimes;
 import dev.kvorum.member.call.Headers;
@@ -53,22 +52,18 @@ final class RangeStreamer {
       Supplier<KvView> views,
       Headers headers,
       int targetBytes,
-      World world,
+      Failpoints failpoints,
+      PacedAnswer.Workers workers,
       RequestTimes times,
       StreamReply<Encoded> reply) {
     this.request = request;
     this.views = views;
     this.headers = headers;
     this.targetBytes = targetBytes;
-    this.failpoints = world.failpoints();
+    this.failpoints = failpoints;
     this.times = times;
     this.reply = reply;
-    this.pace =
-        new PacedAnswer(
-            world.loops().workers(),
-            this::sendOn,
-            reply::isReady,
-            () -> refuse(EtcdException.of(EtcdError.TOO_MANY_REQUESTS)));
+    this.pace = new PacedAnswer(workers, this::sendOn, reply::isReady, this::refuse);
     this.from = request.key();
     this.revision = request.revision();
   }

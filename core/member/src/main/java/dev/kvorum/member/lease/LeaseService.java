@@ -112,7 +112,7 @@ public final class LeaseService {
           }
           headers.answer(outcome, reply);
         },
-        reply::refuse);
+        reply);
   }
 
   /// On the apply loop.
@@ -127,7 +127,7 @@ public final class LeaseService {
         caller,
         new Request.LeaseRevoke(request.getID()),
         outcome -> headers.answer(outcome, reply),
-        reply::refuse);
+        reply);
   }
 
   /// Renews one lease. A [RenewalStream] orders the renewals of a client.

@@ -107,7 +107,7 @@ public final class MaintenanceService {
       reply.refuse(EtcdException.of(GrpcCode.INVALID_ARGUMENT, "etcdserver: unknown alarm action"));
       return;
     }
-    proposals.propose(caller, alarm, outcome -> headers.answer(outcome, reply), reply::refuse);
+    proposals.propose(caller, alarm, outcome -> headers.answer(outcome, reply), reply);
   }
 
   private static Request.Alarm.Action action(int number) {

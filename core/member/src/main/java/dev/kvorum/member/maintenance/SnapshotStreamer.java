@@ -2,7 +2,6 @@ package dev.kvorum.member.maintenance;
 
 import com.google.protobuf.UnsafeByteOperations;
 import dev.kvorum.api.Encoded;
-import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.etcdserverpb.SnapshotResponse;
@@ -19,6 +18,7 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -50,7 +50,8 @@ final class SnapshotStreamer {
     this.begunNanos = clock.nanos();
     this.sizeBytes = file.sizeBytes();
     this.reply = reply;
-    this.pace = new PacedAnswer(workers, this::sendOn, () -> reply.isReady() || reply.isCancelled(), this::refuse);
+    BooleanSupplier isDue = () -> reply.isReady() || reply.isCancelled();
+    this.pace = new PacedAnswer(PacedAnswer.Workers.of(workers), this::sendOn, isDue, this::refuse);
   }
 
   void start() {
@@ -58,9 +59,9 @@ final class SnapshotStreamer {
     pace.proceed();
   }
 
-  private void refuse() {
+  private void refuse(EtcdException why) {
     end();
-    reply.refuse(EtcdException.of(EtcdError.TOO_MANY_REQUESTS));
+    reply.refuse(why);
   }
 
   private void sendOn() {

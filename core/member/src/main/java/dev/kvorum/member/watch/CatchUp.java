@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 
 /// Brings watchers that are behind up to the live revision, one bounded window of history at a time.
 ///
-/// A pass takes the lowest cursor among those whose stream has room, has a [HistoryWindow] read from there on a worker,
+/// A pass takes the lowest cursor among those that [CatchUpOrder] chooses, has a [HistoryWindow] read from there on a worker,
 /// and gives the events to all whose cursor lies in the window, each as much as [WatchBudget] has room for. Who was
 /// served goes to the back. Who could not be, since not even its next revision finds room, ends the pass, and the next
 /// one waits for that room: so large responses have their turn as well as small ones. Meanwhile, *small passes* serve
@@ -32,7 +32,6 @@ final class CatchUp {
   private static final int WINDOW_PARTS = 4;
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-  private static final int WATCHERS_PER_PASS_MAX = 512;
 
   private final WatchHub hub;
   private final Failpoints failpoints;
@@ -40,6 +39,7 @@ final class CatchUp {
   private final Loop loop;
   private final Supplier<KvView> views;
   private final WatchBudget room;
+  private final CatchUpOrder order;
   private final int revisionsMax;
   private final RevisionLimit eachMax;
   private final Set<Watcher> behind = new LinkedHashSet<>();
@@ -58,8 +58,10 @@ final class CatchUp {
       Supplier<KvView> views,
       WatchBudget room,
       int revisionsMax,
-      int changesMax) {
+      int changesMax,
+      CatchUpOrder order) {
     this.hub = hub;
+    this.order = order;
     this.failpoints = failpoints;
     this.workers = workers;
     this.loop = loop;
@@ -97,11 +99,12 @@ final class CatchUp {
       List<Watcher> ready = ready();
       isSmallPass = !ready.isEmpty() && !room.hasOrAwaits(neededBytes);
       if (isSmallPass) {
-        ready = behind.stream().filter(CatchUp::mayHaveSmallResponse).limit(WATCHERS_PER_PASS_MAX).toList();
+        ready = behind.stream().filter(CatchUp::mayHaveSmallResponse).toList();
       }
       if (ready.isEmpty()) {
         return;
       }
+      ready = order.choose(ready, hub.revision(), !isSmallPass && neededBytes != WINDOW_BYTES_MIN);
       reading = true;
       handedOver = true;
       HistoryWindow window =
@@ -166,7 +169,7 @@ final class CatchUp {
       if (watcher.cursor > hub.revision()) {
         behind.remove(watcher);
         hub.joinCurrent(watcher);
-      } else if (ready.size() < WATCHERS_PER_PASS_MAX && watcher.session.hasRoom()) {
+      } else if (watcher.session.hasRoom()) {
         ready.add(watcher);
       }
     }

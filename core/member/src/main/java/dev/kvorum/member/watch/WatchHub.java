@@ -16,6 +16,7 @@ import dev.kvorum.member.call.Headers;
 import dev.kvorum.member.call.Login;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.config.BatchSizes;
+import dev.kvorum.member.fair.Fairness;
 import dev.kvorum.member.metrics.WatchMetrics;
 import dev.kvorum.state.auth.AuthView;
 import dev.kvorum.state.auth.PermissionCheck;
@@ -27,6 +28,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -61,6 +63,7 @@ public final class WatchHub {
   private final WatchResponses responses;
   private final WatchMetrics metrics;
   private final MemoryBudget memory;
+  private final Fairness fairness;
   private final WatchBudget room;
   private final CatchUp catchUp;
   private final long progressNotifyNanos;
@@ -95,6 +98,7 @@ public final class WatchHub {
       Headers headers,
       WatchMetrics metrics,
       MemoryBudget memory,
+      Fairness fairness,
       int fragmentBytesMax,
       long progressNotifyNanos,
       BatchSizes batches,
@@ -107,6 +111,7 @@ public final class WatchHub {
     this.rights = rights;
     this.metrics = metrics;
     this.memory = memory;
+    this.fairness = fairness;
     this.room = new WatchBudget(memory, this::drained);
     this.responses = new WatchResponses(headers, fragmentBytesMax);
     this.progressNotifyNanos = progressNotifyNanos;
@@ -118,7 +123,7 @@ public final class WatchHub {
     this.catchUp =
         new CatchUp(
             this, failpoints, world.loops().workers(), loop, views, room, batches.historyRevisions(),
-            batches.changesHeld());
+            batches.changesHeld(), new CatchUpOrder(fairness, batches.historyRevisions()));
   }
 
   /// @param outlet called from the watch loop whenever the session has something to poll; must not block
@@ -470,7 +475,7 @@ public final class WatchHub {
       session.send(responses.refused(revision, WatchCancelReason.DUPLICATE_ID.text()));
       return;
     }
-    if (!memory.tryTake(bytesOf(key, end))) {
+    if (!tryTakeMemory(session, bytesOf(key, end))) {
       session.send(responses.refused(revision, MemoryBudget.refusal().text()));
       return;
     }
@@ -489,6 +494,20 @@ public final class WatchHub {
     } else {
       catchUp.add(watcher);
     }
+  }
+
+  private boolean tryTakeMemory(WatchSession session, long bytes) {
+    if (session.memoryShare == null) {
+      session.memoryShare = fairness.memory().open(session.client());
+    }
+    if (!memory.tryTake(bytes)) {
+      return false;
+    }
+    boolean isWithinShare = session.memoryShare.tryAdd(bytes);
+    if (!isWithinShare) {
+      memory.give(bytes);
+    }
+    return isWithinShare;
   }
 
   /// What anybody may have read by now, its events perhaps still being on their way to this loop.
@@ -542,7 +561,9 @@ public final class WatchHub {
   }
 
   private void drop(Watcher watcher) {
-    memory.give(bytesOf(watcher.begin, watcher.end));
+    long bytes = bytesOf(watcher.begin, watcher.end);
+    memory.give(bytes);
+    Objects.requireNonNull(watcher.session.memoryShare).remove(bytes);
     watcher.cancelled = true;
     leaveCurrent(watcher);
     catchUp.remove(watcher);

@@ -5,7 +5,9 @@ import dev.kvorum.api.EncodedFields;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
+import dev.kvorum.member.call.ClientId;
 import dev.kvorum.member.call.Login;
+import dev.kvorum.member.fair.MemoryShares;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -49,10 +51,11 @@ public final class WatchSession {
   private final AtomicInteger requests = new AtomicInteger();
   /// Set when a watcher waits for room in the outbox. The thread that makes room clears it and notifies the hub.
   private volatile boolean starved;
-  private volatile String client = "";
+  private volatile ClientId client = ClientId.MEMBER;
 
   /// Owned by the watch loop. A compacted watcher stays as null: its id is taken until it is cancelled.
   final NavigableMap<Long, @Nullable Watcher> watchers = new TreeMap<>();
+  MemoryShares.@Nullable Share memoryShare;
   long nextId;
   boolean closed;
   boolean notifiesProgress;
@@ -70,12 +73,12 @@ public final class WatchSession {
     this.dropsResponses = dropsResponses;
   }
 
-  /// Sets the client's address, for the list of watchers.
-  public void client(String address) {
-    client = address;
+  /// Sets the stream's client, before its first request.
+  public void client(ClientId id) {
+    client = id;
   }
 
-  String client() {
+  ClientId client() {
     return client;
   }
 

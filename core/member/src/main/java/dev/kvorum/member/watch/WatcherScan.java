@@ -90,7 +90,9 @@ public final class WatcherScan {
     lagging += lag > 0 ? 1 : 0;
     WatchSession session = watcher.session;
     Entry entry =
-        new Entry(watcher.id, watcher.keys(), session.client(), watcher.login.user(), lag, session.queuedBytes());
+        new Entry(
+            watcher.id, watcher.keys(), session.client().connection(), watcher.login.user(), lag,
+            session.queuedBytes());
     if (kept.size() < limit) {
       kept.add(entry);
     } else if (ORDER.compare(entry, kept.element()) < 0) {

@@ -2,6 +2,7 @@ package dev.kvorum.member.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.member.call.PacedAnswer.Workers;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
@@ -23,7 +24,7 @@ class PacedAnswerTest {
   @Test
   void stepsFollowEachOtherAsLongAsTheyAreDue() {
     due = 3;
-    PacedAnswer pace = new PacedAnswer(workers::add, () -> stepped++, () -> stepped < due, () -> {});
+    PacedAnswer pace = new PacedAnswer(Workers.of(workers::add), () -> stepped++, () -> stepped < due, why -> {});
     pace.proceed();
     pace.proceed();
     assertThat(workers).hasSize(1);
@@ -40,12 +41,13 @@ class PacedAnswerTest {
     AtomicInteger refused = new AtomicInteger();
     PacedAnswer pace =
         new PacedAnswer(
-            task -> {
-              throw new RejectedExecutionException();
-            },
+            Workers.of(
+                task -> {
+                  throw new RejectedExecutionException();
+                }),
             () -> stepped++,
             () -> true,
-            refused::incrementAndGet);
+            why -> refused.incrementAndGet());
     pace.proceed();
     assertThat(refused).hasValue(1);
     assertThat(stepped).isZero();
@@ -61,13 +63,13 @@ class PacedAnswerTest {
       int round = i;
       pace[i] =
           new PacedAnswer(
-              Runnable::run,
+              Workers.of(Runnable::run),
               () -> {
                 ends.incrementAndGet(round);
                 pace[round].end();
               },
               () -> true,
-              () -> {});
+              why -> {});
     }
     AtomicInteger arrived = new AtomicInteger();
     Runnable asks =

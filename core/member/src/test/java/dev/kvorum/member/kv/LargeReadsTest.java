@@ -3,76 +3,87 @@ package dev.kvorum.member.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.EtcdException;
+import dev.kvorum.member.SteppedClock;
+import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.MemoryPlan;
+import dev.kvorum.member.fair.FairSlots;
+import dev.kvorum.member.fair.Fairness;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class LargeReadsTest {
+  private final List<Integer> begun = new ArrayList<>();
+  private final Queue<Runnable> running = new ArrayDeque<>();
+
+  private static LargeReads reads(MemoryBudget memory) {
+    return new LargeReads(memory, new Fairness(true, new SteppedClock(0), memory));
+  }
+
+  private FakeRead submit(LargeReads reads, int name) {
+    FakeRead read = new FakeRead(name);
+    reads.submit(Caller.LOCAL, 1, read);
+    return read;
+  }
+
   @Test
   void aFewLargeReadsHaveTheirTurnAndTheOthersWaitInOrder() {
     MemoryBudget memory = new MemoryBudget(4 * LargeReads.SLOT_BYTES);
-    LargeReads reads = new LargeReads(memory);
-    List<Integer> begun = new ArrayList<>();
-    List<FakeRead> all = new ArrayList<>();
-    for (int i = 0; i < 5; i++) {
-      FakeRead read = new FakeRead(i, begun);
-      all.add(read);
-      reads.submit(read);
-    }
+    LargeReads reads = reads(memory);
+    List<FakeRead> all = IntStream.range(0, 5).mapToObj(name -> submit(reads, name)).toList();
     assertThat(begun).containsExactly(0, 1);
     assertThat(reads.waiting()).isEqualTo(3);
     assertThat(memory.usedBytes()).isEqualTo(2 * LargeReads.SLOT_BYTES);
     all.get(2).cancelled = true;
-    reads.ended();
-    assertThat(begun).as("who has gone is passed over").containsExactly(0, 1, 3);
-    reads.ended();
-    reads.ended();
-    reads.ended();
+    running.remove().run();
+    assertThat(begun).as("a cancelled read is passed over").containsExactly(0, 1, 3);
+    while (!running.isEmpty()) {
+      running.remove().run();
+    }
     assertThat(begun).containsExactly(0, 1, 3, 4);
     assertThat(reads.running() + reads.waiting()).isZero();
     assertThat(memory.usedBytes()).isZero();
+    assertThat(memory.hasWaiters()).isFalse();
   }
 
   @Test
   void oneSlowReadHoldsUpNoOtherInTheSmallestMember() {
-    LargeReads reads = new LargeReads(new MemoryBudget(MemoryPlan.ofProcess(49 << 20, 12 << 20)));
-    List<Integer> begun = new ArrayList<>();
-    reads.submit(new FakeRead(0, begun));
-    reads.submit(new FakeRead(1, begun));
+    LargeReads reads = reads(new MemoryBudget(MemoryPlan.ofProcess(49 << 20, 12 << 20)));
+    submit(reads, 0);
+    submit(reads, 1);
     assertThat(begun).containsExactly(0, 1);
   }
 
   @Test
   void aWaitingRoomThatIsFullRefuses() {
-    LargeReads reads = new LargeReads(new MemoryBudget(1));
-    List<Integer> begun = new ArrayList<>();
-    FakeRead last = new FakeRead(0, begun);
-    for (int i = 0; last.refusal == null; i++) {
+    LargeReads reads = reads(new MemoryBudget(1));
+    FakeRead last = submit(reads, 0);
+    for (int i = 1; last.refusal == null; i++) {
       assertThat(i).isLessThan(100_000);
-      last = new FakeRead(i, begun);
-      reads.submit(last);
+      last = submit(reads, i);
     }
     assertThat(last.refusal).isSameAs(MemoryBudget.refusal());
     assertThat(begun).containsExactly(0);
   }
 
-  private static final class FakeRead implements LargeReads.Read {
+  private final class FakeRead implements FairSlots.Job {
     private final int name;
-    private final List<Integer> begun;
     private boolean cancelled;
     private @Nullable EtcdException refusal;
 
-    FakeRead(int name, List<Integer> begun) {
+    FakeRead(int name) {
       this.name = name;
-      this.begun = begun;
     }
 
     @Override
-    public void begin() {
+    public void begin(Runnable end) {
       begun.add(name);
+      running.add(end);
     }
 
     @Override

@@ -21,16 +21,16 @@ final class MemberLoops implements Loops {
 
   private final ClusterScheduler scheduler;
   private final OwnedThreads threads;
+  private final int parallelism = Processors.usable();
   private final Executor workers;
   private final List<PausableLoop> loops = new CopyOnWriteArrayList<>();
   private volatile boolean isPaused;
   private volatile boolean isKilled;
 
   MemberLoops(ClusterScheduler scheduler, OwnedThreads threads) {
-    int processors = Processors.usable();
     this.scheduler = scheduler;
     this.threads = threads;
-    this.workers = scheduler.pool(threads, "worker", processors, WORKER_BACKLOG_MAX);
+    this.workers = scheduler.pool(threads, "worker", Loops.workerThreads(parallelism), WORKER_BACKLOG_MAX);
   }
 
   @Override
@@ -43,6 +43,11 @@ final class MemberLoops implements Loops {
   @Override
   public Executor workers() {
     return task -> workers.execute(() -> runUnlessKilled(task));
+  }
+
+  @Override
+  public int parallelism() {
+    return parallelism;
   }
 
   private void runUnlessKilled(Runnable task) {

@@ -252,7 +252,8 @@ final class Resolution {
         values.number("grpc-keepalive-timeout"),
         progress,
         values.number("warning-apply-duration"),
-        orElse("warning-unary-request-duration", 300_000_000L));
+        orElse("warning-unary-request-duration", 300_000_000L),
+        values.bool("fair-admission"));
   }
 
   private Compaction compaction() throws ValueException {

@@ -124,7 +124,8 @@ public record ServerConfig(
       long keepaliveTimeoutNanos,
       long watchProgressNotifyNanos,
       long warningApplyNanos,
-      long warningUnaryRequestNanos) {}
+      long warningUnaryRequestNanos,
+      boolean fairAdmission) {}
 
   /// @param byRevision true when `retention` counts revisions, false when it is nanoseconds
   /// @param retention 0 turns automatic compaction off

@@ -1,6 +1,7 @@
 package dev.kvorum.node.call;
 
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.fair.MemoryShares;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,9 @@ public final class CallAccount implements MemoryBudget.Account {
   private final MemoryBudget budget;
   /// The bytes taken from the budget, or [#CLOSED].
   private final AtomicLong held = new AtomicLong();
+  /// Null until the call's client is known.
+  private volatile MemoryShares.@Nullable Share share;
+
   private long chargedForRequest;
   private boolean exhausted;
   private @Nullable Runnable onExhausted;
@@ -30,6 +34,12 @@ public final class CallAccount implements MemoryBudget.Account {
   public CallAccount(MemoryBudget budget, long headerBytes) {
     this.budget = budget;
     exhausted = !charge(CALL_BYTES + headerBytes);
+  }
+
+  /// From now on, the call is also limited by its client's share of the budget.
+  public void limitBy(MemoryShares.Share ofClient) {
+    share = ofClient;
+    exhausted = exhausted || !ofClient.tryAdd(held.get());
   }
 
   /// Sets the action for when the budget has no room for a request. It runs at once if there was no room for the call.
@@ -84,7 +94,13 @@ public final class CallAccount implements MemoryBudget.Account {
 
   @Override
   public boolean chargeAnswer(long bytes) {
-    return bytes <= SMALL_MESSAGE_BYTES || budget.tryTakeForAnswer(bytes) && keep(bytes);
+    if (bytes <= SMALL_MESSAGE_BYTES) {
+      return true;
+    }
+    // The requests of other clients can fill more of the budget than responses may use.
+    MemoryShares.Share own = share;
+    boolean isQuiet = own != null && own.isQuiet(bytes);
+    return (isQuiet ? budget.tryTakeForLargeRequest(bytes) : budget.tryTakeForAnswer(bytes)) && keep(bytes);
   }
 
   /// Returns everything to the budget. Later charges fail.
@@ -93,10 +109,15 @@ public final class CallAccount implements MemoryBudget.Account {
     if (all != CLOSED) {
       budget.give(all);
     }
+    MemoryShares.Share own = share;
+    if (own != null) {
+      own.close();
+    }
   }
 
   private boolean keep(long bytes) {
-    if (add(bytes)) {
+    MemoryShares.Share own = share;
+    if ((own == null || own.tryAdd(bytes)) && add(bytes)) {
       return true;
     }
     budget.give(bytes);
@@ -106,6 +127,10 @@ public final class CallAccount implements MemoryBudget.Account {
   private void refund(long bytes) {
     if (add(-bytes)) {
       budget.give(bytes);
+    }
+    MemoryShares.Share own = share;
+    if (own != null) {
+      own.remove(bytes);
     }
   }
 

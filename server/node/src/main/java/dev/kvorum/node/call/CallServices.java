@@ -1,5 +1,6 @@
 package dev.kvorum.node.call;
 
+import dev.kvorum.member.fair.MemoryShares;
 import java.util.function.BooleanSupplier;
 
 /// What the calls of one member share.
@@ -15,5 +16,6 @@ record CallServices(
     OpenStreams streams,
     RunningCalls running,
     RequestStats stats,
+    MemoryShares memoryShares,
     int requestBytesMax,
     long stallNanos) {}

@@ -58,7 +58,7 @@ public final class RpcDispatcher implements CallHandler {
     this.services =
         new CallServices(
             member::expectsLeader, member::isLearner, metrics, tracer, new OpenStreams(), new RunningCalls(),
-            new RequestStats(clock, limits.slowNanos(), recorder),
+            new RequestStats(clock, limits.slowNanos(), recorder), member.fairness().memory(),
             limits.maxRequestBytes() + REQUEST_OVERHEAD_BYTES, limits.stallNanos());
     this.memory = member.memory();
     RpcTable.of(member).forEach(this::add);

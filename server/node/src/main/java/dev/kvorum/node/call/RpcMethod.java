@@ -32,6 +32,15 @@ public record RpcMethod(String fullName, Type type, boolean isInspection) {
     return type != Type.UNARY;
   }
 
+  /// Whether leases, health checks or an operator depend on it.
+  public boolean isVital() {
+    return isInspection
+        || fullName.equals("etcdserverpb.Lease/LeaseKeepAlive")
+        || fullName.startsWith("etcdserverpb.Maintenance/")
+        || fullName.startsWith("etcdserverpb.Cluster/")
+        || fullName.startsWith(HealthService.NAME);
+  }
+
   /// Whether a call lasts as long as its client wants, as a watch does. A snapshot, for example, ends by itself.
   public boolean isEndless() {
     return type == Type.BIDI_STREAM

@@ -7,6 +7,7 @@ import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.inspect.activity.EndedRequest;
 import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.call.ClientId;
 import dev.kvorum.member.call.Login;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.RequestTrace;
@@ -56,6 +57,7 @@ abstract class ServedCall<Q> implements CallListener {
     if (endpoint.method().hasResponseStream()) {
       count();
     }
+    call.account().limitBy(services.memoryShares().open(memoryClient()));
     call.account().onExhausted(this::rejectForMemory);
     try {
       if (!ended) {
@@ -65,6 +67,12 @@ abstract class ServedCall<Q> implements CallListener {
       fail(e);
     }
     return this;
+  }
+
+  /// The user is not known yet. Vital calls have their own share, so the client's other calls cannot displace them.
+  private ClientId memoryClient() {
+    ClientId client = caller.client();
+    return endpoint.method().isVital() ? new ClientId(client.name() + "\0vital", client.connection()) : client;
   }
 
   /// Asks for the first request. This method and the next two end the call by throwing an [EtcdException].

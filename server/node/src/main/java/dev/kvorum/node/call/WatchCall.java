@@ -51,7 +51,7 @@ final class WatchCall extends ServedCall<WatchRequest> {
     if (!hasEnded()) {
       call.sendHeaders();
       session = watch.open(this::queueDrain);
-      session.client(caller.remote());
+      session.client(caller.client());
       readIfRoom();
     }
   }

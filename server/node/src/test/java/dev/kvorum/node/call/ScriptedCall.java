@@ -6,6 +6,7 @@ import dev.kvorum.env.Cancellable;
 import dev.kvorum.env.Clock;
 import dev.kvorum.inspect.activity.ActivityRecorder;
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.fair.Fairness;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -46,7 +47,8 @@ final class ScriptedCall implements Call, CallLoop {
     return new CallServices(
         hasLeader, () -> false, new RpcMetrics(new EtcdMetrics(), false, STILL::nanos), CallTracer.NONE,
         new OpenStreams(), new RunningCalls(),
-        new RequestStats(STILL, 1, new ActivityRecorder(STILL, Runnable::run, 1, () -> 0)), 100, 1);
+        new RequestStats(STILL, 1, new ActivityRecorder(STILL, Runnable::run, 1, () -> 0)),
+        new Fairness(true, STILL, new MemoryBudget(1)).memory(), 100, 1);
   }
 
   static Endpoint<byte[]> endpoint(RpcMethod.Type type, CallServices services) {

@@ -84,6 +84,11 @@ public final class SimLoops implements Loops {
     };
   }
 
+  @Override
+  public int parallelism() {
+    return 1;
+  }
+
   private void work() {
     while (!waiting.isEmpty()) {
       Runnable task = host.random().nextInt(4) == 0 ? waiting.removeLast() : waiting.removeFirst();

@@ -1,0 +1,67 @@
+package dev.kvorum.member.auth;
+
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.env.Bytes;
+import dev.kvorum.env.Loops;
+import dev.kvorum.member.access.Passwords;
+import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.call.Resource;
+import dev.kvorum.member.fair.FairSlots;
+import dev.kvorum.member.fair.Fairness;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// Lets clients take turns at hashing passwords, so that a flood of logins delays only its own client. A login counts
+/// for its certificate or address, because its user is not authenticated yet. Any thread.
+public final class FairPasswords {
+  private static final int WAITING_MAX = 4_096;
+
+  /// At etcd's default cost.
+  private static final long HASH_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final Passwords passwords;
+  private final FairSlots slots;
+
+  public FairPasswords(Fairness fairness, Passwords passwords, Loops loops) {
+    int threads = Passwords.threads(loops.parallelism());
+    this.passwords = passwords;
+    this.slots = new FairSlots(fairness, Resource.PASSWORDS, () -> threads, WAITING_MAX);
+  }
+
+  /// @param reply gets a refusal
+  void hash(String password, Caller caller, Consumer<Bytes> then, Reply<?> reply) {
+    slots.submit(caller, HASH_NANOS, new Hashing<>(done -> passwords.hash(password, done), then, reply));
+  }
+
+  /// @param reply gets a refusal
+  void check(String password, Bytes hash, Caller caller, Consumer<Boolean> then, Reply<?> reply) {
+    slots.submit(caller, HASH_NANOS, new Hashing<>(done -> passwords.check(password, hash, done), then, reply));
+  }
+
+  private record Hashing<A>(Consumer<Reply<A>> start, Consumer<A> then, Reply<?> reply) implements FairSlots.Job {
+    @Override
+    public void begin(Runnable end) {
+      start.accept(
+          Reply.of(
+              result -> {
+                end.run();
+                then.accept(result);
+              },
+              why -> {
+                end.run();
+                reply.refuse(why);
+              }));
+    }
+
+    @Override
+    public void refuse(EtcdException why) {
+      reply.refuse(why);
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return reply.isCancelled();
+    }
+  }
+}

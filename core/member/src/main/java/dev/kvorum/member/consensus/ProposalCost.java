@@ -1,0 +1,72 @@
+package dev.kvorum.member.consensus;
+
+import dev.kvorum.member.call.Resource;
+import dev.kvorum.state.keys.KeyRange;
+import dev.kvorum.state.keys.KvView;
+import dev.kvorum.state.request.Compare;
+import dev.kvorum.state.request.Request;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// An estimate of the work that a proposal causes on every member. The unit is the work for one byte of the log.
+///
+/// The keys in a range are counted in the newest view. The keys of a lease and deleted keys are not counted.
+///
+/// @param ofLog for the entry and its bytes
+/// @param ofApply for the operations of a transaction, and the keys that it compares or deletes
+record ProposalCost(long ofLog, long ofApply) {
+  /// For an entry, besides its bytes.
+  static final int ENTRY = 1024;
+
+  private static final int OPERATION = 256;
+  private static final int DELETED_KEY = 256;
+  private static final int COMPARED_KEY = 32;
+  private static final int COMPARED_RECORD = 128;
+
+  /// @param views asked only for a request with a range
+  static ProposalCost of(Request request, int bytes, Supplier<KvView> views) {
+    return new ProposalCost(ENTRY + (long) bytes, request instanceof Request.Op op ? ofKeys(op, views) : 0);
+  }
+
+  long total() {
+    return ofLog + ofApply;
+  }
+
+  Resource resource() {
+    return ofApply > ofLog ? Resource.APPLY : Resource.LOG;
+  }
+
+  private static long ofKeys(Request.Op op, Supplier<KvView> views) {
+    if (op instanceof Request.DeleteRange delete) {
+      return DELETED_KEY * count(delete.keys(), views);
+    }
+    if (!(op instanceof Request.Txn txn)) {
+      return 0;
+    }
+    long cost = Math.max(ofBranch(txn.success(), views), ofBranch(txn.failure(), views));
+    for (Compare compare : txn.compares()) {
+      boolean readsRecord = compare.target() == Compare.Target.VALUE || compare.target() == Compare.Target.LEASE;
+      cost += (readsRecord ? COMPARED_RECORD : COMPARED_KEY) * count(compare.keys(), views);
+    }
+    return cost;
+  }
+
+  private static long ofBranch(List<Request.Op> ops, Supplier<KvView> views) {
+    long cost = 0;
+    for (Request.Op op : ops) {
+      cost += OPERATION + ofKeys(op, views);
+    }
+    return cost;
+  }
+
+  private static long count(KeyRange keys, Supplier<KvView> views) {
+    if (keys.isSingle()) {
+      return 1;
+    }
+    try (KvView view = views.get()) {
+      return view.count(keys, 0);
+    } catch (IllegalStateException closed) {
+      return 0; // the member has stopped, and refuses the proposal
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package dev.kvorum.member.consensus;
+
+import java.util.concurrent.TimeUnit;
+
+/// How much of this member's proposals may be in Raft at a time, in units of [ProposalCost]. Owned by the raft loop.
+///
+/// What is in Raft can no longer be reordered, so the window is only as large as distance and disks require. It is
+/// adjusted once per round trip, like a delay-based congestion window. The aim is that a proposal is applied within
+/// twice the *base time*, which is the shortest time to commit one. The proposals of all members add to the measured
+/// time, so the members need not tell each other about their clients.
+///
+/// The base time can fall at any moment. It rises, as it must when a disk becomes slower, only while all members seem
+/// to be at the smallest window. Otherwise each member would take the queues of the others for the base time.
+///
+/// A member may always have half of an equal share of the log, so that members with a longer base time, or without a
+/// window, do not displace it.
+final class ProposalWindow {
+  static final long SIZE_MIN = 256 * 1024;
+  static final long SIZE_MAX = 16 << 20;
+
+  private static final int GAIN = 2;
+
+  /// The base time is the minimum of this period and the one before.
+  private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private long size = SIZE_MIN;
+  private boolean wasFull;
+  private long roundStartNanos;
+  private long periodStartNanos;
+
+  /// 0 until the log has been short once.
+  private long baseNanos;
+  private long previousBaseNanos;
+
+  /// One applied proposal.
+  ///
+  /// @param passedCost of all entries that this member applied while the proposal was in Raft
+  record Sample(long cost, long sentNanos, long committedNanos, long appliedNanos, long passedCost) {}
+
+  ProposalWindow(long nowNanos) {
+    this.roundStartNanos = nowNanos;
+  }
+
+  long size() {
+    return size;
+  }
+
+  /// A proposal has to wait for the window. Only then does it grow.
+  void full() {
+    wasFull = true;
+  }
+
+  void measure(Sample sample, int members) {
+    measureBase(sample, members);
+    if (sample.sentNanos() - roundStartNanos < 0) {
+      return;
+    }
+    double aimNanos = GAIN * (double) Math.min(baseNanos, previousBaseNanos);
+    double factor = aimNanos / Math.max(1, sample.appliedNanos() - sample.sentNanos());
+    long wanted = Math.max((long) (size * factor), sample.passedCost() / members / 2);
+    size = Math.clamp(Math.clamp(wanted, size / GAIN, wasFull ? size * GAIN : size), SIZE_MIN, SIZE_MAX);
+    roundStartNanos = sample.appliedNanos();
+    wasFull = false;
+  }
+
+  private void measureBase(Sample sample, int members) {
+    long nanos = sample.committedNanos() - sample.sentNanos();
+    long shortLogCost = members * (SIZE_MIN + sample.cost()) * 3 / 2;
+    boolean isLogShort = size <= Math.max(SIZE_MIN, sample.cost()) && sample.passedCost() <= shortLogCost;
+    if (isLogShort && (baseNanos == 0 || sample.appliedNanos() - periodStartNanos >= PERIOD_NANOS)) {
+      periodStartNanos = sample.appliedNanos();
+      previousBaseNanos = baseNanos == 0 ? nanos : baseNanos;
+      baseNanos = nanos;
+    }
+    baseNanos = Math.min(baseNanos, nanos);
+  }
+}

@@ -1,0 +1,99 @@
+package dev.kvorum.member.fair;
+
+import dev.kvorum.member.call.ClientId;
+import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.call.Resource;
+
+/// Keeps one client from filling the [MemoryBudget], by the rule of [Holdings#isWithinShare]. Any thread.
+///
+/// What is taken while three quarters of the budget are free is not recorded, so ordinary load needs no common lock.
+public final class MemoryShares {
+  private static final int UNRECORDED_PARTS = 4;
+
+  /// A connection that holds at most this part of the budget is *quiet*.
+  private static final int QUIET_PARTS = 64;
+
+  /// The first call of a connection may take this much, whatever the client's other connections hold.
+  private static final long FIRST_CALL_BYTES = 16 * 1024;
+
+  private final boolean isEnabled;
+  private final MemoryBudget budget;
+  private final Delays delays;
+
+  /// Guarded by itself.
+  private final Holdings holdings = new Holdings();
+
+  MemoryShares(boolean isEnabled, MemoryBudget budget, Delays delays) {
+    this.isEnabled = isEnabled;
+    this.budget = budget;
+    this.delays = delays;
+  }
+
+  public Share open(ClientId client) {
+    return new Share(client);
+  }
+
+  private boolean isRecording() {
+    return isEnabled && budget.usedBytes() > budget.limitBytes() / UNRECORDED_PARTS;
+  }
+
+  /// What one holder, such as a call, has taken in the name of a client. It does not take from the budget itself.
+  public final class Share {
+    private final ClientId client;
+    private long recordedBytes;
+    private boolean isClosed;
+
+    private Share(ClientId client) {
+      this.client = client;
+    }
+
+    /// @return false if the client holds its share already
+    public synchronized boolean tryAdd(long bytes) {
+      if (isClosed || !isRecording()) {
+        return true;
+      }
+      synchronized (holdings) {
+        long ofConnection = holdings.ofConnection(client);
+        long free = Math.max(0, budget.limitBytes() - budget.usedBytes());
+        // Without this holder's own bytes, so that one request can be as large as the budget allows.
+        if (ofConnection + bytes > FIRST_CALL_BYTES
+            && !Holdings.isWithinShare(holdings.ofClient(client) - recordedBytes, ofConnection - recordedBytes, free)) {
+          budget.countShortage();
+          delays.refused(Resource.MEMORY);
+          return false;
+        }
+        record(bytes);
+      }
+      return true;
+    }
+
+    /// Whether the connection holds little, even with `bytes` more, while memory is short.
+    public boolean isQuiet(long bytes) {
+      if (!isRecording()) {
+        return false;
+      }
+      synchronized (holdings) {
+        return holdings.ofConnection(client) + bytes <= budget.limitBytes() / QUIET_PARTS;
+      }
+    }
+
+    public synchronized void remove(long bytes) {
+      if (recordedBytes > 0) {
+        synchronized (holdings) {
+          record(-Math.min(bytes, recordedBytes));
+        }
+      }
+    }
+
+    /// Removes everything. Later additions are not recorded.
+    public synchronized void close() {
+      isClosed = true;
+      remove(recordedBytes);
+    }
+
+    private void record(long bytes) {
+      recordedBytes += bytes;
+      holdings.add(client, bytes);
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package dev.kvorum.member.consensus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.member.consensus.ProposalWindow.Sample;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Members with more proposals than fit, in front of a log with a fixed delay and a fixed speed.
+class ProposalWindowTest {
+  private static final long MILLI = 1_000_000;
+  private static final long COST = 1_280;
+
+  /// About 60,000 small puts a second.
+  private static final long NANOS_PER_COST = 13;
+
+  private long now;
+  private long latencyNanos;
+  private double utilization;
+
+  private static List<ProposalWindow> members(int count) {
+    return Stream.generate(() -> new ProposalWindow(0)).limit(count).toList();
+  }
+
+  private void run(List<ProposalWindow> members, long delayNanos, int rounds) {
+    for (int i = 0; i < rounds; i++) {
+      long inRaft = members.stream().mapToLong(ProposalWindow::size).sum();
+      long sent = now;
+      latencyNanos = Math.max(delayNanos, inRaft * NANOS_PER_COST);
+      utilization = (double) inRaft * NANOS_PER_COST / latencyNanos;
+      now += latencyNanos;
+      for (ProposalWindow member : members) {
+        member.full();
+        member.measure(new Sample(COST, sent, now, now, inRaft), 3);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 40, 150})
+  void theLogIsKeptBusyAtAnyDistanceAndItsQueueStaysShort(int delayMillis) {
+    run(members(1), delayMillis * MILLI, 12);
+
+    assertThat(utilization).isEqualTo(1);
+    assertThat(latencyNanos).isLessThanOrEqualTo(2L * delayMillis * MILLI);
+  }
+
+  @Test
+  void theWindowFollowsADiskThatBecomesSlowAndFastAgain() {
+    List<ProposalWindow> members = members(3);
+    run(members, MILLI, 1_000);
+    run(members, 100 * MILLI, 20);
+    assertThat(utilization).isEqualTo(1);
+
+    run(members, MILLI, 1);
+    members.forEach(member -> member.measure(new Sample(COST, now - MILLI, now, now, 0), 3));
+    run(members, MILLI, 20);
+    assertThat(members).allMatch(member -> member.size() == ProposalWindow.SIZE_MIN);
+  }
+
+  @Test
+  void membersThatBeginOneAfterTheOtherDoNotDriveTheQueueUp() {
+    List<ProposalWindow> members = members(3);
+    for (int busy = 1; busy <= 3; busy++) {
+      run(members.subList(0, busy), 10 * MILLI, 5_000);
+    }
+    long settledNanos = latencyNanos;
+    run(members, 10 * MILLI, 50_000);
+
+    assertThat(latencyNanos).isLessThanOrEqualTo(settledNanos).isLessThan(50 * MILLI);
+  }
+
+  @Test
+  void aMemberThatFindsTheLogFullGetsAShareOfIt() {
+    ProposalWindow window = new ProposalWindow(0);
+    for (long sent = 0; sent < 1_000 * MILLI; sent += 100 * MILLI) {
+      window.full();
+      window.measure(new Sample(COST, sent, sent + 100 * MILLI, sent + 100 * MILLI, 12 << 20), 3);
+    }
+
+    assertThat(window.size()).isEqualTo(2 << 20);
+  }
+
+  @Test
+  void aWindowThatIsNotUsedDoesNotGrow() {
+    ProposalWindow window = new ProposalWindow(0);
+    for (long sent = 0; sent < 1_000 * MILLI; sent += MILLI) {
+      window.measure(new Sample(COST, sent, sent + MILLI, sent + MILLI, COST), 3);
+    }
+
+    assertThat(window.size()).isEqualTo(ProposalWindow.SIZE_MIN);
+  }
+}
