@@ -20,6 +20,11 @@ import (
 // Servers and clients use the same certificate.
 type Files struct{ CA, Cert, Key string }
 
+// In names the files that [Write] creates in a directory.
+func In(dir string) Files {
+	return Files{filepath.Join(dir, "ca.pem"), filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")}
+}
+
 // Write creates ca.pem, cert.pem and key.pem in a directory. The keys are RSA
 // keys of 2,048 bits, which is kubeadm's default.
 func Write(dir string) (Files, error) {
@@ -44,7 +49,7 @@ func Write(dir string) (Files, error) {
 	if err != nil {
 		return Files{}, err
 	}
-	files := Files{filepath.Join(dir, "ca.pem"), filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")}
+	files := In(dir)
 	return files, errors.Join(
 		writePEM(files.CA, "CERTIFICATE", caDER),
 		writePEM(files.Cert, "CERTIFICATE", der),

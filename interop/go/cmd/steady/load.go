@@ -2,13 +2,12 @@ package main
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sys/unix"
+	"kvorum.dev/interop/latency"
 )
 
 // load sends requests at a fixed rate, whether or not earlier requests have
@@ -27,7 +26,7 @@ func startLoad(perSecond int, firstPhase string, request func() error) *load {
 	l.running.Go(func() {
 		for sent := time.Duration(0); !l.stopping.Load(); sent++ {
 			due := start.Add(sent * time.Second / time.Duration(perSecond))
-			sleepUntil(due)
+			latency.SleepUntil(due)
 			p := l.current.Load().at(due)
 			l.running.Go(func() {
 				err := request()
@@ -36,15 +35,6 @@ func startLoad(perSecond int, firstPhase string, request func() error) *load {
 		}
 	})
 	return l
-}
-
-// sleepUntil uses the kernel's timer. In an idle process time.Sleep can be a
-// millisecond late, which would count as latency of the server.
-func sleepUntil(due time.Time) {
-	for left := time.Until(due); left > 0; left = time.Until(due) {
-		duration := unix.NsecToTimespec(left.Nanoseconds())
-		_ = unix.Nanosleep(&duration, nil) // the loop continues after a signal
-	}
 }
 
 func (l *load) begin(name string) {
@@ -77,11 +67,11 @@ func (p *phase) at(due time.Time) *phase {
 	return p
 }
 
-func (p *phase) record(latency time.Duration, err error) {
+func (p *phase) record(took time.Duration, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if err == nil {
-		p.latencies = append(p.latencies, latency)
+		p.latencies = append(p.latencies, took)
 	} else if p.failed++; p.failed == 1 {
 		p.firstError = err.Error()
 	}
@@ -93,13 +83,5 @@ func (p *phase) String() string {
 	defer p.mu.Unlock()
 	slices.Sort(p.latencies)
 	return fmt.Sprintf("%d\t%d\t%.3f\t%.3f\t%.3f\t%s", len(p.latencies)+p.failed, p.failed,
-		millisAt(p.latencies, 50), millisAt(p.latencies, 99), millisAt(p.latencies, 100), p.firstError)
-}
-
-// millisAt is a percentile by the nearest-rank method, or NaN without latencies.
-func millisAt(sorted []time.Duration, percent int) float64 {
-	if len(sorted) == 0 {
-		return math.NaN()
-	}
-	return sorted[(len(sorted)*percent+99)/100-1].Seconds() * 1000
+		latency.MillisAt(p.latencies, 50), latency.MillisAt(p.latencies, 99), latency.MillisAt(p.latencies, 100), p.firstError)
 }

@@ -35,6 +35,15 @@ final class Arguments {
     return words.remove(at);
   }
 
+  /// The values of an option that may be repeated.
+  List<String> texts(String option) {
+    List<String> values = new ArrayList<>();
+    while (words.contains(option)) {
+      values.add(text(option, ""));
+    }
+    return values;
+  }
+
   /// An option without a value.
   boolean isGiven(String option) {
     return words.remove(option);

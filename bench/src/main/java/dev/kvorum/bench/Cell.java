@@ -1,7 +1,9 @@
 package dev.kvorum.bench;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
@@ -25,6 +27,11 @@ final class Cell {
         finite(IntStream.range(0, Math.min(ours.length, other.length)).mapToDouble(i -> ours[i] / other[i]));
     String medians = median(left) + " / " + median(right);
     return ratios.length == 0 ? medians : medians + " = **" + median(ratios) + "**" + range(ratios);
+  }
+
+  /// The same for one figure of each round's result.
+  static <T> String of(List<T> ours, List<T> other, ToDoubleFunction<T> figure) {
+    return of(ours.stream().mapToDouble(figure).toArray(), other.stream().mapToDouble(figure).toArray());
   }
 
   private static double[] finite(DoubleStream values) {

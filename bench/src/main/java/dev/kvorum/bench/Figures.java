@@ -57,7 +57,7 @@ final class Figures {
       String unit = unit(ours, other, name);
       out.append("| ").append(name).append(", ").append(unit);
       ToDoubleFunction<Figures> value = f -> f.figures.containsKey(name) ? f.figures.get(name).value() : Double.NaN;
-      out.append(" | ").append(cell(ours, other, value)).append(" |\n");
+      out.append(" | ").append(Cell.of(ours, other, value)).append(" |\n");
     }
     List<String> works = names(ours, other, f -> f.during);
     if (!works.isEmpty()) {
@@ -98,10 +98,6 @@ final class Figures {
       StringBuilder out, List<Figures> ours, List<Figures> other, String name, ToDoubleFunction<During> figure) {
     ToDoubleFunction<Figures> value =
         f -> f.during.containsKey(name) ? figure.applyAsDouble(f.during.get(name)) : Double.NaN;
-    out.append(" | ").append(cell(ours, other, value));
-  }
-
-  private static String cell(List<Figures> ours, List<Figures> other, ToDoubleFunction<Figures> value) {
-    return Cell.of(ours.stream().mapToDouble(value).toArray(), other.stream().mapToDouble(value).toArray());
+    out.append(" | ").append(Cell.of(ours, other, value));
   }
 }

@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A running `interop/go/cmd/steady`, which uses etcd's Go client. That program's documentation describes the commands.
+/// A running program of `interop/go/cmd` that uses etcd's Go client: `steady`, or `neighbours`, which needs only
+/// [#ask]. The programs' documentation describes the commands.
 final class GoClient implements AutoCloseable {
   /// The puts that were due during one phase.
   ///
@@ -40,16 +41,16 @@ final class GoClient implements AutoCloseable {
   private final BufferedReader answers;
 
   /// Builds the program in the repository `root`, and returns its path.
-  static Path build(Path root) throws IOException, InterruptedException {
-    Path program = root.resolve("bench/target/steady").toAbsolutePath();
-    ProcessBuilder build = new ProcessBuilder("go", "build", "-o", program.toString(), "./cmd/steady");
+  static Path build(Path root, String name) throws IOException, InterruptedException {
+    Path program = root.resolve("bench/target/" + name).toAbsolutePath();
+    ProcessBuilder build = new ProcessBuilder("go", "build", "-o", program.toString(), "./cmd/" + name);
     if (build.directory(root.resolve("interop/go").toFile()).inheritIO().start().waitFor() != 0) {
       throw new IOException("go build failed");
     }
     return program;
   }
 
-  /// Starts the program, and waits until it has written the certificates that the command line asks for.
+  /// Starts the program, and waits until it is ready for commands.
   GoClient(List<String> commandLine) throws IOException {
     process = new ProcessBuilder(commandLine).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     commands = process.outputWriter();
@@ -93,7 +94,8 @@ final class GoClient implements AutoCloseable {
     return Crowd.parse(ask("crowd " + clients));
   }
 
-  private String ask(String command) throws IOException {
+  /// Sends a command, and returns its answer.
+  String ask(String command) throws IOException {
     send(command);
     return readAnswer();
   }

@@ -39,6 +39,7 @@ public final class Main {
             case Million.COMMAND -> new Million(Million.Options.parse(root, words)).run();
             case Cold.COMMAND -> new Cold(Cold.Options.parse(root, words)).run();
             case Steady.COMMAND, Steady.CROWD_COMMAND -> new Steady(root, Steady.Options.parse(root, words)).run();
+            case Neighbours.COMMAND -> new Neighbours(root, Neighbours.Options.parse(root, words)).run();
             case Heartbeat.COMMAND -> new Heartbeat(Heartbeat.Options.parse(root, words)).run();
             case Laggard.COMMAND -> new Laggard(Laggard.Options.parse(root, words)).run();
             case Healing.COMMAND -> new Healing(Healing.Options.parse(root, words)).run();

@@ -37,7 +37,7 @@ record Options(
 
   static final String USAGE =
       """
-      usage: bench/run ROW[,ROW...]|steady|crowd|cold|million|heartbeat|laggard|list-storm [options]
+      usage: bench/run ROW[,ROW...]|steady|crowd|neighbours|cold|million|heartbeat|laggard|list-storm [options]
              bench/run pauses|restart|large-values|healing|backup|inspect|failover|etcdctl [options]
              bench/run page --against PATH
 
@@ -73,6 +73,22 @@ record Options(
         --clients N        clients that connect (default 100)
         --rounds N         runs per server, in turns (default 3)
         --members LIST, --rate LIST, --value-size N, --keys N    as for steady (default 1 member, rate 5000)
+
+      neighbours: a quiet client beside a noisy one; fails at a failed request, a lost lease or no progress (needs Go)
+
+        --rows LIST        of none,puts,lists,sorts,value-sorts,txns,compares,watchers,history,leases,deletions,
+                           connections,certificate,logins,large (default all)
+        --members LIST     sizes of the clusters (default 1,3)
+        --placement WORD   all: both clients use all members (default); followers: each uses its own follower;
+                           leader: the noisy client uses the leader, and the quiet client a follower
+        --alone            only the noisy client runs
+        --seconds N        of each row (default 6)
+        --warmup N         seconds of the quiet client before the first row (default 3)
+        --rounds N         runs per cluster and row, in turns (default 1)
+        --keys N           number of keys (default 200000)
+        --value-size N     bytes per value (default 256)
+        --flag FLAG        for our members, as --NAME=VALUE; may be repeated
+        --other-flag FLAG  the same for the other server
 
       cold: what a start costs, the first requests, and puts in the first seconds
 

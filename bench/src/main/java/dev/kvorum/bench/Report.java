@@ -46,8 +46,7 @@ final class Report {
   }
 
   private static void cell(StringBuilder out, Line line, ToDoubleFunction<Sample> figure) {
-    double[] ours = line.ours().stream().mapToDouble(figure).toArray();
-    out.append(" | ").append(Cell.of(ours, line.other().stream().mapToDouble(figure).toArray()));
+    out.append(" | ").append(Cell.of(line.ours(), line.other(), figure));
   }
 
   static double median(double[] figures) {

@@ -92,14 +92,23 @@ final class ServerProcess implements Server {
   /// connect. It writes the files into this directory.
   void useMutualTls(Path certificates) {
     node.useClientTls().usePeerTls();
-    for (String prefix : List.of("--", "--peer-")) {
-      addFlags(
-          List.of(
-              prefix + "client-cert-auth",
-              prefix + "trusted-ca-file=" + certificates.resolve("ca.pem"),
-              prefix + "cert-file=" + certificates.resolve("cert.pem"),
-              prefix + "key-file=" + certificates.resolve("key.pem")));
-    }
+    requireCertificates("--", certificates);
+    requireCertificates("--peer-", certificates);
+  }
+
+  /// Before the first start: a second client port, with mutual TLS as in [#useMutualTls].
+  void addMutualTlsUrl(String url, Path certificates) {
+    addFlags(List.of("--listen-client-urls=" + node.listenPort().url() + "," + url));
+    requireCertificates("--", certificates);
+  }
+
+  private void requireCertificates(String flagPrefix, Path certificates) {
+    addFlags(
+        List.of(
+            flagPrefix + "client-cert-auth",
+            flagPrefix + "trusted-ca-file=" + certificates.resolve("ca.pem"),
+            flagPrefix + "cert-file=" + certificates.resolve("cert.pem"),
+            flagPrefix + "key-file=" + certificates.resolve("key.pem")));
   }
 
   /// From the next start on: a quota that is never reached, and hours to become healthy.

@@ -84,7 +84,7 @@ final class Steady {
   int run() throws InterruptedException {
     Path program;
     try {
-      program = GoClient.build(root);
+      program = GoClient.build(root, COMMAND);
     } catch (IOException e) {
       System.err.println("bench: this benchmark needs Go: " + e.getMessage());
       return 1;

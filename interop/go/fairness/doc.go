@@ -1,0 +1,2 @@
+// Package fairness runs the gates of `bench/run neighbours`.
+package fairness
