@@ -91,7 +91,7 @@ class StopAndHaltTest {
 
   @Test
   void stoppedWhileItDefragmentsItAnswersWhoAskedForItAndLeavesNoCopyBehind() throws Exception {
-    MemberConfig smallSteps = LiveMember.config(directory).withBatches(new BatchSizes(1, 1, 1, 1, 1, 1));
+    MemberConfig smallSteps = LiveMember.config(directory).withBatches(BatchSizes.of(1, 1, 1, 1, 1, 1));
     LiveMember live = LiveMember.start(smallSteps, Disks.ofThisMachine());
     List<CompletableFuture<byte[]>> puts = new ArrayList<>();
     for (int i = 0; i < 3_000; i++) {

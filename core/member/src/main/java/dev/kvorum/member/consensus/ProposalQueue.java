@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /// This member's proposals on their way into Raft. Those of one turn form a batch. Owned by the raft loop.
@@ -29,8 +30,6 @@ import java.util.function.Predicate;
 /// A proposal waits at a [FairGate] while there is no leader, or while the [ProposalWindow] or the [WriteBacklog] is
 /// full. A waiting proposal is charged to the memory budget, because its call may end and return its own charge.
 final class ProposalQueue {
-  static final int WAITING_MAX = 32_768;
-
   /// The payload of one batch. A follower forwards a batch as one message, and links drop oversized messages.
   private static final long BATCH_BYTES_MAX = 1_000_000;
 
@@ -65,8 +64,9 @@ final class ProposalQueue {
     this.memory = memory;
     this.waiters = waiters;
     this.clock = fairness.clock();
-    this.window = new ProposalWindow(clock.nanos());
-    this.gate = new FairGate<>(fairness, fairness.isEnabled() ? window::size : () -> Long.MAX_VALUE, WAITING_MAX);
+    this.window = new ProposalWindow(config.batches().windowCost(), clock.nanos());
+    LongSupplier capacity = fairness.isEnabled() ? window::size : () -> Long.MAX_VALUE;
+    this.gate = new FairGate<>(fairness, capacity, config.batches().waitingRequests());
   }
 
   void add(PendingProposal proposal) {

@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 /// A member may always have half of an equal share of the log, so that members with a longer base time, or without a
 /// window, do not displace it.
 final class ProposalWindow {
-  static final long SIZE_MIN = 256 * 1024;
   static final long SIZE_MAX = 16 << 20;
 
   private static final int GAIN = 2;
@@ -23,7 +22,8 @@ final class ProposalWindow {
   /// The base time is the minimum of this period and the one before.
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  private long size = SIZE_MIN;
+  private final long sizeMin;
+  private long size;
   private boolean wasFull;
   private long roundStartNanos;
   private long periodStartNanos;
@@ -37,7 +37,9 @@ final class ProposalWindow {
   /// @param passedCost of all entries that this member applied while the proposal was in Raft
   record Sample(long cost, long sentNanos, long committedNanos, long appliedNanos, long passedCost) {}
 
-  ProposalWindow(long nowNanos) {
+  ProposalWindow(long sizeMin, long nowNanos) {
+    this.sizeMin = sizeMin;
+    this.size = sizeMin;
     this.roundStartNanos = nowNanos;
   }
 
@@ -50,7 +52,9 @@ final class ProposalWindow {
     wasFull = true;
   }
 
-  void measure(Sample sample, int members) {
+  /// @param voters 0 until a new member has applied its first configuration
+  void measure(Sample sample, int voters) {
+    int members = Math.max(1, voters);
     measureBase(sample, members);
     if (sample.sentNanos() - roundStartNanos < 0) {
       return;
@@ -58,15 +62,15 @@ final class ProposalWindow {
     double aimNanos = GAIN * (double) Math.min(baseNanos, previousBaseNanos);
     double factor = aimNanos / Math.max(1, sample.appliedNanos() - sample.sentNanos());
     long wanted = Math.max((long) (size * factor), sample.passedCost() / members / 2);
-    size = Math.clamp(Math.clamp(wanted, size / GAIN, wasFull ? size * GAIN : size), SIZE_MIN, SIZE_MAX);
+    size = Math.clamp(Math.clamp(wanted, size / GAIN, wasFull ? size * GAIN : size), sizeMin, SIZE_MAX);
     roundStartNanos = sample.appliedNanos();
     wasFull = false;
   }
 
   private void measureBase(Sample sample, int members) {
     long nanos = sample.committedNanos() - sample.sentNanos();
-    long shortLogCost = members * (SIZE_MIN + sample.cost()) * 3 / 2;
-    boolean isLogShort = size <= Math.max(SIZE_MIN, sample.cost()) && sample.passedCost() <= shortLogCost;
+    long shortLogCost = members * (sizeMin + sample.cost()) * 3 / 2;
+    boolean isLogShort = size <= Math.max(sizeMin, sample.cost()) && sample.passedCost() <= shortLogCost;
     if (isLogShort && (baseNanos == 0 || sample.appliedNanos() - periodStartNanos >= PERIOD_NANOS)) {
       periodStartNanos = sample.appliedNanos();
       previousBaseNanos = baseNanos == 0 ? nanos : baseNanos;

@@ -26,12 +26,21 @@ public final class FairGate<T extends Ticket> {
   private final Holdings reserve = new Holdings();
   private long enteredSize;
 
+  /// @param entered like `inReserve`, in the unit of the capacity
+  /// @param waiting the number of requests
+  public record Load(long capacity, long entered, long inReserve, int waiting) {}
+
   /// @param capacity at 0, requests enter one at a time
   public FairGate(Fairness fairness, LongSupplier capacity, int waitingMax) {
     this.capacity = capacity;
     this.waitingMax = waitingMax;
     this.clock = fairness.clock();
     this.delays = fairness.delays();
+    fairness.add(this);
+  }
+
+  Load load() {
+    return new Load(capacity.getAsLong(), enteredSize, reserve.total(), waiting.size());
   }
 
   /// Lets a new request in, unless it has to wait.

@@ -12,15 +12,14 @@ import java.util.function.Consumer;
 /// Runs the long reads of clients on the workers, in a fair order. They never take all threads of the pool, so the
 /// member's own tasks and an operator's calls do not wait for them. Any thread.
 public final class FairWorkers {
-  private static final int WAITING_MAX = 65_536;
   private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private final PacedAnswer.Workers pool;
   private final FairSlots slots;
 
-  public FairWorkers(Fairness fairness, Loops loops) {
+  public FairWorkers(Fairness fairness, Loops loops, int waitingMax) {
     this.pool = PacedAnswer.Workers.of(loops.workers());
-    this.slots = new FairSlots(fairness, Resource.WORKERS, loops::parallelism, WAITING_MAX);
+    this.slots = new FairSlots(fairness, Resource.WORKERS, loops::parallelism, waitingMax);
   }
 
   /// Runs either `task` on a worker, or `refuse` on any thread.

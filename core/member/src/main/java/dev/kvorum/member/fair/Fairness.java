@@ -3,6 +3,8 @@ package dev.kvorum.member.fair;
 import dev.kvorum.env.Clock;
 import dev.kvorum.member.call.ClientId;
 import dev.kvorum.member.call.MemoryBudget;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /// What the gates of one member share. Any thread.
 ///
@@ -14,6 +16,7 @@ public final class Fairness {
   private final Clock clock;
   private final Delays delays = new Delays();
   private final MemoryShares memory;
+  private final List<FairGate<?>> gates = new CopyOnWriteArrayList<>();
 
   public Fairness(boolean isEnabled, Clock clock, MemoryBudget budget) {
     this.isEnabled = isEnabled;
@@ -28,6 +31,15 @@ public final class Fairness {
   /// The client in whose name the requests of `client` wait.
   public ClientId queuedAs(ClientId client) {
     return isEnabled ? client : ALL;
+  }
+
+  void add(FairGate<?> gate) {
+    gates.add(gate);
+  }
+
+  /// For the simulator, which has one thread. The gates are read without synchronization.
+  public List<FairGate.Load> loads() {
+    return gates.stream().map(FairGate::load).toList();
   }
 
   public Clock clock() {

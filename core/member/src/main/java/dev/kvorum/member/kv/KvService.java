@@ -41,9 +41,6 @@ import org.jspecify.annotations.Nullable;
 /// that is too large for memory is sent in chunks ([LargeRange]). The memory for a response is charged to the caller's
 /// account first.
 public final class KvService {
-  /// A range with more keys runs on a worker.
-  private static final long KEYS_INLINE_MAX = 2_000;
-
   /// A range with more keys is chunked without first trying to read it whole.
   private static final long KEYS_WHOLE_MAX = 16_384;
 
@@ -65,6 +62,9 @@ public final class KvService {
   private final FairWorkers workers;
   private final RequestTimes times;
   private final LargeReads largeReads;
+
+  /// A range with more keys runs on a worker.
+  private final long inlineKeys;
 
   public KvService(
       World world,
@@ -88,7 +88,8 @@ public final class KvService {
     this.headers = headers;
     this.compaction = compaction;
     this.world = world;
-    this.workers = new FairWorkers(fairness, world.loops());
+    this.workers = new FairWorkers(fairness, world.loops(), config.batches().waitingRequests());
+    this.inlineKeys = config.batches().inlineKeys();
     this.times = times;
     this.largeReads = new LargeReads(memory, fairness);
   }
@@ -122,7 +123,7 @@ public final class KvService {
       return;
     }
     long keys = keysAtMost(view, request);
-    if (keys <= KEYS_INLINE_MAX && ResidencyCheck.isAll(view, request)) {
+    if (keys <= inlineKeys && ResidencyCheck.isAll(view, request)) {
       try (view) {
         read(view, request, caller, reply);
       }
@@ -163,14 +164,14 @@ public final class KvService {
     }
   }
 
-  /// An upper bound of the keys to be read, if that is above [#KEYS_INLINE_MAX].
-  private static long keysAtMost(KvView view, Request.Range request) {
+  /// An upper bound of the keys to be read, if that is above [#inlineKeys].
+  private long keysAtMost(KvView view, Request.Range request) {
     if (request.rangeEnd().isEmpty() || request.countOnly() && request.revision() <= 0) {
       return 1;
     }
     boolean cut =
         request.limit() > 0 && request.defaultOrder() && !request.filtersRevisions() && request.revision() <= 0;
-    if (cut && request.limit() <= KEYS_INLINE_MAX) {
+    if (cut && request.limit() <= inlineKeys) {
       return request.limit();
     }
     long keys = view.count(request.keys(), 0);
@@ -316,7 +317,7 @@ public final class KvService {
       return;
     }
     long keys = AnswerSize.keysAtMost(view, request);
-    if (keys > KEYS_INLINE_MAX || !ResidencyCheck.isAll(view, request)) {
+    if (keys > inlineKeys || !ResidencyCheck.isAll(view, request)) {
       onWorker(view, keys, caller, reply, () -> readTxn(view, request, caller, reply));
     } else {
       try (view) {
@@ -424,7 +425,7 @@ public final class KvService {
       return;
     }
     long keys = AnswerSize.keysAtMost(view, request);
-    if (keys > KEYS_INLINE_MAX || !ResidencyCheck.isAll(view, request)) {
+    if (keys > inlineKeys || !ResidencyCheck.isAll(view, request)) {
       onWorker(view, keys, caller, reply, () -> proposeCharged(view, request, caller, reply));
     } else {
       try (view) {
@@ -457,7 +458,7 @@ public final class KvService {
     }
     workers.run(
         caller,
-        KEYS_INLINE_MAX * KEY_NANOS,
+        inlineKeys * KEY_NANOS,
         reply::isCancelled,
         () -> completeAndAnswer(outcome, reply),
         why -> {

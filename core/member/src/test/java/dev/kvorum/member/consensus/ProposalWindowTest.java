@@ -2,6 +2,7 @@ package dev.kvorum.member.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.member.config.BatchSizes;
 import dev.kvorum.member.consensus.ProposalWindow.Sample;
 import java.util.List;
 import java.util.stream.Stream;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProposalWindowTest {
   private static final long MILLI = 1_000_000;
   private static final long COST = 1_280;
+  private static final long SIZE_MIN = BatchSizes.DEFAULT.windowCost();
 
   /// About 60,000 small puts a second.
   private static final long NANOS_PER_COST = 13;
@@ -22,7 +24,7 @@ class ProposalWindowTest {
   private double utilization;
 
   private static List<ProposalWindow> members(int count) {
-    return Stream.generate(() -> new ProposalWindow(0)).limit(count).toList();
+    return Stream.generate(() -> new ProposalWindow(SIZE_MIN, 0)).limit(count).toList();
   }
 
   private void run(List<ProposalWindow> members, long delayNanos, int rounds) {
@@ -58,7 +60,7 @@ class ProposalWindowTest {
     run(members, MILLI, 1);
     members.forEach(member -> member.measure(new Sample(COST, now - MILLI, now, now, 0), 3));
     run(members, MILLI, 20);
-    assertThat(members).allMatch(member -> member.size() == ProposalWindow.SIZE_MIN);
+    assertThat(members).allMatch(member -> member.size() == SIZE_MIN);
   }
 
   @Test
@@ -75,7 +77,7 @@ class ProposalWindowTest {
 
   @Test
   void aMemberThatFindsTheLogFullGetsAShareOfIt() {
-    ProposalWindow window = new ProposalWindow(0);
+    ProposalWindow window = new ProposalWindow(SIZE_MIN, 0);
     for (long sent = 0; sent < 1_000 * MILLI; sent += 100 * MILLI) {
       window.full();
       window.measure(new Sample(COST, sent, sent + 100 * MILLI, sent + 100 * MILLI, 12 << 20), 3);
@@ -85,12 +87,20 @@ class ProposalWindowTest {
   }
 
   @Test
+  void aNewMemberCanMeasureBeforeItKnowsTheVoters() {
+    ProposalWindow window = new ProposalWindow(SIZE_MIN, 0);
+    window.measure(new Sample(COST, 0, MILLI, MILLI, COST), 0);
+
+    assertThat(window.size()).isEqualTo(SIZE_MIN);
+  }
+
+  @Test
   void aWindowThatIsNotUsedDoesNotGrow() {
-    ProposalWindow window = new ProposalWindow(0);
+    ProposalWindow window = new ProposalWindow(SIZE_MIN, 0);
     for (long sent = 0; sent < 1_000 * MILLI; sent += MILLI) {
       window.measure(new Sample(COST, sent, sent + MILLI, sent + MILLI, COST), 3);
     }
 
-    assertThat(window.size()).isEqualTo(ProposalWindow.SIZE_MIN);
+    assertThat(window.size()).isEqualTo(SIZE_MIN);
   }
 }

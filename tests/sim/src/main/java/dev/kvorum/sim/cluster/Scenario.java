@@ -75,7 +75,7 @@ public record Scenario(
               0);
       WalOptions log = new WalOptions(4_096L << random.nextInt(10), 4_096 << Math.max(0, random.nextInt(10) - 4), false);
       BatchSizes batches =
-          new BatchSizes(
+          BatchSizes.of(
               1 << random.nextInt(3),
               1 << random.nextInt(5),
               1 << random.nextInt(10),
