@@ -171,6 +171,7 @@ public final class Node implements AutoCloseable {
   private void describeMember() {
     MemberObserver.readLive(metrics, member);
     MemoryMetrics.addTo(metrics.registry(), member);
+    AdmissionMetrics.addTo(metrics.registry(), member.fairness());
     metrics.quotaBackendBytes.set(member.config().backend().quotaBytes());
     metrics.serverVersion.labels(MemberConfig.ETCD_VERSION).set(1);
     metrics.goVersion.labels(BuildInfo.runtime()).set(1);

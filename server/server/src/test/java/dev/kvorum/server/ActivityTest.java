@@ -8,9 +8,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.inspectpb.ActivityGrpc;
+import dev.kvorum.api.inspectpb.ClientDelay;
 import dev.kvorum.api.inspectpb.TopRequest;
 import dev.kvorum.api.inspectpb.TopResponse;
 import dev.kvorum.api.inspectpb.Traffic;
+import dev.kvorum.member.Member;
+import dev.kvorum.member.call.ClientId;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -55,6 +62,38 @@ class ActivityTest {
           .hasMessageContaining("seconds must be between 1 and 300");
       assertThatThrownBy(() -> activity.top(TopRequest.newBuilder().setMemberId(1).build()))
           .hasMessageContaining("member not found");
+    }
+  }
+
+  @Test
+  void aCallThatIsRefusedBeforeItIsParsedCountsForItsClient(@TempDir Path directory) throws Exception {
+    try (InspectedServer server = new InspectedServer(directory)) {
+      server.addReader(Map.of());
+      Member member = server.server.member();
+      long half = member.memory().limitBytes() / 2;
+      member.memory().force(half);
+      assertThat(member.fairness().memory().open(new ClientId("127.0.0.1", "other")).tryAdd(100 * half)).isTrue();
+
+      assertThatThrownBy(() -> server.put("large", "x".repeat(100_000))).hasMessageContaining("too many requests");
+
+      TopResponse top = ActivityGrpc.newBlockingStub(server.root).top(TopRequest.getDefaultInstance());
+      assertThat(top.getMethodsList()).map(ActivityTest::row).contains("KV/Put  r0 w1 e1");
+      ClientDelay refused = top.getDelays(0);
+      assertThat(refused.getClient() + " " + refused.getResource()).isEqualTo("127.0.0.1 memory");
+      assertThat(refused.getConnection()).matches("127.0.0.1:\\d+");
+      assertThat(refused.getTotal().getRefused()).isOne();
+      assertThat(metrics(server))
+          .contains(
+              "\nkvorum_admission_fair 1\n", "\nkvorum_admission_refused_total{resource=\"memory\"} 1\n",
+              "\nkvorum_admission_waiting_requests{resource=\"large_reads\"} 0\n");
+      member.memory().give(half);
+    }
+  }
+
+  private static String metrics(InspectedServer server) throws IOException {
+    URI page = URI.create("http://127.0.0.1:" + server.server.clientAddresses().getFirst().getPort() + "/metrics");
+    try (InputStream in = page.toURL().openStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 }

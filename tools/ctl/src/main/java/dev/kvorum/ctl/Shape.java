@@ -127,12 +127,21 @@ record Shape(String wrapper, List<Field> fields) {
       text(Pb.SlowRequest.USER, "user"), text(Pb.SlowRequest.ERROR, "error"),
       signed(Pb.SlowRequest.SENT_BYTES, "sent_bytes"), signed(Pb.SlowRequest.NANOS, "nanos"),
       signed(Pb.SlowRequest.QUEUE_NANOS, "queue_nanos"), signed(Pb.SlowRequest.LOG_NANOS, "log_nanos"),
-      signed(Pb.SlowRequest.REPLICATION_NANOS, "replication_nanos"), signed(Pb.SlowRequest.APPLY_NANOS, "apply_nanos"));
+      signed(Pb.SlowRequest.REPLICATION_NANOS, "replication_nanos"), signed(Pb.SlowRequest.APPLY_NANOS, "apply_nanos"),
+      signed(Pb.SlowRequest.DELAY_NANOS, "delay_nanos"), text(Pb.SlowRequest.RESOURCE, "resource"));
+  private static final Shape DELAY_COUNTS = of(
+      signed(Pb.DelayCounts.DELAYED, "delayed"), signed(Pb.DelayCounts.REFUSED, "refused"),
+      signed(Pb.DelayCounts.NANOS, "nanos"));
+  private static final Shape CLIENT_DELAY = of(
+      text(Pb.ClientDelay.CLIENT, "client"), text(Pb.ClientDelay.RESOURCE, "resource"),
+      one(Pb.ClientDelay.TOTAL, "total", DELAY_COUNTS), text(Pb.ClientDelay.CONNECTION, "connection"),
+      one(Pb.ClientDelay.OF_CONNECTION, "of_connection", DELAY_COUNTS));
   /// Without `missing_member_ids`, which is a packed list.
   static final Shape TOP = of(
       HEADER_FIELD, signed(Pb.TopResponse.WINDOW_MILLIS, "window_millis"), one(Pb.TopResponse.TOTAL, "total", TRAFFIC),
       many(Pb.TopResponse.PREFIXES, "prefixes", TRAFFIC), many(Pb.TopResponse.CLIENTS, "clients", NAMED_TRAFFIC),
-      many(Pb.TopResponse.METHODS, "methods", NAMED_TRAFFIC), many(Pb.TopResponse.SLOWEST, "slowest", SLOW_REQUEST));
+      many(Pb.TopResponse.METHODS, "methods", NAMED_TRAFFIC), many(Pb.TopResponse.SLOWEST, "slowest", SLOW_REQUEST),
+      many(Pb.TopResponse.DELAYS, "delays", CLIENT_DELAY));
 
   private static Shape of(Field... fields) {
     return new Shape("", List.of(fields));

@@ -30,11 +30,14 @@ final class TopDisplay {
   /// Shortens the longest lists until the text has at most this many lines, or each list has one row.
   String textWithin(int lines) throws WireFormatException {
     int excess = summary().size() - lines;
-    int[] lists = {Pb.TopResponse.PREFIXES, Pb.TopResponse.CLIENTS, Pb.TopResponse.METHODS, Pb.TopResponse.SLOWEST};
+    int[] lists = {
+      Pb.TopResponse.DELAYS, Pb.TopResponse.PREFIXES, Pb.TopResponse.CLIENTS, Pb.TopResponse.METHODS,
+      Pb.TopResponse.SLOWEST
+    };
     int[] sizes = new int[lists.length];
     for (int i = 0; i < sizes.length; i++) {
       sizes[i] = answer.messages(lists[i]).size();
-      excess += 2 + sizes[i];
+      excess += lists[i] == Pb.TopResponse.DELAYS && sizes[i] == 0 ? 0 : 2 + sizes[i];
     }
     int rows = Arrays.stream(sizes).max().orElseThrow();
     for (; rows > 1 && excess > 0; rows--) {
@@ -52,7 +55,7 @@ final class TopDisplay {
   private String text(int rows) throws WireFormatException {
     return String.join(
         "\n",
-        String.join("\n", summary()) + "\n",
+        String.join("\n", summary()) + "\n" + delays(rows),
         traffic(Pb.TopResponse.PREFIXES, "PREFIX", rows),
         traffic(Pb.TopResponse.CLIENTS, "CLIENT", rows),
         traffic(Pb.TopResponse.METHODS, "METHOD", rows),
@@ -69,6 +72,31 @@ final class TopDisplay {
       lines.add("Member " + Long.toHexString(id) + " has not answered, so its requests are missing.");
     }
     return lines;
+  }
+
+  /// Empty if nobody was delayed. It has counts instead of rates, because a few refusals matter.
+  private String delays(int rows) throws WireFormatException {
+    List<Message> delays = first(Pb.TopResponse.DELAYS, rows);
+    Columns table = new Columns(3, "DELAYED", "MEAN DELAY", "REFUSED", "FOR", "CLIENT", "MOST ON CONNECTION");
+    for (Message each : delays) {
+      Message total = each.message(Pb.ClientDelay.TOTAL);
+      long delayed = total.number(Pb.DelayCounts.DELAYED);
+      String client = InspectionText.safe(each.text(Pb.ClientDelay.CLIENT));
+      table.row(
+          Long.toString(delayed), time(total.number(Pb.DelayCounts.NANOS) / Math.max(1, delayed)),
+          Long.toString(total.number(Pb.DelayCounts.REFUSED)), InspectionText.safe(each.text(Pb.ClientDelay.RESOURCE)),
+          client.isEmpty() ? "(all others)" : client, connection(each));
+    }
+    return delays.isEmpty() ? "" : "\n" + table.text();
+  }
+
+  /// With its part of the client's refusals, or else of the delay.
+  private static String connection(Message delay) throws WireFormatException {
+    String address = InspectionText.safe(delay.text(Pb.ClientDelay.CONNECTION));
+    Message own = delay.message(Pb.ClientDelay.OF_CONNECTION);
+    int field = own.number(Pb.DelayCounts.REFUSED) > 0 ? Pb.DelayCounts.REFUSED : Pb.DelayCounts.NANOS;
+    double part = (double) own.number(field) / Math.max(1, delay.message(Pb.ClientDelay.TOTAL).number(field));
+    return address.isEmpty() ? "" : address + " (" + Math.round(100 * part) + "%)";
   }
 
   private String traffic(int list, String heading, int rows) throws WireFormatException {
@@ -90,12 +118,17 @@ final class TopDisplay {
     Columns table = new Columns(5, "SLOWEST", "QUEUE", "LOG", "REPLICATION", "APPLY", "METHOD", "CLIENT", "KEY");
     for (Message each : first(Pb.TopResponse.SLOWEST, rows)) {
       String error = InspectionText.safe(each.text(Pb.SlowRequest.ERROR));
+      long delayNanos = each.number(Pb.SlowRequest.DELAY_NANOS);
+      String resource = InspectionText.safe(each.text(Pb.SlowRequest.RESOURCE));
+      String notes =
+          (delayNanos == 0 ? "" : " delayed " + time(delayNanos) + " for " + resource)
+              + (error.isEmpty() ? "" : " failed: " + error);
       table.row(
           time(each.number(Pb.SlowRequest.NANOS)), time(each.number(Pb.SlowRequest.QUEUE_NANOS)),
           time(each.number(Pb.SlowRequest.LOG_NANOS)), time(each.number(Pb.SlowRequest.REPLICATION_NANOS)),
           time(each.number(Pb.SlowRequest.APPLY_NANOS)), InspectionText.safe(each.text(Pb.SlowRequest.METHOD)),
           withUser(each.text(Pb.SlowRequest.CLIENT), each.text(Pb.SlowRequest.USER)),
-          InspectionText.key(each.bytes(Pb.SlowRequest.KEY), display) + (error.isEmpty() ? "" : " failed: " + error));
+          InspectionText.key(each.bytes(Pb.SlowRequest.KEY), display) + notes);
     }
     return table.text();
   }

@@ -2,12 +2,14 @@ package dev.kvorum.inspect.activity;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.inspectpb.ClientDelay;
 import dev.kvorum.api.inspectpb.TopResponse;
 import dev.kvorum.env.Clock;
 import dev.kvorum.inspect.common.InspectionQueue;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.call.RequestTrace;
+import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
@@ -18,10 +20,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
-/// Records the requests of one member, in intervals of ten seconds. Thread-safe, without locks and timers.
+/// Records the requests of one member, in intervals of ten seconds. Thread-safe. A request takes no lock.
 ///
 /// A request's thread only queues a sample, and a worker counts the samples in batches. After the first requests of
-/// an interval, a random one in [#SAMPLE_WEIGHT] stands for the others. Large and slow requests are always recorded.
+/// an interval, a random one in [#SAMPLE_WEIGHT] stands for the others. Large and slow requests are always recorded,
+/// and so are the first refusals. A request that is slow because fair admission has delayed it is only sampled.
 public final class ActivityRecorder {
   static final int SECONDS_MAX = 300;
   static final int EXACT_REQUESTS = 2_000;
@@ -43,13 +46,14 @@ public final class ActivityRecorder {
   private final AtomicLong offered = new AtomicLong();
   private final AtomicInteger queued = new AtomicInteger();
 
-  /// By the start of the interval. Only for tasks of the worker.
+  /// By the start of the interval. Guarded by this object, which is never held during I/O.
   private final TreeMap<Long, ActivitySummary> summaries = new TreeMap<>();
 
   /// What decides which requests of an interval are recorded.
   private static final class Interval {
     final long fromMillis;
     final AtomicLong requests = new AtomicLong();
+    final AtomicLong refusals = new AtomicLong();
     volatile long slowNanos;
 
     Interval(long fromMillis) {
@@ -73,8 +77,9 @@ public final class ActivityRecorder {
     Interval interval = intervalAt(request.endNanos());
     long number = interval.requests.incrementAndGet();
     if (number <= EXACT_REQUESTS
-        || request.nanos() > interval.slowNanos
-        || request.receivedBytes() + request.sentBytes() >= LARGE_BYTES) {
+        || (request.nanos() > interval.slowNanos && !request.isMostlyDelayed())
+        || request.receivedBytes() + request.sentBytes() >= LARGE_BYTES
+        || (request.caller().trace().isOverShare() && interval.refusals.incrementAndGet() <= EXACT_REQUESTS)) {
       enqueue(interval, request, 1);
     } else if (scramble(scramble(interval.fromMillis) + number) % SAMPLE_WEIGHT == 0) {
       enqueue(interval, request, SAMPLE_WEIGHT);
@@ -115,7 +120,8 @@ public final class ActivityRecorder {
           new RequestSample(
               request.method(), request.key(), caller.remote(), caller.trace().user(), request.isWrite(),
               request.receivedBytes(), request.sentBytes(), request.error(),
-              clock.wallMillis() - request.nanos() / 1_000_000, request.isTimed() ? timesOf(request) : null, weight);
+              clock.wallMillis() - request.nanos() / 1_000_000, request.isTimed() ? timesOf(request) : null,
+              request.delay(), weight);
       samples.add(new Queued(interval, sample));
       queued.incrementAndGet();
     }
@@ -124,7 +130,7 @@ public final class ActivityRecorder {
     }
   }
 
-  private void countSamples() {
+  private synchronized void countSamples() {
     for (int left = queued.getAndSet(0); left > 0; left--) {
       Queued next = samples.remove();
       ActivitySummary summary = summaries.computeIfAbsent(next.interval().fromMillis, from -> new ActivitySummary());
@@ -140,7 +146,17 @@ public final class ActivityRecorder {
         () -> reply.complete(summary(seconds)), () -> reply.refuse(EtcdException.of(EtcdError.TOO_MANY_REQUESTS)));
   }
 
-  private TopResponse summary(int seconds) {
+  /// The clients with the longest delays in the last `seconds`. Counts on the calling thread, so that it also answers
+  /// while all workers wait for the disk.
+  public synchronized List<ClientDelay> delays(int seconds, int limit) {
+    countSamples();
+    DelayTable all = new DelayTable();
+    long from = intervalStart(millisAt(clock.nanos()) - seconds * 1_000L);
+    summaries.tailMap(from).values().forEach(summary -> all.addAll(summary.delays()));
+    return all.largest(limit);
+  }
+
+  private synchronized TopResponse summary(int seconds) {
     countSamples();
     long now = millisAt(clock.nanos());
     long from = intervalStart(now - seconds * 1_000L);

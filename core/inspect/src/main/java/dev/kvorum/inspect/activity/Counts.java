@@ -3,7 +3,8 @@ package dev.kvorum.inspect.activity;
 import dev.kvorum.api.inspectpb.Traffic;
 
 /// The figures of some requests.
-record Counts(long reads, long writes, long errors, long receivedBytes, long sentBytes, long nanos) {
+record Counts(long reads, long writes, long errors, long receivedBytes, long sentBytes, long nanos)
+    implements BoundedTable.Figures<Counts> {
   static final Counts NONE = new Counts(0, 0, 0, 0, 0, 0);
 
   static Counts of(Traffic row) {
@@ -11,7 +12,8 @@ record Counts(long reads, long writes, long errors, long receivedBytes, long sen
         row.getReads(), row.getWrites(), row.getErrors(), row.getReceivedBytes(), row.getSentBytes(), row.getNanos());
   }
 
-  Counts plus(Counts other) {
+  @Override
+  public Counts plus(Counts other) {
     return new Counts(
         reads + other.reads, writes + other.writes, errors + other.errors, receivedBytes + other.receivedBytes,
         sentBytes + other.sentBytes, nanos + other.nanos);
@@ -26,7 +28,8 @@ record Counts(long reads, long writes, long errors, long receivedBytes, long sen
   }
 
   /// The largest of its shares in the requests, the bytes and the time.
-  double shareOf(Counts total) {
+  @Override
+  public double shareOf(Counts total) {
     return Math.max(
         requests() / (total.requests() + 1.0), Math.max(bytes() / (total.bytes() + 1.0), nanos / (total.nanos + 1.0)));
   }

@@ -14,8 +14,11 @@ import dev.kvorum.api.v3lockpb.LockRequest;
 import dev.kvorum.api.v3lockpb.UnlockRequest;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.call.RequestTrace;
+import dev.kvorum.member.call.Resource;
 import dev.kvorum.state.request.AuthRequest;
 import dev.kvorum.state.request.Request;
+import org.jspecify.annotations.Nullable;
 
 /// A request that has been answered, refused or cancelled.
 ///
@@ -25,12 +28,16 @@ import dev.kvorum.state.request.Request;
 /// @param error empty for a success
 public record EndedRequest(
     String method, Object request, Caller caller, int receivedBytes, long sentBytes, String error, long endNanos) {
+  /// In place of a request that was refused before it could be parsed.
+  public static final Object UNPARSED = new Object();
+
   private static final int KEY_BYTES_MAX = 256;
 
   /// Whether the duration says something about the member. These requests last as long as clients want.
   boolean isTimed() {
     return request instanceof Request
-        || !(request instanceof LockRequest
+        || !(request == UNPARSED
+            || request instanceof LockRequest
             || request instanceof CampaignRequest
             || request instanceof LeaderRequest
             || request instanceof SnapshotRequest);
@@ -40,9 +47,32 @@ public record EndedRequest(
     return endNanos - caller.trace().startNanos();
   }
 
+  /// Whether it has spent most of its time waiting for its turn. A flood makes such requests by the thousand.
+  public boolean isMostlyDelayed() {
+    return isMostlyDelayed(nanos(), caller.trace().delayNanos());
+  }
+
+  static boolean isMostlyDelayed(long nanos, long delayNanos) {
+    return delayNanos > nanos / 2;
+  }
+
+  RequestSample.@Nullable Delay delay() {
+    RequestTrace trace = caller.trace();
+    Resource resource = trace.limitedBy();
+    if (resource == null) {
+      return null;
+    }
+    // The caller is from before authentication, and memory is shared before it, too.
+    String client = resource == Resource.MEMORY || trace.user().isEmpty() ? caller.client().name() : trace.user();
+    return new RequestSample.Delay(resource, client, trace.delayNanos(), trace.isOverShare());
+  }
+
   boolean isWrite() {
     if (request instanceof Request.Op) {
       return request instanceof Request.Txn txn ? !txn.readOnly() : !(request instanceof Request.Range);
+    }
+    if (request == UNPARSED) {
+      return method.endsWith("/Put") || method.endsWith("/Txn") || method.endsWith("/DeleteRange");
     }
     return request instanceof CompactionRequest
         || request instanceof LeaseGrantRequest

@@ -3,6 +3,7 @@ package dev.kvorum.inspect.activity;
 import com.google.protobuf.ByteString;
 import dev.kvorum.api.inspectpb.SlowRequest;
 import dev.kvorum.member.call.RequestTrace;
+import dev.kvorum.member.call.Resource;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param remote with the port
 /// @param times null if the duration is not counted
+/// @param delay null unless fair admission has delayed or refused the request
 /// @param weight how many requests it stands for
 record RequestSample(
     String method,
@@ -22,12 +24,24 @@ record RequestSample(
     String error,
     long startMillis,
     RequestTrace.@Nullable Times times,
+    @Nullable Delay delay,
     int weight) {
   private static final int TEXT_MAX = 256;
 
+  /// @param client as fair admission names it
+  record Delay(Resource resource, String client, long nanos, boolean isRefused) {
+    Delay {
+      client = shortened(client);
+    }
+  }
+
   RequestSample {
-    user = user.substring(0, Math.min(user.length(), TEXT_MAX));
-    error = error.substring(0, Math.min(error.length(), TEXT_MAX));
+    user = shortened(user);
+    error = shortened(error);
+  }
+
+  private static String shortened(String text) {
+    return text.substring(0, Math.min(text.length(), TEXT_MAX));
   }
 
   long nanos() {
@@ -49,6 +63,18 @@ record RequestSample(
         weight * sentBytes, weight * nanos());
   }
 
+  void addDelayTo(DelayTable table) {
+    if (delay != null) {
+      table.add(
+          new DelayTable.Name(delay.resource().label(), delay.client(), remote),
+          new DelayFigures(delay.nanos() > 0 ? weight : 0, delay.isRefused() ? weight : 0, weight * delay.nanos()));
+    }
+  }
+
+  long delayNanos() {
+    return delay == null ? 0 : delay.nanos();
+  }
+
   SlowRequest message(long memberId) {
     RequestTrace.Times phases = Objects.requireNonNull(times);
     return SlowRequest.newBuilder()
@@ -65,6 +91,8 @@ record RequestSample(
         .setLogNanos(phases.logNanos())
         .setReplicationNanos(phases.replicationNanos())
         .setApplyNanos(phases.applyNanos())
+        .setDelayNanos(delayNanos())
+        .setResource(delay == null ? "" : delay.resource().label())
         .build();
   }
 }

@@ -1,4 +1,4 @@
-/// The busiest prefixes, clients and methods of the last minutes, and the slowest requests.
+/// The busiest prefixes, clients and methods of the last minutes, the slowest requests, and the delayed clients.
 @NullMarked
 package dev.kvorum.inspect.activity;
 

@@ -20,6 +20,8 @@ public final class RequestTrace {
   private @Nullable Resource limitedBy;
   private long delayNanos;
   private boolean isOverShare;
+  private boolean isWaiting;
+  private long waitingSinceNanos;
 
   public enum Phase {
     /// Waiting for Raft to take a write, or for a worker.
@@ -51,6 +53,7 @@ public final class RequestTrace {
     limitedBy = null;
     delayNanos = 0;
     isOverShare = false;
+    isWaiting = false;
   }
 
   public long startNanos() {
@@ -67,9 +70,19 @@ public final class RequestTrace {
     return user;
   }
 
+  /// The request begins to wait for its turn, until [#delayed].
+  public void waiting(Resource resource, long nowNanos) {
+    if (clock != null) {
+      limitedBy = limitedBy == null ? resource : limitedBy;
+      waitingSinceNanos = nowNanos;
+      isWaiting = true;
+    }
+  }
+
   /// The request has waited for its turn. Of several resources, the one that took most of the time is kept.
   public void delayed(Resource resource, long nanos) {
     if (clock != null) {
+      isWaiting = false;
       limitedBy = nanos >= delayNanos ? resource : limitedBy;
       delayNanos += nanos;
     }
@@ -88,8 +101,9 @@ public final class RequestTrace {
     return limitedBy;
   }
 
+  /// Includes a wait that goes on, because a client can give up before its turn.
   public long delayNanos() {
-    return delayNanos;
+    return isWaiting && clock != null ? delayNanos + clock.nanos() - waitingSinceNanos : delayNanos;
   }
 
   public boolean isOverShare() {

@@ -1,5 +1,7 @@
 package dev.kvorum.member.call;
 
+import java.util.Locale;
+
 /// What clients compete for, and a request can be delayed or refused for.
 public enum Resource {
   /// Room in the Raft log, by entries and bytes.
@@ -13,5 +15,10 @@ public enum Resource {
   /// The threads that hash passwords.
   PASSWORDS,
   /// The memory budget.
-  MEMORY
+  MEMORY;
+
+  /// The stable name in metrics and in the inspection API, such as `large_reads`.
+  public String label() {
+    return name().toLowerCase(Locale.ROOT);
+  }
 }

@@ -76,6 +76,7 @@ public final class FairGate<T extends Ticket> {
     ticket.place = Place.WAITING;
     ticket.waitingSinceNanos = clock.nanos();
     waiting.add(client, ticket, ticket.cost);
+    ticket.trace.waiting(ticket.resource, ticket.waitingSinceNanos);
     delays.waiting(ticket.resource);
     return true;
   }

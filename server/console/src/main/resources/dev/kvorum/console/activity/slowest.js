@@ -27,11 +27,13 @@ export function slowestCard(requests, report) {
   }
 
   /** @param {Api.SlowRequest} request */
-  function describe({ method, key, client, user, error, start_millis: millis, member_id: memberId }) {
+  function describe(request) {
+    const { method, key, client, user, error, start_millis: millis, member_id: memberId } = request;
     const origin = [formatTime(millis), memberName(report, memberId), client, user].filter(Boolean).join(' · ');
     return [
       div('row', strong('', method), span('clip', keyText(fromBase64(key)))),
       div({ class: 'muted small clip', title: origin }, origin),
+      request.delay_nanos && div('small', `Delayed ${formatNanos(request.delay_nanos)} for ${request.resource}`),
       error && div({ class: 'error-text small clip', title: error }, error),
     ];
   }

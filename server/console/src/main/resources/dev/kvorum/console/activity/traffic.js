@@ -15,6 +15,7 @@ import {
   plural,
 } from '../data/format.js';
 import { pageUrl, route, urlWith } from '../state/route.js';
+import { delaysCard } from './delays.js';
 
 /** @import { Amount } from '../data/format.js' */
 
@@ -38,7 +39,8 @@ function prefixLink(name) {
  * @param {Api.Top} top
  * @param {string} order
  */
-export function trafficCards({ total = {}, prefixes = [], clients = [], methods = [], window_millis: millis }, order) {
+export function trafficCards(top, order) {
+  const { total = {}, prefixes = [], clients = [], methods = [], delays = [], window_millis: millis } = top;
   const showsAll = Boolean(route.value.params.all);
   const perSecond = (/** @type {Amount | undefined} */ value) => (1000 * amount(value)) / (amount(millis) || 1);
   const weigh = (/** @type {Api.Traffic} */ row) =>
@@ -106,6 +108,7 @@ export function trafficCards({ total = {}, prefixes = [], clients = [], methods 
     ),
     requestsOf(total) === 0 &&
       div('card', emptyState('activity', 'No requests', 'No client has sent a request in this period.')),
+    delaysCard(delays),
     ranking('Prefixes', prefixes, prefixLink),
     ranking('Clients', clients, (client, user) => clientText({ client, user })),
     ranking('Methods', methods, (name) => name),

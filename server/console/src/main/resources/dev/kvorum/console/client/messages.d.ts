@@ -49,10 +49,19 @@ declare namespace Api {
     'reads' | 'writes' | 'errors' | 'received_bytes' | 'sent_bytes' | 'nanos'
   >;
   type Phase = 'queue_nanos' | 'log_nanos' | 'replication_nanos' | 'apply_nanos';
-  interface SlowRequest extends Client, Numbers<'member_id' | 'start_millis' | 'nanos' | Phase> {
+  interface SlowRequest extends Client, Numbers<'member_id' | 'start_millis' | 'nanos' | 'delay_nanos' | Phase> {
+    resource?: string;
     method: string;
     key?: Base64;
     error?: string;
+  }
+  type DelayCounts = Numbers<'delayed' | 'refused' | 'nanos'>;
+  interface ClientDelay {
+    client?: string;
+    resource: string;
+    total?: DelayCounts;
+    connection?: string;
+    of_connection?: DelayCounts;
   }
   interface Top {
     window_millis?: Int64;
@@ -61,6 +70,7 @@ declare namespace Api {
     clients?: Traffic[];
     methods?: Traffic[];
     slowest?: SlowRequest[];
+    delays?: ClientDelay[];
     missing_member_ids?: Int64[];
   }
 

@@ -26,6 +26,8 @@ public final class CallAccount implements MemoryBudget.Account {
   /// Null until the call's client is known.
   private volatile MemoryShares.@Nullable Share share;
 
+  private volatile boolean isOverShare;
+
   private long chargedForRequest;
   private boolean exhausted;
   private @Nullable Runnable onExhausted;
@@ -39,7 +41,21 @@ public final class CallAccount implements MemoryBudget.Account {
   /// From now on, the call is also limited by its client's share of the budget.
   public void limitBy(MemoryShares.Share ofClient) {
     share = ofClient;
-    exhausted = exhausted || !ofClient.tryAdd(held.get());
+    exhausted = exhausted || !addToShare(held.get());
+  }
+
+  /// Whether a charge has failed because the client had its share, although the budget had room.
+  boolean isOverShare() {
+    return isOverShare;
+  }
+
+  private boolean addToShare(long bytes) {
+    MemoryShares.Share own = share;
+    if (own == null || own.tryAdd(bytes)) {
+      return true;
+    }
+    isOverShare = true;
+    return false;
   }
 
   /// Sets the action for when the budget has no room for a request. It runs at once if there was no room for the call.
@@ -116,8 +132,7 @@ public final class CallAccount implements MemoryBudget.Account {
   }
 
   private boolean keep(long bytes) {
-    MemoryShares.Share own = share;
-    if ((own == null || own.tryAdd(bytes)) && add(bytes)) {
+    if (addToShare(bytes) && add(bytes)) {
       return true;
     }
     budget.give(bytes);

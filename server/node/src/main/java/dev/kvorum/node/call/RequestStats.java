@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,8 +26,13 @@ import org.slf4j.event.Level;
 /// It also passes each request to the member's record of activity.
 ///
 /// @param slowNanos calls that take longer are slow
-record RequestStats(Clock clock, long slowNanos, ActivityRecorder activity) {
+/// @param delayLineSecond when a delayed request was last logged
+record RequestStats(Clock clock, long slowNanos, ActivityRecorder activity, AtomicLong delayLineSecond) {
   private static final Logger LOG = LoggerFactory.getLogger(RequestStats.class);
+
+  RequestStats(Clock clock, long slowNanos, ActivityRecorder activity) {
+    this(clock, slowNanos, activity, new AtomicLong(Long.MIN_VALUE));
+  }
 
   /// Loaded at the first logged call, because it would cost every member's first call about 20 ms.
   private static final class TimeText {
@@ -57,12 +64,25 @@ record RequestStats(Clock clock, long slowNanos, ActivityRecorder activity) {
     if (!method.isInspection()) {
       activity.record(ended);
     }
+    if (isOmittedFromLog(ended)) {
+      return;
+    }
     if (ended.nanos() > TraceLog.SLOW_NANOS) {
       TraceLog.write(ended, activity.timesOf(ended), Instant.now());
     }
     if (!method.hasResponseStream()) {
       log(ended, answer);
     }
+  }
+
+  /// Of the slow requests that were mostly delayed, one a second is logged, so that a flood does not hide the others.
+  boolean isOmittedFromLog(EndedRequest ended) {
+    if (!ended.isMostlyDelayed() || ended.nanos() <= Math.min(slowNanos, TraceLog.SLOW_NANOS) || LOG.isDebugEnabled()) {
+      return false;
+    }
+    long second = TimeUnit.NANOSECONDS.toSeconds(ended.endNanos());
+    long last = delayLineSecond.get();
+    return second <= last || !delayLineSecond.compareAndSet(last, second);
   }
 
   private void log(EndedRequest ended, @Nullable Encoded answer) {

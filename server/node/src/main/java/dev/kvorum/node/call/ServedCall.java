@@ -11,6 +11,7 @@ import dev.kvorum.member.call.ClientId;
 import dev.kvorum.member.call.Login;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.RequestTrace;
+import dev.kvorum.member.call.Resource;
 import dev.kvorum.state.request.Request;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,7 +35,7 @@ abstract class ServedCall<Q> implements CallListener {
   CallObserver observer = CallObserver.NONE;
 
   /// The request that is being timed, and its size.
-  private @Nullable Q timed;
+  private @Nullable Object timed;
 
   private int timedBytes;
   private long responseBytes;
@@ -134,7 +135,7 @@ abstract class ServedCall<Q> implements CallListener {
   }
 
   /// Starts to time a request.
-  final void beginRequest(Q request, int bytes) {
+  final void beginRequest(Object request, int bytes) {
     timed = request;
     timedBytes = bytes;
     responseBytes = 0;
@@ -152,6 +153,9 @@ abstract class ServedCall<Q> implements CallListener {
   /// @param response of a unary call, or its last chunk
   final void endRequest(@Nullable Encoded response, String error) {
     if (timed != null) {
+      if (call.account().isOverShare() && error.equals(MemoryBudget.refusal().text())) {
+        caller.trace().overShare(Resource.MEMORY);
+      }
       RequestStats stats = services.stats();
       String method = endpoint.method().fullName();
       EndedRequest request =
@@ -221,6 +225,9 @@ abstract class ServedCall<Q> implements CallListener {
 
   private void rejectForMemory() {
     count();
+    if (timed == null && !ended) {
+      beginRequest(EndedRequest.UNPARSED, 0);
+    }
     refuse(MemoryBudget.refusal());
   }
 

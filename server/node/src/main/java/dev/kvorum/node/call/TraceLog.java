@@ -3,6 +3,7 @@ package dev.kvorum.node.call;
 import dev.kvorum.env.GoDuration;
 import dev.kvorum.inspect.activity.EndedRequest;
 import dev.kvorum.member.call.RequestTrace;
+import dev.kvorum.member.call.Resource;
 import dev.kvorum.node.call.RequestStats.Late;
 import dev.kvorum.state.request.Request;
 import java.time.Duration;
@@ -59,9 +60,12 @@ final class TraceLog {
 
   private static String detail(EndedRequest request) {
     String key = (request.request() instanceof Request.Range ? "range_begin:" : "key:") + request.key().toStringUtf8();
+    RequestTrace trace = request.caller().trace();
+    Resource resource = trace.limitedBy();
     return "{" + (request.key().isEmpty() ? "" : key + "; ")
         + "req_size:" + request.receivedBytes() + "; response_size:" + request.sentBytes()
         + "; remote:" + request.caller().remote() + "; "
+        + (resource == null ? "" : "delay:" + GoDuration.format(trace.delayNanos()) + " for " + resource.label() + "; ")
         + (request.error().isEmpty() ? "" : "error:" + request.error() + "; ") + "}";
   }
 }
