@@ -14,4 +14,5 @@
 //
 //	KVORUM_SEED  reruns one run
 //	KVORUM_OPS   number of operations, default 1,200; in the long tier 10,000
+//	KVORUM_TXNS  number of transactions over many keys, default 150; in the long tier 3,000
 package differential

@@ -2,6 +2,7 @@ package harness
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -10,10 +11,16 @@ import (
 // member that is alone, each advertises where it listens.
 func StartSubjects(tb testing.TB, n int, flags ...string) []*Member {
 	tb.Helper()
+	return StartCluster(tb, slices.Repeat([]string{Subject()}, n), flags...)
+}
+
+// StartCluster is [StartSubjects] with one member for each of these programs.
+func StartCluster(tb testing.TB, binaries []string, flags ...string) []*Member {
+	tb.Helper()
 	var members []*Member
 	var peers []string
-	for i := range n {
-		m := NewMember(tb, fmt.Sprintf("m%d", i), Subject())
+	for i, binary := range binaries {
+		m := NewMember(tb, fmt.Sprintf("m%d", i), binary)
 		peer := fmt.Sprintf("http://127.0.0.1:%d", m.PeerPort)
 		m.Flags = []string{"--name=" + m.Name, "--initial-advertise-peer-urls=" + peer, "--advertise-client-urls=http://" + m.Endpoint()}
 		members, peers = append(members, m), append(peers, m.Name+"="+peer)
