@@ -31,6 +31,8 @@ import dev.kvorum.member.lease.LeaseService;
 import dev.kvorum.member.maintenance.MaintenanceService;
 import dev.kvorum.member.maintenance.StorageJobs;
 import dev.kvorum.member.peer.PeerService;
+import dev.kvorum.member.quota.QuotaCheck;
+import dev.kvorum.member.quota.Quotas;
 import dev.kvorum.member.watch.WatchHub;
 import dev.kvorum.state.alarm.AlarmMember;
 import dev.kvorum.state.backend.BackendSize;
@@ -94,7 +96,7 @@ public final class Member {
     this.kv =
         new KvService(
             world, config, own.proposals, readIndex, own.quota, state::view, admission, headers, jobs.compaction(),
-            own.times, memory, own.fairness);
+            own.times, memory, own.fairness, new QuotaCheck(own.quotas, admission, readIndex::await));
     this.leases =
         new LeaseService(
             world, config, context.links(), own.leaderCalls, state, own.applyLoop, own.raftLoop, own.proposals,
@@ -180,6 +182,11 @@ public final class Member {
 
   public KvService kv() {
     return kv;
+  }
+
+  /// The quotas by prefix.
+  public Quotas quotas() {
+    return replica.quotas;
   }
 
   public WatchHub watches() {

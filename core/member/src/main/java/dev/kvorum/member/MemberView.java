@@ -20,6 +20,7 @@ import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerMethod;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.peer.Survey;
+import dev.kvorum.member.quota.Quotas;
 import dev.kvorum.raft.LogContents;
 import dev.kvorum.raft.Status;
 import dev.kvorum.state.keys.KvStore;
@@ -112,6 +113,10 @@ public final class MemberView {
 
   public StorageView storage() {
     return storage;
+  }
+
+  public Quotas quotas() {
+    return replica.quotas;
   }
 
   public ClientView clients() {

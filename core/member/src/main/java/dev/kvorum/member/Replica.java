@@ -41,6 +41,7 @@ import dev.kvorum.member.maintenance.StorageJobs;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.PeerService;
+import dev.kvorum.member.quota.Quotas;
 import dev.kvorum.member.watch.WatchHub;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
@@ -88,6 +89,7 @@ final class Replica {
   final SnapshotSending snapshotSending;
   final Proposals proposals;
   final QuotaGuard quota;
+  final Quotas quotas;
   final LeaseKeeper leaseKeeper;
   final LeaderCalls leaderCalls;
   final Versions versions;
@@ -149,6 +151,11 @@ final class Replica {
     this.headers = new Headers(boot.clusterId(), memberId, () -> raftLoop.status().term());
     this.proposals = new Proposals(config, ids, waiters, raftLoop, applyLoop, jobs.memory(), times, state, fairness);
     this.quota = new QuotaGuard(new Quota(config.backend().quotaBytes()), machine, memberId);
+    this.quotas =
+        new Quotas(
+            world, applyLoop.loop(), state::view, machine.keys().currentRevision(),
+            failure -> halt("quota loop", failure));
+    jobs.compaction().listen(quotas::compacted);
     this.leaderCalls = new LeaderCalls(world, config, raftLoop, applyLoop, links);
     this.leaseKeeper =
         new LeaseKeeper(
@@ -381,11 +388,13 @@ final class Replica {
 
     @Override
     public void readable(List<Event> events, long upTo) {
+      quotas.changed(events, upTo);
       watchHub.publish(events, upTo);
     }
 
     @Override
     public void readable(long upTo) {
+      quotas.jumped(upTo);
       watchHub.jumped(upTo);
     }
 
@@ -470,6 +479,7 @@ final class Replica {
     for (Extension extension : extensions) {
       extension.stop(applied);
     }
+    ended &= quotas.stop(timeoutNanos);
     watchHub.stop();
     ended &= watchHub.awaitStopped(timeoutNanos);
     try {

@@ -10,6 +10,7 @@ import dev.kvorum.state.alarm.AlarmMember;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Answers scrapes: brings up to date what shows as labels instead of values, then renders the page. Any thread;
 /// scrapes are rare, so they take turns.
@@ -17,13 +18,15 @@ final class MetricsSource {
   private final EtcdMetrics metrics;
   private final Member member;
   private final MetricsPage page;
+  private final @Nullable QuotaMetrics quotas;
   private final Gauge inFlight;
   private final Counter answered;
   private final Set<List<String>> alarmsShown = new HashSet<>();
 
-  MetricsSource(EtcdMetrics metrics, Member member) {
+  MetricsSource(EtcdMetrics metrics, Member member, @Nullable QuotaMetrics quotas) {
     this.metrics = metrics;
     this.member = member;
+    this.quotas = quotas;
     this.page = new MetricsPage(metrics.registry());
     this.inFlight =
         metrics.registry().gauge("promhttp_metric_handler_requests_in_flight", "Scrapes being answered.");
@@ -38,6 +41,9 @@ final class MetricsSource {
     inFlight.increment();
     try {
       showAlarms();
+      if (quotas != null) {
+        quotas.refresh();
+      }
       metrics.authRevision.set(member.authRevision());
       return page.render();
     } finally {

@@ -22,6 +22,7 @@ import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.host.RaftTap;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.quota.PrefixQuota;
 import dev.kvorum.node.audit.AuditLog;
 import dev.kvorum.node.auth.BcryptPasswords;
 import dev.kvorum.node.auth.TokenOptions;
@@ -32,11 +33,13 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,7 +76,8 @@ public final class Node implements AutoCloseable {
     this.audit = audit;
     this.observer = observer;
     this.member = member;
-    this.page = new MetricsSource(metrics, member);
+    QuotaMetrics quotas = settings.quotas() == null ? null : new QuotaMetrics(metrics.registry(), member.quotas());
+    this.page = new MetricsSource(metrics, member, quotas);
     RpcMetrics callMetrics = new RpcMetrics(metrics, settings.extensiveMetrics(), world.clock()::nanos);
     this.calls = new RpcDispatcher(member, settings.calls(), callMetrics, tracer, world.clock());
     observer.onLeaderLost(calls::leaderLost);
@@ -121,7 +125,7 @@ public final class Node implements AutoCloseable {
               environment.world(), environment.memory(), environment.links(), credentials(settings.auth(), environment),
               observer, observer, RaftTap.NONE, audit == null ? AuditListener.NONE : audit);
       BackupTarget target = settings.backup() == null ? null : settings.backup().open();
-      Extension.Factory extensions = extensions(target, environment);
+      Extension.Factory extensions = extensions(target, settings.quotas(), environment);
       Startup startup = startups.apply(restoreSource(settings, environment.world(), target));
       member =
           DataDirectoryLock.whenFree(
@@ -142,8 +146,10 @@ public final class Node implements AutoCloseable {
         : null;
   }
 
-  /// Healing, the backup and inspection.
-  private static Extension.Factory extensions(@Nullable BackupTarget target, NodeEnvironment environment) {
+  /// Healing, the backup, inspection, and the reload of the quotas.
+  private static Extension.Factory extensions(
+      @Nullable BackupTarget target, @Nullable QuotaSource source, NodeEnvironment environment) throws IOException {
+    List<PrefixQuota> quotas = source == null ? List.of() : source.read();
     if (target != null) {
       environment.memory().planBackup();
     }
@@ -151,7 +157,8 @@ public final class Node implements AutoCloseable {
       Healing healing = new Healing(local, actions);
       ContinuousBackup backup = target == null ? null : new ContinuousBackup(local, target);
       InspectionServices inspection = new InspectionServices(local, environment.certificates(), backup);
-      return backup == null ? List.of(healing, inspection) : List.of(healing, backup, inspection);
+      QuotaReload reload = source == null ? null : new QuotaReload(local, source, quotas);
+      return Stream.<@Nullable Extension>of(healing, backup, inspection, reload).filter(Objects::nonNull).toList();
     };
   }
 

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param audit null for no audit log
 /// @param backup null for no continuous backup
+/// @param quotas null for no quotas by prefix
 /// @param extensiveMetrics whether each RPC has a latency histogram
 /// @param waitsForLock whether the start waits for a data directory that is in use, as etcd does, or fails at once
 public record NodeSettings(
@@ -26,6 +27,7 @@ public record NodeSettings(
     Auth auth,
     @Nullable Audit audit,
     @Nullable Backup backup,
+    @Nullable QuotaSource quotas,
     RpcDispatcher.Limits calls,
     boolean extensiveMetrics,
     boolean waitsForLock) {
@@ -57,15 +59,15 @@ public record NodeSettings(
   /// `member`, and etcd's defaults for the rest.
   public static NodeSettings of(MemberConfig member) {
     RpcDispatcher.Limits calls = new RpcDispatcher.Limits(member.requests().bytesMax(), SLOW_CALL_NANOS, STALL_NANOS);
-    return new NodeSettings(member, Auth.DEFAULT, null, null, calls, false, true);
+    return new NodeSettings(member, Auth.DEFAULT, null, null, null, calls, false, true);
   }
 
   public NodeSettings withMember(MemberConfig changed) {
-    return new NodeSettings(changed, auth, audit, backup, calls, extensiveMetrics, waitsForLock);
+    return new NodeSettings(changed, auth, audit, backup, quotas, calls, extensiveMetrics, waitsForLock);
   }
 
   /// A data directory that is in use makes the start fail with an `IOException` that names the directory.
   public NodeSettings withoutLockWait() {
-    return new NodeSettings(member, auth, audit, backup, calls, extensiveMetrics, false);
+    return new NodeSettings(member, auth, audit, backup, quotas, calls, extensiveMetrics, false);
   }
 }

@@ -106,7 +106,7 @@ class NodeTest {
     NodeSettings defaults = NodeSettings.of(MemberConfig.of("m", directory.resolve("data")));
     NodeSettings.Audit audit = new NodeSettings.Audit(directory.resolve("audit.log"), Rotation.DEFAULT);
     NodeSettings settings =
-        new NodeSettings(defaults.member(), defaults.auth(), audit, null, defaults.calls(), false, true);
+        new NodeSettings(defaults.member(), defaults.auth(), audit, null, null, defaults.calls(), false, true);
     assertThatIOException()
         .isThrownBy(
             () ->

@@ -6,12 +6,15 @@ import dev.kvorum.member.config.AutoCompaction;
 import dev.kvorum.member.config.ClusterOptions;
 import dev.kvorum.member.config.HealingOptions;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.quota.PrefixQuota;
 import dev.kvorum.node.NodeSettings;
+import dev.kvorum.node.QuotaSource;
 import dev.kvorum.node.call.RpcDispatcher;
 import dev.kvorum.node.log.Rotation;
 import dev.kvorum.server.config.FeatureGates.Gate;
 import dev.kvorum.server.config.GoPath;
 import dev.kvorum.server.config.GoUrl;
+import dev.kvorum.server.config.QuotaFile;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.ValueException;
 import java.io.IOException;
@@ -43,6 +46,7 @@ public final class MemberSettings {
         new NodeSettings.Auth(auth.token(), TimeUnit.SECONDS.toNanos(auth.tokenTtlSeconds()), auth.bcryptCost()),
         audit.path().isEmpty() ? null : new NodeSettings.Audit(auditFile(audit), rotation(audit.rotation())),
         config.backup().url().isEmpty() ? null : backupOf(config.backup()),
+        config.backend().quotaFile().isEmpty() ? null : quotasOf(config.backend().quotaFile()),
         new RpcDispatcher.Limits(requestBytesMax(config), config.limits().warningUnaryRequestNanos(), stallNanos),
         config.monitoring().extensive(),
         true);
@@ -121,6 +125,27 @@ public final class MemberSettings {
     } catch (ParseException | ValueException e) {
       throw new IOException("cannot open the backup: " + e.getMessage(), e);
     }
+  }
+
+  private static QuotaSource quotasOf(String name) throws IOException {
+    try {
+      QuotaFile file = new QuotaFile(name);
+      return () -> read(file);
+    } catch (ValueException e) {
+      throw new IOException("cannot open the quota file: " + e.getMessage(), e);
+    }
+  }
+
+  private static List<PrefixQuota> read(QuotaFile file) throws IOException {
+    try {
+      return file.read().stream().map(MemberSettings::quotaOf).toList();
+    } catch (ValueException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private static PrefixQuota quotaOf(QuotaFile.Quota read) {
+    return new PrefixQuota(read.prefix(), read.bytesMax(), read.keysMax(), read.countsHistory(), read.isWarnOnly());
   }
 
   private static Path auditFile(ServerConfig.Audit audit) throws IOException {

@@ -22,6 +22,7 @@ import dev.kvorum.member.fair.FairWorkers;
 import dev.kvorum.member.fair.Fairness;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.maintenance.CompactionJob;
+import dev.kvorum.member.quota.QuotaCheck;
 import dev.kvorum.state.ApplyOutcome;
 import dev.kvorum.state.KvReader;
 import dev.kvorum.state.RequestChecks;
@@ -54,6 +55,7 @@ public final class KvService {
   private final Proposals proposals;
   private final ReadIndex readIndex;
   private final QuotaGuard quota;
+  private final QuotaCheck prefixQuotas;
   private final Supplier<KvView> views;
   private final Admission admission;
   private final Headers headers;
@@ -78,11 +80,13 @@ public final class KvService {
       CompactionJob compaction,
       RequestTimes times,
       MemoryBudget memory,
-      Fairness fairness) {
+      Fairness fairness,
+      QuotaCheck prefixQuotas) {
     this.config = config;
     this.proposals = proposals;
     this.readIndex = readIndex;
     this.quota = quota;
+    this.prefixQuotas = prefixQuotas;
     this.views = views;
     this.admission = admission;
     this.headers = headers;
@@ -284,7 +288,7 @@ public final class KvService {
 
   public void put(Request.Put request, Caller caller, Reply<Encoded> reply) {
     if (admitted(request, caller, reply) && !refused(RequestChecks.put(request), reply)) {
-      propose(request, caller, reply);
+      prefixQuotas.admit(request, caller, reply, counted -> propose(request, caller, counted));
     }
   }
 
@@ -300,7 +304,7 @@ public final class KvService {
       return;
     }
     if (!request.readOnly()) {
-      propose(request, caller, reply);
+      prefixQuotas.admit(request, caller, reply, counted -> propose(request, caller, counted));
       return;
     }
     Reply<Encoded> timed = timed("ReadonlyTxn", request, reply);

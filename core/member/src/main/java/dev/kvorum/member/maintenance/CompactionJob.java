@@ -26,6 +26,7 @@ public final class CompactionJob {
   private final Meters meters;
   private final Runnable finished;
   private final JobWaiters waiters = new JobWaiters();
+  private Runnable listener = () -> {};
   private Phase phase = Phase.IDLE;
   private long begunNanos;
 
@@ -59,6 +60,12 @@ public final class CompactionJob {
     this.commits = commits;
     this.memory = memory;
     this.meters = meters;
+  }
+
+  /// Runs `afterEach` on the apply loop when a compaction has ended, before its requests are answered. Call it before
+  /// the loops start.
+  public void listen(Runnable afterEach) {
+    listener = afterEach;
   }
 
   /// Resumes a compaction that the last stop interrupted.
@@ -129,6 +136,7 @@ public final class CompactionJob {
                     phase = Phase.IDLE;
                     tellFinished(compaction, clock.nanos() - begunNanos);
                     finished.run();
+                    listener.run();
                     proceed();
                   } else {
                     applyLoop.loop().schedule(config.compaction().pauseNanos(), () -> deleteMore(compaction));

@@ -58,6 +58,11 @@ public final class MetricFamily<M extends Metric> {
     return series.size() < SERIES_MAX ? series.computeIfAbsent(key, absent -> maker.get()) : maker.get();
   }
 
+  /// Removes all series.
+  public void clear() {
+    series.clear();
+  }
+
   public boolean isEmpty() {
     return series.isEmpty();
   }

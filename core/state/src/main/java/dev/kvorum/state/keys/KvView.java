@@ -82,6 +82,14 @@ public final class KvView implements AutoCloseable {
     return state.index().sums(range, state.forIndex(currentRevision()));
   }
 
+  /// The length of `key` and its value at `revision`, from the index; 0 if the key is absent then. It refuses no
+  /// revision, and may answer 0 for one that is compacted.
+  public long sizeOf(Bytes key, long revision) {
+    KeyEntry entry = state.index().find(key.array());
+    int at = entry == null ? -1 : entry.liveAt(revision > 0 ? revision : currentRevision());
+    return entry == null || at < 0 ? 0 : (long) key.size() + entry.valueBytesAt(at);
+  }
+
   /// Whether the records of `range` at `revision` can be read without waiting for the disk. No for more than a few.
   public boolean isAtHand(KeyRange range, long revision) throws CorruptionException {
     return state.isAtHand(range, revision);

@@ -46,6 +46,9 @@ final class ConfigCheck {
     DependentFlags.check(values, notes);
     HealingFlags.check(values);
     BackupFlags.check(values);
+    if (!values.fileName("quota-file").isEmpty()) {
+      new QuotaFile(values.fileName("quota-file")).read();
+    }
   }
 
   private void urls() throws ValueException {

@@ -179,6 +179,8 @@ final class FlagTable {
     add("quota-backend-bytes", INT64, "0",
             "Size of the database at which writes stop with an alarm; negative for no limit.")
         .unit("bytes").shown("0 (2 GiB)");
+    add("quota-file", STRING, "",
+        "YAML file with limits of bytes and keys by prefix. It is reloaded when it changes. The same on all members.");
     add("backend-bbolt-freelist-type", STRING, "map",
             "map or array. Without effect: free pages are tracked in one way, and the file is the same.")
         .words("map", "array").inert();

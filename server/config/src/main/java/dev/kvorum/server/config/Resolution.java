@@ -225,6 +225,7 @@ final class Resolution {
     return new Backend(
         orElse("quota-backend-bytes", QUOTA_DEFAULT),
         quotaIsDefault,
+        values.fileName("quota-file"),
         values.text("backend-bbolt-freelist-type"),
         orElse("backend-batch-interval", 100_000_000L),
         intervalGiven,

@@ -100,11 +100,13 @@ public record ServerConfig(
 
   /// @param quotaBytes positive, or negative for no limit
   /// @param quotaIsDefault true when the quota was not set
+  /// @param quotaFile empty for no quotas by prefix
   /// @param freelistType `map` or `array`
   /// @param batchIntervalGiven true when an operator chose the interval
   public record Backend(
       long quotaBytes,
       boolean quotaIsDefault,
+      String quotaFile,
       String freelistType,
       long batchIntervalNanos,
       boolean batchIntervalGiven,
