@@ -196,6 +196,31 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} defragmented its database."
 
+  # Only members with --quota-file have these metrics.
+  - name: kvorum-quotas
+    rules:
+      - alert: KvorumPrefixQuotaNear
+        expr: >-
+          max by (job, prefix) (
+            kvorum_quota_used_bytes{job=~".*etcd.*"} / kvorum_quota_limit_bytes > 0.8
+            or kvorum_quota_used_keys{job=~".*etcd.*"} / kvorum_quota_limit_keys > 0.8)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The prefix "{{ $labels.prefix }}" of {{ $labels.job }} takes {{ $value | humanizePercentage }} of its quota.
+      - alert: KvorumPrefixQuotaRefusing
+        expr: sum by (job, prefix) (increase(kvorum_quota_refusals_total{job=~".*etcd.*"}[5m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: 'The quota of "{{ $labels.prefix }}" in {{ $labels.job }} refuses writes. Run `etcdctl du`.'
+      - alert: KvorumQuotaFileInvalid
+        expr: kvorum_quota_file_invalid{job=~".*etcd.*"} == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reload its quota file, and would not start again. Read its log."
+
   # Only members with --backup-url have these metrics.
   - name: kvorum-backup
     rules:

@@ -45,7 +45,9 @@ func startMembers(t *testing.T) []*harness.Member {
 	if harness.SubjectIsReal() {
 		return harness.StartSubjects(t, 3)
 	}
-	return harness.StartSubjects(t, 3, "--backup-url=file://"+t.TempDir())
+	quotas := filepath.Join(t.TempDir(), "quotas.yaml")
+	must(t, os.WriteFile(quotas, []byte("quotas: [{prefix: /limited/, keys: 10, bytes: 1Mi}]"), 0o644))
+	return harness.StartSubjects(t, 3, "--backup-url=file://"+t.TempDir(), "--quota-file="+quotas)
 }
 
 // scrape starts a Prometheus with our alerts, and waits until it has reached all members.

@@ -39,6 +39,8 @@ import org.openqa.selenium.Keys;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleTest {
   private static final String MARKUP = "<img src=x onerror=alert(1)><script>alert(2)</script>";
+  private static final String QUOTAS =
+      "quotas: [{prefix: /app/jobs/, keys: 200, bytes: 1Mi, history: true}, {prefix: /secret/, keys: 1000}]";
 
   @TempDir static Path directory;
   @AutoClose private static OtherSite otherSite;
@@ -59,6 +61,7 @@ class ConsoleTest {
             directory, Collections.nCopies(3, Program.underTest()), "--enable-ui",
             "--bcrypt-cost=4", "--unsafe-no-fsync", "--election-timeout=3000", "--auto-compaction-retention=1h",
             "--backup-url=file://" + Files.createDirectory(directory.resolve("backup")),
+            "--quota-file=" + Files.writeString(directory.resolve("quotas.yaml"), QUOTAS),
             "--cors=" + otherSite.origin("allowed.test"), "--host-whitelist=127.0.0.1," + Chromium.REMOTE_HOST);
     member = follower().clientUrl();
     etcd = Etcd.connect(Settings.of(member).timeout(Chromium.TIMEOUT));
@@ -101,6 +104,7 @@ class ConsoleTest {
   void spaceIsShownByPrefix() throws IOException {
     open("space?prefix=/app/");
     browser.awaitText("In 121 keys", "/app/jobs/", "of the 2.1 GB quota");
+    browser.awaitText("Quotas", "60%", "120 of 200", "of 1.0 MB, with history");
     browser.awaitTextIn("[aria-label='Tree map']", "jobs/");
     browser.audit("space");
   }

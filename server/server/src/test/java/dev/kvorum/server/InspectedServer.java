@@ -25,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// A server, and the calls with which tests of `inspectpb` prepare it.
 final class InspectedServer implements AutoCloseable {
@@ -34,8 +35,9 @@ final class InspectedServer implements AutoCloseable {
   /// Signed in once authentication is on.
   Channel root;
 
-  InspectedServer(Path directory) throws Exception {
-    server = TestServer.start(directory, "--bcrypt-cost=4", "--max-txn-ops=10000");
+  InspectedServer(Path directory, String... flags) throws Exception {
+    Stream<String> all = Stream.concat(Stream.of("--bcrypt-cost=4", "--max-txn-ops=10000"), Stream.of(flags));
+    server = TestServer.start(directory, all.toArray(String[]::new));
     channel = NettyChannelBuilder.forAddress(server.clientAddresses().getFirst()).usePlaintext().build();
     boolean hasUsers =
         KeyspaceGrpc.newBlockingStub(channel).access(AccessRequest.getDefaultInstance()).getAuthEnabled();

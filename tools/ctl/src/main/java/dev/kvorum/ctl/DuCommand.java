@@ -10,6 +10,7 @@ import dev.kvorum.env.ByteSize;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.NativeText;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// `du`.
@@ -30,29 +31,34 @@ final class DuCommand {
     try (Session session = Session.open(call)) {
       InspectionCommands.requireFormat(session.display());
       Node top = tree.read(session, prefix);
-      DatabaseSize database = database(session, call.err());
+      Message report = report(session, call.err());
+      DatabaseSize database = DatabaseSize.of(report);
+      List<QuotaRow> quotas = QuotaRow.of(report, prefix);
       if (session.display().format() == Display.Format.JSON) {
-        printJson(session.display().json(), top, database);
+        printJson(session.display().json(), top, quotas, database);
       } else {
-        new DuCommand(session.display()).print(top, database);
+        new DuCommand(session.display()).print(top, quotas, database);
       }
     }
   }
 
   /// The sums are worth printing even if this call fails.
-  private static @Nullable DatabaseSize database(Session session, Output err) throws IOException, InterruptedException {
+  private static Message report(Session session, Output err) throws InterruptedException {
     try {
-      return DatabaseSize.of(session.inspect("Diagnosis/Report", new ProtoWriter(0)));
+      return session.inspect("Diagnosis/Report", new ProtoWriter(0));
     } catch (ToolException e) {
       err.line("Warning: the size of the database is unknown: " + e.text());
-      return null;
+      return Message.EMPTY;
     }
   }
 
-  private void print(Node top, @Nullable DatabaseSize database) {
+  private void print(Node top, List<QuotaRow> quotas, @Nullable DatabaseSize database) {
     addChildren(top, "");
     addRow(top.sums(), "(in total)");
     display.out().text(table.text());
+    if (!quotas.isEmpty()) {
+      display.out().line("").text(QuotaRow.table(quotas, display));
+    }
     if (database != null) {
       display.out().line("").line(database.text());
     }
@@ -72,8 +78,13 @@ final class DuCommand {
     table.row(Long.toString(sums.keys()), ByteSize.text(sums.liveBytes()), ByteSize.text(sums.historyBytes()), name);
   }
 
-  private static void printJson(Json json, Node top, @Nullable DatabaseSize database) {
+  private static void printJson(Json json, Node top, List<QuotaRow> quotas, @Nullable DatabaseSize database) {
     fields(json.begin('{'), top);
+    if (!quotas.isEmpty()) {
+      json.name("quotas").begin('[');
+      quotas.forEach(quota -> quota.write(json));
+      json.end(']');
+    }
     if (database != null) {
       database.write(json.name("database"));
     }

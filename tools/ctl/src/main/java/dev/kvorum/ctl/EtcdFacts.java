@@ -7,6 +7,7 @@ import dev.kvorum.api.doctor.MemberFacts;
 import dev.kvorum.api.doctor.MemberFacts.Backup;
 import dev.kvorum.api.doctor.MemberFacts.History;
 import dev.kvorum.api.doctor.MemberFacts.Syncs;
+import dev.kvorum.api.doctor.QuotaFacts;
 import dev.kvorum.client.rpc.HttpPage;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
@@ -62,7 +63,8 @@ final class EtcdFacts {
         chain.isEmpty() ? List.of() : List.of(Certificate.ofChain(Certificate.SERVER, "", chain)),
         status.texts(Pb.StatusResponse.ERRORS).stream().anyMatch(error -> error.contains("is damaged")),
         new MemberFacts.Events(leaderChanges(), false),
-        MemberFacts.Shortages.NONE);
+        MemberFacts.Shortages.NONE,
+        QuotaFacts.NONE);
   }
 
   /// The metric counts since the member's start, so this is a mean for a member that has run for longer.

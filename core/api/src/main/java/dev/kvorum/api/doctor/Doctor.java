@@ -13,6 +13,7 @@ public final class Doctor {
     QuorumRules.check(cluster, findings);
     DamageRules.check(cluster, findings);
     SpaceRules.check(cluster, findings);
+    QuotaRules.check(cluster, findings);
     ShortageRules.check(cluster, findings);
     SpeedRules.check(cluster, findings);
     CertificateRules.check(cluster, findings);

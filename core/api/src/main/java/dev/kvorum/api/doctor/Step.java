@@ -11,7 +11,7 @@ public record Step(long memberId, String endpoint, String words) {
   /// In place of a member ID: the command needs all URLs in `endpoint`.
   public static final long AS_LISTED = -1;
 
-  private static final Pattern FOR_ANY_USER = Pattern.compile("endpoint status|member list|alarm list|du$");
+  private static final Pattern FOR_ANY_USER = Pattern.compile("endpoint status|member list|alarm list|du( |$)");
 
   static Step shell(String line) {
     return new Step(0, "", line);

@@ -39,11 +39,14 @@ class DoctorTest {
     boolean isDamaged;
     Events events = Events.NONE;
     Shortages shortages = Shortages.NONE;
+    QuotaFacts quotas = QuotaFacts.NONE;
+    boolean isEtcd;
 
     ExaminedMember build(int id) {
       MemberFacts facts =
-          new MemberFacts(raft, space, history, syncs, backup, certificates, isDamaged, events, shortages);
-      return new ExaminedMember(id, "m" + id, List.of("http://m" + id), isLearner, isUp, isUp ? facts : null);
+          new MemberFacts(raft, space, history, syncs, backup, certificates, isDamaged, events, shortages, quotas);
+      boolean answers = isUp && !isEtcd;
+      return new ExaminedMember(id, "m" + id, List.of("http://m" + id), isLearner, isUp, answers ? facts : null);
     }
   }
 
@@ -77,6 +80,38 @@ class DoctorTest {
     assertFound("member-down");
     all.forEach(draft -> draft.raft = new Raft(3, 0, 100, 100, 90));
     assertFound("no-leader!", "member-down");
+  }
+
+  private static QuotaFacts quota(long keys, boolean isRefusing) {
+    return new QuotaFacts("a", List.of(new QuotaFacts.Quota("/a b/", 5, MB, keys, 100, true, false, isRefusing)), "");
+  }
+
+  @Test
+  void aPrefixNearItsQuotaIsReportedOnceAndIsCriticalWhileAMemberRefusesWrites() {
+    all.forEach(draft -> draft.quotas = quota(79, false));
+    assertFound();
+    all.forEach(draft -> draft.quotas = quota(80, false));
+    assertFound("prefix-quota-near");
+    follower.quotas = quota(100, true);
+    assertFound("prefix-quota-near!");
+    assertThat(findings().get(0).message())
+        .startsWith("The prefix \"/a b/\" takes 100% of its quota: 100 keys of 100 keys. Writes fail");
+    assertThat(command()).endsWith("etcdctl du -- '/a b/'");
+  }
+
+  @Test
+  void membersWithOtherQuotasOrWithoutAnyAreNamed() {
+    follower.isEtcd = true;
+    assertFound();
+    all.forEach(draft -> draft.quotas = quota(1, false));
+    assertFound("quotas-differ");
+    assertThat(findings().get(0).message()).endsWith("prefix. No quota limits the writes through m2.");
+    follower.isEtcd = false;
+    follower.quotas = new QuotaFacts("b", List.of(), "line 3: no");
+    assertFound("quota-file-invalid", "quotas-differ");
+    assertThat(findings().get(1).message()).endsWith("has its own: (m1, m3), (m2).");
+    follower.isUp = false;
+    assertFound("member-down!");
   }
 
   @Test

@@ -29,7 +29,8 @@ import java.util.Set;
 ///
 /// @param isRoot other users learn only of the certificate that a TLS handshake shows, and of no file
 record ClusterReport(
-    MemberView local, Map<Long, PeerFacts> answers, Map<Long, EtcdException> failures, boolean isRoot) {
+    MemberView local, Map<Long, PeerFacts> answers, Map<Long, EtcdException> failures, boolean isRoot,
+    QuotaReport quotas) {
   ReportResponse.Builder build(long historyBytes) {
     List<ExaminedMember> members =
         local.state().membership().members().stream()
@@ -67,7 +68,8 @@ record ClusterReport(
               .setCommand(finding.command(Step::line))
               .addAllSteps(finding.steps().stream().map(ClusterReport::encode).toList()));
     }
-    return report.setHistoryBytes(historyBytes);
+    PeerFacts own = answers.getOrDefault(local.memberId(), PeerFacts.getDefaultInstance());
+    return report.addAllQuotas(quotas.rows(own, answers.values())).setHistoryBytes(historyBytes);
   }
 
   private Set<Long> raisers(AlarmType type) {
@@ -122,7 +124,8 @@ record ClusterReport(
             .toList(),
         told.getIsDamaged(),
         new MemberFacts.Events(told.getLeaderChanges(), told.getHasMismatch()),
-        new MemberFacts.Shortages(told.getMemoryRefusals(), told.getAreKeysAtLimit(), told.getIsDiskFull()));
+        new MemberFacts.Shortages(told.getMemoryRefusals(), told.getAreKeysAtLimit(), told.getIsDiskFull()),
+        quotas.factsOf(told));
   }
 
   private Certificate decode(PeerCertificate told) {

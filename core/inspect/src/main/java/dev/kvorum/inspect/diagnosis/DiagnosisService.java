@@ -56,10 +56,11 @@ public final class DiagnosisService {
 
   public void report(ReportRequest request, Caller caller, Reply<Encoded> reply) {
     boolean isRoot = inspection.rightsOf(caller).ruling() == null;
+    QuotaReport quotas = new QuotaReport(prefix -> readsAll(caller, KeyRange.prefix(prefix)), isRoot);
     inspection.ask(
         0, FACTS, DiagnosisQuery.getDefaultInstance(), caller,
         answers -> {
-          ClusterReport report = new ClusterReport(local, answers.values(), answers.failures(), isRoot);
+          ClusterReport report = new ClusterReport(local, answers.values(), answers.failures(), isRoot, quotas);
           new HistorySize(inspection).measure(
               report.answers().values(), caller.home(),
               bytes -> answer(caller, reply, header -> report.build(bytes).setHeader(header)));
@@ -68,7 +69,7 @@ public final class DiagnosisService {
 
   public void timeline(TimelineRequest request, Caller caller, Reply<Encoded> reply) {
     long id = request.getMemberId();
-    boolean readsAll = inspection.readable(caller, KeyRange.all()).contains(KeyRange.all());
+    boolean readsAll = readsAll(caller, KeyRange.all());
     long nowMillis = clock.wallMillis();
     inspection.ask(
         id, TIMELINE, DiagnosisQuery.getDefaultInstance(), caller,
@@ -83,6 +84,10 @@ public final class DiagnosisService {
                   .toList();
           answer(caller, reply, header -> TimelineResponse.newBuilder().setHeader(header).addAllSamples(samples));
         });
+  }
+
+  private boolean readsAll(Caller caller, KeyRange keys) {
+    return inspection.readable(caller, keys).contains(keys);
   }
 
   public void backups(BackupsRequest request, Caller caller, Reply<Encoded> reply) {

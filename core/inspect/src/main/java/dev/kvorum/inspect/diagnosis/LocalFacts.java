@@ -62,6 +62,8 @@ final class LocalFacts {
     addBackup(facts, now);
     addEvents(facts, now, earlier);
     addShortages(facts, now, earlier);
+    local.quotas().status().forEach(status -> facts.addQuotas(QuotaReport.encode(status)));
+    facts.setQuotaFileError(local.quotas().fileError());
     for (Certificate certificate : certificates) {
       facts.addCertificates(
           PeerCertificate.newBuilder()

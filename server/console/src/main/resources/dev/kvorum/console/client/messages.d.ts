@@ -107,7 +107,14 @@ declare namespace Api {
     advice?: string;
     command?: string;
   };
+  interface Quota extends Numbers<'bytes' | 'max_bytes' | 'keys' | 'max_keys'> {
+    prefix?: Base64;
+    counts_history?: boolean;
+    is_warn_only?: boolean;
+    is_refusing?: boolean;
+  }
   interface Report extends Header {
+    quotas?: Quota[];
     members?: Member[];
     findings?: Finding[];
     unchecked?: string[];

@@ -12,6 +12,7 @@ import { useAccess } from '../state/access.js';
 import { ownMember, useReport } from '../state/cluster.js';
 import { useQuery } from '../state/query.js';
 import { pageUrl, urlWith } from '../state/route.js';
+import { prefixQuotas } from './prefix-quotas.js';
 import { databaseStat, growthStat } from './quota.js';
 import { TreeMap } from './tree-map.js';
 import { childUrl, loadUsage, weightOf } from './usage.js';
@@ -50,6 +51,7 @@ export function SpacePage({ params }) {
       databaseStat(member),
       growthStat(member),
     ),
+    prefixQuotas(report, prefix),
     div(
       'card',
       div(
