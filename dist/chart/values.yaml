@@ -47,6 +47,9 @@ persistence:
   directory: data
 
 quotaBackendBytes: 2147483648
+# Quotas by prefix, as in the file of --quota-file: [{prefix: /app/, bytes: 512Mi, keys: 100000}].
+# The first list restarts the members. Later changes do not, and neither does the empty list.
+quotas: null
 autoCompaction:
   # periodic or revision
   mode: periodic

@@ -9,6 +9,17 @@
     {{- end -}}
   {{- end -}}
   {{- include "kvorum.checkBackup" (default dict .Values.backup) -}}
+  {{- $prefixes := dict -}}
+  {{- range .Values.quotas -}}
+    {{- $hex := hasKey . "prefix" | ternary (printf "%x" (get . "prefix")) (get . "prefix-hex" | lower) -}}
+    {{- if hasKey $prefixes $hex -}}
+      {{- fail (printf "quotas: the prefix of %s has two quotas" (toJson .)) -}}
+    {{- end -}}
+    {{- if gt (len $hex) 512 -}}
+      {{- fail "quotas: a prefix is longer than 256 bytes" -}}
+    {{- end -}}
+    {{- $_ := set $prefixes $hex true -}}
+  {{- end -}}
   {{- range $label, $_ := include "kvorum.selector" . | fromYaml -}}
     {{- if hasKey (default dict $.Values.podLabels) $label -}}
       {{- fail (printf "podLabels: the chart controls %s" $label) -}}

@@ -15,6 +15,9 @@
 - --advertise-client-urls={{ $client }}://$(POD_NAME).{{ $domain }}:2379
 - --initial-advertise-peer-urls={{ $peer }}://$(POD_NAME).{{ $domain }}:2380
 - --quota-backend-bytes={{ int64 .Values.quotaBackendBytes }}
+{{- if kindIs "slice" .Values.quotas }}
+- --quota-file=/etc/etcd/quotas/quotas.yaml
+{{- end }}
 - --auto-compaction-mode={{ .Values.autoCompaction.mode }}
 - --auto-compaction-retention={{ kindIs "string" $retention | ternary $retention (int64 $retention) }}
 {{- include "kvorum.backupFlags" (default dict .Values.backup) }}

@@ -144,6 +144,9 @@ spec:
             {{- range $port, $_ := $secrets }}
             - {name: {{ $port }}-tls, mountPath: /etc/etcd/{{ $port }}, readOnly: true}
             {{- end }}
+            {{- if kindIs "slice" .Values.quotas }}
+            - {name: quotas, mountPath: /etc/etcd/quotas, readOnly: true}
+            {{- end }}
             {{- if $backup.claimName }}
             - {name: backup, mountPath: /backup}
             {{- end }}
@@ -162,6 +165,10 @@ spec:
         {{- range $port, $secret := $secrets }}
         - name: {{ $port }}-tls
           secret: {secretName: {{ quote $secret }}, defaultMode: 288} # 0440
+        {{- end }}
+        {{- if kindIs "slice" .Values.quotas }}
+        - name: quotas
+          configMap: {name: {{ $name }}-quotas}
         {{- end }}
         {{- with $backup.claimName }}
         - name: backup

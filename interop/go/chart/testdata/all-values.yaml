@@ -43,3 +43,6 @@ backup:
   snapshotInterval: 1h30m
   retention: 0
   retentionCount: 10000000
+quotas:
+  - {prefix: "/a: <b> #/", bytes: 1.5Gi, keys: 10000000}
+  - {prefix-hex: 00ff, bytes: 5000000000, history: true, warn-only: true}
