@@ -19,12 +19,16 @@ const (
 	setupTimeout = 5 * time.Minute
 	retryPause   = 10 * time.Millisecond
 	putsPerTxn   = 100
-	loaders      = 16
+	loaders      = 64
+	// warmUpRequests are for each member. A Kvorum member that has had fewer than 30,000 requests warms itself up
+	// whenever it is idle, which would be during the other server's turn.
+	warmUpRequests = 32_000
 )
 
 // admin prepares the cluster for the rows. Its commands are:
 //
 //	load         writes the keys
+//	warm         sends small requests to all members
 //	auth on|off  enables or disables authentication, with the users root, quiet and noisy
 //	clean        removes the keys and leases of the last row, and compacts if that row has left much history
 type admin struct {
@@ -47,6 +51,8 @@ func (a *admin) run(command, argument string) (string, error) {
 	switch command + " " + argument {
 	case "load ":
 		err = a.load(ctx, client)
+	case "warm ":
+		err = a.warm(ctx, client)
 	case "auth on":
 		err = enableAuth(ctx, client)
 	case "auth off":
@@ -64,6 +70,17 @@ func (a *admin) load(ctx context.Context, client *clientv3.Client) (err error) {
 		a.loadedBytes, _, err = a.awaitApplied(ctx, client)
 	}
 	return err
+}
+
+func (a *admin) warm(ctx context.Context, client *clientv3.Client) error {
+	return inParallel(warmUpRequests*len(a.urls), func(n int) error {
+		op := clientv3.OpGet(loadedKey(n % a.keys))
+		if n%8 == 0 {
+			op = putAny("v")
+		}
+		_, err := client.Do(ctx, op)
+		return err
+	})
 }
 
 // loadedKey has the form of a pod's key. Consecutive numbers are in different namespaces.

@@ -4,13 +4,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"strings"
 	"sync"
 	"time"
 
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/encoding"
+	"google.golang.org/grpc/mem"
 )
 
 // work is one piece of a noisy client's work. It has no deadline.
@@ -47,7 +52,6 @@ func prepareNoisy(t target, kind string) (n *noisy, err error) {
 	}
 	value := t.value()
 	put := func() clientv3.Op { return putAny(value) }
-	list := func() clientv3.Op { return clientv3.OpGet(loadedPrefix, clientv3.WithPrefix()) }
 	newest := func() clientv3.Op { return clientv3.OpGet(loadedPrefix, clientv3.WithLastRev()...) }
 	switch kind {
 	case "puts":
@@ -56,7 +60,7 @@ func prepareNoisy(t target, kind string) (n *noisy, err error) {
 		value = strings.Repeat("v", 1_000_000)
 		n.add(64, do(n.client, put))
 	case "lists":
-		n.add(16, do(n.client, list))
+		n.add(16, n.list)
 	case "sorts":
 		n.add(64, do(n.client, newest))
 	case "value-sorts":
@@ -86,7 +90,7 @@ func prepareNoisy(t target, kind string) (n *noisy, err error) {
 		n.add(8, do(n.client, put))
 	case "certificate":
 		n.add(4000, do(n.client, put))
-		n.add(4, do(n.client, list))
+		n.add(4, n.list)
 	case "connections":
 		var clients []*clientv3.Client
 		clients, err = t.connections(ctx, 500)
@@ -123,6 +127,19 @@ func do(client *clientv3.Client, op func() clientv3.Op) work {
 func putAny(value string, options ...clientv3.OpOption) clientv3.Op {
 	return clientv3.OpPut(fmt.Sprint(noisyPrefix, rand.IntN(1000)), value, options...)
 }
+
+// list gets all loaded keys, and does not decode them. At its low priority, this process would need longer for that
+// than a row lasts.
+func (n *noisy) list(ctx context.Context) error {
+	request := &pb.RangeRequest{Key: []byte(loadedPrefix), RangeEnd: []byte(clientv3.GetPrefixRangeEnd(loadedPrefix))}
+	_, err := pb.NewKVClient(n.client.ActiveConnection()).Range(ctx, request,
+		grpc.MaxCallRecvMsgSize(math.MaxInt32), grpc.ForceCodecV2(discardingCodec{encoding.GetCodecV2("proto")}))
+	return err
+}
+
+type discardingCodec struct{ encoding.CodecV2 }
+
+func (discardingCodec) Unmarshal(mem.BufferSlice, any) error { return nil }
 
 // churnLease grants a lease and attaches a key. It revokes the lease, or in one of eight cases lets it expire.
 func (n *noisy) churnLease(ctx context.Context) error {

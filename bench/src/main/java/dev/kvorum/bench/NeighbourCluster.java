@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class NeighbourCluster implements AutoCloseable {
   private static final String LEADER_CHANGES = "etcd_server_leader_changes_seen_total";
   /// A row goes on until the noisy client has had one answer: 16 lists of all keys can take longer than the row.
-  private static final int PROGRESS_SECONDS_MAX = 20;
+  private static final int PROGRESS_SECONDS_MAX = 40;
 
   private static final Duration IDLE_WINDOW = Duration.ofMillis(250);
   private static final double IDLE_CORES_MAX = 0.25;
@@ -42,7 +42,7 @@ final class NeighbourCluster implements AutoCloseable {
     this.certificates = cluster.leader().directory().resolve("certificates");
   }
 
-  /// Starts the members with these flags, loads the keys, and warms up the quiet client's calls.
+  /// Starts the members with these flags, loads the keys, and warms the members up.
   void start(List<String> flags) throws IOException, InterruptedException {
     Files.createDirectory(certificates);
     for (ServerProcess member : cluster.members()) {
@@ -53,6 +53,9 @@ final class NeighbourCluster implements AutoCloseable {
     admin = launch("admin", Neighbour.NONE, cluster.members());
     cluster.start();
     administer("load");
+    if (options.warmupSeconds() > 0) {
+      administer("warm");
+    }
     if (options.hasQuiet() && options.warmupSeconds() > 0) {
       try (GoClient quiet = launchQuiet(Neighbour.NONE)) {
         quiet.ask("measure " + options.warmupSeconds());

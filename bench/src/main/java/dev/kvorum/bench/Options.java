@@ -83,7 +83,7 @@ record Options(
                            leader: the noisy client uses the leader, and the quiet client a follower
         --alone            only the noisy client runs
         --seconds N        of each row (default 6)
-        --warmup N         seconds of the quiet client before the first row (default 3)
+        --warmup N         seconds of the quiet client before the first row; 0 skips all warm-up (default 3)
         --rounds N         runs per cluster and row, in turns (default 1)
         --keys N           number of keys (default 200000)
         --value-size N     bytes per value (default 256)
