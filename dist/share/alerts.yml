@@ -78,6 +78,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses requests for want of memory. Give it more."
+      - alert: KvorumClientsDelayed
+        # A bulk load waits, too, but not for long. One burst or one election leaves the rates before `for` has passed.
+        expr: >-
+          (rate(kvorum_admission_refused_total{job=~".*etcd.*"}[5m]) > 0
+            or rate(kvorum_admission_delay_seconds_total{job=~".*etcd.*"}[5m])
+              / rate(kvorum_admission_delayed_total[5m]) > 0.5)
+          and on (job, instance) min_over_time(etcd_server_has_leader[5m]) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.instance }} keeps delaying or refusing a client for {{ $labels.resource }}. Run `etcdctl top`.
 
   # These rules read the time of a step, because a counter starts again when its member restarts. max_over_time keeps
   # that time across the restart. A member repeats a step that describes a lasting condition every minute.

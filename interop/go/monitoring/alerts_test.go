@@ -18,7 +18,7 @@ var metricName = regexp.MustCompile(`\b(etcd|grpc_server|kvorum|process)_\w+`)
 func TestEachAlertFiresInItsTroubleAndInNoOther(t *testing.T) {
 	harness.LongTier(t)
 	harness.Needs(t, "promtool")
-	if o := harness.Run(patience, "", nil, "promtool", "test", "rules", "testdata/troubles.yml", "testdata/healing.yml", "testdata/backup.yml", "testdata/quotas.yml"); o.Status != 0 {
+	if o := harness.Run(patience, "", nil, "promtool", "test", "rules", "testdata/troubles.yml", "testdata/healing.yml", "testdata/backup.yml", "testdata/quotas.yml", "testdata/delays.yml"); o.Status != 0 {
 		t.Errorf("status %d\n%s%s", o.Status, o.Stdout, o.Stderr)
 	}
 }

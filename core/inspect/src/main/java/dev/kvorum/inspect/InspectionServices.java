@@ -42,7 +42,7 @@ public final class InspectionServices implements Extension {
     this.keyspace = new KeyspaceService(inspection);
     this.activity = new ActivityService(inspection);
     this.coordination = new CoordinationService(inspection);
-    this.diagnosis = new DiagnosisService(inspection, certificates, backup);
+    this.diagnosis = new DiagnosisService(inspection, activity.recorder(), certificates, backup);
   }
 
   /// Takes the requests that have ended.

@@ -126,6 +126,15 @@ class ConsoleTest {
   }
 
   @Test
+  void activityShowsTheDelayedClients() throws IOException {
+    Put large = Put.of("/flood", "x".repeat(300_000));
+    IntStream.range(0, 16).mapToObj(i -> etcd.keys().submit(large)).toList().forEach(CompletableFuture::join);
+    open("activity");
+    browser.awaitText("Delayed clients", "Mean delay", "127.0.0.1:");
+    browser.audit("delays");
+  }
+
+  @Test
   void revokingTheLeaseOfAHolderPassesTheLockOn() throws Exception {
     Duration ttl = Duration.ofMinutes(10);
     try (Lease holder = etcd.leases().keep(ttl); Lease waiter = etcd.leases().keep(ttl)) {

@@ -9,11 +9,15 @@ import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.inspectpb.ActivityGrpc;
 import dev.kvorum.api.inspectpb.ClientDelay;
+import dev.kvorum.api.inspectpb.DiagnosisGrpc;
+import dev.kvorum.api.inspectpb.ReportRequest;
+import dev.kvorum.api.inspectpb.ReportResponse;
 import dev.kvorum.api.inspectpb.TopRequest;
 import dev.kvorum.api.inspectpb.TopResponse;
 import dev.kvorum.api.inspectpb.Traffic;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.call.ClientId;
+import io.grpc.Channel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -69,6 +73,7 @@ class ActivityTest {
   void aCallThatIsRefusedBeforeItIsParsedCountsForItsClient(@TempDir Path directory) throws Exception {
     try (InspectedServer server = new InspectedServer(directory)) {
       server.addReader(Map.of());
+      Channel reader = server.signIn("reader");
       Member member = server.server.member();
       long half = member.memory().limitBytes() / 2;
       member.memory().force(half);
@@ -86,8 +91,27 @@ class ActivityTest {
           .contains(
               "\nkvorum_admission_fair 1\n", "\nkvorum_admission_refused_total{resource=\"memory\"} 1\n",
               "\nkvorum_admission_waiting_requests{resource=\"large_reads\"} 0\n");
+      assertThat(report(server.root).getFindingsList())
+          .noneMatch(finding -> finding.getCode().equals("low-memory"))
+          .anyMatch(finding -> finding.getMessage().contains("the client \"127.0.0.1\" for memory"));
+      assertThat(report(reader).getFindingsList())
+          .filteredOn(finding -> finding.getCode().equals("client-delayed"))
+          .singleElement()
+          .satisfies(finding -> assertThat(finding.getMessage()).contains("a client").doesNotContain("127.0.0.1"));
       member.memory().give(half);
     }
+  }
+
+  @Test
+  void theReportSaysThatFairAdmissionIsOff(@TempDir Path directory) throws Exception {
+    try (InspectedServer server = new InspectedServer(directory, "--fair-admission=false")) {
+      assertThat(report(server.root).getUncheckedList()).singleElement().asString().contains("Fair admission is off");
+      assertThat(metrics(server)).contains("\nkvorum_admission_fair 0\n");
+    }
+  }
+
+  private static ReportResponse report(Channel channel) {
+    return DiagnosisGrpc.newBlockingStub(channel).report(ReportRequest.getDefaultInstance());
   }
 
   private static String metrics(InspectedServer server) throws IOException {

@@ -3,6 +3,7 @@ package dev.kvorum.ctl;
 import dev.kvorum.api.Pb;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.api.doctor.Certificate;
+import dev.kvorum.api.doctor.DelayFacts;
 import dev.kvorum.api.doctor.MemberFacts;
 import dev.kvorum.api.doctor.MemberFacts.Backup;
 import dev.kvorum.api.doctor.MemberFacts.History;
@@ -64,7 +65,7 @@ final class EtcdFacts {
         status.texts(Pb.StatusResponse.ERRORS).stream().anyMatch(error -> error.contains("is damaged")),
         new MemberFacts.Events(leaderChanges(), false),
         MemberFacts.Shortages.NONE,
-        QuotaFacts.NONE);
+        QuotaFacts.NONE, DelayFacts.NONE);
   }
 
   /// The metric counts since the member's start, so this is a mean for a member that has run for longer.

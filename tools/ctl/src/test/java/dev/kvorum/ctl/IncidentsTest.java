@@ -3,6 +3,9 @@ package dev.kvorum.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.doctor.Problem;
+import dev.kvorum.client.Etcd;
+import dev.kvorum.client.Put;
+import dev.kvorum.client.Settings;
 import dev.kvorum.ctl.Etcdctl.Outcome;
 import dev.kvorum.embed.EmbeddedMember;
 import dev.kvorum.embed.Kvorum;
@@ -232,6 +235,25 @@ class IncidentsTest {
       server.leader().slowDisk(Duration.ofMillis(35));
       IntStream.range(0, 15).forEach(i -> server.client().keys().put("key", "value"));
       assertThat(codes(tool, server.listen(), "")).containsExactly("slow-disk");
+    }
+  }
+
+  @Test
+  void aFloodOfWrites() {
+    Kvorum server = Kvorum.start();
+    try (Etcdctl tool = new Etcdctl(server);
+        Etcd client = Etcd.connect(Settings.of(tool.endpoint()))) {
+      server.leader().slowDisk(Duration.ofMillis(500));
+      Put put = Put.of("key", "v".repeat(60_000));
+      IntStream.range(0, 16).mapToObj(i -> client.keys().submit(put)).toList().forEach(CompletableFuture::join);
+      server.leader().slowDisk(Duration.ZERO);
+
+      assertThat(tool.run("doctor" + ANY_DISK).out())
+          .startsWith("WARNING client-delayed: ")
+          .contains("the client \"127.0.0.1\" for room in the log");
+      assertThat(tool.run("top").out()).containsPattern("0  log  127.0.0.1  127.0.0.1:\\d+ \\(100%\\)");
+      assertThat(tool.run("top -w json").out())
+          .contains("\"delays\":[{\"client\":\"127.0.0.1\",\"resource\":\"log\",\"total\":{\"delayed\":");
     }
   }
 

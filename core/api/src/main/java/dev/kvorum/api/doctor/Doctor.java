@@ -16,6 +16,7 @@ public final class Doctor {
     QuotaRules.check(cluster, findings);
     ShortageRules.check(cluster, findings);
     SpeedRules.check(cluster, findings);
+    DelayRules.check(cluster, findings);
     CertificateRules.check(cluster, findings);
     BackupRules.check(cluster, findings);
     findings.sort(Finding.WORST_FIRST);

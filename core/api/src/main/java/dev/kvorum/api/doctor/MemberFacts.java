@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// @param history null if it is unknown
 public record MemberFacts(
     Raft raft, Space space, @Nullable History history, Syncs syncs, Backup backup, List<Certificate> certificates,
-    boolean isDamaged, Events events, Shortages shortages, QuotaFacts quotas) {
+    boolean isDamaged, Events events, Shortages shortages, QuotaFacts quotas, DelayFacts delays) {
 
   /// @param leaderId 0 for none
   /// @param settledIndex the commit index of at least [#SETTLE_SECONDS] ago, or 0
@@ -80,7 +80,7 @@ public record MemberFacts(
     public static final int LEADER_CHANGE_SECONDS = 900;
   }
 
-  /// @param memoryRefusals of the budget for requests, in the last [#REFUSAL_SECONDS]
+  /// @param memoryRefusals because the budget for requests was full, in the last [#REFUSAL_SECONDS]
   /// @param areKeysAtLimit whether the member refuses writes, because keys and leases fill their memory
   /// @param isDiskFull whether the file system of the database or of the WAL has less than [#FREE_BYTES_MIN]
   public record Shortages(long memoryRefusals, boolean areKeysAtLimit, boolean isDiskFull) {

@@ -43,7 +43,8 @@ final class SpeedRules {
             member.label(), Figures.time(syncs.seconds()), stalls(syncs) ? syncs.stalled() : syncs.slow(),
             syncs.count(), stalls(syncs) ? Syncs.STALLED_MILLIS : Syncs.SLOW_MILLIS, syncs.meanNanos() / 1_000_000);
     String advice =
-        "Move other programs off the disk. Or stop the member, move the files of member/wal to a faster disk, and"
+        DelayRules.heavyWritesNotice(cluster)
+            + "Move other programs off the disk. Or stop the member, move the files of member/wal to a faster disk, and"
             + " start it with --wal-dir. ";
     Optional<ExaminedMember> faster =
         cluster.answering().stream()
@@ -65,8 +66,9 @@ final class SpeedRules {
         Problem.MEMBER_BEHIND, false, member.id(),
         "Member " + member.label() + " is " + Figures.count(cluster.lagEntries(member.facts()), "entry", "entries")
             + " and more than " + MemberFacts.Raft.SETTLE_SECONDS + " seconds behind.",
-        "Repeat the command to see whether the applied index catches up. If not, check the member's disk, processor"
-            + " and network. Restart no other member meanwhile.",
+        DelayRules.heavyWritesNotice(cluster)
+            + "Repeat the command to see whether the applied index catches up. If not, check the member's disk,"
+            + " processor and network. Restart no other member meanwhile.",
         cluster.statusOfAll());
   }
 }

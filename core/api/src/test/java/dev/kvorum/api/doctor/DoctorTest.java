@@ -2,6 +2,7 @@ package dev.kvorum.api.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.api.doctor.DelayFacts.Delay;
 import dev.kvorum.api.doctor.MemberFacts.Backup;
 import dev.kvorum.api.doctor.MemberFacts.Events;
 import dev.kvorum.api.doctor.MemberFacts.Growth;
@@ -40,11 +41,13 @@ class DoctorTest {
     Events events = Events.NONE;
     Shortages shortages = Shortages.NONE;
     QuotaFacts quotas = QuotaFacts.NONE;
+    DelayFacts delays = DelayFacts.NONE;
     boolean isEtcd;
 
     ExaminedMember build(int id) {
       MemberFacts facts =
-          new MemberFacts(raft, space, history, syncs, backup, certificates, isDamaged, events, shortages, quotas);
+          new MemberFacts(
+              raft, space, history, syncs, backup, certificates, isDamaged, events, shortages, quotas, delays);
       boolean answers = isUp && !isEtcd;
       return new ExaminedMember(id, "m" + id, List.of("http://m" + id), isLearner, isUp, answers ? facts : null);
     }
@@ -80,6 +83,43 @@ class DoctorTest {
     assertFound("member-down");
     all.forEach(draft -> draft.raft = new Raft(3, 0, 100, 100, 90));
     assertFound("no-leader!", "member-down");
+  }
+
+  private static Delay delay(String resource, long delayed, long meanMillis, long refused) {
+    return new Delay("api", "10.0.0.1:7", resource, delayed, refused, delayed * meanMillis * 1_000_000);
+  }
+
+  @Test
+  void aClientIsReportedForRefusalsAndLongDelaysButNotForABulkLoad() {
+    follower.delays = new DelayFacts(List.of(delay("log", 1_000_000, 499, 0), delay("workers", 2, 900, 0)), false);
+    assertFound();
+    follower.delays = new DelayFacts(List.of(delay("log", 1_000, 500, 3), delay("log", 10, 500, 0)), false);
+    assertFound("client-delayed");
+    assertThat(findings().get(0).message())
+        .isEqualTo(
+            "In the last 5 minutes, member m2 has limited the client \"api\" for room in the log. 1,000 requests"
+                + " waited, for 500 ms on average. 3 requests failed with \"too many requests\". The most affected"
+                + " connection is from 10.0.0.1:7.");
+    assertThat(command()).isEqualTo("ETCDCTL_ENDPOINTS=http://m2 etcdctl top --window 5m");
+    follower.delays = new DelayFacts(List.of(delay("memory", 0, 0, 1), delay("of_a_later_release", 10, 500, 0)), false);
+    assertFound("client-delayed", "client-delayed");
+  }
+
+  @Test
+  void theWaitForALeaderIsNotBlamedOnAClient() {
+    follower.delays = new DelayFacts(List.of(delay("log", 1_000, 2_000, 0)), true);
+    assertFound();
+    follower.delays = new DelayFacts(List.of(delay("passwords", 1_000, 2_000, 0)), true);
+    assertFound("client-delayed");
+  }
+
+  @Test
+  void aSlowDiskUnderHeavyWritesNamesTheirClient() {
+    leader.syncs = new Syncs(100, 90, 0, 50_000_000, 60);
+    assertThat(findings().get(0).advice()).startsWith("Move other programs");
+    follower.delays = new DelayFacts(List.of(delay("log", 1_000, 100, 0)), false);
+    assertFound("slow-disk");
+    assertThat(findings().get(0).advice()).startsWith("Check the load first: the client \"api\" sends member m2 more");
   }
 
   private static QuotaFacts quota(long keys, boolean isRefusing) {

@@ -4,11 +4,14 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.doctor.Certificate;
 import dev.kvorum.api.doctor.ClusterFacts;
+import dev.kvorum.api.doctor.DelayFacts;
 import dev.kvorum.api.doctor.Doctor;
 import dev.kvorum.api.doctor.ExaminedMember;
 import dev.kvorum.api.doctor.MemberFacts;
 import dev.kvorum.api.doctor.Step;
+import dev.kvorum.api.inspectpb.ClientDelay;
 import dev.kvorum.api.inspectpb.CommandStep;
+import dev.kvorum.api.inspectpb.DelayCounts;
 import dev.kvorum.api.inspectpb.Finding;
 import dev.kvorum.api.inspectpb.MemberReport;
 import dev.kvorum.api.inspectpb.PeerCertificate;
@@ -27,7 +30,7 @@ import java.util.Set;
 
 /// Builds the answer of `Report` from the members' facts.
 ///
-/// @param isRoot other users learn only of the certificate that a TLS handshake shows, and of no file
+/// @param isRoot other users learn only of the certificate that a TLS handshake shows, and of no file or client
 record ClusterReport(
     MemberView local, Map<Long, PeerFacts> answers, Map<Long, EtcdException> failures, boolean isRoot,
     QuotaReport quotas) {
@@ -57,6 +60,12 @@ record ClusterReport(
     if (!isRoot && answers.values().stream().anyMatch(facts -> facts.getCertificatesCount() > 0)) {
       report.addUnchecked("Peer and CA certificates are checked only for users with the root role.");
     }
+    List<ExaminedMember> unfair = members.stream().filter(this::isFairAdmissionOff).toList();
+    if (!unfair.isEmpty()) {
+      report.addUnchecked(
+          "Which client delays the others. Fair admission is off on " + ExaminedMember.labels(unfair)
+              + " (--fair-admission=false), so all clients wait alike there.");
+    }
     for (var finding : Doctor.examine(cluster)) {
       report.addFindings(
           Finding.newBuilder()
@@ -70,6 +79,10 @@ record ClusterReport(
     }
     PeerFacts own = answers.getOrDefault(local.memberId(), PeerFacts.getDefaultInstance());
     return report.addAllQuotas(quotas.rows(own, answers.values())).setHistoryBytes(historyBytes);
+  }
+
+  private boolean isFairAdmissionOff(ExaminedMember member) {
+    return member.answer() != null && Objects.requireNonNull(answers.get(member.id())).getIsFairAdmissionOff();
   }
 
   private Set<Long> raisers(AlarmType type) {
@@ -125,7 +138,15 @@ record ClusterReport(
         told.getIsDamaged(),
         new MemberFacts.Events(told.getLeaderChanges(), told.getHasMismatch()),
         new MemberFacts.Shortages(told.getMemoryRefusals(), told.getAreKeysAtLimit(), told.getIsDiskFull()),
-        quotas.factsOf(told));
+        quotas.factsOf(told),
+        new DelayFacts(told.getDelaysList().stream().map(this::decode).toList(), told.getHasLackedLeader()));
+  }
+
+  private DelayFacts.Delay decode(ClientDelay told) {
+    DelayCounts total = told.getTotal();
+    return new DelayFacts.Delay(
+        isRoot ? told.getClient() : "", isRoot ? told.getConnection() : "", told.getResource(), total.getDelayed(),
+        total.getRefused(), total.getNanos());
   }
 
   private Certificate decode(PeerCertificate told) {

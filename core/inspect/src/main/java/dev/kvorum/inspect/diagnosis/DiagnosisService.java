@@ -16,6 +16,7 @@ import dev.kvorum.api.inspectpb.TimelineRequest;
 import dev.kvorum.api.inspectpb.TimelineResponse;
 import dev.kvorum.backup.ship.ContinuousBackup;
 import dev.kvorum.env.Clock;
+import dev.kvorum.inspect.activity.ActivityRecorder;
 import dev.kvorum.inspect.common.Inspection;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.call.Caller;
@@ -38,13 +39,15 @@ public final class DiagnosisService {
   private final Sampler sampler;
   private final @Nullable ContinuousBackup backup;
 
-  public DiagnosisService(Inspection inspection, CertificateSource certificates, @Nullable ContinuousBackup backup) {
+  public DiagnosisService(
+      Inspection inspection, ActivityRecorder activity, CertificateSource certificates,
+      @Nullable ContinuousBackup backup) {
     this.inspection = inspection;
     this.local = inspection.local();
     this.clock = local.world().clock();
     this.sampler = new Sampler(local);
     this.backup = backup;
-    LocalFacts facts = new LocalFacts(local, sampler, certificates, backup);
+    LocalFacts facts = new LocalFacts(local, sampler, activity, certificates, backup);
     local.answer(FACTS, (query, reply) -> facts.tell(reply));
     local.answer(
         TIMELINE, (query, reply) -> reply.complete(Timelines.of(sampler.readings(), sampler.nowMillis())));

@@ -3,11 +3,13 @@ package dev.kvorum.inspect.diagnosis;
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.doctor.Certificate;
+import dev.kvorum.api.doctor.DelayFacts;
 import dev.kvorum.api.doctor.MemberFacts;
 import dev.kvorum.api.doctor.MemberFacts.Growth;
 import dev.kvorum.api.inspectpb.PeerCertificate;
 import dev.kvorum.api.inspectpb.PeerFacts;
 import dev.kvorum.backup.ship.ContinuousBackup;
+import dev.kvorum.inspect.activity.ActivityRecorder;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.AutoCompaction;
@@ -21,17 +23,22 @@ import org.jspecify.annotations.Nullable;
 /// Tells this member's facts. It waits neither for the disk nor for a loop, so a slow member answers. Thread-safe.
 final class LocalFacts {
   private static final long SYNC_WINDOW_SECONDS = 60;
+  private static final int DELAYS_MAX = 20;
   private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private final MemberView local;
   private final Sampler sampler;
+  private final ActivityRecorder activity;
   private final CertificateSource certificateSource;
   private final @Nullable ContinuousBackup backup;
   private final long startedAtNanos;
 
-  LocalFacts(MemberView local, Sampler sampler, CertificateSource certificates, @Nullable ContinuousBackup backup) {
+  LocalFacts(
+      MemberView local, Sampler sampler, ActivityRecorder activity, CertificateSource certificates,
+      @Nullable ContinuousBackup backup) {
     this.local = local;
     this.sampler = sampler;
+    this.activity = activity;
     this.certificateSource = certificates;
     this.backup = backup;
     this.startedAtNanos = local.world().clock().nanos();
@@ -62,6 +69,7 @@ final class LocalFacts {
     addBackup(facts, now);
     addEvents(facts, now, earlier);
     addShortages(facts, now, earlier);
+    addDelays(facts, now, earlier);
     local.quotas().status().forEach(status -> facts.addQuotas(QuotaReport.encode(status)));
     facts.setQuotaFileError(local.quotas().fileError());
     for (Certificate certificate : certificates) {
@@ -138,9 +146,18 @@ final class LocalFacts {
   private void addShortages(PeerFacts.Builder facts, Reading now, List<Reading> earlier) {
     Reading from = oldestWithin(MemberFacts.Shortages.REFUSAL_SECONDS, now, earlier);
     facts
-        .setMemoryRefusals(now.memoryRefusals() - from.memoryRefusals())
+        .setMemoryRefusals(Math.max(0, now.memoryRefusals() - from.memoryRefusals()))
         .setAreKeysAtLimit(local.storage().areKeysAtLimit())
         .setIsDiskFull(sampler.freeDiskBytes() < MemberFacts.Shortages.FREE_BYTES_MIN);
+  }
+
+  private void addDelays(PeerFacts.Builder facts, Reading now, List<Reading> earlier) {
+    // The activity reaches a little further back, and some writes still wait after an election.
+    Reading from = oldestWithin(DelayFacts.SECONDS + 30, now, earlier);
+    facts
+        .addAllDelays(activity.delays(DelayFacts.SECONDS, DELAYS_MAX))
+        .setHasLackedLeader(facts.getLeaderId() == 0 || now.leaderChanges() > from.leaderChanges())
+        .setIsFairAdmissionOff(!local.clients().fairness().isEnabled());
   }
 
   private static Reading oldestWithin(long seconds, Reading now, List<Reading> earlier) {

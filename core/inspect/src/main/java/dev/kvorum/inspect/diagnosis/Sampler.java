@@ -3,6 +3,7 @@ package dev.kvorum.inspect.diagnosis;
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.Disk;
 import dev.kvorum.member.MemberView;
+import dev.kvorum.member.call.Resource;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
@@ -120,8 +121,14 @@ final class Sampler {
           last != null && last.compactRevision() == compacted ? last.compactedAtNanos() : nanos, snapshots,
           last != null && last.snapshots() == snapshots ? last.snapshotAtNanos() : nanos, removed,
           last != null && last.removedMembers() == removed ? last.removedAtNanos() : nanos,
-          metrics == null ? 0 : Math.max(0, (long) metrics.leaderChangesSeen.value() - 1), local.memory().refusals());
+          metrics == null ? 0 : Math.max(0, (long) metrics.leaderChangesSeen.value() - 1), memoryRefusals());
     }
+  }
+
+  /// Without the refusals of clients that had their share, because the budget was not full then.
+  private long memoryRefusals() {
+    long all = local.memory().refusals(); // first, so that a refusal in between does not count
+    return all - local.clients().fairness().delays().totals(Resource.MEMORY).refused();
   }
 
   private Latencies requests(List<String> types) {
