@@ -10,17 +10,20 @@ import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.call.RequestTrace;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
-/// Records the requests of one member, in intervals of ten seconds. Thread-safe. A request takes no lock.
+/// Records the requests of one member, in intervals of ten seconds. Thread-safe, without locks and timers.
 ///
 /// A request's thread only queues a sample, and a worker counts the samples in batches. After the first requests of
 /// an interval, a random one in [#SAMPLE_WEIGHT] stands for the others. Large and slow requests are always recorded,
@@ -46,8 +49,11 @@ public final class ActivityRecorder {
   private final AtomicLong offered = new AtomicLong();
   private final AtomicInteger queued = new AtomicInteger();
 
-  /// By the start of the interval. Guarded by this object, which is never held during I/O.
+  /// By the start of the interval. Only for tasks of the worker.
   private final TreeMap<Long, ActivitySummary> summaries = new TreeMap<>();
+
+  /// A copy of the delays in [#summaries], for other threads.
+  private final NavigableMap<Long, List<ClientDelay>> countedDelays = new ConcurrentSkipListMap<>();
 
   /// What decides which requests of an interval are recorded.
   private static final class Interval {
@@ -130,14 +136,21 @@ public final class ActivityRecorder {
     }
   }
 
-  private synchronized void countSamples() {
+  private void countSamples() {
+    Map<Long, DelayTable> changed = new TreeMap<>();
     for (int left = queued.getAndSet(0); left > 0; left--) {
       Queued next = samples.remove();
       ActivitySummary summary = summaries.computeIfAbsent(next.interval().fromMillis, from -> new ActivitySummary());
       summary.add(next.sample(), memberId);
       next.interval().slowNanos = summary.slowNanos();
+      if (next.sample().delay() != null) {
+        changed.put(next.interval().fromMillis, summary.delays());
+      }
     }
-    summaries.headMap(intervalStart(millisAt(clock.nanos()) - SECONDS_MAX * 1_000L)).clear();
+    changed.forEach((from, delays) -> countedDelays.put(from, delays.largest(BoundedTable.ROWS_MAX)));
+    long oldest = intervalStart(millisAt(clock.nanos()) - SECONDS_MAX * 1_000L);
+    summaries.headMap(oldest).clear();
+    countedDelays.headMap(oldest).clear();
   }
 
   /// Answers with all rows of the intervals that reach into the last `seconds`.
@@ -146,17 +159,20 @@ public final class ActivityRecorder {
         () -> reply.complete(summary(seconds)), () -> reply.refuse(EtcdException.of(EtcdError.TOO_MANY_REQUESTS)));
   }
 
-  /// The clients with the longest delays in the last `seconds`. Counts on the calling thread, so that it also answers
-  /// while all workers wait for the disk.
-  public synchronized List<ClientDelay> delays(int seconds, int limit) {
-    countSamples();
+  /// The clients with the longest delays in the last `seconds`. It does not wait for a worker, which may wait for the
+  /// disk, so it can miss the samples that are just being counted.
+  public List<ClientDelay> delays(int seconds, int limit) {
     DelayTable all = new DelayTable();
     long from = intervalStart(millisAt(clock.nanos()) - seconds * 1_000L);
-    summaries.tailMap(from).values().forEach(summary -> all.addAll(summary.delays()));
+    countedDelays.tailMap(from).values().forEach(all::addAll);
+    samples.stream()
+        .limit(QUEUED_SAMPLES_MAX)
+        .filter(each -> each.interval().fromMillis >= from)
+        .forEach(each -> each.sample().addDelayTo(all));
     return all.largest(limit);
   }
 
-  private synchronized TopResponse summary(int seconds) {
+  private TopResponse summary(int seconds) {
     countSamples();
     long now = millisAt(clock.nanos());
     long from = intervalStart(now - seconds * 1_000L);

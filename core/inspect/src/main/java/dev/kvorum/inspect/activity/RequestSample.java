@@ -28,7 +28,7 @@ record RequestSample(
     int weight) {
   private static final int TEXT_MAX = 256;
 
-  /// @param client as fair admission names it
+  /// @param client the name that fair admission uses
   record Delay(Resource resource, String client, long nanos, boolean isRefused) {
     Delay {
       client = shortened(client);
