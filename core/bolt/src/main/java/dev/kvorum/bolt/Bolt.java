@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owned by one loop, except for [#beginRead], [#stats] and the getters, which any thread may call.
 public final class Bolt implements AutoCloseable {
+  /// A large commit is synced in parts of this size. A sync of another file on the same disk, such as the WAL, can have
+  /// to wait for all that is being written out.
+  private static final long UNSYNCED_BYTES_MAX = 4 << 20;
+
   /// The file grows by this much at a time.
   private static final long GROWTH_BYTES = 16 << 20;
 
@@ -39,6 +43,7 @@ public final class Bolt implements AutoCloseable {
 
   /// Whether the newest state is known to be on disk, and not only in the system's cache.
   private boolean newestIsDurable;
+  private long unsyncedBytes;
 
   /// Physical pages of the list of free pages the file was opened with; 0 if it had none.
   private int listSpan;
@@ -278,6 +283,10 @@ public final class Bolt implements AutoCloseable {
 
   /// @param pages whole pages, from index 0 to the limit
   void writePages(ByteBuffer pages, long position) throws IOException {
+    if (unsyncedBytes >= UNSYNCED_BYTES_MAX) {
+      sync();
+    }
+    unsyncedBytes += pages.remaining();
     if (checksums != null) {
       checksums.table().add(position / pageSize, pages);
     }
@@ -358,6 +367,7 @@ public final class Bolt implements AutoCloseable {
   }
 
   void sync() throws IOException {
+    unsyncedBytes = 0;
     if (!options.noSync()) {
       file.sync();
     }
