@@ -3,16 +3,19 @@ package dev.kvorum.state;
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.CorruptionException;
+import dev.kvorum.state.keys.KeyNumber;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvTxn;
 import dev.kvorum.state.keys.KvView;
+import java.util.function.LongPredicate;
 
 /// What guards are evaluated against: the store inside a write transaction, or a published view.
 interface KvReads {
   /// The key values of `keys` there are now, one after another: a guard may be on a million.
-  ///
-  /// @param keysOnly whether values and leases may be missing
-  void forEach(KeyRange keys, boolean keysOnly, KvView.RecordVisitor visitor) throws CorruptionException;
+  void forEach(KeyRange keys, KvView.RecordVisitor visitor) throws CorruptionException;
+
+  /// The same for a number that the index knows.
+  void forEach(KeyRange keys, KeyNumber number, LongPredicate visitor);
 
   /// Throws what a range of a txn at `revision` would be refused with: 0 is the latest, anything else must lie within
   /// history (a negative number too, unlike in a range outside a txn).
@@ -21,8 +24,13 @@ interface KvReads {
   static KvReads of(KvTxn txn) {
     return new KvReads() {
       @Override
-      public void forEach(KeyRange keys, boolean keysOnly, KvView.RecordVisitor visitor) throws CorruptionException {
-        txn.forEach(keys, keysOnly, visitor);
+      public void forEach(KeyRange keys, KvView.RecordVisitor visitor) throws CorruptionException {
+        txn.forEach(keys, visitor);
+      }
+
+      @Override
+      public void forEach(KeyRange keys, KeyNumber number, LongPredicate visitor) {
+        txn.forEach(keys, number, visitor);
       }
 
       @Override
@@ -35,8 +43,13 @@ interface KvReads {
   static KvReads of(KvView view) {
     return new KvReads() {
       @Override
-      public void forEach(KeyRange keys, boolean keysOnly, KvView.RecordVisitor visitor) throws CorruptionException {
-        view.forEach(keys, keysOnly, visitor);
+      public void forEach(KeyRange keys, KvView.RecordVisitor visitor) throws CorruptionException {
+        view.forEach(keys, visitor);
+      }
+
+      @Override
+      public void forEach(KeyRange keys, KeyNumber number, LongPredicate visitor) {
+        view.forEach(keys, number, visitor);
       }
 
       @Override

@@ -1,7 +1,8 @@
 package dev.kvorum.state;
 
 import dev.kvorum.env.CorruptionException;
-import dev.kvorum.state.keys.KvView;
+import dev.kvorum.state.keys.KeyNumber;
+import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.StoredKv;
 import dev.kvorum.state.request.Compare;
 import dev.kvorum.state.request.Request;
@@ -64,19 +65,23 @@ final class TxnPath {
 
   /// Every key must satisfy the guard. Where there is none, its value satisfies nothing, and its other fields are zero.
   private static boolean holds(KvReads reads, Compare compare) throws CorruptionException {
-    boolean fromIndex = switch (compare.target()) {
-      case VERSION, CREATE, MOD, UNKNOWN -> true;
-      case VALUE, LEASE -> false;
-    };
     GuardCheck check = new GuardCheck(compare);
-    reads.forEach(compare.keys(), fromIndex, check);
+    KeyRange keys = compare.keys();
+    switch (compare.target()) {
+      case VERSION -> reads.forEach(keys, KeyNumber.VERSION, check::number);
+      case CREATE -> reads.forEach(keys, KeyNumber.CREATE_REVISION, check::number);
+      case MOD -> reads.forEach(keys, KeyNumber.MOD_REVISION, check::number);
+      case UNKNOWN -> reads.forEach(keys, KeyNumber.MOD_REVISION, any -> check.sign(0));
+      case LEASE -> reads.forEach(keys, kv -> check.number(StoredKv.decode(kv).lease()));
+      case VALUE -> reads.forEach(keys, kv -> check.value(StoredKv.decode(kv)));
+    }
     return check.anyKey
         ? check.holds
         : compare.target() != Compare.Target.VALUE && compare.result().holds(Long.compare(0, compare.number()));
   }
 
   /// Evaluates a guard key by key, until a key fails it.
-  private static final class GuardCheck implements KvView.RecordVisitor {
+  private static final class GuardCheck {
     private final Compare compare;
     private boolean anyKey;
     private boolean holds;
@@ -85,26 +90,20 @@ final class TxnPath {
       this.compare = compare;
     }
 
-    @Override
-    public boolean visit(byte[] kv) {
+    boolean number(long ofKey) {
+      return sign(Long.compare(ofKey, compare.number()));
+    }
+
+    boolean value(StoredKv kv) {
+      byte[] operand = compare.value().array();
+      int end = kv.valueAt() + kv.valueLength();
+      return sign(Arrays.compareUnsigned(kv.record(), kv.valueAt(), end, operand, 0, operand.length));
+    }
+
+    boolean sign(int sign) {
       anyKey = true;
-      holds = compare.result().holds(sign(compare, StoredKv.decode(kv)));
+      holds = compare.result().holds(sign);
       return holds;
     }
-  }
-
-  private static int sign(Compare compare, StoredKv kv) {
-    return switch (compare.target()) {
-      case VERSION -> Long.compare(kv.version(), compare.number());
-      case CREATE -> Long.compare(kv.createRevision(), compare.number());
-      case MOD -> Long.compare(kv.modRevision(), compare.number());
-      case LEASE -> Long.compare(kv.lease(), compare.number());
-      case VALUE -> {
-        byte[] operand = compare.value().array();
-        yield Arrays.compareUnsigned(
-            kv.record(), kv.valueAt(), kv.valueAt() + kv.valueLength(), operand, 0, operand.length);
-      }
-      case UNKNOWN -> 0;
-    };
   }
 }

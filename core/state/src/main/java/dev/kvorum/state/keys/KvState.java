@@ -13,6 +13,7 @@ import dev.kvorum.state.backend.SharedRead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -111,12 +112,21 @@ record KvState(
     return RangeQuery.run(this, range, options, bytesMax);
   }
 
-  void forEach(KeyRange range, boolean keysOnly, KvView.RecordVisitor visitor) throws CorruptionException {
+  void forEach(KeyRange range, KvView.RecordVisitor visitor) throws CorruptionException {
     long rev = forIndex(currentRevision);
     IndexView.Walk walk = index.walk(range);
     boolean more = true;
     while (more && walk.nextLive(rev)) {
-      more = visitor.visit(keysOnly ? Matches.describe(walk) : record(walk.foundMain(), walk.foundSub()));
+      more = visitor.visit(record(walk.foundMain(), walk.foundSub()));
+    }
+  }
+
+  void forEach(KeyRange range, KeyNumber number, LongPredicate visitor) {
+    long rev = forIndex(currentRevision);
+    IndexView.Walk walk = index.walk(range);
+    boolean more = true;
+    while (more && walk.nextLive(rev)) {
+      more = visitor.test(number.of(walk));
     }
   }
 

@@ -5,6 +5,7 @@ import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Invariant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// One write transaction on the keys: everything it changes has one main revision, with subs in order.
@@ -85,8 +86,13 @@ public final class KvTxn {
   }
 
   /// As [KvView#forEach].
-  public void forEach(KeyRange range, boolean keysOnly, KvView.RecordVisitor visitor) throws CorruptionException {
-    state().forEach(range, keysOnly, visitor);
+  public void forEach(KeyRange range, KvView.RecordVisitor visitor) throws CorruptionException {
+    state().forEach(range, visitor);
+  }
+
+  /// As [KvView#forEach].
+  public void forEach(KeyRange range, KeyNumber number, LongPredicate visitor) {
+    state().forEach(range, number, visitor);
   }
 
   /// Throws what [#range] at `revision` would, without reading: 0 is the latest, and anything else must lie within

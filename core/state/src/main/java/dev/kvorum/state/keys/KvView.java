@@ -4,6 +4,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Invariant;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -121,10 +122,13 @@ public final class KvView implements AutoCloseable {
   }
 
   /// Visits the current key values of `range` in key order, without keeping them in memory.
-  ///
-  /// @param keysOnly omits values and leases, which avoids reading the records
-  public void forEach(KeyRange range, boolean keysOnly, RecordVisitor visitor) throws CorruptionException {
-    state.forEach(range, keysOnly, visitor);
+  public void forEach(KeyRange range, RecordVisitor visitor) throws CorruptionException {
+    state.forEach(range, visitor);
+  }
+
+  /// Visits a number of each current key of `range`, until `visitor` returns false. It reads only the index.
+  public void forEach(KeyRange range, KeyNumber number, LongPredicate visitor) {
+    state.forEach(range, number, visitor);
   }
 
   KvState state() {
