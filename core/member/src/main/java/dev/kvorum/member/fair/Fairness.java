@@ -21,7 +21,7 @@ public final class Fairness {
   public Fairness(boolean isEnabled, Clock clock, MemoryBudget budget) {
     this.isEnabled = isEnabled;
     this.clock = clock;
-    this.memory = new MemoryShares(isEnabled, budget, delays);
+    this.memory = new MemoryShares(isEnabled, budget, clock, delays);
   }
 
   public boolean isEnabled() {

@@ -1,5 +1,6 @@
 package dev.kvorum.member.fair;
 
+import dev.kvorum.env.Clock;
 import dev.kvorum.member.call.ClientId;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.Resource;
@@ -18,14 +19,16 @@ public final class MemoryShares {
 
   private final boolean isEnabled;
   private final MemoryBudget budget;
+  private final Clock clock;
   private final Delays delays;
 
   /// Guarded by itself.
   private final Holdings holdings = new Holdings();
 
-  MemoryShares(boolean isEnabled, MemoryBudget budget, Delays delays) {
+  MemoryShares(boolean isEnabled, MemoryBudget budget, Clock clock, Delays delays) {
     this.isEnabled = isEnabled;
     this.budget = budget;
+    this.clock = clock;
     this.delays = delays;
   }
 
@@ -41,6 +44,8 @@ public final class MemoryShares {
   public final class Share {
     private final ClientId client;
     private long recordedBytes;
+    private boolean isWaiting;
+    private long waitingSinceNanos;
     private boolean isClosed;
 
     private Share(ClientId client) {
@@ -85,9 +90,32 @@ public final class MemoryShares {
       }
     }
 
+    public boolean isEnforced() {
+      return isEnabled;
+    }
+
+    /// Counts a wait for memory, until [#endWait] or [#close].
+    public synchronized void beginWait() {
+      isWaiting = true;
+      waitingSinceNanos = clock.nanos();
+      delays.waiting(Resource.MEMORY);
+    }
+
+    /// @return the duration of the wait
+    public synchronized long endWait() {
+      if (!isWaiting) {
+        return 0;
+      }
+      long nanos = clock.nanos() - waitingSinceNanos;
+      isWaiting = false;
+      delays.waited(Resource.MEMORY, nanos);
+      return nanos;
+    }
+
     /// Removes everything. Later additions are not recorded.
     public synchronized void close() {
       isClosed = true;
+      endWait();
       remove(recordedBytes);
     }
 

@@ -2,6 +2,7 @@ package dev.kvorum.node.call;
 
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.fair.MemoryShares;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ public final class CallAccount implements MemoryBudget.Account {
   private volatile boolean isOverShare;
 
   private long chargedForRequest;
+  private long waitedNanos;
   private boolean exhausted;
   private @Nullable Runnable onExhausted;
 
@@ -56,6 +58,29 @@ public final class CallAccount implements MemoryBudget.Account {
     }
     isOverShare = true;
     return false;
+  }
+
+  /// Whether the transport may hold a large request back, for fair admission.
+  public boolean mayWait() {
+    MemoryShares.Share own = share;
+    return own != null && own.isEnforced();
+  }
+
+  /// The transport holds the request back, and buffers up to `bytes` of it.
+  ///
+  /// @return false if the client's share has no room even for that
+  public boolean beginWait(long bytes) {
+    Objects.requireNonNull(share).beginWait();
+    return charge(bytes);
+  }
+
+  public void endWait() {
+    waitedNanos = Objects.requireNonNull(share).endWait();
+  }
+
+  /// For how long the request was held back.
+  long waitedNanos() {
+    return waitedNanos;
   }
 
   /// Sets the action for when the budget has no room for a request. It runs at once if there was no room for the call.

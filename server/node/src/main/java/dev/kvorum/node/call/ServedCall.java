@@ -140,6 +140,9 @@ abstract class ServedCall<Q> implements CallListener {
     timedBytes = bytes;
     responseBytes = 0;
     caller.trace().start(services.stats().clock());
+    if (call.account().waitedNanos() > 0) {
+      caller.trace().delayed(Resource.MEMORY, call.account().waitedNanos());
+    }
   }
 
   /// Counts a response.

@@ -80,7 +80,7 @@ public final class Front {
   }
 
   private StreamHandler grpcRequests(Http2Connection connection) {
-    return new GrpcRequests(connection.channel(), calls, options.memory(), messageBytesMax);
+    return new GrpcRequests(connection, calls, options.memory(), messageBytesMax);
   }
 
   private void addHttp2(ChannelPipeline pipeline, Function<Http2Connection, StreamHandler> newHandler) {

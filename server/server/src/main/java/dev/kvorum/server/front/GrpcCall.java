@@ -156,8 +156,12 @@ public final class GrpcCall implements Call {
     return demand > 0 && !hasEnded();
   }
 
-  void expect(long requestBytes) {
-    stream.expect(requestBytes);
+  void expect(long requestBytes, int missingBytes) {
+    stream.expect(requestBytes, missingBytes);
+  }
+
+  void resumeReading() {
+    stream.resumeReading();
   }
 
   void countMessage() {

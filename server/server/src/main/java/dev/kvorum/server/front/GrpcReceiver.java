@@ -13,19 +13,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Turns the events of a stream into those of its call. An exception of the handler ends only that call.
-final class GrpcReceiver implements StreamListener {
+final class GrpcReceiver implements StreamListener, LargeRequests.Request {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcReceiver.class);
 
   private final GrpcCall call;
   private final MessageReader messages;
+  private final LargeRequests largeRequests;
   /// Null if the handler failed to start the call.
   private @Nullable CallListener listener;
 
   private boolean hasReceivedMessage;
+  private boolean isLarge;
+  private boolean isWaiting;
 
-  GrpcReceiver(GrpcCall call, MessageReader messages) {
+  GrpcReceiver(GrpcCall call, MessageReader messages, LargeRequests largeRequests) {
     this.call = call;
     this.messages = messages;
+    this.largeRequests = largeRequests;
   }
 
   void start(Function<GrpcCall, CallListener> handler) {
@@ -42,7 +46,7 @@ final class GrpcReceiver implements StreamListener {
   @Override
   public void onData(ByteBuf data) {
     try {
-      while (listener != null && call.wantsMessage() && data.isReadable()) {
+      while (listener != null && call.wantsMessage() && data.isReadable() && mayRead(data)) {
         byte[] message = messages.read(data);
         if (message != null) {
           hasReceivedMessage = true;
@@ -55,16 +59,39 @@ final class GrpcReceiver implements StreamListener {
     }
     if (call.hasEnded()) {
       data.skipBytes(data.readableBytes());
-    } else {
-      call.expect(messages.announcedBytes());
+    } else if (!isWaiting) {
+      call.expect(messages.announcedBytes(), messages.missingBytes());
     }
+  }
+
+  /// Only the calls of the KV service wait, because others can stay open for as long as their client wants.
+  private boolean mayRead(ByteBuf data) {
+    if (!messages.readSize(data)) {
+      return false;
+    }
+    boolean isFirstLook = !isLarge && messages.announcedBytes() > LargeRequests.SMALL_BYTES_MAX;
+    if (isFirstLook && call.account().mayWait() && call.method().startsWith("etcdserverpb.KV/")) {
+      isLarge = true;
+      isWaiting = !largeRequests.tryAdmit(this, messages.announcedBytes());
+      if (isWaiting && !call.account().beginWait(LargeRequests.SMALL_BYTES_MAX)) {
+        throw MemoryBudget.refusal();
+      }
+    }
+    return !isWaiting;
+  }
+
+  @Override
+  public void resume() {
+    isWaiting = false;
+    call.account().endWait();
+    call.resumeReading();
   }
 
   /// A call holds its only request until the client has ended the stream.
   @Override
   public long unfinishedBytes() {
     long forCall = hasReceivedMessage ? 0 : CallAccount.CALL_BYTES + call.headers().sizeBytes();
-    return call.wantsMessage() ? forCall + call.account().requestBytes() : 0;
+    return call.wantsMessage() && !isWaiting ? forCall + call.account().requestBytes() : 0;
   }
 
   @Override
@@ -103,6 +130,9 @@ final class GrpcReceiver implements StreamListener {
   @Override
   public void onClosed() {
     call.account().close();
+    if (isLarge) {
+      largeRequests.ended(this);
+    }
     try {
       if (listener != null) {
         listener.onClosed();

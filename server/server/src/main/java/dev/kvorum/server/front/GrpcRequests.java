@@ -5,10 +5,10 @@ import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.node.call.CallAccount;
 import dev.kvorum.node.call.CallListener;
 import dev.kvorum.server.http2.HeaderFields;
+import dev.kvorum.server.http2.Http2Connection;
 import dev.kvorum.server.http2.Http2Stream;
 import dev.kvorum.server.http2.StreamHandler;
 import dev.kvorum.server.http2.StreamListener;
-import io.netty.channel.Channel;
 import java.util.function.Function;
 
 /// Starts a [GrpcCall] for each valid gRPC request of one connection, and rejects the others as grpc-go does.
@@ -16,10 +16,13 @@ final class GrpcRequests implements StreamHandler {
   private final GrpcClient client;
   private final Function<GrpcCall, CallListener> calls;
   private final MemoryBudget memory;
+  private final LargeRequests largeRequests;
   private final int messageBytesMax;
 
-  GrpcRequests(Channel channel, Function<GrpcCall, CallListener> calls, MemoryBudget memory, int messageBytesMax) {
-    this.client = GrpcClient.of(channel);
+  GrpcRequests(
+      Http2Connection connection, Function<GrpcCall, CallListener> calls, MemoryBudget memory, int messageBytesMax) {
+    this.client = GrpcClient.of(connection.channel());
+    this.largeRequests = new LargeRequests(memory, connection::narrowWindows);
     this.calls = calls;
     this.memory = memory;
     this.messageBytesMax = messageBytesMax;
@@ -66,7 +69,7 @@ final class GrpcRequests implements StreamHandler {
     stream.cancelAfter(timeoutNanos);
     CallAccount account = new CallAccount(memory, headers.sizeBytes());
     GrpcCall call = new GrpcCall(client, stream, headers, timeoutNanos, account);
-    GrpcReceiver receiver = new GrpcReceiver(call, new MessageReader(account, messageBytesMax, gzip));
+    GrpcReceiver receiver = new GrpcReceiver(call, new MessageReader(account, messageBytesMax, gzip), largeRequests);
     receiver.start(calls);
     return receiver;
   }

@@ -71,6 +71,12 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
     keepAlive.disableTimeout();
   }
 
+  /// While windows are narrow, a stream receives only little beyond what its listener has read or
+  /// [Http2Stream#expect]s.
+  public void narrowWindows(boolean isNarrow) {
+    streams.narrowReceiveWindow(isNarrow);
+  }
+
   @Override
   public void drain() {
     gracefulClose.start(keepAlive.silentNanos());

@@ -82,8 +82,11 @@ public final class Http2Stream {
   }
 
   /// The client has announced a request of this size, which the listener is reading.
-  public void expect(long requestBytes) {
+  ///
+  /// @param missingBytes what the listener has not read of it yet
+  public void expect(long requestBytes, int missingBytes) {
     table.fitReceiveWindow(requestBytes);
+    input.expect(missingBytes);
   }
 
   /// Has the data that the listener left unread offered again, soon.
@@ -155,7 +158,7 @@ public final class Http2Stream {
     }
   }
 
-  private void deferEvents() {
+  void deferEvents() {
     if (!eventsDeferred) {
       eventsDeferred = true;
       flusher.defer(this);

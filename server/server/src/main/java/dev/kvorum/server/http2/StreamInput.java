@@ -15,10 +15,13 @@ final class StreamInput {
   /// -1 if the request does not state its length.
   private final long contentLength;
 
-  /// What the client has sent, and has not been given back by a window update.
+  /// What the client has sent, and has not been given back by a window update. Negative after [#expect].
   private int usedWindowBytes;
 
   private long receivedBytes;
+
+  /// The rest of the request that the listener is reading.
+  private int expectedBytes;
   /// An unpooled heap buffer. Its capacity is charged to [#budget].
   private ByteBuf unread = Unpooled.EMPTY_BUFFER;
   private boolean ended;
@@ -48,7 +51,7 @@ final class StreamInput {
     receivedBytes += count;
     if (ended) {
       stream.reset(Http2Error.STREAM_CLOSED);
-    } else if (usedWindowBytes > table.receiveWindowBytes()) {
+    } else if (usedWindowBytes > table.widestReceiveWindowBytes()) {
       stream.reset(Http2Error.FLOW_CONTROL_ERROR);
     } else if (contentLength >= 0 && (endOfStream ? receivedBytes != contentLength : receivedBytes > contentLength)) {
       stream.reset(Http2Error.PROTOCOL_ERROR);
@@ -64,6 +67,11 @@ final class StreamInput {
     }
   }
 
+  /// Lets the client send the rest of a request at once, although the window is narrow.
+  void expect(int missingBytes) {
+    expectedBytes = missingBytes;
+  }
+
   void offerUnreadData() {
     if (hasUnreadData()) {
       stream.listener().onData(unread);
@@ -71,6 +79,8 @@ final class StreamInput {
         releaseUnread();
       }
       afterReading();
+    } else if (!ended) {
+      updateWindow();
     }
   }
 
@@ -81,7 +91,8 @@ final class StreamInput {
 
   private void keep(ByteBuf data) {
     if (unread.writableBytes() < data.readableBytes()) {
-      int capacity = Math.min(table.receiveWindowBytes(), 2 * unread.readableBytes() + data.readableBytes());
+      int needed = unread.readableBytes() + data.readableBytes();
+      int capacity = Math.max(needed, Math.min(table.widestReceiveWindowBytes(), needed + unread.readableBytes()));
       ByteBuf kept = unread;
       releaseUnread(); // first, or both buffers together could exceed the free window
       if (!budget.tryTake(capacity)) {
@@ -112,10 +123,13 @@ final class StreamInput {
   }
 
   private void updateWindow() {
+    int window = table.receiveWindowBytes();
     int readBytes = usedWindowBytes - unread.readableBytes();
-    if (readBytes >= table.receiveWindowBytes() / 4) {
-      usedWindowBytes -= readBytes;
-      frames.windowUpdate(stream.id, readBytes);
+    int lackingBytes = window < table.widestReceiveWindowBytes() ? expectedBytes - (window - readBytes) : 0;
+    int increment = Math.max(readBytes >= window / 4 ? readBytes : 0, lackingBytes);
+    if (increment > 0) {
+      usedWindowBytes -= increment;
+      frames.windowUpdate(stream.id, increment);
     }
   }
 }

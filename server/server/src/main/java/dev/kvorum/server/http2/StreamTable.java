@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The open streams of a connection, and the values with which a new one starts.
 final class StreamTable {
+  static final int NARROW_WINDOW_BYTES = 16 * 1024;
+
   final StreamDeadlines deadlines;
   /// For the data that streams have not read yet. The first window is free, so that watch and keep-alive streams
   /// survive a full budget.
@@ -23,6 +25,7 @@ final class StreamTable {
   private final int receiveWindowBytesMax;
   private int receiveWindowBytes;
   private int sendWindowBytes = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
+  private boolean isNarrow;
   private int lastId;
   private int highestResetId;
   /// Set when no more streams are accepted.
@@ -48,12 +51,25 @@ final class StreamTable {
 
   /// How much a client may send on a stream beyond what the stream has read.
   int receiveWindowBytes() {
+    return isNarrow ? NARROW_WINDOW_BYTES : receiveWindowBytes;
+  }
+
+  /// The same before the window was narrowed. A client can have sent that much before it knew.
+  int widestReceiveWindowBytes() {
     return receiveWindowBytes;
+  }
+
+  void narrowReceiveWindow(boolean narrow) {
+    if (narrow != isNarrow) {
+      isNarrow = narrow;
+      flusher.frames.streamWindow(receiveWindowBytes());
+      open.values().forEach(Http2Stream::deferEvents); // which updates their windows, or one could be left without any
+    }
   }
 
   /// Enlarges the receive window of all streams, so that a request of this size takes one round trip.
   void fitReceiveWindow(long requestBytes) {
-    if (requestBytes > receiveWindowBytes && receiveWindowBytes < receiveWindowBytesMax) {
+    if (!isNarrow && requestBytes > receiveWindowBytes && receiveWindowBytes < receiveWindowBytesMax) {
       receiveWindowBytes = (int) Math.min(receiveWindowBytesMax, 2 * Math.min(requestBytes, receiveWindowBytesMax));
       flusher.frames.streamWindow(receiveWindowBytes);
     }
