@@ -146,7 +146,7 @@ final class Replica {
     this.raftLoop =
         new RaftLoop(
             context, config, boot.node(), boot.log(), logLoop, applyLoop, snapshotSending, ids, waiters,
-            jobs.memory(), fairness, this::haltRaft);
+            jobs.memory(), fairness, state::view, this::haltRaft);
 
     this.headers = new Headers(boot.clusterId(), memberId, () -> raftLoop.status().term());
     this.proposals = new Proposals(config, ids, waiters, raftLoop, applyLoop, jobs.memory(), times, state, fairness);

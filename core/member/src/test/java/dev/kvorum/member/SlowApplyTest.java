@@ -3,20 +3,13 @@ package dev.kvorum.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.kvorum.api.Encoded;
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
-import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disks;
 import dev.kvorum.member.call.Caller;
-import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
-import dev.kvorum.state.request.Request;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,10 +42,7 @@ class SlowApplyTest {
       Member member = live.member;
       live.grant(LEASE, 3_600);
       live.put("leased", "v", LEASE);
-      try (Hold hold = new Hold()) {
-        // A range of keys is applied on the apply loop's own thread, so no other loop is held with it.
-        member.kv().deleteRange(Request.DeleteRange.of(Bytes.utf8("x"), Bytes.utf8("y")), Caller.LOCAL, hold);
-        hold.begun.get(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS);
+      try (var _ = new HeldApplyLoop(member)) {
         for (int i = 0; i <= LAG_MAX; i++) {
           var _ = live.putSoon("k", "v");
         }
@@ -69,28 +59,6 @@ class SlowApplyTest {
   private static long keys(Member member) {
     try (KvView view = member.view()) {
       return view.count(KeyRange.all(), 0);
-    }
-  }
-
-  /// Keeps the apply loop, which brings the answer, until it is closed.
-  private static final class Hold implements Reply<Encoded>, AutoCloseable {
-    final CompletableFuture<Encoded> begun = new CompletableFuture<>();
-    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
-
-    @Override
-    public void complete(Encoded answer) {
-      begun.complete(answer);
-      closed.join();
-    }
-
-    @Override
-    public void refuse(EtcdException why) {
-      begun.completeExceptionally(why);
-    }
-
-    @Override
-    public void close() {
-      closed.complete(true);
     }
   }
 }

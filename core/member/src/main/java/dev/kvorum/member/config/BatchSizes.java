@@ -25,7 +25,7 @@ public record BatchSizes(
     int windowCost,
     int waitingRequests) {
   public static final BatchSizes DEFAULT =
-      new BatchSizes(2_000, 16, 1_000, 100, 128, StateOptions.CHANGES_HELD_MAX, 2_000, 256 * 1024, 32_768);
+      new BatchSizes(2_000, 16, 1_000, 100, 128, StateOptions.CHANGES_HELD_MAX, 2_000, 128 * 1024, 32_768);
 
   /// With the default limits of fair admission.
   public static BatchSizes of(

@@ -18,6 +18,7 @@ final class PendingProposal extends Ticket {
   /// The only term in which it may enter the log, with this member leading; or [RaftLoop#ANY_TERM].
   final long leadership;
 
+  final boolean isCostly;
   final BooleanSupplier isCancelled;
 
   /// Set by the apply loop, before [RaftLoop#ended]. Null if the proposal was not applied.
@@ -35,11 +36,12 @@ final class PendingProposal extends Ticket {
     static final Source MEMBER = new Source(ClientId.MEMBER, RequestTrace.NONE, () -> false);
   }
 
-  PendingProposal(Bytes data, long id, long leadership, Source source, ProposalCost cost) {
+  PendingProposal(Bytes data, long id, long leadership, Source source, ProposalCost cost, boolean isCostly) {
     super(source.client(), cost.resource(), cost.total(), cost.total(), source.trace());
     this.data = data;
     this.id = id;
     this.leadership = leadership;
+    this.isCostly = isCostly;
     this.isCancelled = source.isCancelled();
   }
 }

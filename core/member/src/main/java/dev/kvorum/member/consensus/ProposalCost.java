@@ -1,6 +1,7 @@
 package dev.kvorum.member.consensus;
 
 import dev.kvorum.member.call.Resource;
+import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.request.Compare;
@@ -20,8 +21,11 @@ record ProposalCost(long ofLog, long ofApply) {
 
   private static final int OPERATION = 256;
   private static final int DELETED_KEY = 256;
-  private static final int COMPARED_KEY = 32;
-  private static final int COMPARED_RECORD = 128;
+  private static final int COMPARED_KEY = 4;
+  private static final int COMPARED_RECORD = 256;
+
+  /// With the default window, that is the deletion of 16,384 keys.
+  private static final long COSTLY_WINDOWS = 32;
 
   /// @param views asked only for a request with a range
   static ProposalCost of(Request request, int bytes, Supplier<KvView> views) {
@@ -30,6 +34,11 @@ record ProposalCost(long ofLog, long ofApply) {
 
   long total() {
     return ofLog + ofApply;
+  }
+
+  /// See [CostlyProposals].
+  boolean isCostly(MemberConfig config) {
+    return config.requests().isFair() && ofApply >= COSTLY_WINDOWS * config.batches().windowCost();
   }
 
   Resource resource() {

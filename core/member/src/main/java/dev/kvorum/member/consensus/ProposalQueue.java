@@ -38,11 +38,15 @@ final class ProposalQueue {
   private final RawNode node;
   private final MemberConfig config;
   private final WriteBacklog backlog;
+  private final CostlyProposals costly;
   private final MemoryBudget memory;
   private final Waiters waiters;
   private final Clock clock;
   private final ProposalWindow window;
-  private final FairGate<PendingProposal> gate;
+  private final FairGate<PendingProposal> ordinaryGate;
+
+  /// Costly proposals enter one at a time, and outside the window, because they wait again in [CostlyProposals].
+  private final FairGate<PendingProposal> costlyGate;
 
   private final List<PendingProposal> arrived = new ArrayList<>();
   private final List<PendingProposal> batch = new ArrayList<>();
@@ -56,17 +60,19 @@ final class ProposalQueue {
   private long lead;
 
   ProposalQueue(
-      RawNode node, MemberConfig config, WriteBacklog backlog, MemoryBudget memory, Waiters waiters,
-      Fairness fairness) {
+      RawNode node, MemberConfig config, WriteBacklog backlog, CostlyProposals costly, MemoryBudget memory,
+      Waiters waiters, Fairness fairness) {
     this.node = node;
     this.config = config;
     this.backlog = backlog;
+    this.costly = costly;
     this.memory = memory;
     this.waiters = waiters;
     this.clock = fairness.clock();
     this.window = new ProposalWindow(config.batches().windowCost(), clock.nanos());
     LongSupplier capacity = fairness.isEnabled() ? window::size : () -> Long.MAX_VALUE;
-    this.gate = new FairGate<>(fairness, capacity, config.batches().waitingRequests());
+    this.ordinaryGate = new FairGate<>(fairness, capacity, config.batches().waitingRequests());
+    this.costlyGate = new FairGate<>(fairness, () -> 0, config.batches().waitingRequests());
   }
 
   void add(PendingProposal proposal) {
@@ -86,17 +92,18 @@ final class ProposalQueue {
       release(proposal -> true); // they may be lost
     }
     if (lead != 0) {
-      addWaiting();
+      addWaiting(ordinaryGate);
+      addWaiting(costlyGate);
     }
     for (PendingProposal proposal : arrived) {
-      if (lead != 0 && fitsBacklog(proposal) && gate.tryEnter(proposal)) {
+      if (lead != 0 && fitsBacklog(proposal) && gateOf(proposal).tryEnter(proposal)) {
         addToBatch(proposal);
       } else {
         startWaiting(proposal);
       }
     }
     arrived.clear();
-    if (gate.waitingCount() > 0 && !gate.hasRoom()) {
+    if (ordinaryGate.waitingCount() > 0 && !ordinaryGate.hasRoom()) {
       window.full();
     }
     proposeBatch();
@@ -106,11 +113,11 @@ final class ProposalQueue {
     long now = ended.isEmpty() ? 0 : clock.nanos();
     for (PendingProposal proposal = ended.poll(); proposal != null; proposal = ended.poll()) {
       proposal.hasEnded = true;
-      gate.leave(proposal);
+      gateOf(proposal).leave(proposal);
       CommitTime committed = proposal.committed;
-      if (inRaft.remove(proposal) && committed != null) {
+      if (inRaft.remove(proposal) && committed != null && !proposal.isCostly) {
         long passedCost = backlog.appliedCost() - proposal.appliedCostWhenSent;
-        window.measure(new Sample(proposal.cost(), proposal.sentNanos, committed.atNanos(), now, passedCost), members);
+        window.measure(new Sample(proposal.cost(), proposal.sentNanos, committed, now, passedCost), members);
       }
     }
   }
@@ -119,15 +126,18 @@ final class ProposalQueue {
   private void release(Predicate<PendingProposal> mayBeLost) {
     for (Iterator<PendingProposal> all = inRaft.iterator(); all.hasNext(); ) {
       PendingProposal proposal = all.next();
-      if (!mayBeLost.test(proposal)) {
-        return;
+      if (mayBeLost.test(proposal)) {
+        all.remove();
+        gateOf(proposal).leave(proposal);
       }
-      all.remove();
-      gate.leave(proposal);
     }
   }
 
-  private void addWaiting() {
+  private FairGate<PendingProposal> gateOf(PendingProposal proposal) {
+    return proposal.isCostly ? costlyGate : ordinaryGate;
+  }
+
+  private void addWaiting(FairGate<PendingProposal> gate) {
     for (PendingProposal next = gate.next(); next != null && gate.hasRoom() && fitsBacklog(next); next = gate.next()) {
       gate.enterNext();
       memory.give(next.data.size());
@@ -149,6 +159,10 @@ final class ProposalQueue {
       refuse(entry, EtcdException.of(EtcdError.LEADER_CHANGED));
       return;
     }
+    if (costly.tryHold(entry)) {
+      markSent(entry, clock.nanos());
+      return;
+    }
     if (batchBytes + entry.data.size() > BATCH_BYTES_MAX) {
       proposeBatch();
     }
@@ -162,30 +176,32 @@ final class ProposalQueue {
     }
     List<Bytes> data = new ArrayList<>(batch.size());
     long now = clock.nanos();
-    long appliedCost = backlog.appliedCost();
     for (PendingProposal proposal : batch) {
-      proposal.trace().enter(RequestTrace.Phase.COMMIT, now);
-      proposal.sentNanos = now;
-      proposal.appliedCostWhenSent = appliedCost;
+      markSent(proposal, now);
       data.add(proposal.data);
     }
     long before = node.lastIndex();
     StepResult result = node.propose(data);
     backlog.count(before, batch.size(), batchBytes);
-    if (result.isOk()) {
-      inRaft.addAll(batch);
-    } else {
+    if (!result.isOk()) {
       batch.forEach(proposal -> refuse(proposal, EtcdException.of(GrpcCode.UNKNOWN, result.text())));
     }
     batch.clear();
     batchBytes = 0;
   }
 
+  private void markSent(PendingProposal proposal, long nowNanos) {
+    proposal.trace().enter(RequestTrace.Phase.COMMIT, nowNanos);
+    proposal.sentNanos = nowNanos;
+    proposal.appliedCostWhenSent = backlog.appliedCost();
+    inRaft.add(proposal);
+  }
+
   private void startWaiting(PendingProposal proposal) {
     int bytes = proposal.data.size();
     if (!(WriteBacklog.isSmall(bytes) ? memory.tryTake(bytes) : memory.tryTakeForLargeRequest(bytes))) {
       refuse(proposal, MemoryBudget.refusal());
-    } else if (!gate.tryWait(proposal)) {
+    } else if (!gateOf(proposal).tryWait(proposal)) {
       memory.give(bytes);
       refuse(proposal, MemoryBudget.refusal());
     }
@@ -196,17 +212,18 @@ final class ProposalQueue {
   }
 
   private void drop(PendingProposal proposal) {
-    gate.countDrop(proposal);
+    gateOf(proposal).countDrop(proposal);
     refuse(proposal, CANCELLED);
   }
 
   private void refuse(PendingProposal proposal, EtcdException why) {
-    gate.leave(proposal);
+    gateOf(proposal).leave(proposal);
     waiters.refuse(proposal.id, why);
   }
 
   private List<PendingProposal> removeWaiting(Predicate<PendingProposal> isUnwanted) {
-    List<PendingProposal> removed = gate.removeWaiting(isUnwanted);
+    List<PendingProposal> removed = new ArrayList<>(ordinaryGate.removeWaiting(isUnwanted));
+    removed.addAll(costlyGate.removeWaiting(isUnwanted));
     removed.forEach(proposal -> memory.give(proposal.data.size()));
     return removed;
   }
@@ -221,20 +238,20 @@ final class ProposalQueue {
     long now = clock.nanos();
     long electionNanos = config.raft().electionNanos();
     if (!node.isLeader() && node.applied() == node.committed()) {
-      release(proposal -> now - proposal.sentNanos >= electionNanos); // lost on the way to the leader
+      release(one -> !one.isCostly && now - one.sentNanos >= electionNanos); // lost on the way to the leader
     }
     removeWaiting(ProposalQueue::isAbandoned).forEach(this::drop);
-    PendingProposal next = gate.next();
-    if (next == null || node.lead() == 0) {
+    if (node.lead() == 0) {
       stalledTicks = 0;
       return;
     }
-    stalledTicks = fitsBacklog(next) ? 0 : stalledTicks + 1;
+    PendingProposal next = ordinaryGate.next();
+    stalledTicks = next == null || fitsBacklog(next) ? 0 : stalledTicks + 1;
     boolean isStalled = stalledTicks >= config.raft().electionTicks(); // as with a hung disk
     long waitNanosMax = config.requestTimeoutNanos() - electionNanos;
     for (PendingProposal late :
         removeWaiting(one -> now - one.waitingSinceNanos() >= waitNanosMax || isStalled && !fitsBacklog(one))) {
-      gate.countRefusal(late);
+      gateOf(late).countRefusal(late);
       refuse(late, MemoryBudget.refusal());
     }
   }

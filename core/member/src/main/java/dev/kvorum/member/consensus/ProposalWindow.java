@@ -1,13 +1,14 @@
 package dev.kvorum.member.consensus;
 
+import dev.kvorum.member.apply.CommitTime;
 import java.util.concurrent.TimeUnit;
 
 /// How much of this member's proposals may be in Raft at a time, in units of [ProposalCost]. Owned by the raft loop.
 ///
 /// What is in Raft can no longer be reordered, so the window is only as large as distance and disks require. It is
 /// adjusted once per round trip, like a delay-based congestion window. The aim is that a proposal is applied within
-/// twice the *base time*, which is the shortest time to commit one. The proposals of all members add to the measured
-/// time, so the members need not tell each other about their clients.
+/// twice the *base time*, which is the shortest time to commit one, or the WAL's average time if that is longer. The
+/// proposals of all members add to the measured time, so the members need not tell each other about their clients.
 ///
 /// The base time can fall at any moment. It rises, as it must when a disk becomes slower, only while all members seem
 /// to be at the smallest window. Otherwise each member would take the queues of the others for the base time.
@@ -22,6 +23,8 @@ final class ProposalWindow {
   /// The base time is the minimum of this period and the one before.
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+  private static final int WAL_AVERAGE_ROUNDS = 8;
+
   private final long sizeMin;
   private long size;
   private boolean wasFull;
@@ -32,10 +35,14 @@ final class ProposalWindow {
   private long baseNanos;
   private long previousBaseNanos;
 
+  /// The syncs of a busy disk vary too much for their minimum to say how large a batch must be.
+  private long walAverageNanos;
+  private long walNanos;
+
   /// One applied proposal.
   ///
   /// @param passedCost of all entries that this member applied while the proposal was in Raft
-  record Sample(long cost, long sentNanos, long committedNanos, long appliedNanos, long passedCost) {}
+  record Sample(long cost, long sentNanos, CommitTime committed, long appliedNanos, long passedCost) {}
 
   ProposalWindow(long sizeMin, long nowNanos) {
     this.sizeMin = sizeMin;
@@ -59,7 +66,8 @@ final class ProposalWindow {
     if (sample.sentNanos() - roundStartNanos < 0) {
       return;
     }
-    double aimNanos = GAIN * (double) Math.min(baseNanos, previousBaseNanos);
+    measureWal(sample, members);
+    double aimNanos = GAIN * (double) Math.max(walNanos, Math.min(baseNanos, previousBaseNanos));
     double factor = aimNanos / Math.max(1, sample.appliedNanos() - sample.sentNanos());
     long wanted = Math.max((long) (size * factor), sample.passedCost() / members / 2);
     size = Math.clamp(Math.clamp(wanted, size / GAIN, wasFull ? size * GAIN : size), sizeMin, SIZE_MAX);
@@ -67,8 +75,14 @@ final class ProposalWindow {
     wasFull = false;
   }
 
+  /// Large batches take long because of their size, so they cannot raise [#walNanos].
+  private void measureWal(Sample sample, int members) {
+    walAverageNanos += (sample.committed().walNanos() - walAverageNanos) / WAL_AVERAGE_ROUNDS;
+    walNanos = sample.passedCost() <= 2 * sizeMin * members ? walAverageNanos : Math.min(walNanos, walAverageNanos);
+  }
+
   private void measureBase(Sample sample, int members) {
-    long nanos = sample.committedNanos() - sample.sentNanos();
+    long nanos = sample.committed().atNanos() - sample.sentNanos();
     long shortLogCost = members * (sizeMin + sample.cost()) * 3 / 2;
     boolean isLogShort = size <= Math.max(sizeMin, sample.cost()) && sample.passedCost() <= shortLogCost;
     if (isLogShort && (baseNanos == 0 || sample.appliedNanos() - periodStartNanos >= PERIOD_NANOS)) {

@@ -128,9 +128,9 @@ public final class Proposals {
       return;
     }
     RequestTrace trace = source.trace();
+    ProposalCost cost = ProposalCost.of(request, data.length, state::view);
     PendingProposal proposal =
-        new PendingProposal(
-            Bytes.wrap(data), id, leadership, source, ProposalCost.of(request, data.length, state::view));
+        new PendingProposal(Bytes.wrap(data), id, leadership, source, cost, cost.isCostly(config));
     waiters.park(
         id,
         new Waiter() {

@@ -31,6 +31,7 @@ import dev.kvorum.raft.ReadState;
 import dev.kvorum.raft.Ready;
 import dev.kvorum.raft.Status;
 import dev.kvorum.raft.StepResult;
+import dev.kvorum.state.keys.KvView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,7 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Owns the raft node and nothing else.
@@ -79,6 +81,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final ConfChangeFence fence;
   private final OwnRemoval ownRemoval;
   private final WriteBacklog backlog;
+  private final CostlyProposals costly;
   private final ProposalQueue proposals;
   private final ForwardedProposals forwarded;
   private final Standby standby;
@@ -122,6 +125,7 @@ public final class RaftLoop implements ApplyLoop.Source {
       Waiters waiters,
       StateMemory stateMemory,
       Fairness fairness,
+      Supplier<KvView> views,
       Halt halt) {
     this.world = context.world();
     this.config = config;
@@ -153,7 +157,8 @@ public final class RaftLoop implements ApplyLoop.Source {
             .loop("raft", OFFERED_MAX, this::afterBatch, failure -> halt.because("raft loop", failure));
     int electionTicks = config.raft().electionTicks();
     this.backlog = new WriteBacklog(node, context.memory(), stateMemory);
-    this.proposals = new ProposalQueue(node, config, backlog, context.memory(), waiters, fairness);
+    this.costly = new CostlyProposals(node, backlog, config, world.clock(), views, loop);
+    this.proposals = new ProposalQueue(node, config, backlog, costly, context.memory(), waiters, fairness);
     this.forwarded = new ForwardedProposals(node, backlog, context.memory(), electionTicks);
     this.standby = new Standby(node, links, world.clock());
     this.fastElection = new FastElection(node, config.raft(), loop, standby);
@@ -317,7 +322,7 @@ public final class RaftLoop implements ApplyLoop.Source {
       return; // despite its name, etcd's failpoint drops every message that a stream brings
     }
     if (message instanceof Message.Propose proposal) {
-      loop.offerShort(() -> forwarded.receive(proposal));
+      loop.offerShort(() -> receiveForwarded(proposal));
     } else if (received.incrementAndGet() <= RECEIVED_MAX) {
       loop.executeShort(
           () -> {
@@ -326,6 +331,13 @@ public final class RaftLoop implements ApplyLoop.Source {
           });
     } else {
       received.decrementAndGet();
+    }
+  }
+
+  private void receiveForwarded(Message.Propose proposal) {
+    Message.Propose others = costly.holdCostly(proposal);
+    if (others != null) {
+      forwarded.receive(others);
     }
   }
 
@@ -569,6 +581,7 @@ public final class RaftLoop implements ApplyLoop.Source {
       proposeChanges();
     }
     proposals.propose();
+    costly.release();
   }
 
   private void proposeChanges() {

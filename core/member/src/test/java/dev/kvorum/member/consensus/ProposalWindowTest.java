@@ -2,6 +2,7 @@ package dev.kvorum.member.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.member.apply.CommitTime;
 import dev.kvorum.member.config.BatchSizes;
 import dev.kvorum.member.consensus.ProposalWindow.Sample;
 import java.util.List;
@@ -27,6 +28,10 @@ class ProposalWindowTest {
     return Stream.generate(() -> new ProposalWindow(SIZE_MIN, 0)).limit(count).toList();
   }
 
+  private static Sample sample(long sentNanos, long appliedNanos, long walNanos, long passedCost) {
+    return new Sample(COST, sentNanos, new CommitTime(appliedNanos, walNanos), appliedNanos, passedCost);
+  }
+
   private void run(List<ProposalWindow> members, long delayNanos, int rounds) {
     for (int i = 0; i < rounds; i++) {
       long inRaft = members.stream().mapToLong(ProposalWindow::size).sum();
@@ -36,7 +41,7 @@ class ProposalWindowTest {
       now += latencyNanos;
       for (ProposalWindow member : members) {
         member.full();
-        member.measure(new Sample(COST, sent, now, now, inRaft), 3);
+        member.measure(sample(sent, now, 0, inRaft), 3);
       }
     }
   }
@@ -58,7 +63,7 @@ class ProposalWindowTest {
     assertThat(utilization).isEqualTo(1);
 
     run(members, MILLI, 1);
-    members.forEach(member -> member.measure(new Sample(COST, now - MILLI, now, now, 0), 3));
+    members.forEach(member -> member.measure(sample(now - MILLI, now, 0, 0), 3));
     run(members, MILLI, 20);
     assertThat(members).allMatch(member -> member.size() == SIZE_MIN);
   }
@@ -80,7 +85,7 @@ class ProposalWindowTest {
     ProposalWindow window = new ProposalWindow(SIZE_MIN, 0);
     for (long sent = 0; sent < 1_000 * MILLI; sent += 100 * MILLI) {
       window.full();
-      window.measure(new Sample(COST, sent, sent + 100 * MILLI, sent + 100 * MILLI, 12 << 20), 3);
+      window.measure(sample(sent, sent + 100 * MILLI, 0, 12 << 20), 3);
     }
 
     assertThat(window.size()).isEqualTo(2 << 20);
@@ -89,16 +94,29 @@ class ProposalWindowTest {
   @Test
   void aNewMemberCanMeasureBeforeItKnowsTheVoters() {
     ProposalWindow window = new ProposalWindow(SIZE_MIN, 0);
-    window.measure(new Sample(COST, 0, MILLI, MILLI, COST), 0);
+    window.measure(sample(0, MILLI, 0, COST), 0);
 
     assertThat(window.size()).isEqualTo(SIZE_MIN);
+  }
+
+  @Test
+  void aDiskWhoseSyncsAreOnlyRarelyFastGetsLargeBatches() {
+    ProposalWindow window = new ProposalWindow(SIZE_MIN, 0);
+    for (int round = 0; round < 100; round++) {
+      long syncNanos = round % 4 == 0 ? MILLI : 30 * MILLI;
+      window.full();
+      window.measure(sample(now, now + syncNanos, syncNanos, window.size()), 3);
+      now += syncNanos;
+    }
+
+    assertThat(window.size()).isGreaterThan(16 * SIZE_MIN);
   }
 
   @Test
   void aWindowThatIsNotUsedDoesNotGrow() {
     ProposalWindow window = new ProposalWindow(SIZE_MIN, 0);
     for (long sent = 0; sent < 1_000 * MILLI; sent += MILLI) {
-      window.measure(new Sample(COST, sent, sent + MILLI, sent + MILLI, COST), 3);
+      window.measure(sample(sent, sent + MILLI, 0, COST), 3);
     }
 
     assertThat(window.size()).isEqualTo(SIZE_MIN);
