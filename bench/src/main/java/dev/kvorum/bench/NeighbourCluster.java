@@ -2,7 +2,6 @@ package dev.kvorum.bench;
 
 import dev.kvorum.bench.NeighbourResult.Noisy;
 import dev.kvorum.bench.NeighbourResult.Quiet;
-import dev.kvorum.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,8 +45,7 @@ final class NeighbourCluster implements AutoCloseable {
   void start(List<String> flags) throws IOException, InterruptedException {
     Files.createDirectory(certificates);
     for (ServerProcess member : cluster.members()) {
-      tlsUrls.put(member, "https://127.0.0.1:" + Ports.reserve());
-      member.addMutualTlsUrl(tlsUrls.get(member), certificates);
+      tlsUrls.put(member, member.addMutualTlsUrl(certificates));
       member.addFlags(flags);
     }
     admin = launch("admin", Neighbour.NONE, cluster.members());

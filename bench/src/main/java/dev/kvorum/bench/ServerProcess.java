@@ -96,10 +96,10 @@ final class ServerProcess implements Server {
     requireCertificates("--peer-", certificates);
   }
 
-  /// Before the first start: a second client port, with mutual TLS as in [#useMutualTls].
-  void addMutualTlsUrl(String url, Path certificates) {
-    addFlags(List.of("--listen-client-urls=" + node.listenPort().url() + "," + url));
+  /// Before the first start: a second client port, with mutual TLS as in [#useMutualTls]. Returns its URL.
+  String addMutualTlsUrl(Path certificates) {
     requireCertificates("--", certificates);
+    return node.addClientTlsUrl();
   }
 
   private void requireCertificates(String flagPrefix, Path certificates) {

@@ -93,6 +93,14 @@ public final class Node extends ChildProcess {
     return this;
   }
 
+  /// Adds a second client port with TLS and without a distance, and returns its URL. The flags must provide the
+  /// certificate.
+  public String addClientTlsUrl() {
+    String url = new ClientPort(host.address(), Ports.reserve(), true).url();
+    addFlags(List.of("--listen-client-urls=" + listenPort().url() + "," + url));
+    return url;
+  }
+
   /// Gives the peer URL the scheme `https`. The flags must provide the certificate.
   public void usePeerTls() {
     hasPeerTls = true;
