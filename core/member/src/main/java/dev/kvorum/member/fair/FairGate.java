@@ -67,9 +67,8 @@ public final class FairGate<T extends Ticket> {
 
   /// @return false if the request is to be refused, because its client has its share of the queue
   public boolean tryWait(T ticket) {
-    int free = waitingMax - waiting.size();
     ClientId client = ticket.client;
-    if (free <= 0 || !Holdings.isWithinShare(waiting.sizeOfClient(client), waiting.sizeOfConnection(client), free)) {
+    if (!mayWait(client)) {
       countRefusal(ticket);
       return false;
     }
@@ -79,6 +78,15 @@ public final class FairGate<T extends Ticket> {
     ticket.trace.waiting(ticket.resource, ticket.waitingSinceNanos);
     delays.waiting(ticket.resource);
     return true;
+  }
+
+  /// A connection's first request may wait whatever its client's other connections hold, up to twice the limit.
+  private boolean mayWait(ClientId client) {
+    int free = waitingMax - waiting.size();
+    int ofConnection = waiting.sizeOfConnection(client);
+    return ofConnection == 0
+        ? free > -waitingMax
+        : Holdings.isWithinShare(waiting.sizeOfClient(client), ofConnection, free);
   }
 
   public boolean hasRoom() {

@@ -85,6 +85,25 @@ class FairSlotsTest {
   }
 
   @Test
+  void aQuietConnectionMayWaitWhenTheOtherConnectionsOfItsClientHaveFilledTheirShare() {
+    for (int port = 10; port < 16; port++) {
+      submit(caller("10.0.0.1:" + port), "noisy", 200);
+    }
+    submit(SAME_HOST, "quiet", 1);
+
+    assertThat(refused).containsOnly("noisy: etcdserver: too many requests");
+  }
+
+  @Test
+  void manyConnectionsCannotMakeTheQueueEndless() {
+    for (int port = 0; port < 1_000; port++) {
+      submit(caller("10.0.0.1:" + port), "noisy", 1);
+    }
+
+    assertThat(slots.waitingCount()).isEqualTo(200);
+  }
+
+  @Test
   void timeBeyondTheEstimateIsCharged() {
     submit(NOISY, "noisy", 5);
     submit(QUIET, "quiet", 20);
