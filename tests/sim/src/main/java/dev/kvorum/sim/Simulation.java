@@ -8,6 +8,7 @@ import dev.kvorum.sim.client.KvClient;
 import dev.kvorum.sim.client.LeaseClient;
 import dev.kvorum.sim.client.MaintenanceClient;
 import dev.kvorum.sim.client.Memory;
+import dev.kvorum.sim.client.NoisyBursts;
 import dev.kvorum.sim.client.ReconfigClient;
 import dev.kvorum.sim.client.Requests;
 import dev.kvorum.sim.client.RightsClient;
@@ -78,6 +79,7 @@ public final class Simulation {
   private final SnapshotClient backups;
   private final SelfHealing selfHealing;
   private final @Nullable BackupRun backupRun;
+  private final NoisyBursts noise;
   private final SplittableRandom random;
   private boolean examined;
 
@@ -154,9 +156,18 @@ public final class Simulation {
     SplittableRandom rights = root.split();
     if (rights.nextInt(GUARDED_ONE_IN) == 0) {
       new RightsClient(cluster, rights).begin();
+    } else {
+      cluster.useAnonymousClients();
     }
     SplittableRandom backup = root.split();
     this.backupRun = backup.nextInt(BACKUP_ONE_IN) == 0 ? new BackupRun(cluster, backup) : null;
+    this.noise = new NoisyBursts(cluster, trouble, root.split(), memory, requests);
+    if (scenario.hasNoiseAmongFaults()) {
+      noise.begin();
+    }
+    if (!scenario.noise().isFair()) {
+      cluster.count("run: fair admission off");
+    }
   }
 
   /// Plays `seed`.
@@ -172,10 +183,13 @@ public final class Simulation {
       simulation.parts();
       finding = simulation.acts();
       if (finding == null) {
-        Judges judges = simulation.judges();
+        Judges judges = judges(simulation.cluster, simulation.memory);
         revision = judges.judge().revision();
         judges.excuses().forEach(simulation.cluster::excuse);
         finding = simulation.copiedVolumes();
+      }
+      if (finding == null) {
+        finding = simulation.starvation();
       }
     } catch (Finding.Found found) {
       finding = Objects.requireNonNullElse(simulation.cluster.finding(), found.finding());
@@ -199,9 +213,9 @@ public final class Simulation {
     return outcome;
   }
 
-  private Judges judges() {
+  static Judges judges(Cluster cluster, Memory memory) {
     return new Judges(
-        memory, scenario.drift(), cluster.logs().history(), cluster.logs().revocations(), cluster::stalledNanos);
+        memory, cluster.scenario().drift(), cluster.logs().history(), cluster.logs().revocations(), cluster::stalledNanos);
   }
 
   /// What comes before: parts of a member, each alone.
@@ -221,6 +235,15 @@ public final class Simulation {
     copied.end();
     copied.counts().keySet().stream().filter(what -> what.startsWith("fault")).forEach(cluster::count);
     return copied.finding();
+  }
+
+  private @Nullable Finding starvation() {
+    if (!scenario.hasStarvationRun()) {
+      return null;
+    }
+    Cluster calm = StarvationRun.play(scenario, random.split(), trace);
+    calm.counts().keySet().forEach(cluster::countOnce);
+    return calm.finding();
   }
 
   private @Nullable Finding acts() {
@@ -262,6 +285,7 @@ public final class Simulation {
     if (scenario.selfHeals() && cluster.finding() == null) {
       selfHealing.end();
     }
+    cluster.admissionJudge().judgeLogs();
     return cluster.finding();
   }
 
@@ -310,6 +334,7 @@ public final class Simulation {
       leaderIsSlow();
     }
     waitFor("clients come to an end", PROGRESS_NANOS, () -> clients.stream().allMatch(KvClient::isDone));
+    waitFor("the noise ends", PROGRESS_NANOS, () -> !noise.isBursting());
     waitFor("leases end", leasesEndNanos() + PROGRESS_NANOS, () -> staying(core).stream().allMatch(node -> operator.countLeases(node) == 0));
     waitFor("the operator is content", PROGRESS_NANOS, space::keepsKeys);
     if (random.nextBoolean()) {
@@ -337,6 +362,8 @@ public final class Simulation {
     for (Node node : staying(core)) {
       waitFor(node.name() + " is backed up", PROGRESS_NANOS, () -> isRemoved(node) || backups.take(node));
     }
+    watchers.forEach(WatchClient::end);
+    staying(core).forEach(cluster.admissionJudge()::awaitIdle);
   }
 
   /// The others go on without a leader whose log hangs, if they are enough. They could write with him, too, but he applies

@@ -16,6 +16,7 @@ public record BackupPlan(BackupOptions options, BackupKeys keys, long latencyNan
 
   static BackupPlan draw(SplittableRandom random, Scenario scenario) {
     long scale = scenario.extras().longLeases() ? 8 : 1;
+    boolean hasLargeEntries = scenario.valueBytesMax() > 100 || scenario.hasNoiseAmongFaults();
     BackupOptions options =
         new BackupOptions(
             SECOND / 4 << random.nextInt(4),
@@ -23,7 +24,7 @@ public record BackupPlan(BackupOptions options, BackupKeys keys, long latencyNan
             scale * 3 * SECOND << random.nextInt(5),
             random.nextBoolean() ? 0 : 4 * SECOND << random.nextInt(6),
             1 + random.nextInt(3),
-            (scenario.valueBytesMax() > 100 ? 64L << 10 : 4L << 10) << random.nextInt(8));
+            (hasLargeEntries ? 64L << 10 : 4L << 10) << random.nextInt(8));
     BackupKeys keys = random.nextInt(4) == 0 ? drawKey(random) : BackupKeys.NONE;
     return new BackupPlan(options, keys, 1_000_000L << random.nextInt(8));
   }

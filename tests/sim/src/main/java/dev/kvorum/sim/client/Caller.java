@@ -4,7 +4,7 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.member.Member;
-import dev.kvorum.member.call.Login;
+import dev.kvorum.member.call.ClientId;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.rpc.DamageGuard;
 import dev.kvorum.sim.cluster.Cluster;
@@ -13,28 +13,35 @@ import dev.kvorum.sim.world.Promise;
 import dev.kvorum.sim.world.Scheduler;
 import dev.kvorum.sim.world.SimHost;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 
-/// One client's way to the members. Questions and answers take time and may be lost.
+/// One client's way to the members. Questions and answers take time and may be lost. A call that times out is
+/// cancelled.
 final class Caller {
   private final Cluster cluster;
   private final Scheduler scheduler;
   private final SplittableRandom random;
-  private final String name;
+  private final String remote;
 
   /// A question, put to a running member.
   interface Question {
     void ask(Member member, dev.kvorum.member.call.Caller caller, Reply<Encoded> reply);
   }
 
-  Caller(Cluster cluster, SplittableRandom random, String name) {
+  /// @param remote the address and port of the connection. All callers without a port count as one client
+  Caller(Cluster cluster, SplittableRandom random, String remote) {
     this.cluster = cluster;
     this.scheduler = cluster.scheduler();
     this.random = random;
-    this.name = name;
+    this.remote = remote;
   }
 
   Scheduler scheduler() {
     return scheduler;
+  }
+
+  ClientId client() {
+    return ClientId.of(cluster.login(), null, remote);
   }
 
   long delay() {
@@ -56,14 +63,19 @@ final class Caller {
   /// For a question that goes through the member's `RpcTable`, which has its own [DamageGuard].
   Heard askUnguarded(Node node, long timeoutNanos, Question question) {
     Promise<Heard> heard = new Promise<>(scheduler);
+    AtomicBoolean isCancelled = new AtomicBoolean();
     if (!isLost()) {
-      scheduler.after(delay(), () -> arrive(node, question, heard));
+      scheduler.after(delay(), () -> arrive(node, question, heard, isCancelled));
     }
     Heard came = heard.await(timeoutNanos);
-    return came == null ? Heard.NOTHING : came;
+    if (came == null) {
+      scheduler.after(delay(), () -> isCancelled.set(true));
+      return Heard.NOTHING;
+    }
+    return came;
   }
 
-  private void arrive(Node node, Question question, Promise<Heard> heard) {
+  private void arrive(Node node, Question question, Promise<Heard> heard, AtomicBoolean isCancelled) {
     Member member = node.member();
     SimHost host = node.host();
     if (member == null || host == null) {
@@ -75,11 +87,16 @@ final class Caller {
         () ->
             question.ask(
                 member,
-                new dev.kvorum.member.call.Caller(null, null, name, task -> front(host, task)).as(Login.MEMBER),
+                new dev.kvorum.member.call.Caller(null, null, remote, task -> front(host, task)).as(cluster.login()),
                 new Reply<>() {
                   @Override
                   public void complete(Encoded answer) {
                     back(new Heard.Answered(answer.toByteArray()), heard);
+                  }
+
+                  @Override
+                  public boolean isCancelled() {
+                    return isCancelled.get();
                   }
 
                   @Override

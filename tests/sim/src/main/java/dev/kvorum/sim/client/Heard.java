@@ -1,5 +1,6 @@
 package dev.kvorum.sim.client;
 
+import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 
 /// The outcome of a request.
@@ -13,6 +14,15 @@ sealed interface Heard {
 
   /// No response arrived in time.
   record Nothing() implements Heard {}
+
+  /// By the text, because the members send it under two codes.
+  default boolean isTooManyRequests() {
+    return this instanceof Refused refused && refused.why().text().equals(EtcdError.TOO_MANY_REQUESTS.message());
+  }
+
+  default boolean isOverPrefixQuota() {
+    return this instanceof Refused refused && refused.why().text().startsWith("etcdserver: quota exceeded: prefix");
+  }
 
   Heard NOT_ASKED = new NotAsked();
   Heard NOTHING = new Nothing();

@@ -5,6 +5,7 @@ import dev.kvorum.api.etcdserverpb.CompactionRequest;
 import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
 import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
 import dev.kvorum.env.Bytes;
+import dev.kvorum.member.call.RequestTrace;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.model.Answer;
@@ -22,6 +23,9 @@ public final class KvClient {
   /// The most requests there.
   private static final int HURRIED_REQUESTS_MAX = 60;
 
+  /// The clients share this many addresses.
+  private static final int HOSTS = 3;
+
   private final Cluster cluster;
   private final Scheduler scheduler;
   private final SplittableRandom random;
@@ -34,6 +38,11 @@ public final class KvClient {
   private boolean done;
 
   public KvClient(Cluster cluster, SplittableRandom random, Memory memory, Requests requests, int number) {
+    this(cluster, random, memory, requests, number, "host" + number % HOSTS);
+  }
+
+  /// @param address of its machine; `number` is the port
+  KvClient(Cluster cluster, SplittableRandom random, Memory memory, Requests requests, int number, String address) {
     this.cluster = cluster;
     this.scheduler = cluster.scheduler();
     this.random = random;
@@ -41,7 +50,11 @@ public final class KvClient {
     this.requests = requests;
     this.number = number;
     this.name = "client" + number;
-    this.caller = new Caller(cluster, random.split(), name);
+    this.caller = new Caller(cluster, random.split(), address + ":" + number);
+  }
+
+  Caller caller() {
+    return caller;
   }
 
   public boolean isDone() {
@@ -90,7 +103,7 @@ public final class KvClient {
   public @Nullable Answer insist(Request request, Node node, long withinNanos) {
     long deadline = scheduler.now() + withinNanos;
     while (scheduler.now() < deadline) {
-      Operation operation = ask(node, request, 5_000_000_000L);
+      Operation operation = ask(node, request, 5_000_000_000L, RequestTrace.NONE).operation();
       if (operation != null && operation.answer() != null) {
         return operation.answer();
       }
@@ -101,10 +114,26 @@ public final class KvClient {
 
   private void askSomebody(Request request, long timeoutNanos) {
     Node node = node();
-    if (node != null && ask(node, request, timeoutNanos) == null) {
+    if (node != null && askOnce(node, request, timeoutNanos).operation() == null) {
       favourite = null;
     }
   }
+
+  /// Sends a request whose values no other request has. Several strands may do that at the same time.
+  Result askOnce(Node node, Request request, long timeoutNanos) {
+    RequestTrace trace = new RequestTrace();
+    trace.start(node.clock());
+    Result result = ask(node, request, timeoutNanos, trace);
+    if (result.heard().isTooManyRequests() || result.heard().isOverPrefixQuota()) {
+      cluster.admissionJudge().refused(request);
+    } else if (result.heard() instanceof Heard.Nothing) {
+      cluster.admissionJudge().cancelled(request, timeoutNanos, trace);
+    }
+    return result;
+  }
+
+  /// @param operation null if the outcome says nothing about the state
+  record Result(Heard heard, @Nullable Operation operation) {}
 
   private @Nullable Node node() {
     Node known = favourite;
@@ -115,12 +144,12 @@ public final class KvClient {
     return known;
   }
 
-  /// Asks once. @return null when nothing came of it that says anything
-  private @Nullable Operation ask(Node node, Request request, long timeoutNanos) {
+  private Result ask(Node node, Request request, long timeoutNanos, RequestTrace trace) {
     long asked = scheduler.now();
     long newest = cluster.logs().newestRevision();
     long ticket = memory.ask(number, request, asked);
-    Heard heard = caller.ask(node, timeoutNanos, (member, from, reply) -> {
+    Heard heard = caller.ask(node, timeoutNanos, (member, untraced, reply) -> {
+      dev.kvorum.member.call.Caller from = untraced.with(trace);
       switch (request) {
         case Request.Put put -> member.kv().put(put, from, reply);
         case Request.Range range -> member.kv().range(range, from, reply);
@@ -146,7 +175,7 @@ public final class KvClient {
     } else {
       scheduler.trace().event(scheduler.now(), name, node.name() + " nothing of " + request.getClass().getSimpleName());
     }
-    return operation;
+    return new Result(heard, operation);
   }
 
   /// Linearizability asks for less, namely for what somebody was told; but this shows sooner that an answer is stale.
@@ -169,7 +198,8 @@ public final class KvClient {
         }
         if (error == null || !saysSomething(error)) {
           // that there is no space does not say either: what goes past the quota is carried out and refused all the same
-          if (error == EtcdError.TOO_MANY_REQUESTS
+          if (heard.isTooManyRequests()
+              || heard.isOverPrefixQuota()
               || error == EtcdError.DUPLICATE_KEY
               || error == EtcdError.AUTH_OLD_REVISION) {
             return null;

@@ -1,5 +1,6 @@
 package dev.kvorum.sim.client;
 
+import dev.kvorum.env.Bytes;
 import dev.kvorum.sim.model.Answer;
 import dev.kvorum.sim.model.Operation;
 import dev.kvorum.state.request.Request;
@@ -63,6 +64,13 @@ public final class Memory {
 
   public List<Watching> watches() {
     return watches;
+  }
+
+  /// Records a new watcher of one key, without options.
+  Watching watching(Bytes key, long fromRevision) {
+    String name = "short watch " + watches.size();
+    watches.add(new Watching(name, key, Bytes.EMPTY, false, false, false, false, fromRevision));
+    return watches.getLast();
   }
 
   public List<Leasing> leases() {

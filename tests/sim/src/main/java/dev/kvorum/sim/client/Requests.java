@@ -78,8 +78,12 @@ public final class Requests {
 
   /// No two values are the same.
   private Bytes value(SplittableRandom random, int client) {
+    return value(client, random.nextInt(valueBytesMax));
+  }
+
+  Bytes value(int client, int paddingBytes) {
     String unique = "c" + client + "-" + made++;
-    return Bytes.utf8(unique + ".".repeat(random.nextInt(valueBytesMax)));
+    return Bytes.utf8(unique + ".".repeat(paddingBytes));
   }
 
   private Request.Put put(SplittableRandom random, int client, Bytes key) {

@@ -8,7 +8,6 @@ import dev.kvorum.api.etcdserverpb.WatchCreateRequest.FilterType;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.Member;
-import dev.kvorum.member.call.Login;
 import dev.kvorum.member.watch.WatchSession;
 import dev.kvorum.sim.cluster.Canary;
 import dev.kvorum.sim.cluster.Cluster;
@@ -28,6 +27,7 @@ public final class WatchClient {
   private final Caller caller;
   private final boolean slow;
   private @Nullable Line line;
+  private boolean hasEnded;
 
   /// A stream that is open: its two ends, and what is on its way between them.
   private final class Line {
@@ -55,7 +55,7 @@ public final class WatchClient {
     this.cluster = cluster;
     this.scheduler = cluster.scheduler();
     this.random = random;
-    this.caller = new Caller(cluster, random.split(), "watch" + number);
+    this.caller = new Caller(cluster, random.split(), "watcher" + number % 2 + ":" + number);
     this.slow = random.nextInt(3) == 0;
     this.watching = draw(number, keys);
     memory.watches().add(watching);
@@ -90,8 +90,13 @@ public final class WatchClient {
     scheduler.spawn(null, watching.name(), this::live);
   }
 
+  /// Closes the stream soon, and opens no other.
+  public void end() {
+    hasEnded = true;
+  }
+
   private void live() {
-    while (true) {
+    while (!hasEnded) {
       Line open = line;
       if (open == null) {
         connect();
@@ -106,6 +111,9 @@ public final class WatchClient {
         });
       }
       scheduler.sleep(50_000_000 + random.nextLong(500_000_000));
+    }
+    if (line != null) {
+      drop(line);
     }
   }
 
@@ -142,10 +150,14 @@ public final class WatchClient {
     onHost(
         open,
         () -> {
+          if (open.broken) {
+            return; // dropped while the member was paused
+          }
           WatchSession session = member.watches().open(() -> Caller.front(host, () -> pump(open)));
+          session.client(caller.client());
           open.session = session;
           member.damage().whenFound(finding -> open.broken = true); // as the transport does
-          session.create(request.build(), Login.MEMBER);
+          session.create(request.build(), cluster.login());
         });
   }
 

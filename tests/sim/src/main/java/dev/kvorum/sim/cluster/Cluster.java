@@ -3,12 +3,14 @@ package dev.kvorum.sim.cluster;
 import dev.kvorum.backup.ship.BackupTarget;
 import dev.kvorum.env.Invariant;
 import dev.kvorum.member.Member;
+import dev.kvorum.member.call.Login;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.peer.RemoteCluster;
 import dev.kvorum.raft.Message;
 import dev.kvorum.sim.Excuse;
 import dev.kvorum.sim.Finding;
+import dev.kvorum.sim.judge.AdmissionJudge;
 import dev.kvorum.sim.judge.ConfigurationJudge;
 import dev.kvorum.sim.judge.ConfirmationJudge;
 import dev.kvorum.sim.judge.DamageJudge;
@@ -57,6 +59,7 @@ public final class Cluster {
   private final FaultLedger ledger = new FaultLedger();
   private final HealingJudge healingJudge = new HealingJudge(this);
   private final DamageJudge damageJudge = new DamageJudge(this);
+  private final AdmissionJudge admissionJudge = new AdmissionJudge(this);
   private final Map<String, Integer> counts = new TreeMap<>();
   private final Set<Excuse> excuses = EnumSet.noneOf(Excuse.class);
   private final List<Stall> stalls = new ArrayList<>();
@@ -66,6 +69,7 @@ public final class Cluster {
   private Function<Node, @Nullable BackupTarget> backups = node -> null;
   private boolean restoresAutomatically;
   private Predicate<String> applies = judge -> true;
+  private Login login = Login.MEMBER;
   private boolean healing;
   private @Nullable Finding finding;
   private int namesGiven;
@@ -140,6 +144,27 @@ public final class Cluster {
 
   public DamageJudge damageJudge() {
     return damageJudge;
+  }
+
+  public AdmissionJudge admissionJudge() {
+    return admissionJudge;
+  }
+
+  /// For a run without authentication. Fair admission then tells the clients apart by their addresses.
+  public void useAnonymousClients() {
+    login = Login.NOBODY;
+  }
+
+  /// The user of the clients.
+  public Login login() {
+    return login;
+  }
+
+  /// As [#count], at most once in a run.
+  public void countOnce(String what) {
+    if (!counts.containsKey(what)) {
+      count(what);
+    }
   }
 
   /// Records a fault or a healing step for the summary.

@@ -16,7 +16,7 @@ final class MemberConfigs {
             .withAdvertised(Node.urls(name), List.of("http://" + name + ":2379"))
             .withCluster(options -> options.withInitial(listed).withToken(Cluster.TOKEN))
             .withHealing(defaults -> scenario.healing().options());
-    return scenario.healing().hasDefaults() ? config : tuned(config, scenario);
+    return scenario.healing().hasDefaults() ? config : scenario.noise().configure(tuned(config, scenario));
   }
 
   private static MemberConfig tuned(MemberConfig config, Scenario scenario) {

@@ -90,6 +90,8 @@ public final class Node {
 
   private long lastLeaderTerm;
   private int lives;
+  private long applyNanosPerCost;
+  private long appliedCost;
 
   Node(
       Cluster cluster,
@@ -285,6 +287,7 @@ public final class Node {
                   ? List.of(new Healing(local, actions))
                   : List.of(new Healing(local, actions), new ContinuousBackup(local, target));
       Member started = Member.start(context, config, startup, extensions);
+      cluster.scenario().noise().setQuota(started);
       member = started;
       id = started.memberId();
       phase = Phase.UP;
@@ -456,6 +459,11 @@ public final class Node {
       } else {
         cluster.logs().applied(name, entry, outcome, scheduler.now());
       }
+      long cost = costOf(entry.data().size());
+      appliedCost += cost;
+      if (applyNanosPerCost > 0) {
+        scheduler.sleep(cost * applyNanosPerCost);
+      }
     }
   }
 
@@ -471,6 +479,7 @@ public final class Node {
       }
       cluster.confirmations().configured(name, ConfState.EMPTY);
       host = null;
+      applyNanosPerCost = 0;
       latent = null;
       links = null;
       member = null;
@@ -516,6 +525,28 @@ public final class Node {
       view.slowSyncs(nanos);
       cluster.ledger().slowed(id);
     }
+  }
+
+  /// Lets the work of this process take time, so that requests queue up. Zeros end that.
+  ///
+  /// @param nanosPerCost for the application of an entry; see [#costOf]
+  /// @param taskNanos for each task of the workers
+  public void slowWork(long nanosPerCost, long taskNanos) {
+    SimHost process = host;
+    if (process != null) {
+      applyNanosPerCost = nanosPerCost;
+      process.loops().slowTasks(taskNanos);
+    }
+  }
+
+  /// The work for an entry, in the unit of the members' windows.
+  public static long costOf(int bytes) {
+    return 1_024L + bytes;
+  }
+
+  /// The sum of [#costOf] over all entries that were applied here.
+  public long appliedCost() {
+    return appliedCost;
   }
 
   /// The machine loses power, now; it comes back with what `survival` leaves.

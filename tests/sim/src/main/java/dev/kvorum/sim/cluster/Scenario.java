@@ -1,6 +1,7 @@
 package dev.kvorum.sim.cluster;
 
 import dev.kvorum.member.config.BatchSizes;
+import dev.kvorum.member.config.HealingOptions;
 import dev.kvorum.member.config.IndexFileOptions;
 import dev.kvorum.raft.RaftConfig;
 import dev.kvorum.sim.net.Weather;
@@ -22,6 +23,7 @@ import java.util.SplittableRandom;
 /// @param sizes of messages and files
 /// @param extras what else there is in the story
 /// @param healing how members find damage, and whether they heal themselves
+/// @param noise the noisy clients, and the limits of fair admission
 public record Scenario(
     int members,
     long actOneNanos,
@@ -45,7 +47,8 @@ public record Scenario(
     Weather weather,
     Sizes sizes,
     Extras extras,
-    HealingPlan healing) {
+    HealingPlan healing,
+    NoisePlan noise) {
 
   /// How much goes into one of what is large elsewhere: the smaller, the more of them there are in a story.
   ///
@@ -202,6 +205,28 @@ public record Scenario(
         Weather.draw(random),
         Sizes.draw(random, leavesBehind || strikes),
         Extras.draw(random, members, valueBytesMax, leavesBehind, strikes, longLeases, selfHeals, hasDefaults),
-        HealingPlan.draw(random, selfHeals, hasDefaults, members, membersMax));
+        HealingPlan.draw(random, selfHeals, hasDefaults, members, membersMax),
+        hasDefaults ? NoisePlan.NONE : NoisePlan.draw(random));
+  }
+
+  /// The operator makes room under a quota only among the keys of the other clients.
+  public boolean hasNoiseAmongFaults() {
+    return noise.isNoisy() && !extras.hasQuota();
+  }
+
+  public boolean hasStarvationRun() {
+    return noise.isNoisy() && noise.isFair();
+  }
+
+  /// A small cluster with the same limits of fair admission, quick disks and no faults.
+  public Scenario withoutFaults(SplittableRandom random) {
+    int size = Math.min(members, 3);
+    BatchSizes batches = BatchSizes.of(2_000, 16, 2 << random.nextInt(2), 100, 128, 4);
+    return new Scenario(
+        size, 0, 0, 0, 0, keys, valueBytesMax, drift, true, false, false, 10_000, 5_000, 100_000_000, 1_000, 100,
+        1_000_000_000, 0, LatentDisk.Speed.QUICK, Weather.FAIR, new Sizes(RaftConfig.Limits.ETCD, Sizes.LOG, batches),
+        new Extras(
+            false, false, Extras.QUOTA_NONE, false, false, false, false, true, false, false, false, false, false),
+        new HealingPlan(HealingOptions.DEFAULT, size, 0, false, false, false), noise.withoutQuota());
   }
 }

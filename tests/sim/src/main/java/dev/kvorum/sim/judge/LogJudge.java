@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Looks inside: holds against each other the logs of all members as they grow, and what each entry came to on each.
@@ -268,6 +269,14 @@ public final class LogJudge {
     return logged != null
         && entry.equals(new Entry(logged.type, term, entry.index(), logged.data))
         && (next != null || entry.data().isEmpty());
+  }
+
+  /// The payloads of all requests that any member has logged, committed or not.
+  Stream<Bytes> loggedRequests() {
+    return ever.values().stream()
+        .flatMap(byTerm -> byTerm.values().stream())
+        .filter(logged -> logged.type == EntryType.NORMAL && !logged.data.isEmpty())
+        .map(Logged::data);
   }
 
   /// The revision after the entry at `index`.

@@ -396,6 +396,9 @@ public final class Linearizer {
       if (op.pinnedAt != 0 && op.pinnedAt != store.revision() + 1) {
         continue;
       }
+      if (answer == null && !hole && operation.request() instanceof Request.Op) {
+        continue; // it could only make the next revision
+      }
       KvModel.Step step = KvModel.step(store, operation.request());
       if (step.after() == store || answer != null && !answer.equals(step.answer())) {
         continue;

@@ -32,7 +32,7 @@ public record Operation(
   }
 
   /// A request as people read it.
-  static String shown(Object request) {
+  public static String shown(Object request) {
     return switch (request) {
       case Request.Put put ->
           "put "

@@ -21,6 +21,7 @@ public final class SimLoops implements Loops {
   private int borrowPercent;
   private @Nullable SimLoop network;
   private int working;
+  private long taskNanos;
 
   SimLoops(SimHost host) {
     this.host = host;
@@ -34,6 +35,11 @@ public final class SimLoops implements Loops {
   /// How often, of a thousand, the workers have too much to do.
   public void rejectPerMille(int perMille) {
     rejectPerMille = perMille;
+  }
+
+  /// Each task of the workers takes this much longer.
+  public void slowTasks(long nanos) {
+    taskNanos = nanos;
   }
 
   /// How many of a hundred short tasks for an idle loop are left to a borrower.
@@ -93,6 +99,9 @@ public final class SimLoops implements Loops {
     while (!waiting.isEmpty()) {
       Runnable task = host.random().nextInt(4) == 0 ? waiting.removeLast() : waiting.removeFirst();
       host.scheduler().spend(1_000);
+      if (taskNanos > 0) {
+        host.scheduler().sleep(taskNanos);
+      }
       try {
         task.run();
       } catch (RuntimeException failure) {

@@ -29,6 +29,7 @@ final class Scenarios {
         new Scenario.Extras(
             false, false, Scenario.Extras.QUOTA_NONE, false, false, false, false, true, false, leaseCheckpoint, false,
             false, false),
-        new HealingPlan(healing, members, 0, false, false, false));
+        new HealingPlan(healing, members, 0, false, false, false),
+        NoisePlan.NONE);
   }
 }
