@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Random writes are accepted, and then applied or dropped in a random order. The member has no quotas itself, and only
@@ -95,6 +96,40 @@ class QuotaModelTest {
     inFlight.forEach(each -> end(each, false));
     end(new InFlight(Request.DeleteRange.of(bytes("a"), bytes("z")), null), true);
     assertThat(offer(txn(put("a1", 30), put("a2", 30), put("ab1", 30), put("ab2", 30)))).isTrue();
+  }
+
+  private void apply(Op write) {
+    assertThat(offer(write)).isTrue();
+    end(inFlight.removeLast(), true);
+  }
+
+  @Test
+  void aDeletionThatOvertakesARewriteFreesNoRoom() {
+    apply(put("ab1", 60));
+    assertThat(offer(put("ab1", 60))).isTrue();
+    assertThat(offer(txn(delete("ab1"), put("ab2", 60)))).isFalse();
+    apply(delete("ab1"));
+    assertThat(offer(put("ab2"))).isFalse();
+    end(inFlight.removeLast(), false);
+    assertThat(offer(put("ab2", 60))).isTrue();
+  }
+
+  @Test
+  void theRoomOfAKeyThatATransactionDeletesIsGivenOnce() {
+    apply(put("ab1", 60));
+    assertThat(offer(txn(delete("ab1"), put("ab2", 60)))).isTrue();
+    assertThat(offer(txn(delete("ab1"), put("ab3", 60)))).isFalse();
+    assertThat(offer(put("ab1", 60))).isFalse();
+  }
+
+  @Test
+  void aLongerValueAlsoCountsForThePutsInFlightThatWouldRepeatIt() {
+    apply(put("b1", 10));
+    for (int i = 0; i < 4; i++) {
+      assertThat(offer(putSameValue("b1"))).isTrue();
+    }
+    assertThat(offer(put("b1", 39))).isFalse();
+    assertThat(offer(put("b1", 38))).isTrue();
   }
 
   private static Op write(SplittableRandom random, int depth) {
