@@ -1,6 +1,7 @@
 package dev.kvorum.api.doctor;
 
 import dev.kvorum.api.doctor.DelayFacts.Delay;
+import dev.kvorum.api.doctor.DelayFacts.Waits;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +22,8 @@ final class DelayRules {
       DelayFacts facts = member.facts().delays();
       Set<String> reported = new HashSet<>();
       for (Delay delay : facts.delays()) {
-        boolean isLong = hasWaited(facts, delay) && delay.meanMillis() >= LONG_MILLIS;
+        // The short waits of a client's quiet connections must not hide a noisy one.
+        boolean isLong = hasWaited(facts, delay) && (isLong(delay.waits()) || isLong(delay.ofConnection()));
         if ((isLong || delay.refused() > 0) && reported.add(delay.resource())) {
           findings.add(delayed(member, delay));
         }
@@ -29,9 +31,13 @@ final class DelayRules {
     }
   }
 
+  private static boolean isLong(Waits waits) {
+    return waits.nanos() >= NANOS_MIN && waits.meanMillis() >= LONG_MILLIS;
+  }
+
   /// The wait for a leader also counts as a delay, but no client has caused it.
   private static boolean hasWaited(DelayFacts facts, Delay delay) {
-    return delay.nanos() >= NANOS_MIN && !(delay.isOfWrites() && facts.hasLackedLeader());
+    return delay.waits().nanos() >= NANOS_MIN && !(delay.isOfWrites() && facts.hasLackedLeader());
   }
 
   /// A sentence for the findings that heavy writes through any member can cause, or the empty string.
@@ -53,19 +59,24 @@ final class DelayRules {
     sentences.add(
         "In the last " + Figures.time(DelayFacts.SECONDS) + ", member " + member.label() + " has limited "
             + delay.clientText() + " for " + resourceText(delay.resource()) + ".");
-    if (delay.delayed() > 0) {
-      sentences.add(requests(delay.delayed()) + " waited, for " + delay.meanMillis() + " ms on average.");
+    if (delay.waits().count() > 0) {
+      sentences.add(requests(delay.waits().count()) + " waited, for " + mean(delay.waits()) + ".");
     }
     if (delay.refused() > 0) {
       sentences.add(requests(delay.refused()) + " failed with \"too many requests\".");
     }
     if (!delay.connection().isEmpty()) {
-      sentences.add("The most affected connection is from " + delay.connection() + ".");
+      String wait = delay.ofConnection().count() == 0 ? "" : ", with " + mean(delay.ofConnection());
+      sentences.add("The most affected connection is from " + delay.connection() + wait + ".");
     }
     return new Finding(
         Problem.CLIENT_DELAYED, false, member.id(), String.join(" ", sentences),
         advice(delay.resource()) + " The command shows all delayed clients, and what they ask for.",
         member.etcdctl("top --window 5m"));
+  }
+
+  private static String mean(Waits waits) {
+    return waits.meanMillis() + " ms on average";
   }
 
   private static String requests(long count) {

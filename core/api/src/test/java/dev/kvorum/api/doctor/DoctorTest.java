@@ -3,6 +3,7 @@ package dev.kvorum.api.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.doctor.DelayFacts.Delay;
+import dev.kvorum.api.doctor.DelayFacts.Waits;
 import dev.kvorum.api.doctor.MemberFacts.Backup;
 import dev.kvorum.api.doctor.MemberFacts.Events;
 import dev.kvorum.api.doctor.MemberFacts.Growth;
@@ -86,7 +87,17 @@ class DoctorTest {
   }
 
   private static Delay delay(String resource, long delayed, long meanMillis, long refused) {
-    return new Delay("api", "10.0.0.1:7", resource, delayed, refused, delayed * meanMillis * 1_000_000);
+    Waits waits = new Waits(delayed, delayed * meanMillis * 1_000_000);
+    return new Delay("api", resource, refused, waits, "10.0.0.1:7", waits);
+  }
+
+  @Test
+  void aConnectionWithLongDelaysIsReportedAmongManyWithShortOnes() {
+    Waits noisy = new Waits(60, 60_000_000_000L);
+    Waits all = new Waits(10_000, noisy.nanos() + 9_000_000_000L);
+    follower.delays = new DelayFacts(List.of(new Delay("api", "log", 0, all, "10.0.0.1:7", noisy)), false);
+    assertFound("client-delayed");
+    assertThat(findings().get(0).message()).contains("for 6 ms on average", "10.0.0.1:7, with 1000 ms");
   }
 
   @Test
@@ -99,7 +110,7 @@ class DoctorTest {
         .isEqualTo(
             "In the last 5 minutes, member m2 has limited the client \"api\" for room in the log. 1,000 requests"
                 + " waited, for 500 ms on average. 3 requests failed with \"too many requests\". The most affected"
-                + " connection is from 10.0.0.1:7.");
+                + " connection is from 10.0.0.1:7, with 500 ms on average.");
     assertThat(command()).isEqualTo("ETCDCTL_ENDPOINTS=http://m2 etcdctl top --window 5m");
     follower.delays = new DelayFacts(List.of(delay("memory", 0, 0, 1), delay("of_a_later_release", 10, 500, 0)), false);
     assertFound("client-delayed", "client-delayed");

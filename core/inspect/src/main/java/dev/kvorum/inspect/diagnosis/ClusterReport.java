@@ -143,10 +143,13 @@ record ClusterReport(
   }
 
   private DelayFacts.Delay decode(ClientDelay told) {
-    DelayCounts total = told.getTotal();
     return new DelayFacts.Delay(
-        isRoot ? told.getClient() : "", isRoot ? told.getConnection() : "", told.getResource(), total.getDelayed(),
-        total.getRefused(), total.getNanos());
+        isRoot ? told.getClient() : "", told.getResource(), told.getTotal().getRefused(), waits(told.getTotal()),
+        isRoot ? told.getConnection() : "", waits(told.getOfConnection()));
+  }
+
+  private static DelayFacts.Waits waits(DelayCounts counts) {
+    return new DelayFacts.Waits(counts.getDelayed(), counts.getNanos());
   }
 
   private Certificate decode(PeerCertificate told) {
