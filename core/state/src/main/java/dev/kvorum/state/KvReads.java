@@ -8,11 +8,12 @@ import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvTxn;
 import dev.kvorum.state.keys.KvView;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /// What guards are evaluated against: the store inside a write transaction, or a published view.
 interface KvReads {
   /// The key values of `keys` there are now, one after another: a guard may be on a million.
-  void forEach(KeyRange keys, KvView.RecordVisitor visitor) throws CorruptionException;
+  void forEach(KeyRange keys, Predicate<byte[]> visitor) throws CorruptionException;
 
   /// The same for a number that the index knows.
   void forEach(KeyRange keys, KeyNumber number, LongPredicate visitor);
@@ -24,7 +25,7 @@ interface KvReads {
   static KvReads of(KvTxn txn) {
     return new KvReads() {
       @Override
-      public void forEach(KeyRange keys, KvView.RecordVisitor visitor) throws CorruptionException {
+      public void forEach(KeyRange keys, Predicate<byte[]> visitor) throws CorruptionException {
         txn.forEach(keys, visitor);
       }
 
@@ -43,7 +44,7 @@ interface KvReads {
   static KvReads of(KvView view) {
     return new KvReads() {
       @Override
-      public void forEach(KeyRange keys, KvView.RecordVisitor visitor) throws CorruptionException {
+      public void forEach(KeyRange keys, Predicate<byte[]> visitor) throws CorruptionException {
         view.forEach(keys, visitor);
       }
 

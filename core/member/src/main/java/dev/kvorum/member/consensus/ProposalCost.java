@@ -22,7 +22,7 @@ record ProposalCost(long ofLog, long ofApply) {
   private static final int OPERATION = 256;
   private static final int DELETED_KEY = 256;
   private static final int COMPARED_KEY = 4;
-  private static final int COMPARED_RECORD = 256;
+  private static final int COMPARED_RECORD = 128;
 
   /// With the default window, that is the deletion of 16,384 keys.
   private static final long COSTLY_WINDOWS = 32;

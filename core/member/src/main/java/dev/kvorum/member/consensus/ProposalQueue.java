@@ -33,6 +33,8 @@ final class ProposalQueue {
   /// The payload of one batch. A follower forwards a batch as one message, and links drop oversized messages.
   private static final long BATCH_BYTES_MAX = 1_000_000;
 
+  private static final int BURSTS_PER_WINDOW = 4;
+
   private static final EtcdException CANCELLED = EtcdException.of(GrpcCode.CANCELED, "context canceled");
 
   private final RawNode node;
@@ -71,8 +73,10 @@ final class ProposalQueue {
     this.clock = fairness.clock();
     this.window = new ProposalWindow(config.batches().windowCost(), clock.nanos());
     LongSupplier capacity = fairness.isEnabled() ? window::size : () -> Long.MAX_VALUE;
-    this.ordinaryGate = new FairGate<>(fairness, capacity, config.batches().waitingRequests());
-    this.costlyGate = new FairGate<>(fairness, () -> 0, config.batches().waitingRequests());
+    int waitingMax = config.batches().waitingRequests();
+    long burstCost = config.batches().windowCost() / BURSTS_PER_WINDOW;
+    this.ordinaryGate = new FairGate<>(fairness, capacity, waitingMax, burstCost);
+    this.costlyGate = new FairGate<>(fairness, () -> 0, waitingMax, 0);
   }
 
   void add(PendingProposal proposal) {

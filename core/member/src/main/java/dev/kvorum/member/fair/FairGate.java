@@ -22,7 +22,7 @@ public final class FairGate<T extends Ticket> {
   private final int waitingMax;
   private final Clock clock;
   private final Delays delays;
-  private final FairOrder<T> waiting = new FairOrder<>();
+  private final FairOrder<T> waiting;
   private final Holdings reserve = new Holdings();
   private long enteredSize;
 
@@ -31,7 +31,9 @@ public final class FairGate<T extends Ticket> {
   public record Load(long capacity, long entered, long inReserve, int waiting) {}
 
   /// @param capacity at 0, requests enter one at a time
-  public FairGate(Fairness fairness, LongSupplier capacity, int waitingMax) {
+  /// @param burstCost see [FairOrder#FairOrder]
+  public FairGate(Fairness fairness, LongSupplier capacity, int waitingMax, long burstCost) {
+    this.waiting = new FairOrder<>(burstCost);
     this.capacity = capacity;
     this.waitingMax = waitingMax;
     this.clock = fairness.clock();

@@ -18,7 +18,12 @@ import org.jspecify.annotations.Nullable;
 /// items of busy ones. A flow exists only while it has items, and cannot save up service.
 public final class FairOrder<T> {
   private final Flow<T> root = new Flow<>("", null, 0);
+  private final long burstCost;
   private long flowsMade;
+
+  /// The connection that was served last, and how much more it may have before the next one gets its turn.
+  private Flow<T> current = root;
+  private long burstLeft;
 
   private record Item<T>(T value, long cost) {}
 
@@ -58,6 +63,12 @@ public final class FairOrder<T> {
     }
   }
 
+  /// @param burstCost a connection is served this much in a row if it has enough items, so that their responses can
+  ///     leave together
+  public FairOrder(long burstCost) {
+    this.burstCost = burstCost;
+  }
+
   /// @param cost positive
   public void add(ClientId client, T value, long cost) {
     Flow<T> connection = child(child(root, client.name()), client.connection());
@@ -70,16 +81,27 @@ public final class FairOrder<T> {
 
   /// The next item, or null if there is none.
   public @Nullable T peek() {
-    return isEmpty() ? null : root.nextConnection().items.element().value();
+    return isEmpty() ? null : nextConnection().items.element().value();
   }
 
   /// Removes the next item, and charges its cost. The queue must not be empty.
   public T remove() {
-    Flow<T> connection = root.nextConnection();
+    Flow<T> connection = nextConnection();
+    burstLeft = isInBurst() ? burstLeft : burstCost;
+    current = connection;
     Item<T> item = connection.items.remove();
+    burstLeft -= item.cost();
     resize(connection, -1);
     charge(connection, item.cost());
     return item.value();
+  }
+
+  private Flow<T> nextConnection() {
+    return isInBurst() ? current : root.nextConnection();
+  }
+
+  private boolean isInBurst() {
+    return !current.items.isEmpty() && current.items.element().cost() <= burstLeft;
   }
 
   /// Charges a cost that has become known only afterwards. It delays the items that the client has in the queue.

@@ -8,7 +8,6 @@ import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.RequestTrace;
 import dev.kvorum.member.call.Resource;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// A [FairGate] for jobs that each take one of a few slots. A client is charged the time that its jobs hold one.
 /// Any thread; never blocks.
@@ -18,11 +17,10 @@ public final class FairSlots {
   private final Fairness fairness;
   private final Resource resource;
 
-  /// Guarded by this object, like the next field.
-  private final FairGate<Slot> gate;
+  /// Owns the gate.
+  private final SerialTasks serial = new SerialTasks();
 
-  /// Whether a thread is starting the waiting jobs. A job that ends at once must not start the next one recursively.
-  private boolean isStarting;
+  private final FairGate<Slot> gate;
 
   /// Exactly one of [#begin] and [#refuse] is called, on any thread. Neither may block.
   public interface Job {
@@ -49,46 +47,42 @@ public final class FairSlots {
   public FairSlots(Fairness fairness, Resource resource, LongSupplier slots, int waitingMax) {
     this.fairness = fairness;
     this.resource = resource;
-    this.gate = new FairGate<>(fairness, slots, waitingMax);
+    this.gate = new FairGate<>(fairness, slots, waitingMax, 0);
   }
 
   /// @param estimateNanos for how long the job is expected to hold its slot
   public void submit(Caller caller, long estimateNanos, Job job) {
     Slot slot = new Slot(fairness.queuedAs(caller.client()), resource, estimateNanos, caller.trace(), job);
-    boolean hasEntered;
-    boolean isWaiting;
-    synchronized (this) {
-      hasEntered = gate.tryEnter(slot);
-      isWaiting = !hasEntered && gate.tryWait(slot);
-    }
-    if (hasEntered) {
+    serial.execute(() -> arrive(slot));
+  }
+
+  private void arrive(Slot slot) {
+    if (gate.tryEnter(slot)) {
       begin(slot);
-    } else if (isWaiting) {
+    } else if (gate.tryWait(slot)) {
       startWaiting(); // the number of slots may have grown
     } else {
-      job.refuse(MemoryBudget.refusal());
+      slot.job.refuse(MemoryBudget.refusal());
     }
   }
 
   private void begin(Slot slot) {
     long begunNanos = fairness.clock().nanos();
-    slot.job.begin(
-        () -> {
-          leave(slot, fairness.clock().nanos() - begunNanos);
-          startWaiting();
-        });
+    slot.job.begin(() -> serial.execute(() -> end(slot, begunNanos)));
   }
 
-  private synchronized void leave(Slot slot, long heldNanos) {
+  private void end(Slot slot, long begunNanos) {
     gate.leave(slot);
-    gate.charge(slot, heldNanos);
+    gate.charge(slot, fairness.clock().nanos() - begunNanos);
+    startWaiting();
   }
 
   private void startWaiting() {
-    for (Slot slot = enterNext(false); slot != null; slot = enterNext(true)) {
+    for (Slot slot = gate.next(); slot != null && gate.hasRoom(); slot = gate.next()) {
+      gate.enterNext();
       if (slot.job.isCancelled()) {
         gate.countDrop(slot);
-        leave(slot, 0);
+        gate.leave(slot);
         slot.job.refuse(CANCELLED);
       } else {
         begin(slot);
@@ -96,20 +90,7 @@ public final class FairSlots {
     }
   }
 
-  /// @param isStarter whether this thread has set [#isStarting]
-  private synchronized @Nullable Slot enterNext(boolean isStarter) {
-    if (isStarting && !isStarter) {
-      return null;
-    }
-    Slot next = gate.hasRoom() ? gate.next() : null;
-    if (next != null) {
-      gate.enterNext();
-    }
-    isStarting = next != null;
-    return next;
-  }
-
-  public synchronized int waitingCount() {
-    return gate.waitingCount();
+  public int waitingCount() {
+    return (int) fairness.delays().totals(resource).waiting();
   }
 }

@@ -1,18 +1,19 @@
 package dev.kvorum.member.fair;
 
 import dev.kvorum.member.call.ClientId;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// How much of something each client and each connection holds. Not thread-safe.
+/// How much of something each client and each connection holds. Any thread.
 final class Holdings {
   private static final int CONNECTION_FACTOR = 4;
   private static final int CLIENT_FACTOR = 8;
 
-  private final Map<String, Long> clients = new HashMap<>();
-  private final Map<ClientId, Long> connections = new HashMap<>();
-  private long total;
+  private final Map<String, Long> clients = new ConcurrentHashMap<>();
+  private final Map<ClientId, Long> connections = new ConcurrentHashMap<>();
+  private final AtomicLong total = new AtomicLong();
 
   /// Whether a connection may take more of something that cannot be waited for. Each holder is limited to a multiple of
   /// what is still free (the dynamic threshold of Choudhury and Hahne, 1998). So one connection can take four fifths,
@@ -24,7 +25,7 @@ final class Holdings {
   /// @param amount negative to give back
   void add(ClientId client, long amount) {
     if (amount != 0) {
-      total += amount;
+      total.addAndGet(amount);
       clients.merge(client.name(), amount, Holdings::sumOrNone);
       connections.merge(client, amount, Holdings::sumOrNone);
     }
@@ -35,7 +36,7 @@ final class Holdings {
   }
 
   long total() {
-    return total;
+    return total.get();
   }
 
   long ofClient(ClientId client) {

@@ -4,10 +4,11 @@ import dev.kvorum.env.Clock;
 import dev.kvorum.member.call.ClientId;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.Resource;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Keeps one client from filling the [MemoryBudget], by the rule of [Holdings#isWithinShare]. Any thread.
 ///
-/// What is taken while three quarters of the budget are free is not recorded, so ordinary load needs no common lock.
+/// What is taken while three quarters of the budget are free is not recorded, so ordinary load does not pay for it.
 public final class MemoryShares {
   private static final int UNRECORDED_PARTS = 4;
 
@@ -21,8 +22,6 @@ public final class MemoryShares {
   private final MemoryBudget budget;
   private final Clock clock;
   private final Delays delays;
-
-  /// Guarded by itself.
   private final Holdings holdings = new Holdings();
 
   MemoryShares(boolean isEnabled, MemoryBudget budget, Clock clock, Delays delays) {
@@ -42,52 +41,48 @@ public final class MemoryShares {
 
   /// What one holder, such as a call, has taken in the name of a client. It does not take from the budget itself.
   public final class Share {
+    private static final long CLOSED = -1;
+
     private final ClientId client;
-    private long recordedBytes;
+    private final AtomicLong recordedBytes = new AtomicLong();
+
+    // Owned by the holder's loop.
     private boolean isWaiting;
     private long waitingSinceNanos;
-    private boolean isClosed;
 
     private Share(ClientId client) {
       this.client = client;
     }
 
     /// @return false if the client holds its share already
-    public synchronized boolean tryAdd(long bytes) {
-      if (isClosed || !isRecording()) {
+    public boolean tryAdd(long bytes) {
+      long own = recordedBytes.get();
+      if (own == CLOSED || !isRecording()) {
         return true;
       }
-      synchronized (holdings) {
-        long ofConnection = holdings.ofConnection(client);
-        long free = Math.max(0, budget.limitBytes() - budget.usedBytes());
-        // Without this holder's own bytes, so that one request can be as large as the budget allows.
-        if (ofConnection + bytes > FIRST_CALL_BYTES
-            && !Holdings.isWithinShare(holdings.ofClient(client) - recordedBytes, ofConnection - recordedBytes, free)) {
-          budget.countShortage();
-          delays.refused(Resource.MEMORY);
-          return false;
-        }
-        record(bytes);
+      long ofConnection = holdings.ofConnection(client);
+      long free = Math.max(0, budget.limitBytes() - budget.usedBytes());
+      // Without this holder's own bytes, so that one request can be as large as the budget allows.
+      if (ofConnection + bytes > FIRST_CALL_BYTES
+          && !Holdings.isWithinShare(holdings.ofClient(client) - own, ofConnection - own, free)) {
+        budget.countShortage();
+        delays.refused(Resource.MEMORY);
+        return false;
+      }
+      if (recordedBytes.getAndUpdate(before -> before == CLOSED ? CLOSED : before + bytes) != CLOSED) {
+        holdings.add(client, bytes);
       }
       return true;
     }
 
     /// Whether the connection holds little, even with `bytes` more, while memory is short.
     public boolean isQuiet(long bytes) {
-      if (!isRecording()) {
-        return false;
-      }
-      synchronized (holdings) {
-        return holdings.ofConnection(client) + bytes <= budget.limitBytes() / QUIET_PARTS;
-      }
+      return isRecording() && holdings.ofConnection(client) + bytes <= budget.limitBytes() / QUIET_PARTS;
     }
 
-    public synchronized void remove(long bytes) {
-      if (recordedBytes > 0) {
-        synchronized (holdings) {
-          record(-Math.min(bytes, recordedBytes));
-        }
-      }
+    public void remove(long bytes) {
+      long before = recordedBytes.getAndUpdate(now -> now == CLOSED ? CLOSED : Math.max(0, now - bytes));
+      holdings.add(client, -Math.clamp(before, 0, bytes));
     }
 
     public boolean isEnforced() {
@@ -95,14 +90,14 @@ public final class MemoryShares {
     }
 
     /// Counts a wait for memory, until [#endWait] or [#close].
-    public synchronized void beginWait() {
+    public void beginWait() {
       isWaiting = true;
       waitingSinceNanos = clock.nanos();
       delays.waiting(Resource.MEMORY);
     }
 
     /// @return the duration of the wait
-    public synchronized long endWait() {
+    public long endWait() {
       if (!isWaiting) {
         return 0;
       }
@@ -112,16 +107,10 @@ public final class MemoryShares {
       return nanos;
     }
 
-    /// Removes everything. Later additions are not recorded.
-    public synchronized void close() {
-      isClosed = true;
+    /// Removes everything. Later additions are not recorded. On the holder's loop.
+    public void close() {
       endWait();
-      remove(recordedBytes);
-    }
-
-    private void record(long bytes) {
-      recordedBytes += bytes;
-      holdings.add(client, bytes);
+      holdings.add(client, -Math.max(0, recordedBytes.getAndSet(CLOSED)));
     }
   }
 }

@@ -21,7 +21,7 @@ final class CatchUpOrder {
 
   private final Fairness fairness;
   private final int revisionsPerPass;
-  private final FairOrder<ClientId> turns = new FairOrder<>();
+  private final FairOrder<ClientId> turns = new FairOrder<>(0);
   private final Set<ClientId> inTurns = new HashSet<>();
   private boolean wasTurn;
 

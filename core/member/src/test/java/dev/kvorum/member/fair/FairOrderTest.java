@@ -17,7 +17,7 @@ class FairOrderTest {
   private static final ClientId A2 = new ClientId("a", "2");
   private static final ClientId B1 = new ClientId("b", "1");
 
-  private final FairOrder<ClientId> order = new FairOrder<>();
+  private final FairOrder<ClientId> order = new FairOrder<>(0);
 
   private void add(ClientId client, int count, long cost) {
     for (int i = 0; i < count; i++) {
@@ -65,6 +65,17 @@ class FairOrderTest {
   }
 
   @Test
+  void connectionsTakeTurnsInBursts() {
+    FairOrder<ClientId> bursts = new FairOrder<>(30);
+    for (int i = 0; i < 10; i++) {
+      bursts.add(A1, A1, 10);
+      bursts.add(A2, A2, 10);
+    }
+
+    assertThat(Stream.generate(bursts::remove).limit(9)).containsExactly(A1, A1, A1, A2, A2, A2, A1, A1, A1);
+  }
+
+  @Test
   void aLaterChargeDelaysTheClientsOtherItems() {
     add(A1, 100, 10);
     add(B1, 100, 10);
@@ -89,7 +100,7 @@ class FairOrderTest {
     record Item(ClientId client, int number) {}
 
     Random random = new Random(seed);
-    FairOrder<Item> items = new FairOrder<>();
+    FairOrder<Item> items = new FairOrder<>(random.nextInt(2_000));
     List<Item> model = new ArrayList<>();
     for (int i = 0; i < 5_000; i++) {
       ClientId client = new ClientId("c" + random.nextInt(4), "p" + random.nextInt(4));

@@ -37,6 +37,8 @@ record KvState(
     List<KvHash> hashes) {
 
   private static final int AT_HAND_MAX = 32;
+  private static final int BATCH_KEYS_MIN = 16;
+  private static final int BATCH_KEYS_MAX = 65_536;
 
   /// @throws EtcdException when `revision` is gone or not yet there
   /// @return the revision meant
@@ -112,12 +114,17 @@ record KvState(
     return RangeQuery.run(this, range, options, bytesMax);
   }
 
-  void forEach(KeyRange range, KvView.RecordVisitor visitor) throws CorruptionException {
+  /// Records are fetched in batches, which is faster. The batches grow, so a visitor that stops early costs little.
+  void forEach(KeyRange range, Predicate<byte[]> visitor) throws CorruptionException {
     long rev = forIndex(currentRevision);
     IndexView.Walk walk = index.walk(range);
-    boolean more = true;
-    while (more && walk.nextLive(rev)) {
-      more = visitor.visit(record(walk.foundMain(), walk.foundSub()));
+    boolean more = walk.nextLive(rev) && visitor.test(record(walk.foundMain(), walk.foundSub())) && !range.isSingle();
+    for (int size = BATCH_KEYS_MIN; more; size = Math.min(4 * size, BATCH_KEYS_MAX)) {
+      Matches batch = new Matches(false);
+      while (batch.count() < size && walk.nextLive(rev)) {
+        batch.add(walk);
+      }
+      more = new RecordFetch(this).each(batch, visitor) && batch.count() == size;
     }
   }
 

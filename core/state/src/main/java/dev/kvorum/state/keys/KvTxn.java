@@ -6,6 +6,7 @@ import dev.kvorum.env.Invariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// One write transaction on the keys: everything it changes has one main revision, with subs in order.
@@ -86,7 +87,7 @@ public final class KvTxn {
   }
 
   /// As [KvView#forEach].
-  public void forEach(KeyRange range, KvView.RecordVisitor visitor) throws CorruptionException {
+  public void forEach(KeyRange range, Predicate<byte[]> visitor) throws CorruptionException {
     state().forEach(range, visitor);
   }
 

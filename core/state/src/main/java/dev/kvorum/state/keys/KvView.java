@@ -113,16 +113,8 @@ public final class KvView implements AutoCloseable {
     return RangeQuery.rankedLengths(state, range, options);
   }
 
-  /// Receives key values.
-  @FunctionalInterface
-  public interface RecordVisitor {
-    /// @param record the encoded key value
-    /// @return whether to go on
-    boolean visit(byte[] record) throws CorruptionException;
-  }
-
-  /// Visits the current key values of `range` in key order, without keeping them in memory.
-  public void forEach(KeyRange range, RecordVisitor visitor) throws CorruptionException {
+  /// Visits the current encoded key values of `range`, in any order, until `visitor` returns false.
+  public void forEach(KeyRange range, Predicate<byte[]> visitor) throws CorruptionException {
     state.forEach(range, visitor);
   }
 

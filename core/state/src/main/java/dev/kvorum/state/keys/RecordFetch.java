@@ -5,6 +5,7 @@ import dev.kvorum.env.CorruptionException;
 import dev.kvorum.state.backend.RevisionKey;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.function.Predicate;
 
 /// Fetches the records of revisions that the index named, or only their lengths.
 ///
@@ -56,6 +57,27 @@ final class RecordFetch {
           public boolean take(int position, Cursor cursor) throws CorruptionException {
             return bytes + cursor.valueLength() <= bytesMax
                 && take(position, RevisionReader.parsable(state.read(), cursor.value()));
+          }
+        });
+  }
+
+  /// Gives `visitor` the records of `matches`, in any order, until it returns false.
+  ///
+  /// @return whether it has accepted all
+  boolean each(Matches matches, Predicate<byte[]> visitor) throws CorruptionException {
+    return visit(
+        matches.mains(),
+        matches.subs(),
+        matches.count(),
+        new Sink() {
+          @Override
+          public boolean take(int position, byte[] record) {
+            return visitor.test(record);
+          }
+
+          @Override
+          public boolean take(int position, Cursor cursor) throws CorruptionException {
+            return visitor.test(RevisionReader.parsable(state.read(), cursor.value()));
           }
         });
   }
