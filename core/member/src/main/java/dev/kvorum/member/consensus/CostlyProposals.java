@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// member they come from. Owned by the raft loop.
 ///
 /// An entry cannot be interrupted, and a renewal or a read needs the apply loops several times. So a pause follows each
-/// such entry: half of its time if other entries have arrived meanwhile, and otherwise a sixteenth.
+/// such entry: as long as the entry has taken if other entries have arrived meanwhile, and otherwise a sixteenth.
 final class CostlyProposals {
   /// Larger entries of other members are not decoded, and pass.
   private static final int DECODED_BYTES_MAX = 16 * 1024;
@@ -30,7 +30,7 @@ final class CostlyProposals {
   /// A Kvorum member has only one here at a time. Further ones of an etcd member are lost, as on a network.
   private static final int HELD_MAX = 64;
 
-  private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+  private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
   private final RawNode node;
   private final WriteBacklog backlog;
@@ -125,7 +125,7 @@ final class CostlyProposals {
     if (!node.isLeader() || node.term() != last.term()) {
       entered = null;
     } else if (node.applied() >= last.index()) {
-      long nanos = (clock.nanos() - last.nanos()) / (node.lastIndex() > last.index() ? 2 : 16);
+      long nanos = (clock.nanos() - last.nanos()) / (node.lastIndex() > last.index() ? 1 : 16);
       isPausing = true;
       loop.schedule(
           Math.min(nanos, PAUSE_NANOS_MAX),
