@@ -26,7 +26,7 @@ public record ApplyOutcome(Result result, long revision, Changes changes, List<E
     record Answered(Response response) implements Result {}
 
     /// The request was applied, but its response lacks long reads. The receiver of the outcome must call
-    /// [ApplyOutcome#completed] or [ApplyOutcome#discard].
+    /// [ApplyOutcome#completed], [ApplyOutcome#withoutLateReads] or [ApplyOutcome#discard].
     record Incomplete(Response response, LateReads reads) implements Result {}
 
     /// Nothing changed. The exception is `NO_SPACE` with the effect [Effect.RaiseNoSpace]: that request was applied.
@@ -66,6 +66,14 @@ public record ApplyOutcome(Result result, long revision, Changes changes, List<E
   public ApplyOutcome completed() throws CorruptionException {
     return result instanceof Result.Incomplete(Response response, LateReads reads)
         ? new ApplyOutcome(new Result.Answered(reads.complete(response)), revision, changes, effects, use)
+        : this;
+  }
+
+  /// This outcome with empty results in place of its long reads, for a client that has gone.
+  public ApplyOutcome withoutLateReads() {
+    discard();
+    return result instanceof Result.Incomplete incomplete
+        ? new ApplyOutcome(new Result.Answered(incomplete.response()), revision, changes, effects, use)
         : this;
   }
 

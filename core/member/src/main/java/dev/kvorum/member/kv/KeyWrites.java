@@ -1,0 +1,75 @@
+package dev.kvorum.member.kv;
+
+import dev.kvorum.api.Encoded;
+import dev.kvorum.member.access.Admission;
+import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.call.Headers;
+import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.consensus.Proposals;
+import dev.kvorum.member.fair.FairWorkers;
+import dev.kvorum.member.host.Damage;
+import dev.kvorum.state.ApplyOutcome;
+import dev.kvorum.state.request.Request;
+import java.io.IOException;
+
+/// Proposes a put, a deletion or a transaction, and answers it. Any thread.
+final class KeyWrites {
+  /// For the estimate of the long reads in a response.
+  private static final long LATE_READ_NANOS = 2_000 * ViewReader.KEY_NANOS;
+
+  private final Proposals proposals;
+  private final Admission admission;
+  private final ViewReader reader;
+  private final FairWorkers workers;
+  private final Headers headers;
+
+  KeyWrites(Proposals proposals, Admission admission, ViewReader reader, FairWorkers workers, Headers headers) {
+    this.proposals = proposals;
+    this.admission = admission;
+    this.reader = reader;
+    this.workers = workers;
+    this.headers = headers;
+  }
+
+  /// A write that returns key values is charged before it is proposed, because it cannot be refused afterwards.
+  void propose(Request request, Caller caller, Reply<Encoded> reply) {
+    if (!AnswerSize.mayBeLarge(request) || admission.refusal(request, caller) != null) {
+      // the permission may have been granted in the meantime, which only the apply can tell
+      proposeNow(request, caller, reply);
+    } else {
+      reader.chargeAnswerThen(request, caller, reply, view -> proposeNow(request, caller, reply));
+    }
+  }
+
+  private void proposeNow(Request request, Caller caller, Reply<Encoded> reply) {
+    proposals.propose(caller, request, outcome -> answer(outcome, caller, reply), reply);
+  }
+
+  /// On the apply loop. Long reads of the response run on a worker.
+  private void answer(ApplyOutcome outcome, Caller caller, Reply<Encoded> reply) {
+    if (!(outcome.result() instanceof ApplyOutcome.Result.Incomplete)) {
+      headers.answer(outcome, reply);
+      return;
+    }
+    workers.run(
+        caller,
+        LATE_READ_NANOS,
+        reply::isCancelled,
+        () -> completeAndAnswer(outcome, reply),
+        why -> {
+          if (reply.isCancelled()) {
+            headers.answer(outcome.withoutLateReads(), reply); // for the audit log, which must show the write
+          } else {
+            completeAndAnswer(outcome, reply); // `too many requests` would say that nothing was written
+          }
+        });
+  }
+
+  private void completeAndAnswer(ApplyOutcome outcome, Reply<Encoded> reply) {
+    try {
+      headers.answer(outcome.completed(), reply);
+    } catch (IOException damage) {
+      reply.refuse(Damage.refusal()); // unlike the error of a read, it leaves the outcome open
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package dev.kvorum.member.kv;
+
+import dev.kvorum.api.Encoded;
+import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.member.access.Admission;
+import dev.kvorum.member.apply.DiskFailure;
+import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.call.RequestTrace;
+import dev.kvorum.member.fair.FairWorkers;
+import dev.kvorum.state.keys.KvView;
+import dev.kvorum.state.request.Request;
+import java.io.IOException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Takes the view for a request, and chooses the thread that reads it. Short reads from memory run on the caller's
+/// loop, and others on a worker. Any thread.
+final class ViewReader {
+  /// For the estimate of a read. The time that it really takes is charged afterwards.
+  static final long KEY_NANOS = 100;
+
+  private final Supplier<KvView> views;
+  private final Admission admission;
+  private final FairWorkers workers;
+
+  /// A read of more keys runs on a worker.
+  private final long inlineKeys;
+
+  /// Answers a request, or throws its refusal.
+  @FunctionalInterface
+  interface Read {
+    void run(KvView view) throws IOException;
+  }
+
+  ViewReader(Supplier<KvView> views, Admission admission, FairWorkers workers, long inlineKeys) {
+    this.views = views;
+    this.admission = admission;
+    this.workers = workers;
+    this.inlineKeys = inlineKeys;
+  }
+
+  /// Returns the newest view, if the caller may read what `request` asks for.
+  ///
+  /// Permissions are published before the keys that were written under them, and are checked after the view is taken. A
+  /// caller therefore never reads data that is newer than the loss of its permission.
+  ///
+  /// @throws EtcdException when permission is denied
+  KvView judged(Request request, Caller caller) {
+    KvView view = views.get();
+    EtcdError forbidden = admission.refusal(request, caller);
+    if (forbidden != null) {
+      view.close();
+      throw EtcdException.of(forbidden);
+    }
+    return view;
+  }
+
+  /// The same, but refuses `reply` and returns null on failure.
+  @Nullable KvView newest(Request request, Caller caller, Reply<Encoded> reply) {
+    try {
+      return judged(request, caller);
+    } catch (EtcdException forbidden) {
+      reply.refuse(forbidden);
+      return null;
+    } catch (IllegalStateException closed) {
+      reply.refuse(EtcdException.of(EtcdError.STOPPED));
+      return null;
+    }
+  }
+
+  /// An upper bound of the keys to be read, if that is above [#inlineKeys].
+  long keysAtMost(KvView view, Request.Range request) {
+    if (request.rangeEnd().isEmpty() || request.countOnly() && request.revision() <= 0) {
+      return 1;
+    }
+    boolean cut =
+        request.limit() > 0 && request.defaultOrder() && !request.filtersRevisions() && request.revision() <= 0;
+    if (cut && request.limit() <= inlineKeys) {
+      return request.limit();
+    }
+    long keys = view.count(request.keys(), 0);
+    return cut ? Math.min(keys, request.limit()) : keys;
+  }
+
+  boolean isShort(KvView view, Request request, long keys) {
+    return keys <= inlineKeys && ResidencyCheck.isAll(view, request);
+  }
+
+  /// Charges the estimated size of the response to a transaction or a deletion, and then runs `read` on the same view.
+  void chargeAnswerThen(Request request, Caller caller, Reply<Encoded> reply, Read read) {
+    KvView view = newest(request, caller, reply);
+    if (view == null) {
+      return;
+    }
+    Read charged =
+        seen -> {
+          long bytes = AnswerSize.of(seen, request);
+          if (bytes > 0 && !caller.account().chargeAnswer(bytes)) {
+            throw MemoryBudget.refusal();
+          }
+          read.run(seen);
+        };
+    long keys = AnswerSize.keysAtMost(view, request);
+    if (isShort(view, request, keys)) {
+      here(view, reply, charged);
+    } else {
+      onWorker(view, keys, caller, reply, charged);
+    }
+  }
+
+  /// Closes `view` afterwards.
+  void here(KvView view, Reply<Encoded> reply, Read read) {
+    try (view) {
+      read.run(view);
+    } catch (EtcdException refusal) {
+      reply.refuse(refusal);
+    } catch (IOException e) {
+      reply.refuse(DiskFailure.refusal(e));
+    }
+  }
+
+  /// Closes `view` afterwards.
+  void onWorker(KvView view, long keys, Caller caller, Reply<Encoded> reply, Read read) {
+    caller.trace().enter(RequestTrace.Phase.QUEUE);
+    workers.run(
+        caller,
+        keys * KEY_NANOS,
+        reply::isCancelled,
+        () -> {
+          caller.trace().enter(RequestTrace.Phase.APPLY);
+          here(view, reply, read);
+        },
+        why -> {
+          view.close();
+          reply.refuse(why);
+        });
+  }
+}
