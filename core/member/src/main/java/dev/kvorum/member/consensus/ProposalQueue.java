@@ -95,7 +95,7 @@ final class ProposalQueue {
       lead = node.lead();
       release(proposal -> true); // they may be lost
     }
-    if (lead != 0) {
+    if (lead != 0 && !node.isTransferringLeadership()) { // Raft would refuse them during a transfer
       addWaiting(ordinaryGate);
       addWaiting(costlyGate);
     }
