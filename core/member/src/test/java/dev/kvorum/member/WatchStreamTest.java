@@ -202,7 +202,7 @@ class WatchStreamTest {
     int limit = 16 * 1024 + 512 * 1024;
     String value = "x".repeat(10_000);
     for (int i = 0; i < 100; i++) {
-      live.putSoon("a" + i, value);
+      live.put("a" + i, value);
     }
     live.put("b", "v");
     Stream stream = new Stream();

@@ -107,6 +107,11 @@ public final class MemoryShares {
       return nanos;
     }
 
+    public void refuseWaiting() {
+      endWait();
+      delays.refused(Resource.MEMORY);
+    }
+
     /// Removes everything. Later additions are not recorded. On the holder's loop.
     public void close() {
       endWait();

@@ -82,7 +82,7 @@ final class Reservation {
   ///
   /// @return null if the room is reserved
   @Nullable Refusal take(KvView view) {
-    Map<Account, Usage> growth = growthOf(ops, view);
+    Map<Account, Usage> growth = growthOf(ops, view, spent);
     for (Account account : puts.keySet()) {
       EtcdException error = account.refusal(growth.getOrDefault(account, Usage.NONE));
       if (error != null) {
@@ -112,13 +112,18 @@ final class Reservation {
     releases.clear();
   }
 
-  private Map<Account, Usage> growthOf(List<Op> branch, KvView view) {
+  /// @param deleted the keys that this path may have deleted already; it gains those of `branch`
+  private Map<Account, Usage> growthOf(List<Op> branch, KvView view, Set<Place> deleted) {
     Map<Account, Usage> growth = new HashMap<>();
     for (Op op : branch) {
       switch (op) {
         case Request.Put put -> addPut(put, view, growth);
-        case Request.DeleteRange delete -> addDeletion(delete, view, growth);
-        case Request.Txn txn -> addLarger(growthOf(txn.success(), view), growthOf(txn.failure(), view), growth);
+        case Request.DeleteRange delete -> addDeletion(delete, view, deleted, growth);
+        case Request.Txn txn -> {
+          Set<Place> inFailure = new HashSet<>(deleted);
+          addLarger(growthOf(txn.success(), view, deleted), growthOf(txn.failure(), view, inFailure), growth);
+          deleted.addAll(inFailure);
+        }
         case Request.Range ignored -> {}
         case Request.Unset ignored -> {}
       }
@@ -134,7 +139,7 @@ final class Reservation {
     }
   }
 
-  private void addDeletion(Request.DeleteRange delete, KvView view, Map<Account, Usage> growth) {
+  private void addDeletion(Request.DeleteRange delete, KvView view, Set<Place> deleted, Map<Account, Usage> growth) {
     if (!delete.rangeEnd().isEmpty()) {
       return;
     }
@@ -142,7 +147,7 @@ final class Reservation {
       Place place = new Place(account, delete.key());
       if (puts.containsKey(account) && !putPlaces.contains(place)) {
         PendingKey writes = account.pendingOf(delete.key(), view);
-        if (writes.isIdle() && spent.add(place)) {
+        if (writes.isIdle() && deleted.add(place)) {
           growth.merge(account, Usage.NONE.minus(writes.freedByDeletion()), Usage::plus);
         }
       }

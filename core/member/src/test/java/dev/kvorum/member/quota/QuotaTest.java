@@ -114,6 +114,13 @@ class QuotaTest {
   }
 
   @Test
+  void aKeyThatBothBranchesDeleteMakesRoomInBoth() throws Exception {
+    limit(keysMax("/a/", 1));
+    accepts(put("/a/1"), ifAbsent("/b", txn(delete("/a/1"), put("/a/2")), txn(delete("/a/1"), put("/a/3"))));
+    refuses(txn(ifAbsent("/b", delete("/a/2"), delete("/a/2")), delete("/a/2"), put("/a/3"), put("/a/4")));
+  }
+
+  @Test
   void aDeletedKeyMakesRoomOnlyOnceAndOnlyOnItsPath() throws Exception {
     limit(keysMax("/a/", 1));
     accepts(put("/a/1"), put("/b"), txn(delete("/a/1"), put("/a/2")));

@@ -66,12 +66,15 @@ public final class CallAccount implements MemoryBudget.Account {
     return own != null && own.isEnforced();
   }
 
-  /// The transport holds the request back, and buffers up to `bytes` of it.
-  ///
-  /// @return false if the client's share has no room even for that
-  public boolean beginWait(long bytes) {
+  public void beginWait() {
     Objects.requireNonNull(share).beginWait();
-    return charge(bytes);
+  }
+
+  /// Ends the wait with a refusal.
+  public void refuseWaiting() {
+    Objects.requireNonNull(share).refuseWaiting();
+    isOverShare = true;
+    exhaust();
   }
 
   public void endWait() {
@@ -120,12 +123,16 @@ public final class CallAccount implements MemoryBudget.Account {
       chargedForRequest += due;
       return true;
     }
+    exhaust();
+    return false;
+  }
+
+  private void exhaust() {
     exhausted = true;
     refundRequest(); // the call closes only after this read, and the other calls of the read need the room now
     if (onExhausted != null) {
       onExhausted.run();
     }
-    return false;
   }
 
   @Override

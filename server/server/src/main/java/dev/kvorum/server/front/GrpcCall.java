@@ -160,8 +160,8 @@ public final class GrpcCall implements Call {
     stream.expect(requestBytes, missingBytes);
   }
 
-  void resumeReading() {
-    stream.resumeReading();
+  void holdBack() {
+    stream.holdBack();
   }
 
   void countMessage() {

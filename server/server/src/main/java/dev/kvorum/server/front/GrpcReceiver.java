@@ -24,7 +24,7 @@ final class GrpcReceiver implements StreamListener, LargeRequests.Request {
 
   private boolean hasReceivedMessage;
   private boolean isLarge;
-  private boolean isWaiting;
+  private boolean isHeldBack;
 
   GrpcReceiver(GrpcCall call, MessageReader messages, LargeRequests largeRequests) {
     this.call = call;
@@ -46,10 +46,13 @@ final class GrpcReceiver implements StreamListener, LargeRequests.Request {
   @Override
   public void onData(ByteBuf data) {
     try {
-      while (listener != null && call.wantsMessage() && data.isReadable() && mayRead(data)) {
+      while (listener != null && call.wantsMessage() && data.isReadable()) {
         byte[] message = messages.read(data);
         if (message != null) {
           hasReceivedMessage = true;
+          if (isLarge) {
+            largeRequests.received(this);
+          }
           call.countMessage();
           listener.onMessage(message);
         }
@@ -59,39 +62,50 @@ final class GrpcReceiver implements StreamListener, LargeRequests.Request {
     }
     if (call.hasEnded()) {
       data.skipBytes(data.readableBytes());
-    } else if (!isWaiting) {
-      call.expect(messages.announcedBytes(), messages.missingBytes());
+    } else {
+      holdBackIfLarge();
+      expectRest();
     }
   }
 
   /// Only the calls of the KV service wait, because others can stay open for as long as their client wants.
-  private boolean mayRead(ByteBuf data) {
-    if (!messages.readSize(data)) {
-      return false;
-    }
+  private void holdBackIfLarge() {
     boolean isFirstLook = !isLarge && messages.announcedBytes() > LargeRequests.SMALL_BYTES_MAX;
     if (isFirstLook && call.account().mayWait() && call.method().startsWith("etcdserverpb.KV/")) {
       isLarge = true;
-      isWaiting = !largeRequests.tryAdmit(this, messages.announcedBytes());
-      if (isWaiting && !call.account().beginWait(LargeRequests.SMALL_BYTES_MAX)) {
-        throw MemoryBudget.refusal();
+      isHeldBack = !largeRequests.tryAdmit(this, messages.announcedBytes());
+      if (isHeldBack) {
+        call.account().beginWait();
       }
     }
-    return !isWaiting;
+  }
+
+  private void expectRest() {
+    if (isHeldBack) {
+      call.holdBack();
+    } else {
+      call.expect(messages.announcedBytes(), messages.missingBytes());
+    }
   }
 
   @Override
   public void resume() {
-    isWaiting = false;
+    isHeldBack = false;
     call.account().endWait();
-    call.resumeReading();
+    expectRest();
+  }
+
+  @Override
+  public void refuse() {
+    call.account().refuseWaiting();
+    fail(MemoryBudget.refusal());
   }
 
   /// A call holds its only request until the client has ended the stream.
   @Override
   public long unfinishedBytes() {
     long forCall = hasReceivedMessage ? 0 : CallAccount.CALL_BYTES + call.headers().sizeBytes();
-    return call.wantsMessage() && !isWaiting ? forCall + call.account().requestBytes() : 0;
+    return call.wantsMessage() && !isHeldBack ? forCall + call.account().requestBytes() : 0;
   }
 
   @Override

@@ -22,7 +22,8 @@ final class GrpcRequests implements StreamHandler {
   GrpcRequests(
       Http2Connection connection, Function<GrpcCall, CallListener> calls, MemoryBudget memory, int messageBytesMax) {
     this.client = GrpcClient.of(connection.channel());
-    this.largeRequests = new LargeRequests(memory, connection::narrowWindows);
+    this.largeRequests =
+        new LargeRequests(memory, connection.channel().eventLoop().ticker()::nanoTime, connection::narrowWindows);
     this.calls = calls;
     this.memory = memory;
     this.messageBytesMax = messageBytesMax;

@@ -51,20 +51,12 @@ final class MessageReader {
     return prefixLength < PREFIX_BYTES ? 0 : messageSize - messageLength;
   }
 
-  /// Reads no more than the prefix of the next message.
-  ///
-  /// @return whether its size is known
-  /// @throws EtcdException if the prefix is invalid
-  boolean readSize(ByteBuf data) {
-    return prefixLength == PREFIX_BYTES || readPrefix(data);
-  }
-
   /// Reads up to the end of the next message.
   ///
   /// @return null if `data` ends before the message does
   /// @throws EtcdException if the message is invalid or too large, or if the memory budget has no room for it
   byte @Nullable [] read(ByteBuf data) {
-    if (!readSize(data)) {
+    if (prefixLength < PREFIX_BYTES && !readPrefix(data)) {
       return null;
     }
     int count = Math.min(data.readableBytes(), messageSize - messageLength);

@@ -86,7 +86,14 @@ public final class Http2Stream {
   /// @param missingBytes what the listener has not read of it yet
   public void expect(long requestBytes, int missingBytes) {
     table.fitReceiveWindow(requestBytes);
-    input.expect(missingBytes);
+    if (input.expect(missingBytes)) {
+      deferEvents(); // which updates the window
+    }
+  }
+
+  /// The client gets no more window for this stream, until the next [#expect].
+  public void holdBack() {
+    input.holdBack();
   }
 
   /// Has the data that the listener left unread offered again, soon.

@@ -22,6 +22,9 @@ final class StreamInput {
 
   /// The rest of the request that the listener is reading.
   private int expectedBytes;
+
+  private boolean isHeldBack;
+
   /// An unpooled heap buffer. Its capacity is charged to [#budget].
   private ByteBuf unread = Unpooled.EMPTY_BUFFER;
   private boolean ended;
@@ -68,8 +71,17 @@ final class StreamInput {
   }
 
   /// Lets the client send the rest of a request at once, although the window is narrow.
-  void expect(int missingBytes) {
+  ///
+  /// @return whether the stream was held back
+  boolean expect(int missingBytes) {
+    boolean wasHeldBack = isHeldBack;
+    isHeldBack = false;
     expectedBytes = missingBytes;
+    return wasHeldBack;
+  }
+
+  void holdBack() {
+    isHeldBack = true;
   }
 
   void offerUnreadData() {
@@ -127,7 +139,7 @@ final class StreamInput {
     int readBytes = usedWindowBytes - unread.readableBytes();
     int lackingBytes = window < table.widestReceiveWindowBytes() ? expectedBytes - (window - readBytes) : 0;
     int increment = Math.max(readBytes >= window / 4 ? readBytes : 0, lackingBytes);
-    if (increment > 0) {
+    if (increment > 0 && !isHeldBack) {
       usedWindowBytes -= increment;
       frames.windowUpdate(stream.id, increment);
     }

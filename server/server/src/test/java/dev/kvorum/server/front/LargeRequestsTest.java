@@ -7,6 +7,7 @@ import dev.kvorum.env.RealWorld;
 import dev.kvorum.member.call.ClientId;
 import dev.kvorum.member.call.Resource;
 import dev.kvorum.member.fair.Fairness;
+import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -63,15 +64,32 @@ class LargeRequestsTest {
   }
 
   @Test
-  void whatTheClientHasSentBeforeItKnewOfTheNarrowWindowIsKept() {
-    RecordedCall first = send(1, LARGE);
-    RecordedCall second = send(3, LARGE);
-    assertThat(connection.read()).noneMatch(frame -> frame.contains("RESET"));
-    assertThat(second.events).isEmpty();
+  void aRequestThatWasSentBeforeTheClientKnewOfTheNarrowWindowIsServed() {
+    send(1, LARGE);
 
+    assertThat(send(3, LARGE).events).containsExactly("60000 bytes");
+    assertThat(connection.read()).noneMatch(frame -> frame.contains("RESET"));
+  }
+
+  @Test
+  void theWaitingRequestsAreRefusedWhenTheOneBeforeThemTimesOut() {
+    RecordedCall first = send(1, LARGE);
+    send(3, Arrays.copyOf(LARGE, FIRST_BYTES));
+    connection.advance(Duration.ofSeconds(7));
+    first.call.close(GrpcCode.UNAVAILABLE, "");
+
+    assertThat(connection.read()).anyMatch(frame -> frame.startsWith("3 ") && frame.contains("too many requests"));
+  }
+
+  @Test
+  void aRequestMayWaitLongForOneThatIsSentSlowly() {
+    RecordedCall first = send(1, Arrays.copyOf(LARGE, FIRST_BYTES));
+    send(3, Arrays.copyOf(LARGE, FIRST_BYTES));
+    connection.advance(Duration.ofSeconds(60));
+    connection.data(1, Arrays.copyOfRange(LARGE, FIRST_BYTES, LARGE.length), false);
     first.call.close(GrpcCode.OK, "");
-    connection.read();
-    assertThat(second.events).containsExactly("60000 bytes");
+
+    assertThat(connection.read()).contains("3 WINDOW " + (LARGE.length - FIRST_BYTES));
   }
 
   @Test
@@ -85,20 +103,20 @@ class LargeRequestsTest {
   @Test
   void aCancelledRequestLeavesItsPlaceToTheNext() {
     send(1, LARGE);
-    send(3, LARGE);
-    RecordedCall third = send(5, LARGE);
+    send(3, Arrays.copyOf(LARGE, FIRST_BYTES));
+    send(5, Arrays.copyOf(LARGE, FIRST_BYTES));
     connection.reset(3);
     connection.reset(1);
-    connection.read();
 
-    assertThat(third.events).containsExactly("60000 bytes");
+    assertThat(connection.read()).contains("5 WINDOW " + (LARGE.length - FIRST_BYTES));
   }
 
   @Test
   void nothingWaitsWithoutFairAdmission() {
     fairness = fairness(false);
     send(1, LARGE);
+    send(3, Arrays.copyOf(LARGE, FIRST_BYTES));
 
-    assertThat(send(3, LARGE).events).containsExactly("60000 bytes");
+    assertThat(connection.read()).contains("3 WINDOW " + FIRST_BYTES).noneMatch(frame -> frame.contains("SETTINGS"));
   }
 }
