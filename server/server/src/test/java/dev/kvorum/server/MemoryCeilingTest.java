@@ -241,11 +241,10 @@ class MemoryCeilingTest {
 
   @Test
   void requestsThatDoNotFitTogetherAreRefusedWhileTheyAreRead() throws Exception {
-    ManagedChannel channel = channel();
     long refusals = server.member().memory().refusals();
     List<UnfinishedPut> puts = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
-      puts.add(new UnfinishedPut(channel, i));
+      puts.add(new UnfinishedPut(channel(), i)); // those of one connection would wait for each other
     }
     TestServer.await("the memory is full", () -> server.member().memory().refusals() > refusals);
     int refused = 0;
