@@ -142,7 +142,8 @@ class SlownessTest {
   @Test
   void aSyncOfMoreThanASecondIsTold() throws Exception {
     AtomicLong syncNanos = new AtomicLong();
-    Member member = start(syncNanos, () -> true);
+    // A worker also syncs the file, when it writes zeros ahead of the log.
+    Member member = start(syncNanos, () -> Thread.currentThread().getName().equals("log"));
     try {
       syncNanos.set(TimeUnit.MILLISECONDS.toNanos(500));
       put(member);

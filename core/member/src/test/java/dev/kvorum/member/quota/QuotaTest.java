@@ -76,6 +76,7 @@ class QuotaTest {
                 + " 2 keys");
     accepts(put("/a"), put("/a0"), put("/b/1"), put("/a/1", 1_000), delete("/a/2"), put("/a/3"));
     assertThat(live.member.alarms()).isEmpty();
+    Writes.awaitCurrent(live.member.quotas());
     assertThat(live.member.quotas().status())
         .containsExactly(new QuotaStatus(keysMax("/a/", 2), new Usage(2, 1_004), 3, true));
   }
