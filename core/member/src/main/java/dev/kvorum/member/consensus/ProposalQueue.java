@@ -35,8 +35,6 @@ final class ProposalQueue {
 
   private static final int BURSTS_PER_WINDOW = 4;
 
-  private static final EtcdException CANCELLED = EtcdException.of(GrpcCode.CANCELED, "context canceled");
-
   private final RawNode node;
   private final MemberConfig config;
   private final WriteBacklog backlog;
@@ -217,7 +215,7 @@ final class ProposalQueue {
 
   private void drop(PendingProposal proposal) {
     gateOf(proposal).countDrop(proposal);
-    refuse(proposal, CANCELLED);
+    refuse(proposal, EtcdException.of(EtcdError.CONTEXT_CANCELED));
   }
 
   private void refuse(PendingProposal proposal, EtcdException why) {

@@ -74,7 +74,6 @@ public final class FairGate<T extends Ticket> {
       countRefusal(ticket);
       return false;
     }
-    ticket.place = Place.WAITING;
     ticket.waitingSinceNanos = clock.nanos();
     waiting.add(client, ticket, ticket.cost);
     ticket.trace.waiting(ticket.resource, ticket.waitingSinceNanos);
@@ -114,7 +113,6 @@ public final class FairGate<T extends Ticket> {
 
   private void endWait(T ticket) {
     long nanos = clock.nanos() - ticket.waitingSinceNanos;
-    ticket.place = Place.OUTSIDE;
     ticket.trace.delayed(ticket.resource, nanos);
     delays.waited(ticket.resource, nanos);
   }

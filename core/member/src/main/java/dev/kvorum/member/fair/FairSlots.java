@@ -1,7 +1,7 @@
 package dev.kvorum.member.fair;
 
+import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
-import dev.kvorum.api.GrpcCode;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.ClientId;
 import dev.kvorum.member.call.MemoryBudget;
@@ -12,8 +12,6 @@ import java.util.function.LongSupplier;
 /// A [FairGate] for jobs that each take one of a few slots. A client is charged the time that its jobs hold one.
 /// Any thread; never blocks.
 public final class FairSlots {
-  private static final EtcdException CANCELLED = EtcdException.of(GrpcCode.CANCELED, "context canceled");
-
   private final Fairness fairness;
   private final Resource resource;
 
@@ -83,7 +81,7 @@ public final class FairSlots {
       if (slot.job.isCancelled()) {
         gate.countDrop(slot);
         gate.leave(slot);
-        slot.job.refuse(CANCELLED);
+        slot.job.refuse(EtcdException.of(EtcdError.CONTEXT_CANCELED));
       } else {
         begin(slot);
       }

@@ -16,7 +16,6 @@ public abstract class Ticket {
 
   enum Place {
     OUTSIDE,
-    WAITING,
     ENTERED,
     IN_RESERVE
   }
