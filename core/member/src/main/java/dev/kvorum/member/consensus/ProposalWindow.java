@@ -7,8 +7,9 @@ import java.util.concurrent.TimeUnit;
 ///
 /// What is in Raft can no longer be reordered, so the window is only as large as distance and disks require. It is
 /// adjusted once per round trip, like a delay-based congestion window. The aim is that a proposal is applied within
-/// twice the *base time*, which is the shortest time to commit one, or the WAL's average time if that is longer. The
-/// proposals of all members add to the measured time, so the members need not tell each other about their clients.
+/// twice the *base time*, which is the shortest time to commit one, or the WAL's average time if that is longer; but
+/// it is at least 5 ms. The proposals of all members add to the measured time, so the members need not tell each other
+/// about their clients.
 ///
 /// The base time can fall at any moment. It rises, as it must when a disk becomes slower, only while all members seem
 /// to be at the smallest window. Otherwise each member would take the queues of the others for the base time.
@@ -19,6 +20,9 @@ final class ProposalWindow {
   static final long SIZE_MAX = 16 << 20;
 
   private static final int GAIN = 2;
+
+  /// A shorter aim would gain a quiet client little, and the small batches would cost throughput.
+  private static final long AIM_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(5);
 
   /// The base time is the minimum of this period and the one before.
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -67,7 +71,7 @@ final class ProposalWindow {
       return;
     }
     measureWal(sample, members);
-    double aimNanos = GAIN * (double) Math.max(walNanos, Math.min(baseNanos, previousBaseNanos));
+    double aimNanos = Math.max(AIM_NANOS_MIN, GAIN * Math.max(walNanos, Math.min(baseNanos, previousBaseNanos)));
     double factor = aimNanos / Math.max(1, sample.appliedNanos() - sample.sentNanos());
     long wanted = Math.max((long) (size * factor), sample.passedCost() / members / 2);
     size = Math.clamp(Math.clamp(wanted, size / GAIN, wasFull ? size * GAIN : size), sizeMin, SIZE_MAX);

@@ -65,7 +65,14 @@ class ProposalWindowTest {
     run(members, MILLI, 1);
     members.forEach(member -> member.measure(sample(now - MILLI, now, 0, 0), 3));
     run(members, MILLI, 20);
-    assertThat(members).allMatch(member -> member.size() == SIZE_MIN);
+    assertThat(latencyNanos).isLessThan(6 * MILLI);
+  }
+
+  @Test
+  void aVeryFastDiskStillGetsBatchesOfSeveralMilliseconds() {
+    run(members(1), MILLI / 5, 12);
+
+    assertThat(latencyNanos).isBetween(4 * MILLI, 5 * MILLI);
   }
 
   @Test
