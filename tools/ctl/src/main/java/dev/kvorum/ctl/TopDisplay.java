@@ -69,7 +69,7 @@ final class TopDisplay {
         + rate(total, Pb.Traffic.WRITES) + " writes/s, " + rate(total, Pb.Traffic.ERRORS) + " errors/s, "
         + byteRate(total, Pb.Traffic.RECEIVED_BYTES) + "/s in, " + byteRate(total, Pb.Traffic.SENT_BYTES) + "/s out");
     for (long id : answer.numbers(Pb.TopResponse.MISSING_MEMBER_IDS)) {
-      lines.add("Member " + Long.toHexString(id) + " has not answered, so its requests are missing.");
+      lines.add("Member " + Long.toHexString(id) + " has not answered or runs etcd, so its requests are missing.");
     }
     return lines;
   }

@@ -121,7 +121,7 @@ public final class Inspection {
 
   private <A> void readNow(Reply<A> reply, Reading<A> reading) {
     if (reply.isCancelled()) {
-      reply.refuse(EtcdException.of(GrpcCode.CANCELED, "context canceled"));
+      reply.refuse(EtcdException.of(EtcdError.CONTEXT_CANCELED));
       return;
     }
     try (KvView view = newestView()) {
