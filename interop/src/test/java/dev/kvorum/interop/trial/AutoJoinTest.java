@@ -10,9 +10,13 @@ import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.Tier;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +57,36 @@ class AutoJoinTest {
         assertThat(Etcdctl.run(node, "--user=root:secret get amount")).isEqualTo("amount\n1000");
         assertThatThrownBy(() -> Etcdctl.run(node, "get amount")).hasMessageContaining("user name is empty");
       }
+    }
+  }
+
+  @LongTier
+  @Test
+  void aFounderWaitsWhileCallersAreStuckInTheirHandshakes() throws Exception {
+    try (HealingCluster healing = new HealingCluster(directory, SERVER)) {
+      healing.requirePeerCertificate(SelfSigned.create(directory));
+      Node founder = healing.growTo(1).getFirst();
+      URI peerUrl = URI.create(founder.peerUrl());
+      long oldId = founder.id();
+      founder.kill();
+      HealingCluster.deleteData(founder);
+      founder.start();
+
+      AtomicInteger calls = new AtomicInteger();
+      Await.until(
+          "twelve calls have timed out",
+          Await.LONG,
+          () -> {
+            try (Socket _ = new Socket(peerUrl.getHost(), peerUrl.getPort())) {
+              Await.pause(FOUNDING_NANOS / 10);
+              return calls.incrementAndGet() == 12;
+            } catch (IOException notListeningYet) {
+              return false;
+            }
+          });
+
+      assertThat(founder.data().resolve("member/wal")).doesNotExist();
+      healing.awaitReplaced(founder, oldId);
     }
   }
 

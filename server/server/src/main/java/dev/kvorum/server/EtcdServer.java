@@ -230,7 +230,8 @@ public final class EtcdServer {
       ServerConfig config, Listeners listeners, MemberTls tls, PeerPort port, MemoryBudget memory) {
     HttpDeadlines deadlines =
         HttpDeadlines.ofPeers(config.raft().readTimeoutNanos(), config.raft().writeTimeoutNanos());
-    listeners.peers().serve(tls::peers, new HttpFront(new CleanPaths(port), memory, deadlines)::addTo);
+    HttpFront front = new HttpFront(new CleanPaths(port), memory, deadlines);
+    listeners.peers().serve(urls -> port.watching(tls.peers(urls)), front::addTo);
     for (String address : listeners.peers().names()) {
       LOG.atInfo().addKeyValue("address", address).log("serving peer traffic");
     }

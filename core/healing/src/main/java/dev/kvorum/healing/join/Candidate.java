@@ -88,7 +88,7 @@ final class Candidate {
     knowsOfCluster |= answers.find(a -> a.isEtcd() || a.status().getIsReady()) != null;
     MayFound allowed = mayFound(); // the answers can have reduced it
     List<ClusterMember> empty = EntryRules.emptyMembers(config, id, allowed, answers);
-    if (!empty.equals(emptyMembers)) {
+    if (peers.mayHaveMissedCall() || !empty.equals(emptyMembers)) {
       emptyMembers = empty;
       emptySinceNanos = world.clock().nanos();
     }

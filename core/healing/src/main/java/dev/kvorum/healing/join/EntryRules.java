@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param id the ID that the member offers
 /// @param ownClusterId the cluster that the member's damaged data belongs to, or 0
-/// @param emptyNanos for how long the [#emptyMembers] have been the same
+/// @param emptyNanos for how long the [#emptyMembers] have been the same, and no call has been missed
 record EntryRules(
     MemberConfig config, long id, long ownClusterId, MayFound mayFound, Answers answers, long emptyNanos) {
   /// In election timeouts. A running member calls all its peers once in each.

@@ -15,6 +15,9 @@ public interface StartupLinks {
   /// Like [PeerLinks#ask], by address. The reply comes exactly once, on any thread.
   <A> void ask(List<String> peerUrls, PeerQuestion<A> question, long timeoutNanos, Reply<A> reply);
 
+  /// How many connections to the peer port have been slow to pass its TLS handshake, or have failed it.
+  long unfinishedHandshakes();
+
   /// Blocks until `done` is complete or the time is over.
   void await(CompletableFuture<?> done, long timeoutNanos) throws InterruptedIOException;
 

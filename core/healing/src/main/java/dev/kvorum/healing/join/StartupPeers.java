@@ -32,6 +32,9 @@ final class StartupPeers {
   /// In election timeouts. A shorter wait is part of an ordinary start, and is not reported.
   private static final int QUIET_WAIT = 5;
 
+  /// In election timeouts. After it, callers that never finish a handshake no longer count as possible members.
+  private static final int HANDSHAKE_WAIT = 30;
+
   private final StartupLinks links;
   private final MemberConfig config;
   private final Clock clock;
@@ -40,6 +43,7 @@ final class StartupPeers {
 
   private volatile MemberStatus status;
   private long sinceNanos;
+  private long unfinishedHandshakes;
 
   StartupPeers(StartupLinks links, MemberConfig config, Clock clock, HealingLog log) {
     this.links = links;
@@ -70,6 +74,13 @@ final class StartupPeers {
   /// Whether a member with data has called or was named, and is not on this member's list.
   boolean knowsUnlistedMember() {
     return !config.cluster().initial().values().containsAll(addresses);
+  }
+
+  /// Whether a member may have tried to call since the last check, and has not got through the TLS handshake.
+  boolean mayHaveMissedCall() {
+    long before = unfinishedHandshakes;
+    unfinishedHandshakes = links.unfinishedHandshakes();
+    return unfinishedHandshakes > before && waitedNanos() < HANDSHAKE_WAIT * config.raft().electionNanos();
   }
 
   /// Adds a member to those that are asked. Any thread.

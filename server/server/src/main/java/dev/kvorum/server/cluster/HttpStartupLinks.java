@@ -32,6 +32,11 @@ public record HttpStartupLinks(PeerPort port, PeerClient client) implements Star
   }
 
   @Override
+  public long unfinishedHandshakes() {
+    return port.unfinishedHandshakes();
+  }
+
+  @Override
   public void await(CompletableFuture<?> done, long timeoutNanos) throws InterruptedIOException {
     CountDownLatch latch = new CountDownLatch(1);
     done.whenComplete((result, failure) -> latch.countDown());

@@ -8,8 +8,12 @@ import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.http.HttpHandler;
+import dev.kvorum.server.net.Entrance;
 import dev.kvorum.server.peer.PeerHeaders;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// The handlers of the peer port.
@@ -17,13 +21,38 @@ import org.jspecify.annotations.Nullable;
 /// It responds even before the member exists, if only with an error. Founders query each other at the start, and would
 /// otherwise wait for each other's timeouts.
 public final class PeerPort implements HttpHandler {
+  private static final long SLOW_HANDSHAKE_MILLIS = 500;
+
   private final HttpHandler raft;
+  private final AtomicLong unfinishedHandshakes = new AtomicLong();
   private volatile @Nullable PeerEndpoints questions;
   private volatile @Nullable PeerMethods whileStarting;
 
   /// @param raft serves `/raft` and what lies below
   public PeerPort(HttpHandler raft) {
     this.raft = raft;
+  }
+
+  /// The same entrance, which counts [#unfinishedHandshakes] until the member runs.
+  public Entrance watching(Entrance entrance) {
+    return (connection, serve) -> {
+      if (questions != null) {
+        entrance.admit(connection, serve);
+        return;
+      }
+      Runnable count = unfinishedHandshakes::incrementAndGet;
+      Future<?> timer = connection.eventLoop().schedule(count, SLOW_HANDSHAKE_MILLIS, TimeUnit.MILLISECONDS);
+      entrance.admit(
+          connection,
+          () -> {
+            timer.cancel(false);
+            serve.run();
+          });
+    };
+  }
+
+  long unfinishedHandshakes() {
+    return unfinishedHandshakes.get();
   }
 
   void serveWhileStarting(PeerMethods methods) {

@@ -28,6 +28,11 @@ record SimStartupLinks(SimNetwork network, SimLinks links, SimClock clock) imple
   }
 
   @Override
+  public long unfinishedHandshakes() {
+    return 0;
+  }
+
+  @Override
   public void await(CompletableFuture<?> done, long timeoutNanos) {
     Promise<Boolean> promise = new Promise<>(network.scheduler());
     done.whenComplete((result, failure) -> promise.keep(true));
