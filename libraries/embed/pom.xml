@@ -231,6 +231,10 @@
                       <shadedPattern>dev.kvorum.embed.internal.api.healingpb</shadedPattern>
                     </relocation>
                     <relocation>
+                      <pattern>dev.kvorum.api.placementpb</pattern>
+                      <shadedPattern>dev.kvorum.embed.internal.api.placementpb</shadedPattern>
+                    </relocation>
+                    <relocation>
                       <pattern>dev.kvorum.api.leasepb</pattern>
                       <shadedPattern>dev.kvorum.embed.internal.api.leasepb</shadedPattern>
                     </relocation>

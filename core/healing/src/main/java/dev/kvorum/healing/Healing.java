@@ -1,7 +1,6 @@
 package dev.kvorum.healing;
 
 import dev.kvorum.healing.compare.HashComparison;
-import dev.kvorum.healing.disk.SlowLeader;
 import dev.kvorum.healing.health.HealthMonitor;
 import dev.kvorum.healing.join.DeletionCheck;
 import dev.kvorum.healing.join.JoinService;
@@ -52,7 +51,7 @@ public final class Healing implements Extension {
 
   @Override
   public void start() {
-    Withdrawal withdrawal = new Withdrawal(local, actions, health);
+    Withdrawal withdrawal = new Withdrawal(local, actions);
     actions.damage().whenFound(withdrawal::quarantine);
     new StatusService(local, health, outline).start();
     new JoinService(local, actions, health).start();
@@ -73,7 +72,6 @@ public final class Healing implements Extension {
     new Scrubber(local, actions).start();
     comparison.start();
     new SpaceRecovery(local, actions, health).start();
-    new SlowLeader(local, actions, health).start();
   }
 
   @Override

@@ -31,6 +31,7 @@ import dev.kvorum.member.lease.LeaseService;
 import dev.kvorum.member.maintenance.MaintenanceService;
 import dev.kvorum.member.maintenance.StorageJobs;
 import dev.kvorum.member.peer.PeerService;
+import dev.kvorum.member.placement.PlacementStatus;
 import dev.kvorum.member.quota.QuotaCheck;
 import dev.kvorum.member.quota.Quotas;
 import dev.kvorum.member.watch.WatchHub;
@@ -105,7 +106,8 @@ public final class Member {
     this.maintenance =
         new MaintenanceService(
             world, config, state, own.versions::storage, own.applyLoop, own.raftLoop, own.backendLoop, own.proposals,
-            jobs.commits(), jobs.defragmentation(), headers, own.keyHasher, own.damage, context.meters());
+            jobs.commits(), jobs.defragmentation(), headers, own.keyHasher, own.damage, context.meters(),
+            own.placement);
     this.cluster =
         new ClusterService(
             world, config, own.raftLoop, own.applyLoop, own.proposals, own.leaderCalls, context.links(),
@@ -240,6 +242,10 @@ public final class Member {
 
   public long clusterId() {
     return replica.headers.clusterId();
+  }
+
+  public PlacementStatus placement() {
+    return replica.placement.status();
   }
 
   public Damage damage() {

@@ -59,10 +59,6 @@ public final class MemberActions {
     replica.raftLoop.receive(message);
   }
 
-  public void transferLeader(long heir, Runnable done, Consumer<EtcdException> refused) {
-    replica.raftLoop.transferLeader(heir, done, refused);
-  }
-
   /// Both callbacks run on the apply loop.
   public void defragment(Runnable done, Consumer<EtcdException> refused) {
     replica.jobs.defragmentation().run(done, refused);

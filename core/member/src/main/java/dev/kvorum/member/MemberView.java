@@ -20,6 +20,7 @@ import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerMethod;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.peer.Survey;
+import dev.kvorum.member.placement.PlacementStatus;
 import dev.kvorum.member.quota.Quotas;
 import dev.kvorum.raft.LogContents;
 import dev.kvorum.raft.Status;
@@ -172,6 +173,10 @@ public final class MemberView {
   /// The membership, with the members that a new member has not read of in its log yet.
   public MembershipView knownMembers() {
     return replica.roster.reachable();
+  }
+
+  public PlacementStatus placement() {
+    return replica.placement.status();
   }
 
   public boolean isConnectedTo(long id) {

@@ -41,6 +41,7 @@ import dev.kvorum.member.maintenance.StorageJobs;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.PeerService;
+import dev.kvorum.member.placement.Placement;
 import dev.kvorum.member.quota.Quotas;
 import dev.kvorum.member.watch.WatchHub;
 import dev.kvorum.raft.ConfState;
@@ -101,6 +102,7 @@ final class Replica {
   final Startup.Check startCheck;
   final LogLoop logLoop;
   final Roster roster;
+  final Placement placement;
   /// Set once, before the start.
   volatile List<Extension> extensions = List.of();
 
@@ -179,6 +181,8 @@ final class Replica {
                 memberId, applyLoop, raftLoop.readIndex(), keyHasher, proposals, links, config.requestTimeoutNanos()),
             applyLoop.loop(), config.corruption(), config.requestTimeoutNanos());
     this.roster = new Roster(state, boot.joined(), links, this::retire);
+    this.placement = new Placement(memberId, context, config, raftLoop, new PlacementFacts(this), healingLog);
+    placement.serve(peerMethods);
     this.watchHub =
         new WatchHub(
             world, state::view, state::rights, headers, context.meters().watches(), context.memory(), fairness,
@@ -213,7 +217,8 @@ final class Replica {
     leaseKeeper.start();
     autoCompactor.start();
     logLoop.start();
-    raftLoop.start();
+    raftLoop.start(placement);
+    placement.start();
     versions.start();
     corruption.start();
     applyLoop.loop().execute(roster::retireIfRemoved);

@@ -67,6 +67,7 @@ public final class MemberSettings {
                 raft.withTickNanos(config.raft().heartbeatMillis() * NANOS_PER_MILLI)
                     .withElectionTicks(config.raft().electionTicks())
                     .withPreVote(config.raft().preVote())
+                    .withLeaderPriority(config.raft().leaderPriority())
                     .withFastFirstElection(config.raft().tickAdvance()))
         .withLog(
             log ->

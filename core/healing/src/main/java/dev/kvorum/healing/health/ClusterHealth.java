@@ -1,9 +1,7 @@
 package dev.kvorum.healing.health;
 
 import dev.kvorum.api.healingpb.MemberStatus;
-import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MembershipView;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -29,16 +27,8 @@ public record ClusterHealth(
         && !status.getIsDamaged();
   }
 
-  /// Whether this member may defragment, clear alarms and give leadership away by itself.
+  /// Whether this member may defragment and clear alarms by itself.
   public boolean allowsMaintenance() {
     return isSelfHealthy && etcdMembers.isEmpty();
-  }
-
-  /// The voters to which a damaged leader may give its leadership.
-  public List<Long> possibleLeaders() {
-    return membership.voters().stream()
-        .map(ClusterMember::id)
-        .filter(id -> isHealthy(id) || etcdMembers.contains(id))
-        .toList();
   }
 }

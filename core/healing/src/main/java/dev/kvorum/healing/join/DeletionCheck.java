@@ -52,7 +52,6 @@ public record DeletionCheck(MemberView local, MemberActions actions, Withdrawal 
   }
 
   private void withdraw() {
-    withdrawal.avoidLeadership();
     // One command may have deleted the files of several members. All of them must have noticed before one stops.
     local.loop().schedule(2 * local.electionNanos(), withdrawal::awaitReplacement);
   }

@@ -2,36 +2,29 @@ package dev.kvorum.healing.join;
 
 import dev.kvorum.api.healingpb.JoinRequest;
 import dev.kvorum.api.healingpb.Obstacle;
-import dev.kvorum.healing.health.HealthMonitor;
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.bootstrap.DamageRemedy;
 import dev.kvorum.member.bootstrap.MemberDirectory;
 import dev.kvorum.member.host.HealingStep;
 import java.io.IOException;
-import java.util.List;
 
-/// What a running member does when it cannot keep its data: it avoids leadership, and asks to be replaced. Owned by the
-/// apply loop.
+/// What a running member does when it cannot keep its data: it asks to be replaced. Owned by the apply loop.
 public final class Withdrawal {
   private static final String REPLACEMENT =
       "the member serves no clients. It sets its data aside and joins again, when the others are a healthy majority";
 
   private final MemberView local;
   private final MemberActions actions;
-  private final HealthMonitor health;
   private final MemberDirectory directory;
   private final SetAside setAside;
   private final JoinClient leader;
   private final boolean isReplaceable;
-  private boolean avoidsLeadership;
   private boolean awaitsReplacement;
-  private int transfers;
 
-  public Withdrawal(MemberView local, MemberActions actions, HealthMonitor health) {
+  public Withdrawal(MemberView local, MemberActions actions) {
     this.local = local;
     this.actions = actions;
-    this.health = health;
     this.directory = new MemberDirectory(local.world().disk(), local.config());
     this.setAside = new SetAside(local.world(), local.config());
     this.leader = new JoinClient(local);
@@ -43,7 +36,6 @@ public final class Withdrawal {
     DamageRemedy remedy = new DamageRemedy(local.config(), isAlone());
     local.healingLog().report(HealingStep.DAMAGE_FOUND, finding, next(finding, remedy, isReplaceable));
     local.loop().execute(() -> record(finding));
-    local.loop().execute(this::avoidLeadership);
   }
 
   /// What follows a finding. An only member has no cluster to join again.
@@ -89,31 +81,6 @@ public final class Withdrawal {
       }
     } catch (IOException e) {
       leader.waitBecause(Obstacles.diskFailure(e), this::askLeader);
-    }
-  }
-
-  /// From now on, the member leads only while no other member is healthy.
-  void avoidLeadership() {
-    if (!avoidsLeadership) {
-      avoidsLeadership = true;
-      checkLeadership();
-    }
-  }
-
-  private void checkLeadership() {
-    Runnable later = () -> local.loop().schedule(local.electionNanos(), this::checkLeadership);
-    if (local.raft().leader()) {
-      health.refresh(now -> transferLeadership(now.possibleLeaders(), later));
-    } else {
-      later.run();
-    }
-  }
-
-  private void transferLeadership(List<Long> targets, Runnable done) {
-    if (targets.isEmpty()) {
-      done.run();
-    } else {
-      actions.transferLeader(targets.get(transfers++ % targets.size()), done, why -> done.run());
     }
   }
 }

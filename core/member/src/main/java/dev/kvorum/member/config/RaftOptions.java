@@ -10,37 +10,43 @@ import java.util.concurrent.TimeUnit;
 /// @param preVote check that an election can be won before raising the term
 /// @param fastFirstElection skip most of the first election timeout, once peers are reachable
 /// @param limits etcd's limits, except for the bytes in flight
+/// @param leaderPriority among healthy voters that reach as many members, the one with the highest leads
 public record RaftOptions(
-    long tickNanos, int electionTicks, boolean preVote, boolean fastFirstElection, RaftConfig.Limits limits) {
+    long tickNanos, int electionTicks, boolean preVote, boolean fastFirstElection, RaftConfig.Limits limits,
+    long leaderPriority) {
   /// The memory plan may allow less.
   private static final long INFLIGHT_BYTES_MAX = 16 << 20;
 
   public static final RaftOptions DEFAULT =
       new RaftOptions(
           TimeUnit.MILLISECONDS.toNanos(100), 10, true, true,
-          RaftConfig.Limits.ETCD.withInflightBytes(INFLIGHT_BYTES_MAX));
+          RaftConfig.Limits.ETCD.withInflightBytes(INFLIGHT_BYTES_MAX), 0);
 
   public long electionNanos() {
     return electionTicks * tickNanos;
   }
 
   public RaftOptions withTickNanos(long value) {
-    return new RaftOptions(value, electionTicks, preVote, fastFirstElection, limits);
+    return new RaftOptions(value, electionTicks, preVote, fastFirstElection, limits, leaderPriority);
   }
 
   public RaftOptions withElectionTicks(int value) {
-    return new RaftOptions(tickNanos, value, preVote, fastFirstElection, limits);
+    return new RaftOptions(tickNanos, value, preVote, fastFirstElection, limits, leaderPriority);
   }
 
   public RaftOptions withPreVote(boolean value) {
-    return new RaftOptions(tickNanos, electionTicks, value, fastFirstElection, limits);
+    return new RaftOptions(tickNanos, electionTicks, value, fastFirstElection, limits, leaderPriority);
   }
 
   public RaftOptions withFastFirstElection(boolean value) {
-    return new RaftOptions(tickNanos, electionTicks, preVote, value, limits);
+    return new RaftOptions(tickNanos, electionTicks, preVote, value, limits, leaderPriority);
   }
 
   public RaftOptions withLimits(RaftConfig.Limits value) {
-    return new RaftOptions(tickNanos, electionTicks, preVote, fastFirstElection, value);
+    return new RaftOptions(tickNanos, electionTicks, preVote, fastFirstElection, value, leaderPriority);
+  }
+
+  public RaftOptions withLeaderPriority(long value) {
+    return new RaftOptions(tickNanos, electionTicks, preVote, fastFirstElection, limits, value);
   }
 }

@@ -3,12 +3,14 @@ package dev.kvorum.member.consensus;
 import dev.kvorum.env.Clock;
 import dev.kvorum.state.membership.MemberIds;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Detects that this leader sends heartbeats late, which can cause an election. Owned by the raft loop.
+/// Detects that this leader sends heartbeats late, which can cause an election, and notes their answers. Owned by
+/// the raft loop.
 final class Heartbeats {
   private static final Logger LOG = LoggerFactory.getLogger(Heartbeats.class);
 
@@ -16,6 +18,7 @@ final class Heartbeats {
   private final long intervalNanos;
   private final Runnable late;
   private final Map<Long, Long> sentNanos = new HashMap<>();
+  private final Map<Long, Long> answeredNanos = new HashMap<>();
 
   /// @param late called for each heartbeat that is more than two intervals after the previous one
   Heartbeats(Clock clock, long intervalNanos, Runnable late) {
@@ -40,8 +43,17 @@ final class Heartbeats {
     }
   }
 
+  void answered(long from) {
+    answeredNanos.put(from, clock.nanos());
+  }
+
+  Map<Long, Long> answeredNanos() {
+    return Collections.unmodifiableMap(answeredNanos);
+  }
+
   /// Resets the times after a change of leader.
   void leaderChanged() {
     sentNanos.clear();
+    answeredNanos.clear();
   }
 }

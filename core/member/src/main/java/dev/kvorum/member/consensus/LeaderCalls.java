@@ -9,6 +9,7 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerQuestion;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -56,20 +57,27 @@ public final class LeaderCalls {
       reply.refuse(EtcdException.of(raft.lead() == 0 ? EtcdError.NO_LEADER : EtcdError.TIMEOUT));
       return;
     }
+    Runnable askAgain = () -> ask(here, there, isAnswer, reply, deadlineNanos);
+    AtomicBoolean isOpen = new AtomicBoolean(true);
     Reply<A> retrying =
         new Reply<>() {
           @Override
           public void complete(A answer) {
-            reply.complete(answer);
+            if (isOpen.getAndSet(false)) {
+              reply.complete(answer);
+            }
           }
 
           @Override
           public void refuse(EtcdException why) {
+            if (!isOpen.getAndSet(false)) {
+              return;
+            }
             boolean stopped = why.error() == EtcdError.STOPPED;
             if (stopped ? raft.leader() : isAnswer.test(why)) { // after another that stops somebody else leads
               reply.refuse(why);
             } else {
-              applyLoop.loop().schedule(RETRY_NANOS, () -> ask(here, there, isAnswer, reply, deadlineNanos));
+              applyLoop.loop().schedule(RETRY_NANOS, askAgain);
             }
           }
         };
@@ -77,8 +85,23 @@ public final class LeaderCalls {
       here.accept(retrying);
     } else if (raft.lead() != 0) {
       links.ask(raft.lead(), there, left, retrying);
+      watchLeader(raft.lead(), isOpen, askAgain);
     } else {
       retrying.refuse(EtcdException.of(EtcdError.NO_LEADER));
     }
+  }
+
+  /// A leader that has lost its power never answers, so the call is given up when another member leads.
+  private void watchLeader(long asked, AtomicBoolean isOpen, Runnable askAgain) {
+    applyLoop.loop().schedule(
+        RETRY_NANOS,
+        () -> {
+          long lead = raftLoop.status().lead();
+          if (lead != 0 && lead != asked && isOpen.getAndSet(false)) {
+            askAgain.run();
+          } else if (isOpen.get()) {
+            watchLeader(asked, isOpen, askAgain);
+          }
+        });
   }
 }

@@ -16,7 +16,6 @@ import dev.kvorum.member.fair.Fairness;
 import dev.kvorum.raft.RawNode;
 import dev.kvorum.raft.StepResult;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
@@ -27,8 +26,9 @@ import java.util.function.Predicate;
 
 /// This member's proposals on their way into Raft. Those of one turn form a batch. Owned by the raft loop.
 ///
-/// A proposal waits at a [FairGate] while there is no leader, or while the [ProposalWindow] or the [WriteBacklog] is
-/// full. A waiting proposal is charged to the memory budget, because its call may end and return its own charge.
+/// A proposal waits at a [FairGate] while there is no leader, during a leader transfer, and while the [ProposalWindow]
+/// or the [WriteBacklog] is full. It is charged to the memory budget meanwhile, because its call may end and return its
+/// own charge.
 final class ProposalQueue {
   /// The payload of one batch. A follower forwards a batch as one message, and links drop oversized messages.
   private static final long BATCH_BYTES_MAX = 1_000_000;
@@ -55,9 +55,6 @@ final class ProposalQueue {
   private long batchBytes;
   private int members = 1;
   private int stalledTicks;
-
-  /// The leader that has got the proposals in [#inRaft].
-  private long lead;
 
   ProposalQueue(
       RawNode node, MemberConfig config, WriteBacklog backlog, CostlyProposals costly, MemoryBudget memory,
@@ -89,16 +86,13 @@ final class ProposalQueue {
   /// Gives Raft the proposals that need not wait.
   void propose() {
     releaseEnded();
-    if (lead != node.lead()) {
-      lead = node.lead();
-      release(proposal -> true); // they may be lost
-    }
-    if (lead != 0 && !node.isTransferringLeadership()) { // Raft would refuse them during a transfer
+    boolean isOpen = node.lead() != 0 && !node.isTransferringLeadership();
+    if (isOpen) {
       addWaiting(ordinaryGate);
       addWaiting(costlyGate);
     }
     for (PendingProposal proposal : arrived) {
-      if (lead != 0 && fitsBacklog(proposal) && gateOf(proposal).tryEnter(proposal)) {
+      if (isOpen && fitsBacklog(proposal) && gateOf(proposal).tryEnter(proposal)) {
         addToBatch(proposal);
       } else {
         startWaiting(proposal);
@@ -115,24 +109,24 @@ final class ProposalQueue {
     long now = ended.isEmpty() ? 0 : clock.nanos();
     for (PendingProposal proposal = ended.poll(); proposal != null; proposal = ended.poll()) {
       proposal.hasEnded = true;
+      boolean wasInWindow = proposal.isInside();
       gateOf(proposal).leave(proposal);
       CommitTime committed = proposal.committed;
-      if (inRaft.remove(proposal) && committed != null && !proposal.isCostly) {
+      if (inRaft.remove(proposal) && wasInWindow && committed != null && !proposal.isCostly) {
         long passedCost = backlog.appliedCost() - proposal.appliedCostWhenSent;
         window.measure(new Sample(proposal.cost(), proposal.sentNanos, committed, now, passedCost), members);
       }
     }
   }
 
-  /// Frees the window of proposals whose waiters go on waiting.
-  private void release(Predicate<PendingProposal> mayBeLost) {
-    for (Iterator<PendingProposal> all = inRaft.iterator(); all.hasNext(); ) {
-      PendingProposal proposal = all.next();
-      if (mayBeLost.test(proposal)) {
-        all.remove();
-        gateOf(proposal).leave(proposal);
-      }
-    }
+  /// Frees the window, because the proposals in it may be lost.
+  ///
+  /// @return the IDs of the proposals that the last leader has got
+  List<Long> leaderChanged() {
+    inRaft.forEach(proposal -> gateOf(proposal).leave(proposal));
+    List<Long> ids = inRaft.stream().map(proposal -> proposal.id).toList();
+    inRaft.clear();
+    return ids;
   }
 
   private FairGate<PendingProposal> gateOf(PendingProposal proposal) {
@@ -240,7 +234,8 @@ final class ProposalQueue {
     long now = clock.nanos();
     long electionNanos = config.raft().electionNanos();
     if (!node.isLeader() && node.applied() == node.committed()) {
-      release(one -> !one.isCostly && now - one.sentNanos >= electionNanos); // lost on the way to the leader
+      // lost on the way to the leader
+      inRaft.stream().filter(one -> !one.isCostly && now - one.sentNanos >= electionNanos).forEach(ordinaryGate::leave);
     }
     removeWaiting(ProposalQueue::isAbandoned).forEach(this::drop);
     if (node.lead() == 0) {

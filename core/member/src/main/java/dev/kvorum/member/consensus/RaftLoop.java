@@ -2,7 +2,6 @@ package dev.kvorum.member.consensus;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
-import dev.kvorum.api.GrpcCode;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Failpoint;
 import dev.kvorum.env.Invariant;
@@ -30,17 +29,18 @@ import dev.kvorum.raft.RawNode;
 import dev.kvorum.raft.ReadState;
 import dev.kvorum.raft.Ready;
 import dev.kvorum.raft.Status;
-import dev.kvorum.raft.StepResult;
+import dev.kvorum.raft.tracker.ProgressState;
 import dev.kvorum.state.keys.KvView;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Owns the raft node and nothing else.
 ///
@@ -83,6 +83,8 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final WriteBacklog backlog;
   private final CostlyProposals costly;
   private final ProposalQueue proposals;
+  private final ProposedChanges changes;
+  private final InterruptedProposals interrupted;
   private final ForwardedProposals forwarded;
   private final Standby standby;
   private final FastElection fastElection;
@@ -92,13 +94,17 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final Loop loop;
   private final Consumer<List<Message.StorageAppend>> whenDurable;
   private final AppendTimes appends;
-  private final Queue<ProposedChange> proposedChanges = new ArrayDeque<>();
+
+  /// The leader that has got the proposals in Raft, and its term.
+  private long proposedLead;
+  private long proposedTerm;
   private boolean unflushed;
   private boolean resigning;
   private boolean soleVoter;
   private int voters;
   private boolean campaignWanted;
   private final AtomicInteger received = new AtomicInteger();
+  private volatile @Nullable Successors successors;
   private volatile boolean started;
   private volatile boolean stopping;
 
@@ -111,7 +117,12 @@ public final class RaftLoop implements ApplyLoop.Source {
     void send(Message.InstallSnapshot message, Runnable failed);
   }
 
-  private record ProposedChange(ConfChange change, long id) {}
+  /// Chooses the next leader when this one cannot go on. Called on this loop; 0 means that no voter is in reach.
+  public interface Successors {
+    long forStop();
+
+    long forHungDisk();
+  }
 
   public RaftLoop(
       MemberContext context,
@@ -159,13 +170,17 @@ public final class RaftLoop implements ApplyLoop.Source {
     this.backlog = new WriteBacklog(node, context.memory(), stateMemory);
     this.costly = new CostlyProposals(node, backlog, config, world.clock(), views, loop);
     this.proposals = new ProposalQueue(node, config, backlog, costly, context.memory(), waiters, fairness);
-    this.forwarded = new ForwardedProposals(node, backlog, context.memory(), electionTicks);
+    this.changes = new ProposedChanges(node, waiters);
+    this.interrupted = new InterruptedProposals(node, waiters, electionTicks);
+    // longer than a transfer that fails
+    this.forwarded = new ForwardedProposals(node, backlog, context.memory(), 2 * electionTicks);
     this.standby = new Standby(node, links, world.clock());
     this.fastElection = new FastElection(node, config.raft(), loop, standby);
     this.readIndex = new ReadIndex(world.clock(), config, this, applyLoop, ids, context.meters());
   }
 
-  public void start() {
+  public void start(Successors chooser) {
+    successors = chooser;
     started = true;
     loop.execute(
         () -> {
@@ -256,7 +271,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     return readIndex;
   }
 
-  Loop loop() {
+  public Loop loop() {
     return loop;
   }
 
@@ -344,6 +359,8 @@ public final class RaftLoop implements ApplyLoop.Source {
   private void step(Message message) {
     if (message instanceof Message.VoteRequest request) {
       fastElection.asked(request);
+    } else if (message instanceof Message.HeartbeatResponse) {
+      heartbeats.answered(message.from());
     }
     if (!(message instanceof Message.Append append)) {
       node.step(message);
@@ -371,7 +388,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   ///
   /// @param id what its waiter is parked under; refused from here if the change is not taken
   void proposeConfChange(ConfChange change, long id) {
-    if (!loop.offer(() -> proposedChanges.add(new ProposedChange(change, id)))) {
+    if (!loop.offer(() -> changes.add(change, id))) {
       waiters.refuse(id, refusal());
     }
   }
@@ -407,8 +424,8 @@ public final class RaftLoop implements ApplyLoop.Source {
     }
   }
 
-  /// Hands leadership, if this member has it, to whoever it has been in touch with for longest; then runs `done`, whether
-  /// or not that worked. Any thread; answered on this loop.
+  /// Hands leadership to a successor, if this member has it. Then runs `done`, whether or not that worked. Any thread;
+  /// answered on this loop.
   public void handOver(Runnable done) {
     if (stopping) {
       done.run(); // after a failure, or a stop before this one
@@ -416,7 +433,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     }
     loop.execute(
         () -> {
-          long heir = node.isLeader() && !soleVoter ? longestActiveVoter() : 0;
+          long heir = node.isLeader() && !soleVoter ? Objects.requireNonNull(successors).forStop() : 0;
           if (heir == 0) {
             leadershipLog.transferSkipped(node.lead(), soleVoter);
             done.run();
@@ -426,18 +443,14 @@ public final class RaftLoop implements ApplyLoop.Source {
         });
   }
 
-  /// The voter whom this member has reached without a break for longest, 0 when it reaches none. On this loop.
-  private long longestActiveVoter() {
-    long longest = 0;
-    long since = PeerLinks.INACTIVE;
-    for (long voter : node.confState().voters()) {
-      long active = voter == node.id() ? PeerLinks.INACTIVE : links.activeSinceNanos(voter);
-      if (active < since) {
-        since = active;
-        longest = voter;
-      }
-    }
-    return longest;
+  /// When each member last answered a heartbeat of this leader. On this loop.
+  public Map<Long, Long> heartbeatAnswers() {
+    return heartbeats.answeredNanos();
+  }
+
+  /// On this loop.
+  public boolean isSendingSnapshot() {
+    return node.status().progress().values().stream().anyMatch(member -> member.state() == ProgressState.SNAPSHOT);
   }
 
   /// What a leader knows of the others; asked for on this loop, and told there.
@@ -508,7 +521,8 @@ public final class RaftLoop implements ApplyLoop.Source {
           readIndex.tick(isLogStalled());
           waiters.refuseLate(timeoutCause);
           proposals.tick(voters);
-          proposedChanges.removeIf(change -> !waiters.isParked(change.id()));
+          changes.tick();
+          interrupted.tick(applyLoop.appliedTerm());
           scheduleTick();
         });
   }
@@ -538,7 +552,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     } else if (!resigning) {
       resigning = true;
       leadershipLog.resigning(appends.pendingNanos());
-      long heir = longestActiveVoter();
+      long heir = Objects.requireNonNull(successors).forHungDisk();
       if (heir != 0) {
         node.transferLeader(heir);
       }
@@ -575,22 +589,16 @@ public final class RaftLoop implements ApplyLoop.Source {
     }
   }
 
-  /// Without a leader they wait, until their time is up.
   private void proposeAll() {
-    if (node.lead() != 0) {
-      proposeChanges();
+    if (proposedLead != node.lead() || proposedTerm != node.term()) {
+      proposedLead = node.lead();
+      proposedTerm = node.term();
+      interrupted.leaderChanged(changes.leaderChanged());
+      interrupted.leaderChanged(proposals.leaderChanged());
     }
+    changes.propose();
     proposals.propose();
     costly.release();
-  }
-
-  private void proposeChanges() {
-    for (ProposedChange next = proposedChanges.poll(); next != null; next = proposedChanges.poll()) {
-      StepResult result = node.proposeConfChange(next.change());
-      if (!result.isOk()) {
-        waiters.refuse(next.id(), EtcdException.of(GrpcCode.UNKNOWN, result.text()));
-      }
-    }
   }
 
   /// A candidate asks for votes once its term and the log it boasts of are durable. Did it forget them, it might stand in
@@ -665,7 +673,7 @@ public final class RaftLoop implements ApplyLoop.Source {
       }
       leadershipLog.changed(before.lead(), now.lead(), now.term());
       lifecycle.leaderChanged(before.lead(), now.lead(), now.term());
-      readIndex.leaderChanged();
+      readIndex.leaderChanged(now.lead());
       heartbeats.leaderChanged();
       standby.check();
     }

@@ -50,6 +50,9 @@ public final class ReadIndex {
   private List<Reader> gathering = new ArrayList<>();
   /// The rounds without an answer, oldest first.
   private final ArrayDeque<Round> rounds = new ArrayDeque<>();
+  /// The readers of the round that was oldest when the leader was lost, and that time.
+  private List<Reader> interrupted = List.of();
+  private long interruptedNanos;
   private boolean isBeginScheduled;
   private volatile boolean logStalled;
 
@@ -185,6 +188,7 @@ public final class ReadIndex {
   void tick(boolean isLogStalled) {
     logStalled = isLogStalled;
     long now = clock.nanos();
+    refuseInterrupted(now);
     refuseLate(waitingForLog, now);
     refuseLate(gathering, now);
     boolean hadReaders = hasReadersInRounds();
@@ -216,14 +220,25 @@ public final class ReadIndex {
     late.forEach(reader -> reader.refuse(EtcdError.TIMEOUT));
   }
 
-  /// Only the readers of the oldest round fail. The others wait for a new round.
-  void leaderChanged() {
-    List<Reader> failed = rounds.isEmpty() ? List.of() : rounds.removeFirst().readers();
-    endRounds();
-    if (!failed.isEmpty()) {
-      meters.readIndexFailed();
+  /// All readers wait for a new round. As in etcd, those of the oldest round fail if the leader is lost, so that their
+  /// clients can try another member. But they first give a new leader half an election timeout.
+  void leaderChanged(long leader) {
+    if (leader == 0 && !rounds.isEmpty()) {
+      interrupted = rounds.removeFirst().readers();
+      interruptedNanos = clock.nanos();
+    } else if (leader != 0) {
+      gathering.addAll(interrupted);
+      interrupted = List.of();
     }
-    failed.forEach(reader -> reader.refuse(EtcdError.LEADER_CHANGED));
+    endRounds();
+  }
+
+  private void refuseInterrupted(long now) {
+    if (!interrupted.isEmpty() && now - interruptedNanos >= config.raft().electionNanos() / 2) {
+      meters.readIndexFailed();
+      interrupted.forEach(reader -> reader.refuse(EtcdError.LEADER_CHANGED));
+      interrupted = List.of();
+    }
   }
 
   /// Returns the readers of all rounds to those that gather.
@@ -236,6 +251,8 @@ public final class ReadIndex {
   void stop() {
     endRounds();
     List<Reader> all = gathering;
+    all.addAll(interrupted);
+    interrupted = List.of();
     all.addAll(waitingForLog);
     waitingForLog.clear();
     gathering = new ArrayList<>();

@@ -53,7 +53,7 @@ public final class FairGate<T extends Ticket> {
       ticket.place = Place.IN_RESERVE;
       reserve.add(ticket.client, ticket.size);
     }
-    return ticket.place != Place.OUTSIDE;
+    return ticket.isInside();
   }
 
   /// A request does not overtake those of its own connection, unless it is much cheaper.

@@ -30,6 +30,10 @@ public abstract class Ticket {
     this.trace = trace;
   }
 
+  public final boolean isInside() {
+    return place != Place.OUTSIDE;
+  }
+
   public final long cost() {
     return cost;
   }

@@ -8,16 +8,19 @@ import java.util.function.Consumer;
 /// The requests that wait for the end of a job. Owned by the apply loop.
 final class JobWaiters {
   private final List<Waiting> waiting = new ArrayList<>();
+  private volatile int count;
 
   private record Waiting(Runnable done, Consumer<EtcdException> refused) {}
 
   /// One of the two will be called, once.
   void add(Runnable done, Consumer<EtcdException> refused) {
     waiting.add(new Waiting(done, refused));
+    count = waiting.size();
   }
 
+  /// Any thread.
   int count() {
-    return waiting.size();
+    return count;
   }
 
   void done() {
@@ -32,6 +35,7 @@ final class JobWaiters {
   private List<Waiting> take() {
     List<Waiting> all = List.copyOf(waiting);
     waiting.clear();
+    count = 0;
     return all;
   }
 }

@@ -34,6 +34,7 @@ import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.consensus.RaftStatus;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.metrics.Meters;
+import dev.kvorum.member.placement.Placement;
 import dev.kvorum.state.alarm.AlarmMember;
 import dev.kvorum.state.alarm.AlarmType;
 import dev.kvorum.state.backend.BackendSize;
@@ -54,6 +55,7 @@ public final class MaintenanceService {
   private final Supplier<@Nullable Version> storageVersion;
   private final ApplyLoop applyLoop;
   private final RaftLoop raftLoop;
+  private final Placement placement;
   private final BackendLoop backendLoop;
   private final Proposals proposals;
   private final BackendCommits commits;
@@ -80,7 +82,9 @@ public final class MaintenanceService {
       Headers headers,
       KeyHasher hasher,
       Damage damage,
-      Meters meters) {
+      Meters meters,
+      Placement placement) {
+    this.placement = placement;
     this.config = config;
     this.state = state;
     this.storageVersion = storageVersion;
@@ -164,7 +168,7 @@ public final class MaintenanceService {
       reply.refuse(EtcdException.of(EtcdError.BAD_LEADER_TRANSFEREE));
       return;
     }
-    raftLoop.transferLeader(
+    placement.moveForOperator(
         target.id(),
         () -> reply.complete(Encoded.wrap(MoveLeaderResponse.getDefaultInstance().toByteArray())),
         reply::refuse);

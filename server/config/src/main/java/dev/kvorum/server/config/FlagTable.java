@@ -267,6 +267,8 @@ final class FlagTable {
     add("strict-reconfig-check", BOOL, "true", "Refuse membership changes that would lose the quorum.");
     add("pre-vote", BOOL, "true",
             "Ask before an election whether it could be won, so that a returning member does not disturb.");
+    add("leader-priority", INT, "0",
+            "Of the healthy voters that reach all members, the one with the highest priority leads. May be negative.");
     add("auto-compaction-retention", STRING, "0",
             "History to keep: a duration, or a number of hours or revisions; 0 turns compaction off.");
     add("auto-compaction-mode", STRING, "periodic",

@@ -203,6 +203,7 @@ final class Resolution {
         values.number("election-timeout"),
         values.bool("initial-election-tick-advance"),
         values.bool("pre-vote"),
+        values.number("leader-priority"),
         orElse("snapshot-count", 10_000),
         orElse("snapshot-catchup-entries", 5_000),
         values.number("max-snapshots"),

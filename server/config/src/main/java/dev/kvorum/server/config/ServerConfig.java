@@ -87,6 +87,7 @@ public record ServerConfig(
       long electionMillis,
       boolean tickAdvance,
       boolean preVote,
+      long leaderPriority,
       long snapshotCount,
       long snapshotCatchupEntries,
       long maxSnapshots,

@@ -89,8 +89,18 @@ class FarReadsTest {
   }
 
   @Test
-  void aChangeOfLeaderFailsOnlyTheReadsOfTheOldestRound() {
+  void readsInFlightAreServedByTheNextLeader() {
     Objects.requireNonNull(leader.host()).pause(30 * SECOND);
+    readEveryMillisecond(follower, 100);
+    stage.pass(2 * SECOND);
+
+    assertThat(answers).hasSize(100).containsOnly(OK);
+  }
+
+  @Test
+  void withoutANextLeaderOnlyTheReadsOfTheOldestRoundFailEarly() {
+    cluster.nodes().stream().filter(node -> node != follower)
+        .forEach(node -> Objects.requireNonNull(node.host()).pause(30 * SECOND));
     readEveryMillisecond(follower, 100);
     stage.within(5 * SECOND, () -> !answers.isEmpty());
     stage.pass(MILLISECOND);

@@ -3,6 +3,7 @@ package dev.kvorum.sim.cluster;
 import static dev.kvorum.sim.cluster.Stage.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.member.placement.Reason;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,9 +89,14 @@ class FastElectionTest {
     Stage stage = led(seed, 3);
     Node leader = leader(stage.cluster);
     Node deaf = follower(stage.cluster);
+    stage.pass(SECOND);
+    long term = HealingStage.memberOf(leader).raftTerm();
 
     stage.cluster.network().cut(leader.id(), deaf.id());
 
-    assertThat(stage.within(10 * SECOND, () -> !Stage.leads(leader))).isFalse();
+    assertThat(stage.within(10 * SECOND, () -> Stage.leads(deaf))).isFalse();
+    // the only change is the leader's own transfer to the third member
+    assertThat(HealingStage.memberOf(leader).placement().transfers()).containsOnlyKeys(Reason.CUT_LINK);
+    assertThat(HealingStage.memberOf(deaf).raftTerm()).isEqualTo(term + 1);
   }
 }

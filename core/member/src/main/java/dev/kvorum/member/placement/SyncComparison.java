@@ -1,4 +1,4 @@
-package dev.kvorum.healing.disk;
+package dev.kvorum.member.placement;
 
 import dev.kvorum.member.consensus.SyncTotals;
 import java.util.ArrayDeque;
@@ -15,22 +15,24 @@ final class SyncComparison {
   private static final int AGE_ELECTIONS_MAX = 600;
   private static final int SLOW_FACTOR = 4;
 
-  /// A smaller gain is not worth the failed writes of a leader transfer.
+  /// A smaller gain is not worth a leader transfer.
   private static final long DIFFERENCE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
 
   /// Up to this size, a batch is assumed to have no effect on the time of its sync. Scaling all sizes would hide a slow
   /// disk, because slow syncs make the batches larger.
   private static final long SMALL_BATCH_BYTES = 256 << 10;
 
+  private final long electionNanos;
   private final long ageNanosMax;
   private final ArrayDeque<Sample> samples = new ArrayDeque<>();
   private SyncTotals leaderBefore;
   private SyncTotals followerBefore;
 
-  private record Sample(long atNanos, long leaderNanos, long followerNanos, boolean isSlow) {}
+  private record Sample(long atNanos, long leaderNanos, long followerNanos, boolean isSlow, boolean isFollowerSlow) {}
 
   /// The arguments are the totals at which the first sample begins.
   SyncComparison(long electionNanos, SyncTotals leader, SyncTotals follower) {
+    this.electionNanos = electionNanos;
     this.ageNanosMax = AGE_ELECTIONS_MAX * electionNanos;
     this.leaderBefore = leader;
     this.followerBefore = follower;
@@ -57,9 +59,14 @@ final class SyncComparison {
   private static Sample sample(long nowNanos, SyncTotals leader, SyncTotals follower) {
     long leaderNanos = leader.nanos() / leader.count();
     long followerNanos = follower.nanos() / follower.count();
-    double expectedNanos = followerNanos * Math.max(1, (double) batchBytes(leader) / batchBytes(follower));
-    boolean isSlow = leaderNanos >= SLOW_FACTOR * expectedNanos && leaderNanos - expectedNanos >= DIFFERENCE_NANOS_MIN;
-    return new Sample(nowNanos, leaderNanos, followerNanos, isSlow);
+    return new Sample(nowNanos, leaderNanos, followerNanos, isSlower(leader, follower), isSlower(follower, leader));
+  }
+
+  private static boolean isSlower(SyncTotals one, SyncTotals other) {
+    long nanos = one.nanos() / one.count();
+    long otherNanos = other.nanos() / other.count();
+    double expectedNanos = otherNanos * Math.max(1, (double) batchBytes(one) / batchBytes(other));
+    return nanos >= SLOW_FACTOR * expectedNanos && nanos - expectedNanos >= DIFFERENCE_NANOS_MIN;
   }
 
   private static long batchBytes(SyncTotals syncs) {
@@ -70,6 +77,16 @@ final class SyncComparison {
   boolean isLeaderSlow(long nowNanos) {
     long slow = samples.stream().filter(one -> one.isSlow() && nowNanos - one.atNanos() <= ageNanosMax).count();
     return slow >= SLOW_SAMPLES_MIN && samples.getLast().isSlow();
+  }
+
+  DiskSpeed speed(long nowNanos) {
+    Sample last = samples.peekLast();
+    long ageNanos = last == null ? Long.MAX_VALUE : nowNanos - last.atNanos();
+    if (ageNanos <= electionNanos && isLeaderSlow(nowNanos)) { // the disk may have recovered since an older sample
+      return new DiskSpeed.Faster(leaderNanos(), followerNanos());
+    }
+    boolean isSlower = last != null && last.isFollowerSlow() && ageNanos <= ageNanosMax;
+    return isSlower ? new DiskSpeed.Slower() : new DiskSpeed.Similar();
   }
 
   /// The median over the samples, of which there must be one.

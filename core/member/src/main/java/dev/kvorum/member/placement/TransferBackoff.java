@@ -1,21 +1,23 @@
-package dev.kvorum.healing.disk;
+package dev.kvorum.member.placement;
 
-/// The pause between two leader transfers for a slow disk. It doubles with each transfer.
+/// The pause between two leader transfers for the same [Reason]. It doubles with each transfer.
 ///
-/// A leader adopts the count of the other members. If the leader's own load makes each leader slow, the transfers of
-/// the whole cluster therefore become rare.
+/// Members adopt each other's counts. If the cause follows the leader, as its own load can, the transfers of the whole
+/// cluster therefore become rare.
 final class TransferBackoff {
-  private static final int PAUSE_ELECTIONS = 600;
-  private static final int DOUBLINGS_MAX = 7;
-
   /// After this many pauses without a transfer, the count starts again.
   private static final int RESET_PAUSES = 4;
 
+  /// But not before this many election timeouts.
+  private static final int RESET_ELECTIONS_MIN = 1_800;
+
+  private final Reason reason;
   private final long electionNanos;
   private int count;
   private long lastNanos;
 
-  TransferBackoff(long electionNanos) {
+  TransferBackoff(Reason reason, long electionNanos) {
+    this.reason = reason;
     this.electionNanos = electionNanos;
   }
 
@@ -38,7 +40,7 @@ final class TransferBackoff {
   }
 
   int count(long nowNanos) {
-    return ageNanos(nowNanos) < RESET_PAUSES * pauseNanos() ? count : 0;
+    return ageNanos(nowNanos) < Math.max(RESET_PAUSES * pauseNanos(), RESET_ELECTIONS_MIN * electionNanos) ? count : 0;
   }
 
   long ageNanos(long nowNanos) {
@@ -46,6 +48,6 @@ final class TransferBackoff {
   }
 
   long pauseNanos() {
-    return (PAUSE_ELECTIONS * electionNanos) << Math.clamp(count - 1L, 0, DOUBLINGS_MAX);
+    return (reason.pause * electionNanos) << Math.clamp(count - 1L, 0, reason.doublingsMax);
   }
 }

@@ -1,4 +1,4 @@
-package dev.kvorum.healing.disk;
+package dev.kvorum.member.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,12 +8,12 @@ import org.junit.jupiter.api.Test;
 class TransferBackoffTest {
   @Test
   void thePauseDoublesFromLeaderToLeaderUpToALimit() {
-    TransferBackoff leader = new TransferBackoff(1);
+    TransferBackoff leader = new TransferBackoff(Reason.SLOW_DISK, 1);
     long now = -5_000;
     for (long pause : new long[] {600, 1_200, 2_400, 4_800, 9_600, 19_200, 38_400, 76_800, 76_800}) {
       assertThat(leader.allows(now)).isTrue();
       leader.attempted(now);
-      TransferBackoff next = new TransferBackoff(1);
+      TransferBackoff next = new TransferBackoff(Reason.SLOW_DISK, 1);
       next.adopt(now + 7, leader.count(now + 7), leader.ageNanos(now + 7));
       next.adopt(now + 8, 0, 0);
       leader = next;
@@ -24,7 +24,7 @@ class TransferBackoffTest {
 
   @Test
   void aLongTimeWithoutATransferResetsThePause() {
-    TransferBackoff backoff = new TransferBackoff(1);
+    TransferBackoff backoff = new TransferBackoff(Reason.SLOW_DISK, 1);
     backoff.attempted(0);
     backoff.attempted(600);
     backoff.attempted(600 + 4 * 1_200);

@@ -1,4 +1,4 @@
-package dev.kvorum.healing.disk;
+package dev.kvorum.member.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,7 @@
+package dev.kvorum.member.placement;
+
+/// This member's link to another one.
+///
+/// @param isUp whether the other member has answered lately
+/// @param roundTripNanos the shortest of the recent ones; 0 if the member has never answered
+public record Link(long to, boolean isUp, long roundTripNanos) {}

@@ -1,0 +1,148 @@
+package dev.kvorum.member.placement;
+
+import dev.kvorum.api.placementpb.Fitness;
+import dev.kvorum.api.placementpb.PlacementReport;
+import dev.kvorum.env.Clock;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.consensus.RaftLoop;
+import dev.kvorum.member.consensus.SyncTotals;
+import dev.kvorum.member.host.MemberContext;
+import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.placement.PlacementRules.Circumstance;
+import dev.kvorum.state.membership.ClusterMember;
+import dev.kvorum.state.membership.MembershipView;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Exchanges reports with the other members, and turns them into the input of the [PlacementRules]. Owned by the raft
+/// loop.
+final class Observer {
+  private final long memberId;
+  private final MemberConfig config;
+  private final RaftLoop raftLoop;
+  private final PeerLinks links;
+  private final OwnState own;
+  private final TransferHistory history;
+  private final LinkMonitor monitor;
+  private final FollowerSpeeds speeds;
+
+  Observer(
+      long memberId, MemberContext context, MemberConfig config, RaftLoop raftLoop, OwnState own,
+      TransferHistory history) {
+    Clock clock = context.world().clock();
+    this.memberId = memberId;
+    this.config = config;
+    this.raftLoop = raftLoop;
+    this.links = context.links();
+    this.own = own;
+    this.history = history;
+    this.monitor = new LinkMonitor(links, raftLoop.loop(), clock, config.raft().electionNanos());
+    this.speeds = new FollowerSpeeds(clock, config.raft().electionNanos());
+  }
+
+  PlacementReport report() {
+    SyncTotals syncs = own.syncTotals();
+    PlacementReport.Builder report =
+        PlacementReport.newBuilder()
+            .setMemberId(memberId)
+            .setFitness(fitness())
+            .setPriority(config.raft().leaderPriority())
+            .setAppliedIndex(own.appliedIndex())
+            .addAllReachedIds(links().stream().filter(Link::isUp).map(Link::to).toList())
+            .setIsClusterMixed(monitor.knowsMemberWithoutReports())
+            .setSyncs(syncs.count())
+            .setSyncNanos(syncs.nanos())
+            .setSyncBytes(syncs.bytes());
+    history.addTo(report, raftLoop.status());
+    return report.build();
+  }
+
+  private Fitness fitness() {
+    if (own.needsReplacement()) {
+      return Fitness.DAMAGED;
+    } else if (raftLoop.pendingAppendNanos() > config.raft().electionNanos()) {
+      return Fitness.HUNG;
+    } else if (!own.isReady()) {
+      return Fitness.UNKNOWN;
+    }
+    return raftLoop.isStandingBy() ? Fitness.STANDBY : Fitness.HEALTHY;
+  }
+
+  List<Link> links() {
+    return monitor.links();
+  }
+
+  void askOthers() {
+    speeds.nextRound(raftLoop.status().committed());
+    speeds.forget(id -> !comparesDisks() || monitor.reportOf(id).getMemberId() != id);
+    monitor.ask(own.membership().others(memberId), this::take);
+  }
+
+  private void take(PlacementReport report) {
+    history.adopt(report);
+    if (comparesDisks()) {
+      speeds.compare(own.syncTotals(), report);
+    }
+  }
+
+  /// A defragmentation slows the disk only for a while, and the next leader would have one, too.
+  private boolean comparesDisks() {
+    return raftLoop.status().leader() && !own.isDefragmenting();
+  }
+
+  /// On the leader.
+  PlacementRules rules() {
+    MembershipView membership = own.membership();
+    List<Voter> followers =
+        membership.voters().stream()
+            .filter(voter -> voter.id() != memberId && links.activeSinceNanos(voter.id()) != PeerLinks.INACTIVE)
+            .map(voter -> voter(voter, monitor.reportOf(voter.id())))
+            .toList();
+    // A follower that answers heartbeats is served, however slow its reports are.
+    PlacementReport.Builder report = report().toBuilder();
+    raftLoop.heartbeatAnswers().forEach(
+        (id, nanos) -> {
+          if (monitor.isRecent(nanos)) {
+            report.addReachedIds(id);
+          }
+        });
+    Voter leader = voter(ClusterMember.voter(memberId, List.of()), report.build());
+    long failedTarget = history.failedTarget(raftLoop.status().term());
+    return new PlacementRules(membership.members(), leader, followers, circumstances(membership), failedTarget);
+  }
+
+  private Voter voter(ClusterMember member, PlacementReport report) {
+    Set<Long> reached = new HashSet<>(report.getReachedIdsList());
+    reached.add(member.id());
+    return new Voter(
+        member, report.getFitness(), report.getPriority(), reached, speeds.isCaughtUp(report),
+        speeds.diskOf(member.id()), member.id() == memberId ? 0 : links.activeSinceNanos(member.id()));
+  }
+
+  private Set<Circumstance> circumstances(MembershipView membership) {
+    Set<Circumstance> all = EnumSet.noneOf(Circumstance.class);
+    if (monitor.knowsMemberWithoutReports()
+        || membership.members().stream().anyMatch(member -> monitor.reportOf(member.id()).getIsClusterMixed())) {
+      all.add(Circumstance.MIXED_CLUSTER);
+    }
+    if (raftLoop.isSendingSnapshot()) {
+      all.add(Circumstance.SENDING_SNAPSHOT);
+    }
+    if (history.transferTo(memberId, raftLoop.status().term()).getReason().equals(Reason.OPERATOR.label())) {
+      all.add(Circumstance.CHOSEN_BY_OPERATOR);
+    }
+    if (!history.allows(Reason.SLOW_DISK)) {
+      all.add(Circumstance.AFTER_SLOW_DISK);
+    }
+    if (config.healing().selfHeal()) {
+      all.add(Circumstance.SELF_HEALING);
+    }
+    return all;
+  }
+
+  DiskSpeed diskOf(long follower) {
+    return speeds.diskOf(follower);
+  }
+}

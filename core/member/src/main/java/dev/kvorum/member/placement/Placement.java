@@ -1,0 +1,196 @@
+package dev.kvorum.member.placement;
+
+import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.env.GoDuration;
+import dev.kvorum.env.World;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.consensus.RaftLoop;
+import dev.kvorum.member.host.HealingLog;
+import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.member.host.MemberContext;
+import dev.kvorum.member.peer.PeerMethods;
+import dev.kvorum.member.placement.PlacementRules.Decision;
+import dev.kvorum.state.membership.ClusterMember;
+import dev.kvorum.state.membership.MemberIds;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Carries out the [PlacementRules], and chooses the target of each leader transfer. Owned by the raft loop.
+///
+/// A move must have been due for the patience of its [Reason], and must wait for the pause after the last one.
+public final class Placement implements RaftLoop.Successors {
+  private static final Logger LOG = LoggerFactory.getLogger(Placement.class);
+
+  private final long memberId;
+  private final World world;
+  private final MemberConfig config;
+  private final RaftLoop raftLoop;
+  private final OwnState own;
+  private final HealingLog healingLog;
+  private final TransferHistory history;
+  private final Observer observer;
+  private final Map<Reason, Long> transfers = new EnumMap<>(Reason.class);
+  private @Nullable Due due;
+  private long dueSinceNanos;
+  private boolean isMoving;
+  private volatile PlacementStatus status = new PlacementStatus(List.of(), "", Collections.emptyMap());
+
+  private record Due(long term, long target, Reason reason) {}
+
+  public Placement(
+      long memberId, MemberContext context, MemberConfig config, RaftLoop raftLoop, OwnState own,
+      HealingLog healingLog) {
+    this.memberId = memberId;
+    this.world = context.world();
+    this.config = config;
+    this.raftLoop = raftLoop;
+    this.own = own;
+    this.healingLog = healingLog;
+    this.history = new TransferHistory(world.clock(), config.raft().electionNanos());
+    this.observer = new Observer(memberId, context, config, raftLoop, own, history);
+  }
+
+  /// Call it before peers can reach the member, or they take it for an older one.
+  public void serve(PeerMethods methods) {
+    methods.answer(
+        LinkMonitor.REPORT,
+        (query, reply) -> {
+          if (!raftLoop.loop().offer(() -> reply.complete(observer.report()))) {
+            reply.refuse(EtcdException.of(EtcdError.TOO_MANY_REQUESTS));
+          }
+        });
+  }
+
+  /// Any thread.
+  public void start() {
+    raftLoop.loop().execute(this::round);
+  }
+
+  /// Any thread.
+  public PlacementStatus status() {
+    return status;
+  }
+
+  /// Like [RaftLoop#transferLeader], for `move-leader`. Priorities do not undo it. Any thread.
+  public void moveForOperator(long target, Runnable done, Consumer<EtcdException> refused) {
+    raftLoop.loop().execute(
+        () -> {
+          if (raftLoop.status().leader()) {
+            record(target, Reason.OPERATOR, "an operator asked for that");
+          }
+          raftLoop.transferLeader(target, done, refused);
+        });
+  }
+
+  @Override
+  public long forStop() {
+    return chooseSuccessor(Reason.STOP, "it was stopped");
+  }
+
+  @Override
+  public long forHungDisk() {
+    return chooseSuccessor(Reason.HUNG_DISK, "its disk hung");
+  }
+
+  private long chooseSuccessor(Reason reason, String why) {
+    long target = observer.rules().successor().map(Voter::id).orElse(0L);
+    if (target != 0) {
+      record(target, reason, why);
+    }
+    return target;
+  }
+
+  private void round() {
+    raftLoop.loop().schedule(config.raft().electionNanos() / LinkMonitor.ROUNDS_PER_ELECTION, this::round);
+    String whyLeader = raftLoop.status().leader() ? origin() + follow(observer.rules().decide()) : "";
+    status = new PlacementStatus(observer.links(), whyLeader, Collections.unmodifiableMap(new EnumMap<>(transfers)));
+    observer.askOthers();
+  }
+
+  private String origin() {
+    String why = history.transferTo(memberId, raftLoop.status().term()).getWhy();
+    return why.isEmpty() ? "It was elected." : why;
+  }
+
+  /// @return the rest of [PlacementStatus#whyLeader]
+  private String follow(Decision decision) {
+    return switch (decision) {
+      case Decision.Stay(String why) -> {
+        due = null;
+        yield why.isEmpty() ? "" : " " + Character.toUpperCase(why.charAt(0)) + why.substring(1) + ".";
+      }
+      case Decision.Move move -> {
+        if (hasBeenDue(move) && history.allows(move.reason()) && !isMoving) {
+          begin(move);
+        }
+        String when = history.allows(move.reason()) || isMoving ? "soon" : "after a pause between transfers";
+        yield " It hands over to " + move.target().describe() + " " + when + " (" + move.reason().label() + ").";
+      }
+    };
+  }
+
+  private boolean hasBeenDue(Decision.Move move) {
+    Due now = new Due(raftLoop.status().term(), move.target().id(), move.reason());
+    if (!now.equals(due)) {
+      due = now;
+      dueSinceNanos = world.clock().nanos();
+    }
+    return world.clock().nanos() - dueSinceNanos >= move.reason().patience * config.raft().electionNanos();
+  }
+
+  private void begin(Decision.Move move) {
+    isMoving = true;
+    record(move.target().id(), move.reason(), move.why());
+    if (move.reason() == Reason.SLOW_DISK && observer.diskOf(move.target().id()) instanceof DiskSpeed.Faster speed) {
+      reportSlowDisk(move.target().describe(), speed);
+    }
+    raftLoop.transferLeader(
+        move.target().id(),
+        () -> isMoving = false,
+        why -> {
+          isMoving = false;
+          LOG.atWarn().addKeyValue("error", why.text()).log("leadership transfer failed");
+        });
+  }
+
+  private void record(long target, Reason reason, String why) {
+    ClusterMember self = own.membership().member(memberId);
+    String name = self == null ? "The leader before" : "The leader before, " + self.describe() + ",";
+    long term = raftLoop.status().term();
+    if (target == memberId) {
+      history.begun(target, term, reason, "An operator chose it.");
+      return;
+    }
+    history.begun(target, term + 1, reason, name + " handed over because " + why + ".");
+    transfers.merge(reason, 1L, Long::sum);
+    LOG.atInfo()
+        .addKeyValue("transferee-member-id", MemberIds.toHex(target))
+        .addKeyValue("reason", reason.label())
+        .addKeyValue("why", why)
+        .log("this member gives its leadership away");
+  }
+
+  private void reportSlowDisk(String target, DiskSpeed.Faster speed) {
+    Path directory = config.walDir();
+    String device = world.disk().device(directory).map(name -> " (device " + name + ")").orElse("");
+    healingLog.report(
+        HealingStep.SLOW_LEADER,
+        "a sync of the WAL in " + directory + device + " takes " + duration(speed.leaderNanos()) + ", but "
+            + duration(speed.followerNanos()) + " on " + target,
+        "leadership goes to " + target + ", and does not move for this reason again within "
+            + duration(history.pauseNanos(Reason.SLOW_DISK)) + "; check the disk and the other programs that use it");
+  }
+
+  private static String duration(long nanos) {
+    return GoDuration.format(nanos - nanos % TimeUnit.MICROSECONDS.toNanos(1));
+  }
+}

@@ -1,0 +1,18 @@
+package dev.kvorum.member.placement;
+
+import dev.kvorum.api.placementpb.Fitness;
+import dev.kvorum.state.membership.ClusterMember;
+import java.util.Set;
+
+/// What the leader knows of one voter.
+///
+/// @param reached the members with a working link to it, including itself
+/// @param isCaughtUp whether it had applied, at its last report, what was committed an election timeout earlier
+/// @param connectedSinceNanos as [dev.kvorum.member.peer.PeerLinks#activeSinceNanos]
+record Voter(
+    ClusterMember member, Fitness fitness, long priority, Set<Long> reached, boolean isCaughtUp, DiskSpeed disk,
+    long connectedSinceNanos) {
+  long id() {
+    return member.id();
+  }
+}
