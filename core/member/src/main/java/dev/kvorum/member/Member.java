@@ -26,6 +26,7 @@ import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.host.MemberContext;
+import dev.kvorum.member.host.ServingStatus;
 import dev.kvorum.member.kv.KvService;
 import dev.kvorum.member.lease.LeaseService;
 import dev.kvorum.member.maintenance.MaintenanceService;
@@ -86,6 +87,7 @@ public final class Member {
     this.failpoints = world.failpoints();
     Replica own = new Replica(context, config, boot, started.check());
     this.replica = own;
+    own.damage.whenFound(finding -> context.lifecycle().servingChanged());
     AppliedState state = own.state;
     Headers headers = own.headers;
     ReadIndex readIndex = own.raftLoop.readIndex();
@@ -259,6 +261,11 @@ public final class Member {
   /// Whether the member has a leader, or has only just lost one. Calls that require a leader are accepted then.
   public boolean expectsLeader() {
     return replica.raftLoop.expectsLeader();
+  }
+
+  /// [dev.kvorum.member.host.Lifecycle#servingChanged] reports each change.
+  public ServingStatus serving() {
+    return replica.damage.isFound() ? ServingStatus.QUARANTINED : replica.raftLoop.serving();
   }
 
   public boolean isLeader() {

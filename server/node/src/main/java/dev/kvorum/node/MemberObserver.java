@@ -7,11 +7,14 @@ import dev.kvorum.member.metrics.Counter;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.member.metrics.WatchMetrics;
+import dev.kvorum.node.call.RpcDispatcher;
 import dev.kvorum.state.KvUse;
 import dev.kvorum.state.keys.KeyRange;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +29,7 @@ final class MemberObserver implements Lifecycle, Meters, WatchMetrics {
   private final CompletableFuture<Void> removed = new CompletableFuture<>();
   private final Counter scrubbedBytes;
   private final Counter scrubPasses;
-  private volatile Runnable onLeaderLost = () -> {};
+  private volatile @Nullable RpcDispatcher calls;
 
   MemberObserver(EtcdMetrics metrics, BiConsumer<String, Throwable> onHalt, Consumer<HealingEvent> onHealing) {
     this.metrics = metrics;
@@ -55,14 +58,20 @@ final class MemberObserver implements Lifecycle, Meters, WatchMetrics {
     removed.complete(null);
   }
 
-  /// @param action runs each time the leader has been lost for long
-  void onLeaderLost(Runnable action) {
-    onLeaderLost = action;
+  /// The member starts before its dispatcher exists, and may have found damage by then.
+  void reportTo(RpcDispatcher dispatcher) {
+    calls = dispatcher;
+    dispatcher.servingChanged();
   }
 
   @Override
   public void leaderLost() {
-    onLeaderLost.run();
+    Optional.ofNullable(calls).ifPresent(RpcDispatcher::leaderLost);
+  }
+
+  @Override
+  public void servingChanged() {
+    Optional.ofNullable(calls).ifPresent(RpcDispatcher::servingChanged);
   }
 
   @Override

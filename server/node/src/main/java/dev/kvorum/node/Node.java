@@ -16,7 +16,6 @@ import dev.kvorum.member.bootstrap.RestoreSource;
 import dev.kvorum.member.bootstrap.Startup;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.AuditListener;
-import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.host.RaftTap;
@@ -79,9 +78,8 @@ public final class Node implements AutoCloseable {
     QuotaMetrics quotas = settings.quotas() == null ? null : new QuotaMetrics(metrics.registry(), member.quotas());
     this.page = new MetricsSource(metrics, member, quotas);
     RpcMetrics callMetrics = new RpcMetrics(metrics, settings.extensiveMetrics(), world.clock()::nanos);
-    this.calls = new RpcDispatcher(member, settings.calls(), callMetrics, tracer, world.clock());
-    observer.onLeaderLost(calls::leaderLost);
-    member.damage().whenFound(finding -> calls.endStreams(Damage.refusal()));
+    this.calls = new RpcDispatcher(member, settings.calls(), callMetrics, metrics.registry(), tracer, world.clock());
+    observer.reportTo(calls);
     describeMember();
     ContinuousBackup backup = member.extension(ContinuousBackup.class);
     if (backup != null) {

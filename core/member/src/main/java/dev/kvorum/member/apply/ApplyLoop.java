@@ -56,8 +56,8 @@ public final class ApplyLoop {
   /// Whose entries this turn has applied; null when none.
   private @Nullable Source source;
   /// What has to wait while a snapshot takes the state's place; null when none does.
-  private @Nullable Queue<Runnable> installing;
-  private long index;
+  private volatile @Nullable Queue<Runnable> installing;
+  private volatile long index;
   private long term;
   private long turnBytes;
 
@@ -171,6 +171,16 @@ public final class ApplyLoop {
   /// The term of that entry. Any thread.
   public long appliedTerm() {
     return appliedTerm;
+  }
+
+  /// The last entry that is applied, even if its turn has not published it yet. Any thread.
+  public long progress() {
+    return index;
+  }
+
+  /// Whether a snapshot from the leader is taking the state's place. Any thread.
+  public boolean isInstalling() {
+    return installing != null;
   }
 
   /// Runs `then` on `home` once `wanted` is applied and published, or `refuse` when the member stops first. Any thread.

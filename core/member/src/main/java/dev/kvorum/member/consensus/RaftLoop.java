@@ -16,6 +16,7 @@ import dev.kvorum.member.fair.Fairness;
 import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.host.RaftTap;
+import dev.kvorum.member.host.ServingStatus;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.raft.ConfChange;
 import dev.kvorum.raft.ConfState;
@@ -88,7 +89,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final ForwardedProposals forwarded;
   private final Standby standby;
   private final FastElection fastElection;
-  private final LeaderAbsence leaderAbsence;
+  private final Availability availability;
   private final LeadershipLog leadershipLog;
   private final RepeatedAcks repeatedAcks = new RepeatedAcks();
   private final Loop loop;
@@ -150,7 +151,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     this.snapshots = snapshots;
     this.waiters = waiters;
     this.appends = new AppendTimes(world.clock());
-    this.leaderAbsence = new LeaderAbsence(config.raft().electionTicks(), lifecycle::leaderLost);
+    this.availability = new Availability(config.raft().electionTicks(), config.raft().tickNanos(), lifecycle);
     this.leadershipLog = new LeadershipLog(node.id());
     this.timeoutCause = new TimeoutCause(config, node, links);
     this.heartbeats = new Heartbeats(world.clock(), config.raft().tickNanos(), context.meters()::heartbeatLate);
@@ -232,9 +233,14 @@ public final class RaftLoop implements ApplyLoop.Source {
     return status;
   }
 
-  /// See [LeaderAbsence#expectsLeader]. Any thread.
+  /// See [Availability#expectsLeader]. Any thread.
   public boolean expectsLeader() {
-    return leaderAbsence.expectsLeader();
+    return availability.expectsLeader();
+  }
+
+  /// Any thread.
+  public ServingStatus serving() {
+    return availability.status();
   }
 
   /// Any thread.
@@ -517,7 +523,7 @@ public final class RaftLoop implements ApplyLoop.Source {
           tick();
           standby.check();
           forwarded.tick();
-          leaderAbsence.tick(node.lead());
+          availability.tick(observe());
           readIndex.tick(isLogStalled());
           waiters.refuseLate(timeoutCause);
           proposals.tick(voters);
@@ -525,6 +531,13 @@ public final class RaftLoop implements ApplyLoop.Source {
           interrupted.tick(applyLoop.appliedTerm());
           scheduleTick();
         });
+  }
+
+  private Availability.Observation observe() {
+    int others = voters - (node.confState().voters().contains(node.id()) ? 1 : 0);
+    return new Availability.Observation(
+        node.lead() != 0, node.committed(), applyLoop.progress(), isLogStalled(), applyLoop.isInstalling(),
+        others > voters / 2);
   }
 
   /// Whether an append is not durable yet. On this loop.
@@ -665,7 +678,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private void publish() {
     RaftStatus before = status;
     RaftStatus now = RaftStatus.of(node, soleVoter);
-    leaderAbsence.changed(before, now);
+    availability.changed(before, now);
     status = now;
     if (now.lead() != before.lead()) {
       if (now.lead() != 0) {

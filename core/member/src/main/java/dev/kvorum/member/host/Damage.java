@@ -1,7 +1,6 @@
 package dev.kvorum.member.host;
 
 import dev.kvorum.api.EtcdException;
-import dev.kvorum.api.GrpcCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +44,6 @@ public final class Damage {
 
   /// The code makes clients try another member.
   public static EtcdException refusal() {
-    return EtcdException.of(GrpcCode.UNAVAILABLE, "etcdserver: the data of this member is damaged");
+    return Outage.DAMAGED.refusal();
   }
 }

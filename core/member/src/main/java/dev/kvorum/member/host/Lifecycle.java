@@ -11,14 +11,16 @@ public interface Lifecycle {
   /// This member has had no leader for three election timeouts. It may be partitioned from a working cluster.
   default void leaderLost() {}
 
+  /// The member's [ServingStatus] has changed. Any thread.
+  default void servingChanged() {}
+
   /// The member has stopped permanently, because its disk failed or an invariant was violated.
   default void halted(String what, Throwable cause) {}
 
   /// The member has learned that the cluster removed it. It no longer serves, and must be stopped.
   default void removed() {}
 
-  /// The member has found or done something by itself. Any thread, also during the start. After
-  /// [HealingStep#DAMAGE_FOUND], the transport must end the streams of clients.
+  /// The member has found or done something by itself. Any thread, also during the start.
   default void healing(HealingEvent event) {}
 
   /// The member is damaged, and the cluster can replace it. It is to be stopped and started again.

@@ -348,6 +348,7 @@ public final class WatchHub {
 
   private void delivered(Watcher watcher, int events) {
     watcher.heardFrom = true;
+    watcher.reportedRevision = watcher.cursor - 1;
     metrics.eventsSent(events);
     toFlush.add(watcher.session);
   }
@@ -578,8 +579,29 @@ public final class WatchHub {
           failpoints.reach(Failpoint.BEFORE_PROGRESS_IF_SYNC);
           if (!session.closed && allCurrent(session)) {
             session.send(responses.progress(-1, revision));
+            session.watchers.values().stream().filter(Objects::nonNull).forEach(one -> one.reportedRevision = revision);
           }
         });
+  }
+
+  void prepareResume(WatchSession session, Runnable then) {
+    loop.execute(
+        () -> {
+          try (KvView view = views.get()) {
+            for (Watcher watcher : session.watchers.values()) {
+              if (watcher != null && watcher.isAt(revision) && watcher.reportedRevision < view.compactRevision()) {
+                reportProgress(watcher);
+              }
+            }
+          }
+          then.run();
+        });
+  }
+
+  private void reportProgress(Watcher watcher) {
+    watcher.session.send(responses.progress(watcher.id, revision));
+    watcher.reportedRevision = revision;
+    toFlush.add(watcher.session);
   }
 
   /// Whether the stream has watchers, and none still waits for events at or below the revision we would name.
@@ -639,8 +661,7 @@ public final class WatchHub {
               continue;
             }
             if (watcher.isAt(revision) && !watcher.heardFrom) {
-              session.send(responses.progress(watcher.id, revision));
-              toFlush.add(session);
+              reportProgress(watcher);
             }
             watcher.heardFrom = false;
           }

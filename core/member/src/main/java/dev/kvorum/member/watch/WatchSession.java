@@ -118,6 +118,14 @@ public final class WatchSession {
     hub.progress(this);
   }
 
+  /// Queues a progress response for each watcher that could not resume without it, because the last revision that its
+  /// client has heard of is compacted. Other watchers get none: their applications may not expect an empty response.
+  ///
+  /// @param then runs afterwards, on the watch loop
+  public void prepareResume(Runnable then) {
+    hub.prepareResume(this, then);
+  }
+
   /// Whether the transport may read another request. After false, check again after the outlet's signal or a [#poll].
   public boolean takesRequests() {
     return requests.get() + queued.get() < UNANSWERED_MAX;

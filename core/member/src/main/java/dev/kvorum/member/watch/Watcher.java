@@ -28,6 +28,9 @@ final class Watcher {
   final long startRevision;
   /// The lowest revision not yet delivered.
   long cursor;
+  /// The client knows that it has all events up to this revision, and resumes from there.
+  long reportedRevision;
+
   /// The cursor at which the next response was found too large for a small pass of [CatchUp].
   long largeAtCursor = -1;
 
@@ -64,6 +67,7 @@ final class Watcher {
     this.progressNotify = progressNotify;
     this.startRevision = startRevision;
     this.cursor = cursor;
+    this.reportedRevision = cursor - 1;
   }
 
   /// Whether a progress notification for `revision` may be sent. As in etcd, not before its start revision.

@@ -50,6 +50,9 @@ public interface Call extends RequestHeaders {
   /// Ends the call in the middle of a message, and discards unsent data. The client sees a failure.
   void abort(GrpcCode code, String text);
 
+  /// Asks the client to use a new connection for its next calls, if the transport can. Running calls go on.
+  default void drainConnection() {}
+
   /// Closes the client's whole connection at once.
   void closeConnection();
 }

@@ -9,6 +9,7 @@ import dev.kvorum.inspect.activity.ActivityRecorder;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.RpcTable;
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.metrics.MetricsRegistry;
 import dev.kvorum.member.rpc.Rpc;
 import dev.kvorum.node.call.RpcMethod.Type;
 import java.nio.charset.StandardCharsets;
@@ -45,6 +46,7 @@ public final class RpcDispatcher implements CallHandler {
   private final Map<String, Route> routes = new HashMap<>();
   private final CallServices services;
   private final MemoryBudget memory;
+  private final OutageHandler outages;
 
   /// @param maxRequestBytes `--max-request-bytes`
   /// @param slowNanos unary calls that take longer are logged
@@ -53,7 +55,8 @@ public final class RpcDispatcher implements CallHandler {
 
   private record Route(RpcMethod method, Function<Call, ServedCall<?>> newCall) {}
 
-  public RpcDispatcher(Member member, Limits limits, RpcMetrics metrics, CallTracer tracer, Clock clock) {
+  public RpcDispatcher(
+      Member member, Limits limits, RpcMetrics metrics, MetricsRegistry registry, CallTracer tracer, Clock clock) {
     ActivityRecorder recorder = Objects.requireNonNull(member.extension(InspectionServices.class)).recorder();
     this.services =
         new CallServices(
@@ -61,10 +64,12 @@ public final class RpcDispatcher implements CallHandler {
             new RequestStats(clock, limits.slowNanos(), recorder), member.fairness().memory(),
             limits.maxRequestBytes() + REQUEST_OVERHEAD_BYTES, limits.stallNanos());
     this.memory = member.memory();
+    HealthService health = new HealthService();
+    this.outages = new OutageHandler(member::serving, health, services.streams(), registry);
     RpcTable.of(member).forEach(this::add);
-    addUnary(HealthService.NAME + "/Check", HealthService::parse, HealthService::check);
-    addUnary(HealthService.NAME + "/List", HealthService::parse, HealthService::list);
-    addServerStream(HealthService.NAME + "/Watch", HealthService::parse, HealthService::watch);
+    addUnary(HealthService.NAME + "/Check", HealthService::parse, health::check);
+    addUnary(HealthService.NAME + "/List", HealthService::parse, health::list);
+    addServerStream(HealthService.NAME + "/Watch", HealthService::parse, health::watch);
   }
 
   private <Q> void add(Rpc<Q> rpc) {
@@ -151,13 +156,13 @@ public final class RpcDispatcher implements CallHandler {
     services.streams().leaderLost();
   }
 
-  /// Ends all present and later streams with `Unavailable`, which sends their clients to another member.
-  public void endStreams() {
-    endStreams(EtcdException.of(EtcdError.STOPPED));
+  /// Follows [Member#serving]. Call it after each change.
+  public void servingChanged() {
+    outages.update();
   }
 
-  /// Ends all present and later streams with this status.
-  public void endStreams(EtcdException why) {
-    services.streams().endAll(why);
+  /// Ends all present and later streams with `Unavailable`, which sends their clients to another member.
+  public void endStreams() {
+    services.streams().endAll(EtcdException.of(EtcdError.STOPPED));
   }
 }

@@ -35,10 +35,18 @@ public record RpcMethod(String fullName, Type type, boolean isInspection) {
   /// Whether leases, health checks or an operator depend on it.
   public boolean isVital() {
     return isInspection
-        || fullName.equals("etcdserverpb.Lease/LeaseKeepAlive")
+        || isRenewal()
         || fullName.startsWith("etcdserverpb.Maintenance/")
         || fullName.startsWith("etcdserverpb.Cluster/")
-        || fullName.startsWith(HealthService.NAME);
+        || isHealth();
+  }
+
+  boolean isRenewal() {
+    return fullName.equals("etcdserverpb.Lease/LeaseKeepAlive");
+  }
+
+  boolean isHealth() {
+    return fullName.startsWith(HealthService.NAME);
   }
 
   /// Whether a call lasts as long as its client wants, as a watch does. A snapshot, for example, ends by itself.

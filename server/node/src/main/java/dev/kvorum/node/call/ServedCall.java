@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /// What all types of call have in common: the caller's identity, metrics, the memory budget, the learner and leader
 /// checks, and exactly one end.
 ///
-/// Owned by the call's loop, except for [#refuse] and [#hasEnded].
+/// Owned by the call's loop, except for [#refuse], [#sendAway] and [#hasEnded].
 ///
 /// @param <Q> the request
 abstract class ServedCall<Q> implements CallListener {
@@ -176,7 +176,7 @@ abstract class ServedCall<Q> implements CallListener {
     halfClosed = true;
   }
 
-  /// Checks a stream, and registers it to be ended when the server stops or loses its leader.
+  /// Checks a stream, and registers it to be ended when the server stops or cannot serve.
   final void admitStream() {
     checkMember(call.method().equals(SNAPSHOT));
     services.streams().add(this, call.requiresLeader());
@@ -207,6 +207,22 @@ abstract class ServedCall<Q> implements CallListener {
   /// Ends the call with an error, unless it has ended.
   public final void refuse(EtcdException why) {
     call.loop().dispatch(() -> end(why.code(), why.text()));
+  }
+
+  /// Ends a stream so that its client resumes it on another connection. Any thread.
+  final void sendAway(EtcdException why) {
+    call.loop()
+        .dispatch(
+            () -> {
+              if (!ended) {
+                call.drainConnection();
+                endForResume(why);
+              }
+            });
+  }
+
+  void endForResume(EtcdException why) {
+    end(why.code(), why.text());
   }
 
   final void end(GrpcCode code, String text) {

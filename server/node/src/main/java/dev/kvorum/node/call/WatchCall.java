@@ -1,6 +1,7 @@
 package dev.kvorum.node.call;
 
 import dev.kvorum.api.Encoded;
+import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.member.rpc.Rpc;
@@ -10,6 +11,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +29,8 @@ final class WatchCall extends ServedCall<WatchRequest> {
   private static final int WHOLE_BYTES_MAX = 1 << 20;
 
   private static final int CHUNK_BYTES = 256 * 1024;
+
+  private static final long PREPARE_RESUME_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final Rpc.Watch watch;
   private final StallTimer stalls;
@@ -161,6 +165,18 @@ final class WatchCall extends ServedCall<WatchRequest> {
           .log("closed the connection of a watcher that does not read, while others wait for the memory it holds");
       call.closeConnection();
     }
+  }
+
+  /// The watch loop may hang on the disk, too.
+  @Override
+  void endForResume(EtcdException why) {
+    Runnable finish =
+        () -> {
+          drain();
+          end(why.code(), why.text());
+        };
+    call.loop().schedule(PREPARE_RESUME_NANOS, finish);
+    Objects.requireNonNull(session).prepareResume(() -> call.loop().execute(finish));
   }
 
   /// A status in the middle of a message would look like a broken stream.

@@ -169,6 +169,11 @@ final class ScriptedCall implements Call, CallLoop {
   }
 
   @Override
+  public void drainConnection() {
+    events.add("drain connection");
+  }
+
+  @Override
   public void closeConnection() {
     events.add("close connection");
   }

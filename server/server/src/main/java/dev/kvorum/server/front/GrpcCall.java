@@ -8,6 +8,7 @@ import dev.kvorum.node.call.CallLoop;
 import dev.kvorum.server.http2.HeaderFields;
 import dev.kvorum.server.http2.Http2Stream;
 import dev.kvorum.server.net.Connections;
+import dev.kvorum.server.net.Drainable;
 import io.netty.handler.codec.http2.Http2Error;
 import org.jspecify.annotations.Nullable;
 
@@ -139,6 +140,11 @@ public final class GrpcCall implements Call {
   public void abort(GrpcCode code, String text) {
     ended = true;
     stream.reset(Http2Error.CANCEL);
+  }
+
+  @Override
+  public void drainConnection() {
+    Drainable.tryDrain(client.channel());
   }
 
   @Override
