@@ -15,17 +15,19 @@ import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.bootstrap.OriginalMark;
 import dev.kvorum.member.bootstrap.Startup;
+import dev.kvorum.member.cluster.ReadReplicas;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.keys.Changes;
 import dev.kvorum.wal.SnapStore;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Starts all that a running member does to find damage and to repair itself and its cluster.
-public final class Healing implements Extension {
+public final class Healing implements Extension, ReadReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(Healing.class);
   private static final long RENEW_MARK_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -77,6 +79,11 @@ public final class Healing implements Extension {
   @Override
   public boolean admits(Message message) {
     return !isAutomatic || leaderCheck.admits(message);
+  }
+
+  @Override
+  public void askIfReadReplica(long id, Consumer<Boolean> then) {
+    health.askIfReadReplica(id, then);
   }
 
   @Override

@@ -18,6 +18,7 @@ import dev.kvorum.member.call.Login;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.cluster.ClusterService;
 import dev.kvorum.member.cluster.DowngradeService;
+import dev.kvorum.member.cluster.ReadReplicas;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.ReadIndex;
 import dev.kvorum.member.fair.Fairness;
@@ -47,6 +48,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,7 +115,7 @@ public final class Member {
     this.cluster =
         new ClusterService(
             world, config, own.raftLoop, own.applyLoop, own.proposals, own.leaderCalls, context.links(),
-            state::membership, headers, context.meters());
+            state::membership, headers, context.meters(), this::askIfReadReplica);
     this.auth =
         new AuthService(
             readIndex, own.proposals, state::rights, context.credentials(),
@@ -161,6 +163,15 @@ public final class Member {
       }
       throw e;
     }
+  }
+
+  private void askIfReadReplica(long id, Consumer<Boolean> then) {
+    ReadReplicas known =
+        extensions().stream()
+            .flatMap(each -> Stream.ofNullable(each instanceof ReadReplicas replicas ? replicas : null))
+            .findFirst()
+            .orElse(ReadReplicas.NONE);
+    known.askIfReadReplica(id, then);
   }
 
   // ---- Services ----
@@ -275,6 +286,11 @@ public final class Member {
   public boolean isLearner() {
     failpoints.reach(Failpoint.AFTER_IS_MEMBER_EXIST); // etcd reaches it in this check of every request
     return replica.state.isLearner();
+  }
+
+  /// Whether the member refuses most calls, as etcd's learners do. A read replica serves them all.
+  public boolean isPlainLearner() {
+    return isLearner() && !config.cluster().isReadReplica();
   }
 
   public MembershipView membership() {

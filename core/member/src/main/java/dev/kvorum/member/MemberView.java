@@ -25,6 +25,7 @@ import dev.kvorum.member.quota.Quotas;
 import dev.kvorum.raft.LogContents;
 import dev.kvorum.raft.Status;
 import dev.kvorum.state.keys.KvStore;
+import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MembershipView;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -93,6 +94,12 @@ public final class MemberView {
   /// Whether the member has caught up since its start, and has not halted.
   public boolean isReady() {
     return replica.isReady() && !replica.hasHalted();
+  }
+
+  /// Whether the member runs as a read replica, and no leader that knows no read replicas has promoted it.
+  public boolean isReadReplica() {
+    ClusterMember own = replica.state.membership().member(memberId());
+    return config.cluster().isReadReplica() && (own == null || own.isLearner());
   }
 
   public boolean isStandingBy() {

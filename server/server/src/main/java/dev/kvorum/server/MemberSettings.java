@@ -57,6 +57,10 @@ public final class MemberSettings {
   }
 
   static MemberConfig of(ServerConfig config) {
+    return config.healing().readReplica() ? ofAnyRole(config).asReadReplica() : ofAnyRole(config);
+  }
+
+  private static MemberConfig ofAnyRole(ServerConfig config) {
     return MemberConfig.of(config.name(), config.dataDir())
         .withWalDir(config.walDir())
         .withAdvertised(

@@ -139,6 +139,9 @@ final class StartReport {
     if (config.monitoring().console()) {
       add("enable-ui", true);
     }
+    if (config.healing().readReplica()) {
+      add("read-replica", true);
+    }
     add("initial-cluster", initialized ? "" : config.bootstrap().clusterText());
     add("initial-cluster-state", config.healing().autoJoin() ? "auto" : config.bootstrap().state());
     add("initial-cluster-token", initialized ? "" : config.bootstrap().token());

@@ -2,6 +2,7 @@ package dev.kvorum.healing.compare;
 
 import dev.kvorum.api.healingpb.SliceAnswer;
 import dev.kvorum.member.apply.AppliedPosition;
+import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MembershipView;
 import java.util.List;
 import java.util.Map;
@@ -52,11 +53,12 @@ record SliceResult(
   }
 
   /// Whether this member's data is more than a copy of one member's: it equals that of all voters, or that of two
-  /// members that are no copies. One of the two can be its source.
+  /// voters that are no copies. One of the two can be its source.
   boolean confirms(long self, MembershipView membership) {
     List<Long> equal = agreeing();
-    return membership.voters().stream().allMatch(voter -> voter.id() == self || equal.contains(voter.id()))
-        || equal.stream().filter(id -> !answerOf(id).hasCopy()).count() >= 2;
+    List<Long> voters = membership.voters().stream().map(ClusterMember::id).toList();
+    return voters.stream().allMatch(id -> id == self || equal.contains(id))
+        || equal.stream().filter(voters::contains).filter(id -> !answerOf(id).hasCopy()).count() >= 2;
   }
 
   /// The position of this member that the answer contradicts, or null.

@@ -24,6 +24,7 @@ public final class HealthMonitor {
 
   private final MemberView local;
   private final Map<Long, MemberStatus> statuses = new HashMap<>();
+  private final Map<Long, LearnerKind> kinds = new HashMap<>();
 
   /// With the reason for which each counts as etcd.
   private final Map<Long, String> etcdMembers = new HashMap<>();
@@ -48,7 +49,7 @@ public final class HealthMonitor {
   public ClusterHealth now() {
     return new ClusterHealth(
         local.clusterId(), local.memberId(), local.isReady() && !local.needsReplacement(), local.state().membership(),
-        Map.copyOf(statuses), Set.copyOf(etcdMembers.keySet()));
+        Map.copyOf(statuses), Set.copyOf(etcdMembers.keySet()), Map.copyOf(kinds));
   }
 
   /// The highest applied index that member `id` has told this process, or 0. Its log was durable that far. Any thread.
@@ -58,14 +59,28 @@ public final class HealthMonitor {
 
   /// Runs `then` when every other member has answered or failed to.
   public void refresh(Consumer<ClusterHealth> then) {
-    List<ClusterMember> others = local.state().membership().others(local.memberId());
-    List<Long> ids = others.stream().map(ClusterMember::id).toList();
+    ask(local.state().membership().others(local.memberId()), then);
+  }
+
+  /// A learner that does not answer counts as what it was when it last answered.
+  public void askIfReadReplica(long id, Consumer<Boolean> then) {
+    ClusterMember member = local.state().membership().member(id);
+    if (member == null || !member.isLearner()) {
+      then.accept(false);
+    } else {
+      ask(List.of(member), now -> then.accept(now.kindOf(member) == LearnerKind.READ_REPLICA));
+    }
+  }
+
+  private void ask(List<ClusterMember> members, Consumer<ClusterHealth> then) {
+    List<Long> ids = local.state().membership().members().stream().map(ClusterMember::id).toList();
+    kinds.keySet().retainAll(ids);
     statuses.keySet().retainAll(ids);
     etcdMembers.keySet().retainAll(ids);
     appliedIndexes.keySet().retainAll(ids);
     StatusQuery query = StatusQuery.newBuilder().addAllCallerPeerUrls(local.config().advertised().peer()).build();
     Survey.Call<MemberStatus> call = local.asking(STATUS.question(query), timeoutNanos(local.config()));
-    Survey.take(others, call, local.loop(), this::keep, all -> then.accept(now()));
+    Survey.take(members, call, local.loop(), this::keep, all -> then.accept(now()));
   }
 
   private void keep(Survey.Answer<MemberStatus> answer) {
@@ -73,6 +88,7 @@ public final class HealthMonitor {
     switch (answer) {
       case Survey.Given<MemberStatus> given -> {
         statuses.put(id, given.value());
+        kinds.put(id, LearnerKind.of(given.value()));
         etcdMembers.remove(id);
         if (given.value().getMemberId() == id && given.value().getClusterId() == local.clusterId()) {
           appliedIndexes.merge(id, given.value().getAppliedIndex(), Math::max);
@@ -81,6 +97,7 @@ public final class HealthMonitor {
       case Survey.Missing<MemberStatus> missing -> {
         statuses.remove(id);
         if (missing.runsEtcd()) {
+          kinds.put(id, LearnerKind.PLAIN);
           boolean isBehindProxy = PeerMethods.isNotForwarded(missing.why());
           etcdMembers.put(
               id,

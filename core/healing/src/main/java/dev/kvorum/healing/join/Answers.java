@@ -34,6 +34,11 @@ record Answers(List<Answer> others, @Nullable MemberStatus atOwnUrl) {
     }
 
     private String state() {
+      if (status.getIsReadReplica()) {
+        return status.getClusterId() == 0
+            ? "is a read replica, which founds no cluster"
+            : "is a read replica with data of cluster " + MemberIds.toHex(status.getClusterId());
+      }
       return switch (status.getPhase()) {
         case CANDIDATE -> status.getIsDamaged() ? "is damaged" : "has no data";
         case CHECKING, RUNNING -> "belongs to cluster " + MemberIds.toHex(status.getClusterId());
@@ -59,6 +64,16 @@ record Answers(List<Answer> others, @Nullable MemberStatus atOwnUrl) {
   /// The answer of one of `members` that runs etcd, or null. A list can also hold addresses of former members.
   @Nullable Answer etcdAmong(List<ClusterMember> members) {
     return find(answer -> answer.isEtcd() && Statuses.memberAt(members, answer.urls()) != null);
+  }
+
+  /// Without the read replicas, except for one at the URL of a voter among `members`.
+  Answers withoutReadReplicas(List<ClusterMember> members) {
+    Predicate<Answer> counts =
+        answer -> {
+          ClusterMember listed = Statuses.memberAt(members, answer.urls());
+          return !answer.status().getIsReadReplica() || (listed != null && !listed.isLearner());
+        };
+    return new Answers(others.stream().filter(counts).toList(), atOwnUrl);
   }
 
   Set<Long> clusterIds() {

@@ -14,6 +14,7 @@ import dev.kvorum.member.bootstrap.OriginalMark;
 import dev.kvorum.member.bootstrap.Ownership;
 import dev.kvorum.member.bootstrap.RestoreSource;
 import dev.kvorum.member.bootstrap.Startup;
+import dev.kvorum.member.bootstrap.StartupException;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.HealingStep;
@@ -79,6 +80,11 @@ public final class AutoStart {
   ///
   /// @throws DamagedDataException if the directory is outdated
   private Startup.Check check(OwnLog own) throws IOException {
+    if (config.cluster().isReadReplica() && own.isVoter()) {
+      throw new StartupException(
+          "--read-replica contradicts the data directory " + config.dataDir() + ", which belongs to a voter. Start"
+              + " without the flag, or remove the member with `etcdctl member remove` and empty the directory");
+    }
     own.members().forEach(member -> peers.learn(member.peerUrlsOrNone()));
     boolean isRolledBack = false;
     boolean isOwn = !Ownership.isOfOtherMember(config, own.memberId(), own.members());
@@ -144,11 +150,13 @@ public final class AutoStart {
   private Startup.Result enter(Origin origin) throws IOException {
     String identity =
         "member " + MemberIds.toHex(origin.memberId()) + " of cluster " + MemberIds.toHex(origin.clusterId());
+    boolean isReadReplica = config.cluster().isReadReplica();
+    Invariant.check(origin instanceof Origin.Addition || !isReadReplica, "a read replica founds no cluster");
     if (origin instanceof Origin.Addition) {
       log.report(
           HealingStep.JOINED,
           "the cluster exists, and this member has no data",
-          "it starts as " + identity + ", and votes when it has caught up");
+          "it starts as " + identity + ", and " + (isReadReplica ? "serves" : "votes") + " when it has caught up");
     } else if (!restoration.isInstalled()) {
       log.report(HealingStep.FOUNDED, "all listed members are empty", "this member starts as " + identity);
     }

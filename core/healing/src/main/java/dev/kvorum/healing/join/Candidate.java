@@ -96,7 +96,7 @@ final class Candidate {
   }
 
   private MayFound mayFound() {
-    if (knowsOfData) {
+    if (knowsOfData || config.cluster().isReadReplica()) {
       return MayFound.NONE;
     } else if (restoration.isOn()) {
       return knowsOfCluster ? MayFound.RESTORED : MayFound.RESTORED_OR_EMPTY;
@@ -124,11 +124,12 @@ final class Candidate {
       case Decision.DrawNewId() -> id = 0;
       case Decision.AskLeader(List<String> urls) -> peers.waitBecause(askToBeAdded(urls));
       case Decision.LookForAddedId(boolean isLeaderless, Obstacle otherwise) -> {
-        Origin added = isDamaged ? null : addedByOperator(answers, isLeaderless);
-        if (added != null) {
+        Origin.Addition added = isDamaged ? null : addedByOperator(answers, isLeaderless);
+        Obstacle obstacle = added == null ? otherwise : EntryRules.limitObstacle(config, added, answers);
+        if (obstacle == null) {
           return added;
         }
-        peers.waitBecause(otherwise);
+        peers.waitBecause(obstacle);
       }
     }
     return null;
@@ -164,12 +165,16 @@ final class Candidate {
   }
 
   /// Every running member must have the entry, unless it [abstains][EntryRules#abstains].
-  private @Nullable Origin addedByOperator(Answers answers, boolean isLeaderless) throws IOException {
-    Origin added = null;
+  private Origin.@Nullable Addition addedByOperator(Answers answers, boolean isLeaderless) throws IOException {
+    Origin.Addition added = null;
     for (Answers.Answer answer : answers.others()) {
       if (answer.isEtcd() || answer.status().getPhase() == MemberStatus.Phase.RUNNING) {
         RemoteCluster cluster = peers.ask(answer.urls(), (peer, reply) -> peer.members(Caller.LOCAL, reply));
-        if (isLeaderless && cluster != null && EntryRules.abstains(config, cluster, answer.status().getMemberId())) {
+        boolean isReadReplica = answer.status().getIsReadReplica();
+        long source = answer.status().getMemberId();
+        if (cluster == null
+            ? isReadReplica
+            : (isLeaderless || isReadReplica) && EntryRules.abstains(config, cluster, source)) {
           continue;
         }
         added = cluster == null ? null : EntryRules.addedByOperator(config, cluster, isLeaderless);

@@ -84,7 +84,8 @@ record EntryRules(
     ListedMember entry = entryIn(status);
     return status.getRecord().getIsRemoved()
         || status.getRecord().getMatchIndex() > 0
-        || (entry != null && entry.getClientUrlsCount() > 0);
+        || (entry != null && entry.getClientUrlsCount() > 0)
+        || (entry != null && !entry.getIsLearner() && config.cluster().isReadReplica());
   }
 
   /// A founder writes the first entries itself. If it received them one by one, it could take the first founders for
@@ -110,7 +111,9 @@ record EntryRules(
     SortedMap<String, List<String>> listed = listed(config);
     List<ClusterMember> empty = emptyMembers(config, id, mayFound, answers);
     Decision noCluster = new Decision.Wait(Obstacles.noCluster(answers));
-    if (mayFound == MayFound.NONE) {
+    if (config.cluster().isReadReplica()) {
+      return new Decision.Wait(Obstacles.noVoters(answers));
+    } else if (mayFound == MayFound.NONE) {
       return noCluster;
     } else if (empty.size() != listed.size()) {
       return new Decision.Wait(Obstacles.notAllEmpty(answers.describe()));
@@ -129,10 +132,20 @@ record EntryRules(
     Answers.Answer leader = answers.find(answer -> answer.status().hasRecord());
     Answers.Answer etcd =
         leader == null ? answers.find(Answers.Answer::isEtcd) : answers.etcdAmong(Statuses.members(leader.status()));
+    boolean isReadReplica = config.cluster().isReadReplica();
     if (etcd != null) {
-      return new Decision.LookForAddedId(false, Obstacles.etcdMember(String.join(",", etcd.urls())));
+      String member = String.join(",", etcd.urls());
+      return new Decision.LookForAddedId(
+          false, isReadReplica ? Obstacles.knowsNoReplicas(member) : Obstacles.etcdMember(member));
     } else if (leader == null) {
       return new Decision.LookForAddedId(true, Obstacles.noLeader(answers.describe()));
+    }
+    Answers.Answer older = answers.find(answer -> answer.status().getIsReady() && !answer.status().hasLearnersMax());
+    if (isReadReplica && (older != null || !leader.status().hasLearnersMax())) {
+      String member = String.join(",", (older == null ? leader : older).urls());
+      return new Decision.LookForAddedId(false, Obstacles.knowsNoReplicas(member));
+    } else if (isReadReplica && !leader.status().getJoinsAutomatically()) {
+      return new Decision.LookForAddedId(false, Obstacles.leaderAddsNoReplicas());
     }
     return leader.status().getJoinsAutomatically()
         ? new Decision.AskLeader(leader.urls())
@@ -141,16 +154,35 @@ record EntryRules(
 
   /// The entry from `etcdctl member add` that this member may take in `cluster`, as etcd does, or null. Without a
   /// leader that is safe only for the second voter, because the first has every committed entry.
-  static @Nullable Origin addedByOperator(MemberConfig config, RemoteCluster cluster, boolean isLeaderless) {
+  static Origin.@Nullable Addition addedByOperator(MemberConfig config, RemoteCluster cluster, boolean isLeaderless) {
     ClusterMember own = Statuses.memberAt(cluster.members(), config.advertised().peer());
+    if (own != null && !own.isLearner() && config.cluster().isReadReplica()) {
+      return null;
+    }
     long voters = cluster.members().stream().filter(member -> !member.isLearner()).count();
     return own == null || own.isStarted() || (isLeaderless && (own.isLearner() || voters != 2))
         ? null
         : new Origin.Addition(own.id(), cluster);
   }
 
-  /// Whether the list of member `source` says nothing about this member's entry while there is no leader. A learner can
-  /// lag, so its list counts only if it shows that the entry has been used.
+  /// Why a read replica does not take the entry that an operator has added, or null. With another limit than the other
+  /// members, it could apply the additions of learners differently.
+  static @Nullable Obstacle limitObstacle(MemberConfig config, Origin.Addition added, Answers answers) {
+    if (!config.cluster().isReadReplica()) {
+      return null;
+    }
+    int own = config.cluster().learnersMax();
+    int learners = (int) added.cluster().members().stream().filter(ClusterMember::isLearner).count();
+    Answers.Answer other = answers.find(a -> a.status().hasLearnersMax() && a.status().getLearnersMax() != own);
+    if (other != null) {
+      int limit = other.status().getLearnersMax();
+      return Obstacles.otherLimit(String.join(",", other.urls()), limit, own, Math.max(limit, learners));
+    }
+    return own < learners ? Obstacles.ownLimitTooLow(own, learners) : null;
+  }
+
+  /// Whether the list of member `source` says nothing about this member's entry, if there is no leader or `source` is a
+  /// read replica. A learner can lag, so its list counts only if it shows that the entry has been used.
   static boolean abstains(MemberConfig config, RemoteCluster cluster, long source) {
     ClusterMember own = Statuses.memberAt(cluster.members(), config.advertised().peer());
     return (own == null || !own.isStarted())

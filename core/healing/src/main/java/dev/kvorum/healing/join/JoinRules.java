@@ -4,6 +4,7 @@ import dev.kvorum.api.healingpb.JoinRequest;
 import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.api.healingpb.Obstacle;
 import dev.kvorum.healing.health.ClusterHealth;
+import dev.kvorum.healing.health.LearnerKind;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.state.membership.ClusterMember;
 import java.util.List;
@@ -43,7 +44,7 @@ record JoinRules(MemberConfig config, ClusterHealth health, long databaseBytes, 
     } else if (!isPromotion()) {
       return isAddition ? new Decision.AddLearner(atCallersUrl()) : new Decision.Confirm();
     }
-    return known != null && witnesses().contains(known)
+    return known != null && witnesses().contains(known) && health.kindOf(known) != LearnerKind.READ_REPLICA
         ? new Decision.Promote(known)
         : new Decision.Refuse(Obstacles.temporary("the leader does not see this member as a healthy learner"));
   }
@@ -116,22 +117,22 @@ record JoinRules(MemberConfig config, ClusterHealth health, long databaseBytes, 
 
   private @Nullable Obstacle additionObstacle() {
     ClusterMember old = atCallersUrl();
+    if (request.getIsReadReplica() && old != null && !old.isLearner()) {
+      return Obstacles.voterAtUrl(old);
+    }
     List<ClusterMember> others = members().stream().filter(member -> !member.equals(old)).toList();
-    long learners = others.stream().filter(ClusterMember::isLearner).count();
-    boolean hasRoomForLearner = learners < config.cluster().learnersMax();
     for (ClusterMember other : others) {
       if (other.name().equals(request.getName())) {
         return Obstacles.nameTaken(other);
       }
-      if (other.isLearner() && (!hasRoomForLearner || !isPermanentLearner(other))) {
+      if (other.isLearner() && health.kindOf(other) == LearnerKind.JOINING) {
         return Obstacles.otherLearner(other);
       }
     }
+    Obstacle limit = new LearnerLimit(config.cluster().learnersMax(), health, others, request).obstacle();
+    if (limit != null) {
+      return limit;
+    }
     return request.getFreeBytes() < databaseBytes ? Obstacles.noRoom() : null;
-  }
-
-  private boolean isPermanentLearner(ClusterMember learner) {
-    MemberStatus answer = health.statuses().get(learner.id());
-    return answer != null && !answer.getJoinsAutomatically();
   }
 }

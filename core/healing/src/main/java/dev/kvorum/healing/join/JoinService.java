@@ -37,6 +37,9 @@ public final class JoinService {
 
   private @Nullable JoinRequest current;
 
+  /// The request of a voter that has found a read replica's request at work. It is the next one.
+  private @Nullable JoinRequest waitingVoter;
+
   private record RequestKey(JoinRequest.Kind kind, long memberId) {
     RequestKey(JoinRequest request) {
       this(request.getKind(), request.getMemberId());
@@ -58,6 +61,8 @@ public final class JoinService {
         .addAllPeerUrls(config.advertised().peer().stream().sorted().toList())
         .setTokenHash(config.cluster().tokenHash())
         .setFreeBytes(freeBytes)
+        .setIsReadReplica(config.cluster().isReadReplica())
+        .setLearnersMax(config.cluster().learnersMax())
         .build();
   }
 
@@ -85,22 +90,31 @@ public final class JoinService {
       return result;
     }
     if (current == null) {
-      current = request;
-      Runnable confirmed = () -> local.loop().execute(() -> health.refresh(now -> judge(rules(now, request))));
-      local.afterReadIndex(confirmed, this::failed);
+      begin(request);
+    } else if (current.getIsReadReplica() && !request.getIsReadReplica()) {
+      waitingVoter = request;
     }
     return JoinResponse.getDefaultInstance();
+  }
+
+  private void begin(JoinRequest request) {
+    current = request;
+    Runnable confirmed = () -> local.loop().execute(() -> health.refresh(now -> judge(rules(now, request))));
+    local.afterReadIndex(confirmed, this::failed);
   }
 
   private JoinRules rules(ClusterHealth now, JoinRequest request) {
     return new JoinRules(local.config(), now, local.state().backendSize().bytes(), request);
   }
 
-  /// A decision that needs equal hashes is made again after the comparison, which takes time.
+  /// A decision that needs equal hashes is made again after the comparison, which takes time. A read replica needs no
+  /// comparison, because its copy of the data never counts.
   private void judge(JoinRules first) {
     Decision decision = first.decide();
     if (decision instanceof Decision.Refuse || decision instanceof Decision.Done) {
       act(first);
+    } else if (first.request().getIsReadReplica()) {
+      actIfUnchanged(first, health.now());
     } else {
       agreement.run(first, () -> health.refresh(now -> actIfUnchanged(first, now)), this::refuse);
     }
@@ -182,5 +196,10 @@ public final class JoinService {
     current = null;
     results.put(key, result);
     local.loop().schedule(local.config().requestTimeoutNanos(), () -> results.remove(key, result));
+    JoinRequest next = waitingVoter;
+    waitingVoter = null;
+    if (next != null) {
+      begin(next);
+    }
   }
 }

@@ -16,6 +16,9 @@ final class Obstacles {
           + " the one with the best data, or restore a backup";
   private static final String BY_HAND =
       "replace this member with `etcdctl member remove`, `etcdctl member add` and an empty data directory";
+  private static final String ADD_REPLICA =
+      "add this read replica with `etcdctl member add --learner` and an empty data directory, after you have removed"
+          + " any earlier member with its peer URL";
 
   private Obstacles() {}
 
@@ -110,6 +113,55 @@ final class Obstacles {
         "stop one of the two processes, or give it another name and URL");
   }
 
+  // ---- Of a read replica ----
+
+  static Obstacle noVoters(Answers answers) {
+    return of(
+        "no cluster answers, and a read replica founds none: " + answers.describe(),
+        "start the voters, or correct --initial-cluster");
+  }
+
+  static Obstacle voterAtUrl(ClusterMember voter) {
+    return of(
+        voter.describe() + " is a voter, and has the peer URL of this read replica",
+        "start without --read-replica, or remove that member with `etcdctl member remove`");
+  }
+
+  static Obstacle knowsNoReplicas(String member) {
+    return of(
+        member + " runs etcd or an older Kvorum, which does not report its --max-learners",
+        "upgrade all members. Or " + ADD_REPLICA);
+  }
+
+  static Obstacle leaderAddsNoReplicas() {
+    return of(
+        leaderNotAutomatic().getWhy(), "give all voters one of these flags, and the same token. Or " + ADD_REPLICA);
+  }
+
+  static Obstacle unknownLimit(ClusterMember member) {
+    return of(
+        member.describe() + " does not answer, so its --max-learners is unknown", "start that member, or remove it");
+  }
+
+  static Obstacle otherLimit(String member, int limit, int own, int needed) {
+    return of(
+        member + " has --max-learners=" + limit + ", and this read replica has " + own, setLimit(needed));
+  }
+
+  static Obstacle noRoomForReplica(int limit, int needed) {
+    return of(
+        "--max-learners=" + limit + " leaves no room for this read replica and for the replacement of a voter",
+        setLimit(needed));
+  }
+
+  static Obstacle ownLimitTooLow(int limit, int learners) {
+    return of("this read replica has --max-learners=" + limit + ", which the cluster exceeds", setLimit(learners));
+  }
+
+  private static String setLimit(int needed) {
+    return "set --max-learners=" + needed + " on all members and read replicas, and restart them one at a time";
+  }
+
   // ---- Found by the leader ----
 
   static Obstacle leaderNotAutomatic() {
@@ -138,7 +190,13 @@ final class Obstacles {
   static Obstacle otherLearner(ClusterMember learner) {
     return of(
         learner.describe() + " is a learner, and members join one at a time",
-        RETRY + ". Remove that learner if it is gone, or raise --max-learners on all members if it is permanent");
+        RETRY + ". Remove that learner if it is gone");
+  }
+
+  static Obstacle noRoomForVoter(List<ClusterMember> learners, int limit) {
+    return of(
+        learners.getLast().describe() + " is a learner, and --max-learners=" + limit + " leaves no room for another",
+        RETRY + ". Remove a learner that is gone, or set --max-learners=" + (learners.size() + 1) + " on all members");
   }
 
   static Obstacle noHealthyMajority(int healthy, int voters) {

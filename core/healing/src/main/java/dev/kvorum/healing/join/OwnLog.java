@@ -51,6 +51,10 @@ record OwnLog(
         voters.equals(List.of(boot.memberId())) && changes.isEmpty());
   }
 
+  boolean isVoter() {
+    return members.stream().anyMatch(member -> member.id() == memberId && !member.isLearner());
+  }
+
   long lastIndex() {
     return outline.getLastIndex();
   }

@@ -7,9 +7,14 @@ import dev.kvorum.healing.health.HealthMonitor;
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.state.membership.ClusterMember;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// Follows a member from its [AutoStart] until it is a ready voter. Owned by the apply loop.
+/// Follows a member from its [AutoStart] until it is a ready voter. A read replica never asks to become one.
+/// Owned by the apply loop.
 public final class Promotion {
+  private static final Logger LOG = LoggerFactory.getLogger(Promotion.class);
+
   private final MemberView local;
   private final MemberActions actions;
   private final HealthMonitor health;
@@ -28,13 +33,26 @@ public final class Promotion {
 
   private void step() {
     if (local.isReady()) {
-      if (local.state().isLearner() && !local.isDamaged()) {
+      if (local.config().cluster().isReadReplica()) {
+        warnOncePromoted();
+      } else if (local.state().isLearner() && !local.isDamaged()) {
         leader.ask(JoinRequest.Kind.PROMOTE, 0, () -> {}, this::step);
       }
     } else if (isPlaceTaken(health.now())) {
       actions.restart(); // that leader did not exist during the start
     } else {
       start();
+    }
+  }
+
+  /// The member votes in that case, because the others count on it.
+  private void warnOncePromoted() {
+    if (local.isReadReplica()) {
+      local.loop().schedule(local.electionNanos(), this::warnOncePromoted);
+    } else {
+      LOG.warn(
+          "this read replica has been promoted, and votes. It will not start with --read-replica again: drop the flag,"
+              + " or remove the member and empty its data directory");
     }
   }
 

@@ -143,7 +143,7 @@ record StartRules(
 
   /// Listed members count too, because a copy may be older than their addition. An older Kvorum tells no log.
   static boolean haveAllToldTheirLogs(OwnLog own, Answers answers) {
-    return answers.statuses()
+    return answers.withoutReadReplicas(own.members()).statuses()
         .allMatch(status -> status.getClusterId() == own.clusterId() && (status.hasLog() || status.getIsCopy()));
   }
 
@@ -151,11 +151,11 @@ record StartRules(
   /// needs every vote, so the newest log of all wins. Among copies alone, any log may win after a while, because the
   /// newest may list members that no other copy knows.
   private boolean mayVoteWithCopy() {
-    if (!haveAllToldTheirLogs(own, answers)) {
+    if (config.cluster().isReadReplica() || !haveAllToldTheirLogs(own, answers)) {
       return false;
     }
     long voters = own.members().stream().filter(member -> !member.isLearner()).count();
-    boolean isNeeded = answers.statuses().filter(this::startsFirst).count() <= voters / 2;
+    boolean isNeeded = counted().statuses().filter(this::startsFirst).count() <= voters / 2;
     return areAllCopies()
         ? isNeeded || completeNanos >= ELECTION_WAIT * config.raft().electionNanos()
         : isNeeded && areAllVoters();
@@ -178,13 +178,23 @@ record StartRules(
   }
 
   private boolean areAllCopies() {
-    return answers.statuses().allMatch(status -> status.getIsCopy() && !status.getIsReady());
+    return counted().statuses().allMatch(status -> status.getIsCopy() && !status.getIsReady());
   }
 
   /// Whether exactly the members of this log, or their predecessors, have answered, and all of these members vote.
+  /// Read replicas are left out.
   private boolean areAllVoters() {
-    return own.members().size() == answers.others().size() + 1
-        && own.members().stream().allMatch(member -> !member.isLearner() && isAccountedFor(member));
+    List<ClusterMember> members =
+        own.members().stream()
+            .filter(member -> !member.isLearner() || !answers.at(member.peerUrlsOrNone()).getIsReadReplica())
+            .toList();
+    return members.size() == counted().others().size() + 1
+        && members.stream().allMatch(member -> !member.isLearner() && isAccountedFor(member));
+  }
+
+  /// The answers that count towards a quorum of copies.
+  private Answers counted() {
+    return answers.withoutReadReplicas(own.members());
   }
 
   private boolean isAccountedFor(ClusterMember member) {

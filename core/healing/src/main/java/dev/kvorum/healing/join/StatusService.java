@@ -72,6 +72,7 @@ public record StatusService(MemberView local, HealthMonitor health, OwnOutline o
             .setMemberId(local.memberId())
             .setIsDamaged(local.needsReplacement())
             .setIsCopy(local.startCheck() == Startup.Check.ALL_COPIES)
+            .setIsReadReplica(local.isReadReplica())
             .setIsLeader(local.raft().leader())
             .setTerm(local.raft().term())
             .setAppliedIndex(local.appliedIndex())

@@ -16,7 +16,9 @@ final class Statuses {
     return MemberStatus.newBuilder()
         .setPhase(phase)
         .setTokenHash(config.cluster().tokenHash())
-        .setJoinsAutomatically(config.healing().autoJoin());
+        .setJoinsAutomatically(config.healing().autoJoin() && !config.cluster().isReadReplica())
+        .setIsReadReplica(config.cluster().isReadReplica())
+        .setLearnersMax(config.cluster().learnersMax());
   }
 
   static ListedMember listed(ClusterMember member) {

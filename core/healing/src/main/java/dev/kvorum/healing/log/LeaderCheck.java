@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// Lets this member vote for another member, or follow it, only if their logs have no [LogOutlines#conflict].
 ///
 /// That costs a round trip in each election. The check therefore ends when all voters have been seen ready in one term,
-/// because none of them can then hold another history. Thread-safe.
+/// because none of them can then hold another history. On a read replica it never ends, because the voters can be
+/// stopped and restored while the replica runs. Thread-safe.
 public final class LeaderCheck {
   /// Messages of further senders and terms are dropped. Raft repeats them.
   private static final int PENDING_MAX = 16;
@@ -48,7 +49,7 @@ public final class LeaderCheck {
     ClusterHealth now = health.now();
     if (isSaidToBeRemoved && isRemovalConfirmed(now)) {
       actions.retire();
-    } else if (!isSaidToBeRemoved && now.membership().voters().stream().allMatch(v -> isInOwnHistory(v.id(), now))) {
+    } else if (!isSaidToBeRemoved && mayEnd(now)) {
       hasEnded = true;
       if (isSaidToBeRemoved) { // just now
         actions.retire();
@@ -69,6 +70,10 @@ public final class LeaderCheck {
         || now.statuses().values().stream()
             .filter(status -> status.getIsReady() && status.getClusterId() == local.clusterId())
             .anyMatch(status -> status.getMembersList().stream().noneMatch(each -> each.getId() == local.memberId()));
+  }
+
+  private boolean mayEnd(ClusterHealth now) {
+    return !local.isReadReplica() && now.membership().voters().stream().allMatch(v -> isInOwnHistory(v.id(), now));
   }
 
   /// An older Kvorum does not tell its term.

@@ -7,6 +7,8 @@ import dev.kvorum.api.healingpb.DefragmentConsent;
 import dev.kvorum.env.ByteSize;
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.GoDuration;
+import dev.kvorum.healing.health.ClusterHealth;
+import dev.kvorum.healing.health.HealthMonitor;
 import dev.kvorum.healing.space.DefragmentationPolicy.Attempt;
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
@@ -17,11 +19,12 @@ import dev.kvorum.member.peer.Survey;
 import dev.kvorum.state.alarm.AlarmType;
 import dev.kvorum.state.backend.BackendSize;
 import dev.kvorum.state.keys.KvView;
+import dev.kvorum.state.membership.ClusterMember;
+import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /// Defragments this member's database when [DefragmentationPolicy] says so, the disk has room, and the member has the
-/// [DefragmentationLock]. Owned by the apply loop.
+/// [DefragmentationLock]. Read replicas take no part in that lock. Owned by the apply loop.
 final class AutoDefragmenter {
   private static final PeerMethod<DefragmentClaim, DefragmentConsent> CLAIM =
       new PeerMethod<>("defragment-claim", DefragmentClaim.parser(), DefragmentConsent.parser());
@@ -31,17 +34,17 @@ final class AutoDefragmenter {
 
   private final MemberView local;
   private final MemberActions actions;
-  private final BooleanSupplier mayAct;
+  private final HealthMonitor health;
   private final Clock clock;
   private final DefragmentationPolicy policy;
   private final DefragmentationLock lock;
   private boolean isAsking;
   private int unansweredClaims;
 
-  AutoDefragmenter(MemberView local, MemberActions actions, BooleanSupplier mayAct) {
+  AutoDefragmenter(MemberView local, MemberActions actions, HealthMonitor health) {
     this.local = local;
     this.actions = actions;
-    this.mayAct = mayAct;
+    this.health = health;
     this.clock = local.world().clock();
     MemberConfig config = local.config();
     this.policy = new DefragmentationPolicy(config.healing(), config.backend().quotaBytes(), local.electionNanos());
@@ -55,7 +58,8 @@ final class AutoDefragmenter {
   /// An unknown member gets no consent, because this member would not ask it in return.
   private DefragmentConsent answer(DefragmentClaim claim) {
     long claimant = claim.getMemberId();
-    boolean isGranted = local.state().membership().member(claimant) != null && lock.consentsTo(claimant);
+    boolean isGranted =
+        local.isReadReplica() || (local.state().membership().member(claimant) != null && lock.consentsTo(claimant));
     return DefragmentConsent.newBuilder().setMemberId(local.memberId()).setIsGranted(isGranted).build();
   }
 
@@ -77,14 +81,21 @@ final class AutoDefragmenter {
     lock.claim();
     DefragmentClaim claim = DefragmentClaim.newBuilder().setMemberId(local.memberId()).build();
     Survey.take(
-        local.state().membership().others(local.memberId()),
+        consenters(),
         local.asking(CLAIM.question(claim), local.config().requestTimeoutNanos()),
         local.loop(),
         survey -> answered(survey.checked(DefragmentConsent::getMemberId)));
   }
 
+  private List<ClusterMember> consenters() {
+    ClusterHealth now = health.now();
+    return local.isReadReplica()
+        ? List.of()
+        : now.membership().others(local.memberId()).stream().filter(other -> !now.mayBeReadReplica(other)).toList();
+  }
+
   private Optional<Attempt> due() {
-    if (!mayAct.getAsBoolean() || isShrinking()) {
+    if (!health.now().allowsMaintenance() || isShrinking()) {
       return Optional.empty();
     }
     boolean hasAlarm = local.state().alarms().stream().anyMatch(alarm -> alarm.type().equals(AlarmType.NOSPACE));

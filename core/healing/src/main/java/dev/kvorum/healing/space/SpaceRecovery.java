@@ -20,7 +20,7 @@ public final class SpaceRecovery {
     this.local = local;
     this.health = health;
     BooleanSupplier mayAct = () -> health.now().allowsMaintenance();
-    this.defragmenter = new AutoDefragmenter(local, actions, mayAct);
+    this.defragmenter = new AutoDefragmenter(local, actions, health);
     this.quota = new QuotaCheck(local, actions, mayAct, defragmenter::isShrinking);
     this.corrupt = new AlarmClearer(local, actions, AlarmType.CORRUPT, mayAct);
   }

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.api.healingpb.JoinRequest;
 import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.healing.health.ClusterHealth;
+import dev.kvorum.healing.health.LearnerKind;
 import dev.kvorum.healing.join.JoinRules.Decision;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.state.membership.ClusterMember;
@@ -127,8 +128,12 @@ class JoinRulesTest {
               .build());
     }
     MembershipView membership = new MembershipView(members, List.of(), null, DowngradeInfo.NONE);
-    ClusterHealth health = new ClusterHealth(CLUSTER, 1, input.isLeaderHealthy(), membership, statuses, etcdMembers);
-    JoinRequest request = JoinService.request(config(input.callerUrl(), 1), input.kind(), CALLER, 100);
+    Map<Long, LearnerKind> kinds = new HashMap<>();
+    statuses.forEach((id, status) -> kinds.put(id, LearnerKind.of(status)));
+    ClusterHealth health =
+        new ClusterHealth(CLUSTER, 1, input.isLeaderHealthy(), membership, statuses, etcdMembers, kinds);
+    MemberConfig caller = config(input.callerUrl(), 1).withCluster(cluster -> cluster.withLearnersMax(2));
+    JoinRequest request = JoinService.request(caller, input.kind(), CALLER, 100);
     return new JoinRules(LEADER, health, 100, request).decide();
   }
 }

@@ -61,6 +61,7 @@ public final class ClusterService {
   private final Supplier<MembershipView> membership;
   private final Headers headers;
   private final Meters meters;
+  private final ReadReplicas readReplicas;
 
   public ClusterService(
       World world,
@@ -72,7 +73,8 @@ public final class ClusterService {
       PeerLinks links,
       Supplier<MembershipView> membership,
       Headers headers,
-      Meters meters) {
+      Meters meters,
+      ReadReplicas readReplicas) {
     this.world = world;
     this.config = config;
     this.readIndex = raftLoop.readIndex();
@@ -85,6 +87,7 @@ public final class ClusterService {
     this.membership = membership;
     this.headers = headers;
     this.meters = meters;
+    this.readReplicas = readReplicas;
   }
 
   public void memberList(MemberListRequest request, Caller caller, Reply<Encoded> reply) {
@@ -181,7 +184,10 @@ public final class ClusterService {
     leader.ask(
         here -> promoteHere(id, here),
         there,
-        why -> why.error() != EtcdError.NOT_LEADER && why.error() != EtcdError.NO_LEADER && why.error() != null,
+        why ->
+            why.error() == null
+                ? why.text().equals(ReadReplicas.NOT_PROMOTED.text())
+                : why.error() != EtcdError.NOT_LEADER && why.error() != EtcdError.NO_LEADER,
         Reply.asMessage(
             reply,
             members ->
@@ -208,7 +214,7 @@ public final class ClusterService {
                 if (world.clock().nanos() - deadline > 0) {
                   reply.refuse(EtcdException.of(EtcdError.TIMEOUT_WAIT_APPLIED_INDEX));
                 } else {
-                  promoteIfReady(id, status, reply);
+                  readReplicas.askIfReadReplica(id, isReplica -> promoteIfReady(id, isReplica, status, reply));
                 }
               },
               reply::refuse);
@@ -229,7 +235,11 @@ public final class ClusterService {
         });
   }
 
-  private void promoteIfReady(long id, Status status, Reply<List<ClusterMember>> reply) {
+  private void promoteIfReady(long id, boolean isReadReplica, Status status, Reply<List<ClusterMember>> reply) {
+    if (isReadReplica) {
+      reply.refuse(ReadReplicas.NOT_PROMOTED);
+      return;
+    }
     MembershipView members = membership.get();
     EtcdError refusal = readiness(id, status);
     if (refusal == null && config.cluster().strictReconfigCheck()) {

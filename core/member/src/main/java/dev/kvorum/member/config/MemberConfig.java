@@ -159,6 +159,11 @@ public record MemberConfig(
         requests, batches, change.apply(healing), serverVersion);
   }
 
+  /// A permanent learner that serves the whole client API. It joins and heals by itself, and founds no cluster.
+  public MemberConfig asReadReplica() {
+    return withCluster(ClusterOptions::asReadReplica).withHealing(HealingOptions::withSelfHeal);
+  }
+
   public MemberConfig withBatches(BatchSizes value) {
     return new MemberConfig(
         name, dataDir, walDir, advertised, cluster, raft, log, backend, compaction, leases, corruption,

@@ -35,6 +35,7 @@ final class ConfigCheck {
     ConfigCheck check = new ConfigCheck(values, fromFile, notes);
     LogSettings.check(values);
     check.urls();
+    ReadReplicaFlags.check(values);
     check.discovery();
     check.timing();
     check.advertised();

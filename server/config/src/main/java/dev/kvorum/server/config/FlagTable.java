@@ -406,7 +406,10 @@ final class FlagTable {
     add("warm-up-timeout", DURATION_WITH_DAYS, "5s",
         "How long a restarted member may warm up before it serves clients, if its cluster has a quorum without it."
             + "\n0 turns all warming up off.");
-    add("max-learners", INT, "1", "Learners that a cluster may have.");
+    add("max-learners", INT, "1", "Learners that a cluster may have. The same on all members.");
+    add("read-replica", BOOL, "false",
+        "Join as a permanent learner that serves the whole client API. Includes --self-heal. All members need"
+            + "\na --max-learners of at least the number of read replicas plus one.");
     add("downgrade-check-time", DURATION, "5s", "Without effect: the leader asks for all versions every 4s anyway.")
         .inert();
     healing();

@@ -16,6 +16,7 @@ final class HealingFlags {
     return new ServerConfig.Healing(
         values.bool("self-heal") || values.text("initial-cluster-state").equals("auto"),
         values.bool("self-heal"),
+        values.bool("read-replica"),
         values.number("self-heal-max-set-aside"),
         values.number("self-heal-backoff"),
         values.number("self-heal-defrag-percent"),

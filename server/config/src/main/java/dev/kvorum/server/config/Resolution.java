@@ -49,7 +49,9 @@ final class Resolution {
     resolution.nameInitialCluster();
     resolution.defaultDataDir();
     ServerConfig config = resolution.config();
-    if (config.healing().autoJoin()) {
+    if (config.healing().readReplica()) {
+      ReadReplicaFlags.checkList(config);
+    } else if (config.healing().autoJoin()) {
       HealingFlags.requireListed(config);
     }
     return config;

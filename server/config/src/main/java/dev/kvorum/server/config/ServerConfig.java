@@ -207,9 +207,11 @@ public record ServerConfig(
   /// How damage is found, and what the member may do without an operator. A rate or an interval of 0 is off.
   ///
   /// @param autoJoin `--initial-cluster-state=auto`, which `selfHeal` includes
+  /// @param readReplica includes `selfHeal`
   public record Healing(
       boolean autoJoin,
       boolean selfHeal,
+      boolean readReplica,
       long setAsideMax,
       long backoffNanos,
       long defragmentPercent,

@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 /// @param stallNanos how long a large response waits for a client that does not read
 record CallServices(
     BooleanSupplier hasLeader,
-    BooleanSupplier isLearner,
+    BooleanSupplier isPlainLearner,
     RpcMetrics metrics,
     CallTracer tracer,
     OpenStreams streams,

@@ -60,7 +60,7 @@ public final class RpcDispatcher implements CallHandler {
     ActivityRecorder recorder = Objects.requireNonNull(member.extension(InspectionServices.class)).recorder();
     this.services =
         new CallServices(
-            member::expectsLeader, member::isLearner, metrics, tracer, new OpenStreams(), new RunningCalls(),
+            member::expectsLeader, member::isPlainLearner, metrics, tracer, new OpenStreams(), new RunningCalls(),
             new RequestStats(clock, limits.slowNanos(), recorder), member.fairness().memory(),
             limits.maxRequestBytes() + REQUEST_OVERHEAD_BYTES, limits.stallNanos());
     this.memory = member.memory();

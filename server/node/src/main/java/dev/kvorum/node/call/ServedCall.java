@@ -192,7 +192,7 @@ abstract class ServedCall<Q> implements CallListener {
 
   /// A learner may be far behind, so it sends clients to a voting member for nearly everything.
   private void checkMember(boolean servedByLearners) {
-    if (!servedByLearners && services.isLearner().getAsBoolean()) {
+    if (!servedByLearners && services.isPlainLearner().getAsBoolean()) {
       throw EtcdException.of(EtcdError.NOT_SUPPORTED_FOR_LEARNER);
     }
     if (call.requiresLeader() && !services.hasLeader().getAsBoolean()) {

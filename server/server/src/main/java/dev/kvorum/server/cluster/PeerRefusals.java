@@ -3,11 +3,11 @@ package dev.kvorum.server.cluster;
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.member.cluster.ReadReplicas;
 import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.peer.PeerAnswer;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /// Maps the errors of one peer request to etcd's HTTP statuses and texts, and back.
 ///
@@ -43,6 +43,7 @@ record PeerRefusals(List<Known> known, Function<EtcdException, HttpAnswer> unkno
       new PeerRefusals(
           List.of(
               new Known(EtcdError.MEMBER_NOT_FOUND, 404, "membership: ID not found"),
+              new Known(ReadReplicas.NOT_PROMOTED, 412, ReadReplicas.NOT_PROMOTED.text()),
               new Known(EtcdError.MEMBER_NOT_LEARNER, 412, "membership: can only promote a learner member"),
               new Known(
                   EtcdError.LEARNER_NOT_READY,
@@ -66,7 +67,11 @@ record PeerRefusals(List<Known> known, Function<EtcdException, HttpAnswer> unkno
   /// For questions that are never refused.
   static final PeerRefusals NONE = new PeerRefusals(List.of(), why -> HttpAnswer.error(500, why.text()), "");
 
-  record Known(EtcdError error, int status, String text) {
+  record Known(EtcdException refusal, int status, String text) {
+    Known(EtcdError error, int status, String text) {
+      this(EtcdException.of(error), status, text);
+    }
+
     boolean fits(PeerAnswer answer) {
       return answer.status() == status && answer.text().contains(text);
     }
@@ -74,7 +79,7 @@ record PeerRefusals(List<Known> known, Function<EtcdException, HttpAnswer> unkno
 
   HttpAnswer answer(EtcdException why) {
     return known.stream()
-        .filter(one -> one.error() == why.error())
+        .filter(one -> one.refusal().text().equals(why.text()))
         .findFirst()
         .map(one -> HttpAnswer.error(one.status(), one.text()))
         .orElseGet(() -> unknown.apply(why));
@@ -82,10 +87,10 @@ record PeerRefusals(List<Known> known, Function<EtcdException, HttpAnswer> unkno
 
   /// The error for a response whose status is not 200.
   EtcdException of(PeerAnswer answer) {
-    Stream<EtcdError> meant = known.stream().filter(one -> one.fits(answer)).map(Known::error);
-    return meant
+    return known.stream()
+        .filter(one -> one.fits(answer))
         .findFirst()
-        .map(EtcdException::of)
+        .map(Known::refusal)
         .orElseGet(() -> EtcdException.of(GrpcCode.UNKNOWN, prefix + "unknown error(" + answer.text() + ")"));
   }
 }

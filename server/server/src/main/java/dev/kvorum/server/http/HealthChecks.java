@@ -34,7 +34,7 @@ final class HealthChecks {
     Check linearizable = new Check("linearizable_read", (caller, done) -> member.probe(true, caller, done));
     Check voter =
         new Check(
-            "non_learner", (caller, done) -> done.accept(member.isLearner() ? "not supported for learner" : null));
+            "non_learner", (caller, done) -> done.accept(member.isPlainLearner() ? "not supported for learner" : null));
     this.live = List.of(serializable);
     this.ready = List.of(corruption, serializable, linearizable, voter);
   }

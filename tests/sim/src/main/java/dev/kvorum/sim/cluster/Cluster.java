@@ -109,6 +109,16 @@ public final class Cluster {
     return List.copyOf(nodes.subList(nodes.size() - count, nodes.size()));
   }
 
+  /// Adds a machine with `--read-replica` that lists the other machines, and does not start it.
+  Node addReadReplica(int learnersMax) {
+    Map<String, List<String>> listed = new TreeMap<>();
+    members().stream().filter(node -> !node.isReadReplica()).forEach(n -> listed.put(n.name(), Node.urls(n.name())));
+    Node added = addMachines(1).getFirst();
+    added.configure(options -> options.withInitial(listed).withLearnersMax(learnersMax));
+    added.makeReadReplica();
+    return added;
+  }
+
   /// A second machine with the configuration of `original`. It can call the members, but the peer URL leads to
   /// `original`. It is not one of [#nodes].
   Node duplicate(Node original) {

@@ -130,6 +130,15 @@ public final class Node {
     config = config.withCluster(change);
   }
 
+  /// Adds `--read-replica` for the next start.
+  void makeReadReplica() {
+    config = config.asReadReplica();
+  }
+
+  public boolean isReadReplica() {
+    return config.cluster().isReadReplica();
+  }
+
   /// Changes the advertised peer URLs for the next start.
   void advertise(List<String> peerUrls) {
     config = config.withAdvertised(peerUrls, config.advertised().client());

@@ -159,19 +159,22 @@ public final class SelfHealing {
     return !cluster.ledger().isIntact(node.id()) && (member == null || member.damage().needsReplacement());
   }
 
-  /// Whether each machine runs a ready voter with the right data, and there is no other member.
+  /// Whether each machine runs a ready voter or read replica with the right data, and there is no other member.
   boolean isHealthy() {
-    List<Long> ids = cluster.members().stream().map(Node::id).sorted().toList();
-    return !changes.isBusy() && cluster.members().stream().allMatch(node -> isHealthy(node, ids));
+    return !changes.isBusy() && cluster.members().stream().allMatch(this::isHealthy);
   }
 
-  private boolean isHealthy(Node node, List<Long> ids) {
+  private List<Long> idsOf(boolean replicas) {
+    return cluster.members().stream().filter(node -> node.isReadReplica() == replicas).map(Node::id).sorted().toList();
+  }
+
+  private boolean isHealthy(Node node) {
     Member member = node.member();
     return member != null
         && node.isReady()
         && !member.damage().needsReplacement()
-        && node.configuration().learners().isEmpty()
-        && node.configuration().voters().stream().sorted().toList().equals(ids)
+        && node.configuration().learners().stream().sorted().toList().equals(idsOf(true))
+        && node.configuration().voters().stream().sorted().toList().equals(idsOf(false))
         && !new Volume(cluster, node).holdsChangedCanary();
   }
 

@@ -64,7 +64,9 @@ public final class HealingJudge {
     FaultLedger ledger = cluster.ledger();
     boolean hasRemovedVoter =
         before.voters().stream().anyMatch(id -> !after.voters().contains(id) && !ledger.isRemovedByOperator(id));
-    if (after.learners().stream().filter(id -> !ledger.isAddedByOperator(id)).count() > (hasRemovedVoter ? 0 : 1)) {
+    long replicas = cluster.nodes().stream().filter(Node::isReadReplica).count();
+    long joining = after.learners().stream().filter(id -> !ledger.isAddedByOperator(id)).count() - replicas;
+    if (joining > (hasRemovedVoter ? 0 : 1)) {
       cluster.found("one at a time", "the members change from " + before + " to " + after);
     }
     for (Node node : cluster.nodes()) {
@@ -97,6 +99,9 @@ public final class HealingJudge {
       case FOUNDED -> cluster.logs().founding();
       case SET_ASIDE -> recordSetAside(node);
       case DEFRAGMENTED -> {
+        if (cluster.configurations().newest().learners().contains(node.id())) {
+          return; // a voter asks no learner that may be a read replica
+        }
         if (defragmentationBegunNanos.getOrDefault(node, 0L) < defragmentationEndedNanos) {
           cluster.found("one at a time", node.name() + " has begun to defragment before another member had finished");
         }
