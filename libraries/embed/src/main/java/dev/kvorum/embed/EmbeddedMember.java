@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 
 /// One member of a [Kvorum], and the faults that a test can inject. Thread-safe.
 ///
-/// The member's data, its port, a cut and the state of its disk outlast a restart. A pause does not.
+/// The member's data, its port, its cuts and the state of its disk outlast a restart. A pause does not.
 public final class EmbeddedMember {
   private final HostedCluster cluster;
   private final Operations operations;
@@ -101,6 +101,28 @@ public final class EmbeddedMember {
 
   public void reconnect() {
     KvorumException.run("reconnect " + name(), () -> operations.setCutOff(member, false));
+  }
+
+  /// Drops all messages between this member and `other`, in both directions, until [#restoreLink]. If one of the two
+  /// leads, a member that reaches both takes over after a few election timeouts.
+  ///
+  /// @throws IllegalArgumentException unless `other` is another member of the same [Kvorum]
+  public void cutLink(EmbeddedMember other) {
+    setLinkCut("cut", other, true);
+  }
+
+  /// Undoes [#cutLink], whichever of the two members it was called on. [#reconnect] does not.
+  public void restoreLink(EmbeddedMember other) {
+    setLinkCut("restore", other, false);
+  }
+
+  private void setLinkCut(String verb, EmbeddedMember other, boolean isCut) {
+    if (other == this || other.cluster != cluster) {
+      throw new IllegalArgumentException("a link of " + name() + " must lead to another member of the same Kvorum");
+    }
+    KvorumException.run(
+        verb + " the link between " + name() + " and " + other.name(),
+        () -> operations.setLinkCut(member, other.member, isCut));
   }
 
   /// Fails every write with "No space left on device". Like etcd, the member stops at the first write that fails. For

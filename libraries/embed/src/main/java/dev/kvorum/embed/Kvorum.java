@@ -168,6 +168,7 @@ public final class Kvorum implements AutoCloseable {
     private static final int MEMBERS_MAX = 15;
 
     private final Map<String, String> flags = new LinkedHashMap<>();
+    private final Map<String, Map<String, String>> memberFlags = new LinkedHashMap<>();
     private int members = 1;
     private @Nullable Path dataDir;
     private @Nullable Long memoryBytes;
@@ -301,6 +302,21 @@ public final class Kvorum implements AutoCloseable {
       return this;
     }
 
+    /// Sets a flag for one of several members, such as `memberFlag("member-2", "leader-priority", "1")`. It overrides
+    /// [#flag]. The member's name and the value are checked at the start.
+    ///
+    /// @throws IllegalArgumentException as [#flag] does, and for `data-dir`
+    public Builder memberFlag(String member, String name, String value) {
+      FlagRules.requireSupported(name);
+      Objects.requireNonNull(member, "member");
+      Objects.requireNonNull(value, name);
+      if (name.equals("data-dir")) {
+        throw new IllegalArgumentException("data-dir cannot be set for one member; use dataDir(...)");
+      }
+      memberFlags.computeIfAbsent(member, absent -> new LinkedHashMap<>()).put(name, value);
+      return this;
+    }
+
     /// Starts the members, and waits until they are ready. A start that fails leaves nothing running or open.
     ///
     /// @throws IllegalArgumentException if a setting is not valid or contradicts another
@@ -337,7 +353,8 @@ public final class Kvorum implements AutoCloseable {
 
     private Kvorum build() {
       long bytes = MemberMemory.bytes(memoryBytes, members, Runtime.getRuntime().maxMemory());
-      return new Kvorum(new ClusterSettings(members, dataDir, bytes, manualClock, flags), timeout, onFailure);
+      ClusterSettings settings = new ClusterSettings(members, dataDir, bytes, manualClock, flags, memberFlags);
+      return new Kvorum(settings, timeout, onFailure);
     }
   }
 }

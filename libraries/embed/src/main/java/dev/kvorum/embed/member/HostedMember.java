@@ -33,6 +33,7 @@ public final class HostedMember {
   private final Consumer<HostedMember> onFailure;
   private final OwnedThreads threads;
   private final DiskFaults faults;
+  private final CutLinks cutLinks = new CutLinks();
   /// Null after [#close], which frees the data in memory.
   private @Nullable Disk disk;
   private volatile @Nullable ClientPort port;
@@ -139,7 +140,7 @@ public final class HostedMember {
     }
     MemberRun next = new MemberRun(plan, scheduler, disk, faults);
     try {
-      threads.call(() -> next.start(nodeSettings(), network, isCutOff));
+      threads.call(() -> next.start(nodeSettings(), network, isCutOff, cutLinks));
     } catch (IOException | RuntimeException | Error e) {
       named(next::kill);
       throw e;
@@ -292,6 +293,10 @@ public final class HostedMember {
     if (current != null) {
       current.setCutOff(cutOff);
     }
+  }
+
+  void setLinkCut(HostedMember other, boolean isCut) {
+    cutLinks.set(other.id(), isCut, scheduler.nanos());
   }
 
   /// Data in memory is lost anyway, so such a member is not stopped gracefully.

@@ -19,11 +19,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// One member's links to the other members in this process. They lose messages only when a member is down or cut off.
-/// Thread-safe.
+/// One member's links to the other members in this process. They lose messages only when a member is down or cut off,
+/// or when the link is cut. Thread-safe.
 final class LocalLinks implements PeerLinks {
   /// The links of the running members, by member ID.
   private final Map<Long, LocalLinks> network;
+  private final CutLinks cuts;
   private final Clock clock;
   private final Loop loop;
   private final Executor workers;
@@ -33,8 +34,9 @@ final class LocalLinks implements PeerLinks {
   private volatile boolean isStopped;
 
   /// @param loop takes the questions of other members, and the timeouts of this member's questions
-  LocalLinks(Map<Long, LocalLinks> network, Clock clock, Loop loop, Executor workers) {
+  LocalLinks(Map<Long, LocalLinks> network, CutLinks cuts, Clock clock, Loop loop, Executor workers) {
     this.network = network;
+    this.cuts = cuts;
     this.clock = clock;
     this.loop = loop;
     this.workers = workers;
@@ -58,7 +60,7 @@ final class LocalLinks implements PeerLinks {
   /// The other member's links, or null if that member cannot be reached.
   private @Nullable LocalLinks reach(long member) {
     LocalLinks other = network.get(member);
-    return other != null && other.isConnected() && isConnected() ? other : null;
+    return other != null && other.isConnected() && isConnected() && !cuts.isCut(member) ? other : null;
   }
 
   @Override
@@ -98,7 +100,7 @@ final class LocalLinks implements PeerLinks {
   @Override
   public long activeSinceNanos(long member) {
     LocalLinks other = reach(member);
-    return other == null ? INACTIVE : Math.max(connectedNanos, other.connectedNanos);
+    return other == null ? INACTIVE : cuts.activeSinceNanos(member, Math.max(connectedNanos, other.connectedNanos));
   }
 
   @Override
@@ -135,7 +137,7 @@ final class LocalLinks implements PeerLinks {
     PeerService service = local;
     if (service != null && network.remove(service.memberId(), this) && wasConnected) {
       network.values().stream()
-          .filter(LocalLinks::isConnected)
+          .filter(other -> other.isConnected() && !other.cuts.isCut(service.memberId()))
           .forEach(other -> other.local().ended(service.memberId()));
     }
   }

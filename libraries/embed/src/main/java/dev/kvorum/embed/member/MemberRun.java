@@ -64,14 +64,15 @@ final class MemberRun {
   /// After a failure, the caller must [#kill] the run.
   ///
   /// @param others the links of the other members in this process
-  void start(NodeSettings settings, Map<Long, LocalLinks> others, boolean isCutOff) throws IOException {
+  void start(NodeSettings settings, Map<Long, LocalLinks> others, boolean isCutOff, CutLinks cutLinks)
+      throws IOException {
     MemoryBudget memory = new MemoryBudget(MemoryPlan.ofEmbedded(plan.heapBytes()));
     Node started;
     if (plan.hasListeners()) {
       network = NetworkMember.start(plan.config(), settings, world, memory, hashing, threads::factory, this::halted);
       started = network.node();
     } else {
-      LocalLinks local = new LocalLinks(others, world.clock(), callLoop, loops.workers());
+      LocalLinks local = new LocalLinks(others, cutLinks, world.clock(), callLoop, loops.workers());
       local.setCutOff(isCutOff);
       links = local;
       DataDirectory.inspect(disk, settings.member().dataDir()).makeWritable();

@@ -193,6 +193,14 @@ public final class Operations {
     command(() -> member.setCutOff(cutOff));
   }
 
+  public void setLinkCut(HostedMember one, HostedMember other, boolean isCut) throws IOException, InterruptedException {
+    command(
+        () -> {
+          one.setLinkCut(other, isCut);
+          other.setLinkCut(one, isCut);
+        });
+  }
+
   public URI listen(HostedMember member) throws IOException, InterruptedException {
     if (cluster.hasManualClock()) {
       throw new IllegalStateException(

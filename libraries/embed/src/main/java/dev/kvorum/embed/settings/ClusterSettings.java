@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What the application has set.
@@ -17,8 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// @param dataDir null for memory
 /// @param memoryBytes of each member
 /// @param flags by etcd's names, without dashes in front
+/// @param memberFlags by the name of a member; they override `flags`
 public record ClusterSettings(
-    int members, @Nullable Path dataDir, long memoryBytes, boolean manualClock, Map<String, String> flags) {
+    int members, @Nullable Path dataDir, long memoryBytes, boolean manualClock, Map<String, String> flags,
+    Map<String, Map<String, String>> memberFlags) {
   static final String MEMBER_PREFIX = "member-";
 
   /// In memory, the files take half: the database, and its copy during a defragmentation.
@@ -46,6 +49,12 @@ public record ClusterSettings(
   }
 
   private void checkCombination() {
+    for (String name : memberFlags.keySet()) {
+      if (members == 1 || IntStream.rangeClosed(1, members).noneMatch(each -> name.equals(MEMBER_PREFIX + each))) {
+        String hint = members == 1 ? "use flag(...) for a single member" : "the last is " + MEMBER_PREFIX + members;
+        throw new IllegalArgumentException("memberFlag names the unknown member \"" + name + "\"; " + hint);
+      }
+    }
     if (members > 1) {
       reject(FlagRules::needsOneMember, "is for a single member, and contradicts members(" + members + ")");
     }
@@ -69,7 +78,11 @@ public record ClusterSettings(
   }
 
   private @Nullable String firstFlag(Predicate<String> matches) {
-    return flags.keySet().stream().filter(matches).findFirst().orElse(null);
+    return Stream.concat(Stream.of(flags), memberFlags.values().stream())
+        .flatMap(some -> some.keySet().stream())
+        .filter(matches)
+        .findFirst()
+        .orElse(null);
   }
 
   private void checkQuota(long quotaBytes) {
@@ -83,6 +96,7 @@ public record ClusterSettings(
 
   private Map<String, String> flagsOf(int number) {
     Map<String, String> all = new LinkedHashMap<>(flags);
+    all.putAll(memberFlags.getOrDefault(MEMBER_PREFIX + number, Map.of()));
     Path directory = dataDir == null ? DIRECTORY_IN_MEMORY : dataDir;
     if (dataDir == null && all.getOrDefault(QUOTA, "0").equals("0")) {
       all.put(QUOTA, Long.toString(memoryBytes / QUOTAS_IN_MEMORY));
