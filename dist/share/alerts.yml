@@ -22,6 +22,16 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has no leader while others have. Check its network and peer certificates."
+      - alert: KvorumLinkCut
+        # Both ends have another link that works, so neither is down or cut off from all members.
+        expr: >-
+          kvorum_peer_link_up{job=~".*etcd.*"} == 0
+          and on (job, Remote) kvorum_peer_link_up == 1
+          and on (job, Local) kvorum_peer_link_up == 1
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach member {{ $labels.Remote }}, which runs. Run `etcdctl doctor`."
       - alert: EtcdLeaderUnsteady
         # A rolling restart of three members may cost three elections.
         expr: max by (job) (increase(etcd_server_leader_changes_seen_total{job=~".*etcd.*"}[15m])) > 4

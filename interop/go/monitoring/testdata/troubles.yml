@@ -47,6 +47,38 @@ tests:
         exp_samples:
           - {labels: '{alertname="EtcdMemberCutOff", instance="a"}', value: 1}
 
+  - name: one link stays cut, and another fails for two minutes
+    interval: 1m
+    input_series:
+      - {series: 'kvorum_peer_link_up{job="etcd", instance="a", Local="a", Remote="b"}', values: 0x30}
+      - {series: 'kvorum_peer_link_up{job="etcd", instance="b", Local="b", Remote="a"}', values: 0x30}
+      - {series: 'kvorum_peer_link_up{job="etcd", instance="a", Local="a", Remote="c"}', values: 1x30}
+      - {series: 'kvorum_peer_link_up{job="etcd", instance="c", Local="c", Remote="a"}', values: 1x30}
+      - {series: 'kvorum_peer_link_up{job="etcd", instance="b", Local="b", Remote="c"}', values: 1x30}
+      - {series: 'kvorum_peer_link_up{job="etcd", instance="c", Local="c", Remote="b"}', values: 1x30}
+      - {series: 'kvorum_peer_link_up{job="etcd", instance="c", Local="c", Remote="d"}', values: 1x18 0 0 1}
+      - {series: 'kvorum_peer_link_up{job="etcd", instance="a", Local="a", Remote="d"}', values: 1x30}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="KvorumLinkCut", instance="a"}', value: 1}
+          - {labels: '{alertname="KvorumLinkCut", instance="b"}', value: 1}
+
+  - name: the links of a member that is down or alone are not cut
+    interval: 1m
+    input_series:
+      - {series: 'kvorum_peer_link_up{job="etcd", instance="a", Local="a", Remote="b"}', values: 0x30}
+      - {series: 'kvorum_peer_link_up{job="etcd", instance="a", Local="a", Remote="c"}', values: 0x30}
+      - {series: 'kvorum_peer_link_up{job="etcd", instance="b", Local="b", Remote="a"}', values: 0x30}
+      - {series: 'kvorum_peer_link_up{job="etcd", instance="c", Local="c", Remote="a"}', values: 0x30}
+      - {series: 'kvorum_peer_link_up{job="etcd", instance="b", Local="b", Remote="c"}', values: 1x30}
+      - {series: 'kvorum_peer_link_up{job="etcd", instance="c", Local="c", Remote="b"}', values: 1x30}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples: []
+
   - name: an election every minute
     interval: 1m
     input_series:

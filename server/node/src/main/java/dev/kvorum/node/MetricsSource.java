@@ -19,6 +19,7 @@ final class MetricsSource {
   private final Member member;
   private final MetricsPage page;
   private final @Nullable QuotaMetrics quotas;
+  private final PlacementMetrics placement;
   private final Gauge inFlight;
   private final Counter answered;
   private final Set<List<String>> alarmsShown = new HashSet<>();
@@ -27,6 +28,7 @@ final class MetricsSource {
     this.metrics = metrics;
     this.member = member;
     this.quotas = quotas;
+    this.placement = new PlacementMetrics(metrics.registry(), member);
     this.page = new MetricsPage(metrics.registry());
     this.inFlight =
         metrics.registry().gauge("promhttp_metric_handler_requests_in_flight", "Scrapes being answered.");
@@ -41,6 +43,7 @@ final class MetricsSource {
     inFlight.increment();
     try {
       showAlarms();
+      placement.refresh();
       if (quotas != null) {
         quotas.refresh();
       }
