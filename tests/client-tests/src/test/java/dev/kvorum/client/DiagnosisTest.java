@@ -8,6 +8,7 @@ import dev.kvorum.api.inspectpb.BackupSpan;
 import dev.kvorum.api.inspectpb.BackupsRequest;
 import dev.kvorum.api.inspectpb.BackupsResponse;
 import dev.kvorum.api.inspectpb.Finding;
+import dev.kvorum.api.inspectpb.MemberReport;
 import dev.kvorum.api.inspectpb.ReportRequest;
 import dev.kvorum.api.inspectpb.ReportResponse;
 import dev.kvorum.api.inspectpb.Sample;
@@ -43,9 +44,12 @@ class DiagnosisTest {
         .ask("inspectpb.Diagnosis/" + method, request.toByteArray(), CallOptions.NONE);
   }
 
+  private static ReportResponse report(Etcd client) throws Exception {
+    return ReportResponse.parseFrom(ask(client, "Report", ReportRequest.getDefaultInstance()));
+  }
+
   private static List<String> codes(Etcd client) throws Exception {
-    ReportResponse report = ReportResponse.parseFrom(ask(client, "Report", ReportRequest.getDefaultInstance()));
-    return report.getFindingsList().stream().map(Finding::getCode).toList();
+    return report(client).getFindingsList().stream().map(Finding::getCode).toList();
   }
 
   private static Kvorum.Builder withFewTicks() {
@@ -100,6 +104,58 @@ class DiagnosisTest {
       assertThat(codes(cluster.client())).containsExactly("no-leader", "member-behind");
       cluster.clock().advance(Duration.ofSeconds(2));
       assertThat(codes(cluster.client())).isEmpty();
+    }
+  }
+
+  @Test
+  void everyMemberReportsAMaskedCutAndNoMemberAsDown() throws Exception {
+    try (Kvorum cluster = Kvorum.builder().members(3).manualClock().start()) {
+      EmbeddedMember first = cluster.leader();
+      EmbeddedMember follower = follower(cluster);
+      first.cutLink(follower);
+      cluster.clock().advance(Duration.ofSeconds(12));
+      for (EmbeddedMember member : cluster.members()) {
+        ReportResponse report = report(member.client());
+        assertThat(report.getFindingsList()).map(Finding::getCode).containsExactly("link-cut");
+        assertThat(report.getFindings(0).getMessage()).contains(first.name(), follower.name(), "masked");
+        assertThat(report.getLinksList()).map(link -> link.getState().name()).containsExactly("CUT", "UP", "UP");
+        assertThat(report.getWhyLeader()).contains(first.name(), "handed over because it did not reach");
+        assertThat(report.getMembersList()).allMatch(MemberReport::getHasDetails);
+        assertThat(report.getFailuresTolerated()).isZero();
+      }
+      first.restoreLink(follower);
+      cluster.clock().advance(Duration.ofSeconds(1));
+      assertThat(codes(cluster.client())).isEmpty();
+    }
+  }
+
+  @Test
+  void aMemberIsStrandedIfNoVoterReachesAllOthers() throws Exception {
+    try (Kvorum cluster = Kvorum.builder().members(5).manualClock().start()) {
+      EmbeddedMember leader = cluster.leader();
+      List<EmbeddedMember> others = cluster.members().stream().filter(member -> !member.equals(leader)).toList();
+      leader.cutLink(others.get(0));
+      others.get(1).cutLink(others.get(2));
+      others.get(1).cutLink(others.get(3));
+      cluster.clock().advance(Duration.ofSeconds(12));
+      ReportResponse report = report(leader.client());
+      assertThat(report.getFindings(0).getSeverity()).isEqualTo(Finding.Severity.CRITICAL);
+      assertThat(report.getFindings(0).getMessage()).contains(others.get(0).name() + " is stranded");
+      assertThat(report.getWhyLeader()).contains("no healthy voter reaches more members");
+    }
+  }
+
+  @Test
+  void noLinkIsReportedAsCutWhileAMemberStopsAndComesBack() throws Exception {
+    try (Kvorum cluster = Kvorum.builder().members(3).manualClock().start()) {
+      EmbeddedMember follower = follower(cluster);
+      for (Runnable step : List.<Runnable>of(() -> {}, follower::kill, follower::restart)) {
+        step.run();
+        for (int i = 0; i < 40; i++) {
+          assertThat(codes(cluster.client())).doesNotContain("link-cut");
+          cluster.clock().advance(Duration.ofMillis(300));
+        }
+      }
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
 
 /// Prints the findings of `doctor`. The commands get the user's endpoints and flags, but no password or token.
 final class DoctorDisplay {
@@ -81,11 +82,41 @@ final class DoctorDisplay {
         count + (ignored == 0 ? "" : " (" + ignored + " ignored)") + "."
             + (reachable == 0 ? "" : " Members up: " + reachable + " of " + report.members().size() + ".")
             + (tolerated < 0 ? "" : " Voters that may still fail: " + tolerated + "."));
+    showPlacement(report.placement());
     if (!report.unchecked().isEmpty()) {
       print("");
       print("Not checked:");
       report.unchecked().forEach(sentence -> print("  " + sentence));
     }
+  }
+
+  private void showPlacement(DoctorPlacement placement) {
+    if (placement.links().isEmpty()) {
+      return;
+    }
+    print("");
+    if (report.leaderId() != 0) {
+      print(("Leader: " + label(report.leaderId()) + ". " + placement.whyLeader()).strip());
+    }
+    if (placement.hasPriorities()) {
+      StringJoiner all = new StringJoiner(", ", "Priorities: ", "");
+      placement.priorities().forEach((id, priority) -> all.add(label(id) + "=" + priority));
+      print(all.toString());
+    }
+    print("Links and round trips:");
+    for (DoctorPlacement.Link link : placement.links()) {
+      String time = String.format(Locale.ROOT, "%.1f ms", link.roundTripNanos() / 1e6);
+      String state = link.state().equals("up") ? time : link.state();
+      print("  " + label(link.memberId()) + " - " + label(link.otherId()) + ": " + state);
+    }
+  }
+
+  private String label(long id) {
+    return report.members().stream()
+        .filter(member -> member.id() == id)
+        .map(ExaminedMember::label)
+        .findFirst()
+        .orElse(Long.toHexString(id));
   }
 
   /// A member's name must not control the terminal.
@@ -109,7 +140,27 @@ final class DoctorDisplay {
     }
     json.end(']').name("unchecked").begin('[');
     report.unchecked().forEach(json::text);
-    json.end(']').end('}').line();
+    json.end(']');
+    addPlacement(json, report.placement());
+    json.end('}').line();
+  }
+
+  private void addPlacement(Json json, DoctorPlacement placement) {
+    if (placement.links().isEmpty()) {
+      return;
+    }
+    if (report.leaderId() != 0) {
+      json.text("leader_id", Long.toHexString(report.leaderId())).text("why_leader", placement.whyLeader());
+    }
+    json.name("priorities").begin('{');
+    placement.priorities().forEach((id, priority) -> json.number(Long.toHexString(id), priority));
+    json.end('}').name("links").begin('[');
+    for (DoctorPlacement.Link link : placement.links()) {
+      json.begin('{').text("member_id", Long.toHexString(link.memberId()));
+      json.text("other_id", Long.toHexString(link.otherId())).text("state", link.state());
+      json.number("round_trip_nanos", link.roundTripNanos()).end('}');
+    }
+    json.end(']');
   }
 
   private static String severity(Finding finding) {

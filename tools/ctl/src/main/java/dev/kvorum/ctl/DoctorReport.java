@@ -20,20 +20,29 @@ import java.util.Map;
 /// @param endpoints how the user's endpoints have answered
 record DoctorReport(
     long clusterId, List<ExaminedMember> members, long leaderId, int failuresTolerated, List<Finding> findings,
-    List<String> unchecked, long historyBytes, EndpointAnswers endpoints) {
+    List<String> unchecked, long historyBytes, EndpointAnswers endpoints, DoctorPlacement placement) {
   static final String METHOD = "inspectpb.Diagnosis/Report";
 
-  /// In a partition, the report of the member that reaches the most voters counts.
+  /// In a partition, the report of the member that reaches the most voters counts. Among equal ones, a report with
+  /// links is better than that of an older Kvorum.
   static Message best(EndpointAnswers reports) throws ToolException, WireFormatException {
     Message best = reports.first();
     long clusterId = EndpointAnswers.clusterId(best);
     for (Message report : reports.received().values()) {
-      if (EndpointAnswers.clusterId(report) == clusterId
-          && report.number(Pb.ReportResponse.FAILURES_TOLERATED) > best.number(Pb.ReportResponse.FAILURES_TOLERATED)) {
+      if (EndpointAnswers.clusterId(report) == clusterId && rank(report) > rank(best)) {
         best = report;
       }
     }
     return best;
+  }
+
+  private static int rank(Message report) throws WireFormatException {
+    int voters = 0;
+    for (Message member : report.messages(Pb.ReportResponse.MEMBERS)) {
+      boolean isLearner = member.number(Pb.MemberReport.ROLE) == Pb.MemberReport.Role.LEARNER;
+      voters += member.truth(Pb.MemberReport.IS_REACHABLE) && !isLearner ? 1 : 0;
+    }
+    return 2 * voters + (report.messages(Pb.ReportResponse.LINKS).isEmpty() ? 0 : 1);
   }
 
   static DoctorReport of(EndpointAnswers reports) throws ToolException, WireFormatException {
@@ -60,7 +69,7 @@ record DoctorReport(
     return new DoctorReport(
         clusterId, members, best.number(Pb.ReportResponse.LEADER_ID),
         (int) best.number(Pb.ReportResponse.FAILURES_TOLERATED), findings, best.texts(Pb.ReportResponse.UNCHECKED),
-        best.number(Pb.ReportResponse.HISTORY_BYTES), reports);
+        best.number(Pb.ReportResponse.HISTORY_BYTES), reports, DoctorPlacement.of(best));
   }
 
   /// A report without members.
@@ -79,7 +88,7 @@ record DoctorReport(
     return new DoctorReport(
         0, List.of(), 0, -1, List.of(finding),
         List.of("Everything else. Without a leader, it needs a client certificate or --auth-jwt-token."),
-        ClusterFacts.UNKNOWN, new EndpointAnswers(Map.of(), others));
+        ClusterFacts.UNKNOWN, new EndpointAnswers(Map.of(), others), DoctorPlacement.NONE);
   }
 
   boolean lacksMembers() {

@@ -83,7 +83,8 @@ final class EtcdExamination {
       findings = findings.stream().map(Finding::withRootNotice).toList();
     }
     return new DoctorReport(
-        clusterId, members, all.leaderId(), all.failuresTolerated(), findings, unchecked, historyBytes, given);
+        clusterId, members, all.leaderId(), all.failuresTolerated(), findings, unchecked, historyBytes, given,
+        DoctorPlacement.NONE);
   }
 
   /// An advertised URL such as `localhost:2379` can lead to another member or cluster.

@@ -56,12 +56,12 @@ final class MixedCluster {
     unchecked.remove(Doctor.uncheckedSentence(others));
     unchecked.add(
         "Members with etcd or an older Kvorum (" + ExaminedMember.labels(examined)
-            + ") tell no growth, recent disk times, snapshot times, or peer and CA certificates.");
+            + ") tell no growth, recent disk times, snapshot times, links, timeouts, or peer and CA certificates.");
     if (examined.size() < others.size()) {
       unchecked.add(Doctor.uncheckedSentence(others.stream().filter(member -> member.answer() == null).toList()));
     }
     return new DoctorReport(
         report.clusterId(), report.members(), report.leaderId(), report.failuresTolerated(), findings, unchecked,
-        report.historyBytes(), etcd.endpoints());
+        report.historyBytes(), etcd.endpoints(), report.placement());
   }
 }

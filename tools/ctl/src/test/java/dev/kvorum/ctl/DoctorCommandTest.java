@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.kvorum.ctl.Etcdctl.Outcome;
 import dev.kvorum.embed.Kvorum;
 import dev.kvorum.testing.Ports;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -31,6 +34,40 @@ class DoctorCommandTest {
                 + "\"unchecked\":[]}\n");
     assertThat(tool.run("doctor --ignore slow").err()).contains("unknown code \"slow\"", "slow-disk");
     assertThat(tool.run("doctor -w table").status()).isEqualTo(4);
+  }
+
+  @Test
+  void theLeaderThePrioritiesAndTheLinksAreShownAndTheLinksHaveMetrics() throws Exception {
+    Kvorum cluster = Kvorum.builder().members(3).memberFlag("member-1", "leader-priority", "5").start();
+    try (Etcdctl three = new Etcdctl(cluster)) {
+      cluster.member("member-2").cutLink(cluster.member("member-3"));
+      String expected =
+          """
+          (?s).*
+          Leader: member-1\\. [^\\n]*No voter has a higher priority\\.
+          Priorities: member-1=5, member-2=0, member-3=0
+          Links and round trips:
+            member-1 - member-2: [\\d.]+ ms
+            member-1 - member-3: [\\d.]+ ms
+            member-2 - member-3: (down|cut)
+          """;
+      long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
+      for (String out; !(out = three.run("doctor").out()).matches(expected); ) {
+        assertThat(deadline - System.nanoTime()).as(out).isPositive();
+      }
+
+      String first = Long.toHexString(cluster.member("member-1").id());
+      String second = Long.toHexString(cluster.member("member-2").id());
+      String third = Long.toHexString(cluster.member("member-3").id());
+      assertThat(three.run("doctor -w json").out())
+          .contains("\"leader_id\":\"" + first + "\",\"why_leader\":\"", "\"priorities\":{\"" + first + "\":5,")
+          .contains("{\"member_id\":\"" + first + "\",\"other_id\":\"" + second + "\",\"state\":\"up\",");
+      try (InputStream page = cluster.member("member-2").listen().resolve("/metrics").toURL().openStream()) {
+        assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8))
+            .contains("kvorum_peer_link_up{Local=\"" + second + "\",Remote=\"" + third + "\"} 0\n")
+            .contains("kvorum_leader_transfers_total{reason=\"priority\"} 0\n");
+      }
+    }
   }
 
   @Test

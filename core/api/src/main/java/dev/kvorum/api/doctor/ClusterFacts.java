@@ -36,7 +36,28 @@ public record ClusterFacts(
   /// Negative without a quorum. A damaged member still votes, but is no reserve.
   public int failuresTolerated() {
     int healthy = (int) voters().stream().filter(ExaminedMember::isHealthy).count();
-    return Math.min(reachableVoters() - quorum(), Math.max(0, healthy - quorum()));
+    return Math.min(reachableVoters() - quorum(), Math.max(0, Math.min(healthy - quorum(), failuresDespiteCuts())));
+  }
+
+  /// A leader needs links to a quorum. After `n` failures, one of the `n + 1` voters with the fewest cut links is left,
+  /// and has lost at most `n` more links.
+  private int failuresDespiteCuts() {
+    List<MemberLink> cuts = cutLinks().stream().filter(MemberLink::isBetweenVoters).toList();
+    long[] cutCounts =
+        voters().stream()
+            .filter(ExaminedMember::isReachable)
+            .mapToLong(voter -> cuts.stream().filter(link -> link.touches(voter.id())).count())
+            .sorted()
+            .toArray();
+    int failures = 0;
+    while (failures < cutCounts.length && cutCounts.length - cutCounts[failures] - failures >= quorum()) {
+      failures++;
+    }
+    return failures - 1;
+  }
+
+  List<MemberLink> cutLinks() {
+    return MemberLink.among(members).stream().filter(link -> link.state() == MemberLink.State.CUT).toList();
   }
 
   /// The leader of the newest term that has one, or 0.

@@ -11,6 +11,7 @@ public final class Doctor {
   public static List<Finding> examine(ClusterFacts cluster) {
     List<Finding> findings = new ArrayList<>();
     QuorumRules.check(cluster, findings);
+    NetworkRules.check(cluster, findings);
     DamageRules.check(cluster, findings);
     SpaceRules.check(cluster, findings);
     QuotaRules.check(cluster, findings);

@@ -17,6 +17,10 @@ public record ExaminedMember(
     return Objects.requireNonNull(answer);
   }
 
+  NetworkFacts network() {
+    return answer == null ? NetworkFacts.NONE : answer.network();
+  }
+
   boolean isHealthy() {
     return isReachable && (answer == null || !answer.isDamaged());
   }

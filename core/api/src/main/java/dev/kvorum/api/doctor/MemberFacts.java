@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// @param history null if it is unknown
 public record MemberFacts(
     Raft raft, Space space, @Nullable History history, Syncs syncs, Backup backup, List<Certificate> certificates,
-    boolean isDamaged, Events events, Shortages shortages, QuotaFacts quotas, DelayFacts delays) {
+    boolean isDamaged, Events events, Shortages shortages, QuotaFacts quotas, DelayFacts delays,
+    NetworkFacts network) {
 
   /// @param leaderId 0 for none
   /// @param settledIndex the commit index of at least [#SETTLE_SECONDS] ago, or 0

@@ -16,7 +16,8 @@ final class QuorumRules {
     for (ExaminedMember member : cluster.members()) {
       if (!member.isReachable()) {
         findings.add(down(cluster, member));
-      } else if (member.answer() != null && member.facts().raft().leaderId() == 0 && cluster.leaderId() != 0) {
+      } else if (member.answer() != null && member.facts().raft().leaderId() == 0 && cluster.leaderId() != 0
+          && !NetworkRules.isStranded(cluster, member)) {
         findings.add(disconnected(cluster, member));
       }
     }

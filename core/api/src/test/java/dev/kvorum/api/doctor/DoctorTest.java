@@ -12,6 +12,7 @@ import dev.kvorum.api.doctor.MemberFacts.Raft;
 import dev.kvorum.api.doctor.MemberFacts.Shortages;
 import dev.kvorum.api.doctor.MemberFacts.Space;
 import dev.kvorum.api.doctor.MemberFacts.Syncs;
+import dev.kvorum.api.doctor.NetworkFacts.Link;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class DoctorTest {
   private static final long MB = 1_000_000;
+  private static final long MILLI_NANOS = 1_000_000;
   private static final long HOUR = 3_600;
   private static final long DAY_MILLIS = 86_400_000;
 
@@ -43,20 +45,26 @@ class DoctorTest {
     Shortages shortages = Shortages.NONE;
     QuotaFacts quotas = QuotaFacts.NONE;
     DelayFacts delays = DelayFacts.NONE;
+    NetworkFacts network = NetworkFacts.NONE;
     boolean isEtcd;
 
     ExaminedMember build(int id) {
       MemberFacts facts =
           new MemberFacts(
-              raft, space, history, syncs, backup, certificates, isDamaged, events, shortages, quotas, delays);
+              raft, space, history, syncs, backup, certificates, isDamaged, events, shortages, quotas, delays,
+              network);
       boolean answers = isUp && !isEtcd;
       return new ExaminedMember(id, "m" + id, List.of("http://m" + id), isLearner, isUp, answers ? facts : null);
     }
   }
 
-  private List<Finding> findings() {
+  private ClusterFacts cluster() {
     List<ExaminedMember> members = all.stream().map(draft -> draft.build(all.indexOf(draft) + 1)).toList();
-    return Doctor.examine(new ClusterFacts(members, noSpace, corrupt, ClusterFacts.UNKNOWN, 0));
+    return new ClusterFacts(members, noSpace, corrupt, ClusterFacts.UNKNOWN, 0);
+  }
+
+  private List<Finding> findings() {
+    return Doctor.examine(cluster());
   }
 
   /// @param codes critical ones end with `!`
@@ -84,6 +92,98 @@ class DoctorTest {
     assertFound("member-down");
     all.forEach(draft -> draft.raft = new Raft(3, 0, 100, 100, 90));
     assertFound("no-leader!", "member-down");
+  }
+
+  /// Gives each member its links.
+  ///
+  /// @param down such as "12" for the link from m1 to m2
+  private void connect(long roundTripMillis, boolean isSettled, String... down) {
+    for (int from = 1; from <= all.size(); from++) {
+      List<Link> links = new ArrayList<>();
+      for (int to = 1; to <= all.size(); to++) {
+        if (to != from) {
+          links.add(new Link(to, !List.of(down).contains("" + from + to), isSettled, roundTripMillis * MILLI_NANOS));
+        }
+      }
+      all.get(from - 1).network = new NetworkFacts(links, 100 * MILLI_NANOS, 1_000 * MILLI_NANOS);
+    }
+  }
+
+  private static void setTimeouts(Draft draft, long heartbeatMillis, long electionMillis) {
+    draft.network =
+        new NetworkFacts(draft.network.links(), heartbeatMillis * MILLI_NANOS, electionMillis * MILLI_NANOS);
+  }
+
+  @Test
+  void aCutLinkIsMaskedOrStrandsAMember() {
+    connect(1, true, "23", "32");
+    assertFound("link-cut");
+    assertThat(findings().get(0).message()).contains("between members m2 and m3", "masked");
+    connect(1, true, "12", "21");
+    follower.raft = new Raft(2, 0, 100, 100, 90);
+    assertFound("link-cut!");
+    assertThat(findings().get(0).message()).contains("between members m1 and m2", "m2 is stranded");
+    follower.isEtcd = true;
+    assertFound("link-cut!");
+    connect(1, true, "32");
+    assertThat(findings()).singleElement().matches(finding -> finding.message().contains("masked"));
+  }
+
+  @Test
+  void theLinksOfAMemberThatIsDownOrHasJustComeBackAreNotCut() {
+    connect(1, true, "12", "32", "21", "23");
+    assertFound();
+    follower.isUp = false;
+    assertFound("member-down!");
+    connect(1, true, "12"); // m3 has not noticed it yet
+    assertFound("member-down!");
+    follower.isUp = true;
+    connect(1, false, "12", "21");
+    assertFound();
+  }
+
+  @Test
+  void aCutLinkTakesTheReserveOfThreeVotersButNotOfFive() {
+    connect(1, true, "23", "32");
+    assertThat(cluster().failuresTolerated()).isZero();
+    all.addAll(List.of(new Draft(), new Draft()));
+    connect(1, true, "23", "32");
+    assertThat(cluster().failuresTolerated()).isEqualTo(2);
+  }
+
+  @Test
+  void timeoutsAreComparedWithTheLongestRoundTripBetweenVoters() {
+    connect(100, true);
+    assertFound();
+    connect(150, false);
+    assertFound();
+    connect(150, true);
+    assertFound("timeouts-short");
+    assertThat(findings().get(0).message()).contains("takes 150 ms", "100 ms and 1000 ms on m1, m2, m3");
+    assertThat(findings().get(0).advice()).contains("--heartbeat-interval=200 --election-timeout=2000");
+    all.forEach(draft -> setTimeouts(draft, 200, 2_000));
+    assertFound();
+    all.forEach(draft -> setTimeouts(draft, 50, 2_000));
+    assertFound("timeouts-short");
+    all.subList(1, 3).forEach(draft -> draft.isLearner = true);
+    assertFound();
+  }
+
+  @Test
+  void aBusyMachineIsNoDistance() {
+    connect(15, true);
+    all.forEach(draft -> setTimeouts(draft, 5, 50));
+    assertFound();
+  }
+
+  @Test
+  void differentTimeoutsAreReportedButUnknownOnesAreNot() {
+    connect(1, true);
+    setTimeouts(follower, 100, 5_000);
+    assertFound("timeouts-differ");
+    assertThat(findings().get(0).message()).endsWith("100 ms and 1000 ms on m1, m3; 100 ms and 5000 ms on m2.");
+    follower.network = NetworkFacts.NONE;
+    assertFound();
   }
 
   private static Delay delay(String resource, long delayed, long meanMillis, long refused) {

@@ -8,17 +8,20 @@ import dev.kvorum.api.doctor.DelayFacts;
 import dev.kvorum.api.doctor.Doctor;
 import dev.kvorum.api.doctor.ExaminedMember;
 import dev.kvorum.api.doctor.MemberFacts;
+import dev.kvorum.api.doctor.MemberLink;
+import dev.kvorum.api.doctor.NetworkFacts;
 import dev.kvorum.api.doctor.Step;
 import dev.kvorum.api.inspectpb.ClientDelay;
 import dev.kvorum.api.inspectpb.CommandStep;
 import dev.kvorum.api.inspectpb.DelayCounts;
 import dev.kvorum.api.inspectpb.Finding;
+import dev.kvorum.api.inspectpb.LinkReport;
 import dev.kvorum.api.inspectpb.MemberReport;
 import dev.kvorum.api.inspectpb.PeerCertificate;
 import dev.kvorum.api.inspectpb.PeerFacts;
+import dev.kvorum.api.inspectpb.PeerLink;
 import dev.kvorum.api.inspectpb.ReportResponse;
 import dev.kvorum.member.MemberView;
-import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.state.alarm.AlarmMember;
 import dev.kvorum.state.alarm.AlarmType;
 import dev.kvorum.state.membership.ClusterMember;
@@ -31,13 +34,12 @@ import java.util.Set;
 /// Builds the answer of `Report` from the members' facts.
 ///
 /// @param isRoot other users learn only of the certificate that a TLS handshake shows, and of no file or client
-record ClusterReport(
-    MemberView local, Map<Long, PeerFacts> answers, Map<Long, EtcdException> failures, boolean isRoot,
-    QuotaReport quotas) {
+record ClusterReport(MemberView local, FactsSurvey.Result survey, boolean isRoot, QuotaReport quotas) {
   ReportResponse.Builder build(long historyBytes) {
+    Map<Long, PeerFacts> answers = survey.answers();
     List<ExaminedMember> members =
         local.state().membership().members().stream()
-            .filter(member -> answers.containsKey(member.id()) || failures.containsKey(member.id()))
+            .filter(member -> survey.asked().stream().anyMatch(asked -> asked.id() == member.id()))
             .sorted(Comparator.comparing(ClusterMember::name))
             .map(this::examined)
             .toList();
@@ -53,6 +55,7 @@ record ClusterReport(
     for (ExaminedMember member : members) {
       report.addMembers(describe(cluster, member));
     }
+    addPlacement(report, members);
     List<ExaminedMember> unexamined = members.stream().filter(ExaminedMember::isUnexamined).toList();
     if (!unexamined.isEmpty()) {
       report.addUnchecked(Doctor.uncheckedSentence(unexamined));
@@ -60,7 +63,7 @@ record ClusterReport(
     if (!isRoot && answers.values().stream().anyMatch(facts -> facts.getCertificatesCount() > 0)) {
       report.addUnchecked("Peer and CA certificates are checked only for users with the root role.");
     }
-    List<ExaminedMember> unfair = members.stream().filter(this::isFairAdmissionOff).toList();
+    List<ExaminedMember> unfair = members.stream().filter(each -> toldBy(each).getIsFairAdmissionOff()).toList();
     if (!unfair.isEmpty()) {
       report.addUnchecked(
           "Which client delays the others. Fair admission is off on " + ExaminedMember.labels(unfair)
@@ -81,8 +84,30 @@ record ClusterReport(
     return report.addAllQuotas(quotas.rows(own, answers.values())).setHistoryBytes(historyBytes);
   }
 
-  private boolean isFairAdmissionOff(ExaminedMember member) {
-    return member.answer() != null && Objects.requireNonNull(answers.get(member.id())).getIsFairAdmissionOff();
+  private void addPlacement(ReportResponse.Builder report, List<ExaminedMember> members) {
+    for (MemberLink link : MemberLink.among(members)) {
+      report.addLinksBuilder()
+          .setMemberId(link.one().id())
+          .setOtherId(link.other().id())
+          .setState(LinkReport.State.valueOf(link.state().name()))
+          .setRoundTripNanos(link.roundTripNanos());
+    }
+    members.stream()
+        .filter(member -> member.id() == report.getLeaderId())
+        .forEach(leader -> report.setWhyLeader(toldBy(leader).getWhyLeader()));
+    List<ExaminedMember> older =
+        members.stream().filter(each -> each.answer() != null && toldBy(each).getElectionNanos() == 0).toList();
+    if (!older.isEmpty()) {
+      report.addUnchecked(
+          "Members with an older Kvorum (" + ExaminedMember.labels(older) + ") tell no links and no timeouts.");
+    }
+  }
+
+  /// Empty if the member has told no facts.
+  private PeerFacts toldBy(ExaminedMember member) {
+    return member.answer() == null
+        ? PeerFacts.getDefaultInstance()
+        : Objects.requireNonNull(survey.answers().get(member.id()));
   }
 
   private Set<Long> raisers(AlarmType type) {
@@ -99,19 +124,14 @@ record ClusterReport(
   }
 
   private ExaminedMember examined(ClusterMember member) {
-    PeerFacts told = answers.get(member.id());
+    PeerFacts told = survey.answers().get(member.id());
     MemberFacts facts =
         told != null && told.getMemberId() == member.id() && told.getClusterId() == local.clusterId()
             ? decode(told)
             : null;
     return new ExaminedMember(
         member.id(), member.name(), member.clientUrls(), member.isLearner(),
-        facts != null || lacksMethod(member.id()), facts);
-  }
-
-  private boolean lacksMethod(long id) {
-    EtcdException why = failures.get(id);
-    return why != null && PeerMethods.isUnknownMethod(why) && local.isConnectedTo(id);
+        facts != null || survey.withoutFacts().contains(member.id()), facts);
   }
 
   private MemberFacts decode(PeerFacts told) {
@@ -139,7 +159,14 @@ record ClusterReport(
         new MemberFacts.Events(told.getLeaderChanges(), told.getHasMismatch()),
         new MemberFacts.Shortages(told.getMemoryRefusals(), told.getAreKeysAtLimit(), told.getIsDiskFull()),
         quotas.factsOf(told),
-        new DelayFacts(told.getDelaysList().stream().map(this::decode).toList(), told.getHasLackedLeader()));
+        new DelayFacts(told.getDelaysList().stream().map(this::decode).toList(), told.getHasLackedLeader()),
+        new NetworkFacts(
+            told.getLinksList().stream().map(this::decode).toList(), told.getHeartbeatNanos(),
+            told.getElectionNanos()));
+  }
+
+  private NetworkFacts.Link decode(PeerLink told) {
+    return new NetworkFacts.Link(told.getTo(), told.getIsUp(), told.getIsSettled(), told.getRoundTripNanos());
   }
 
   private DelayFacts.Delay decode(ClientDelay told) {
@@ -170,7 +197,7 @@ record ClusterReport(
     if (facts == null) {
       return report;
     }
-    PeerFacts told = Objects.requireNonNull(answers.get(member.id()));
+    PeerFacts told = toldBy(member);
     return report
         .setHasDetails(true)
         .setIsDamaged(facts.isDamaged())
@@ -182,6 +209,7 @@ record ClusterReport(
         .setQuotaBytes(told.getQuotaBytes())
         .setGrowthBytesPerHour(told.getGrowthBytesPerHour())
         .setSecondsUntilQuota(told.getSecondsUntilQuota())
+        .setLeaderPriority(told.getLeaderPriority())
         .setSyncNanos(facts.syncs().meanNanos());
   }
 }

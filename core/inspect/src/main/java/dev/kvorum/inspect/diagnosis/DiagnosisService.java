@@ -9,7 +9,6 @@ import dev.kvorum.api.etcdserverpb.ResponseHeader;
 import dev.kvorum.api.inspectpb.BackupsRequest;
 import dev.kvorum.api.inspectpb.BackupsResponse;
 import dev.kvorum.api.inspectpb.DiagnosisQuery;
-import dev.kvorum.api.inspectpb.PeerFacts;
 import dev.kvorum.api.inspectpb.PeerTimeline;
 import dev.kvorum.api.inspectpb.ReportRequest;
 import dev.kvorum.api.inspectpb.TimelineRequest;
@@ -28,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves `inspectpb.Diagnosis`. No call needs a leader. Thread-safe.
 public final class DiagnosisService {
-  private static final PeerMethod<DiagnosisQuery, PeerFacts> FACTS =
-      new PeerMethod<>("facts", DiagnosisQuery.parser(), PeerFacts.parser());
   private static final PeerMethod<DiagnosisQuery, PeerTimeline> TIMELINE =
       new PeerMethod<>("timeline", DiagnosisQuery.parser(), PeerTimeline.parser());
 
@@ -37,6 +34,7 @@ public final class DiagnosisService {
   private final MemberView local;
   private final Clock clock;
   private final Sampler sampler;
+  private final FactsSurvey survey;
   private final @Nullable ContinuousBackup backup;
 
   public DiagnosisService(
@@ -47,8 +45,7 @@ public final class DiagnosisService {
     this.clock = local.world().clock();
     this.sampler = new Sampler(local);
     this.backup = backup;
-    LocalFacts facts = new LocalFacts(local, sampler, activity, certificates, backup);
-    local.answer(FACTS, (query, reply) -> facts.tell(reply));
+    this.survey = new FactsSurvey(inspection, new LocalFacts(local, sampler, activity, certificates, backup));
     local.answer(
         TIMELINE, (query, reply) -> reply.complete(Timelines.of(sampler.readings(), sampler.nowMillis())));
   }
@@ -60,12 +57,12 @@ public final class DiagnosisService {
   public void report(ReportRequest request, Caller caller, Reply<Encoded> reply) {
     boolean isRoot = inspection.rightsOf(caller).ruling() == null;
     QuotaReport quotas = new QuotaReport(prefix -> readsAll(caller, KeyRange.prefix(prefix)), isRoot);
-    inspection.ask(
-        0, FACTS, DiagnosisQuery.getDefaultInstance(), caller,
-        answers -> {
-          ClusterReport report = new ClusterReport(local, answers.values(), answers.failures(), isRoot, quotas);
+    survey.take(
+        caller,
+        facts -> {
+          ClusterReport report = new ClusterReport(local, facts, isRoot, quotas);
           new HistorySize(inspection).measure(
-              report.answers().values(), caller.home(),
+              facts.answers().values(), caller.home(),
               bytes -> answer(caller, reply, header -> report.build(bytes).setHeader(header)));
         });
   }

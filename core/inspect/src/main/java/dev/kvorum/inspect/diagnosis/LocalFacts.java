@@ -6,6 +6,7 @@ import dev.kvorum.api.doctor.Certificate;
 import dev.kvorum.api.doctor.DelayFacts;
 import dev.kvorum.api.doctor.MemberFacts;
 import dev.kvorum.api.doctor.MemberFacts.Growth;
+import dev.kvorum.api.doctor.NetworkFacts;
 import dev.kvorum.api.inspectpb.PeerCertificate;
 import dev.kvorum.api.inspectpb.PeerFacts;
 import dev.kvorum.backup.ship.ContinuousBackup;
@@ -13,9 +14,11 @@ import dev.kvorum.inspect.activity.ActivityRecorder;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.AutoCompaction;
+import dev.kvorum.member.config.RaftOptions;
 import dev.kvorum.member.consensus.RaftStatus;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.member.placement.Link;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +73,7 @@ final class LocalFacts {
     addEvents(facts, now, earlier);
     addShortages(facts, now, earlier);
     addDelays(facts, now, earlier);
+    addNetwork(facts, now, earlier);
     local.quotas().status().forEach(status -> facts.addQuotas(QuotaReport.encode(status)));
     facts.setQuotaFileError(local.quotas().fileError());
     for (Certificate certificate : certificates) {
@@ -158,6 +162,27 @@ final class LocalFacts {
         .addAllDelays(activity.delays(DelayFacts.SECONDS, DELAYS_MAX))
         .setHasLackedLeader(facts.getLeaderId() == 0 || now.leaderChanges() > from.leaderChanges())
         .setIsFairAdmissionOff(!local.clients().fairness().isEnabled());
+  }
+
+  private void addNetwork(PeerFacts.Builder facts, Reading now, List<Reading> earlier) {
+    RaftOptions raft = local.config().raft();
+    facts
+        .setHeartbeatNanos(raft.tickNanos())
+        .setElectionNanos(raft.electionNanos())
+        .setLeaderPriority(raft.leaderPriority())
+        .setWhyLeader(local.placement().whyLeader());
+    long settleNanos = Math.max(TimeUnit.SECONDS.toNanos(NetworkFacts.SETTLE_SECONDS), raft.electionNanos());
+    for (Link link : now.links()) {
+      boolean isSettled =
+          earlier.reversed().stream()
+              .takeWhile(then -> then.links().stream().anyMatch(it -> it.to() == link.to() && it.isUp() == link.isUp()))
+              .anyMatch(then -> now.nanos() - then.nanos() >= settleNanos);
+      facts.addLinksBuilder()
+          .setTo(link.to())
+          .setIsUp(link.isUp())
+          .setIsSettled(isSettled)
+          .setRoundTripNanos(link.roundTripNanos());
+    }
   }
 
   private static Reading oldestWithin(long seconds, Reading now, List<Reading> earlier) {

@@ -1,6 +1,8 @@
 package dev.kvorum.inspect.diagnosis;
 
+import dev.kvorum.member.placement.Link;
 import dev.kvorum.state.backend.BackendSize;
+import java.util.List;
 
 /// A member's counters and sizes at one time. The latencies are totals since the member's start.
 ///
@@ -11,4 +13,5 @@ import dev.kvorum.state.backend.BackendSize;
 record Reading(
     long nanos, long timeMillis, Latencies reads, Latencies writes, Latencies syncs, BackendSize size, long keys,
     long commitIndex, long revision, long compactRevision, long compactedAtNanos, long snapshots,
-    long snapshotAtNanos, int removedMembers, long removedAtNanos, long leaderChanges, long memoryRefusals) {}
+    long snapshotAtNanos, int removedMembers, long removedAtNanos, long leaderChanges, long memoryRefusals,
+    List<Link> links) {}
