@@ -455,6 +455,11 @@ public final class RaftLoop implements ApplyLoop.Source {
   }
 
   /// On this loop.
+  public boolean isTransferringLeadership() {
+    return node.isTransferringLeadership();
+  }
+
+  /// On this loop.
   public boolean isSendingSnapshot() {
     return node.status().progress().values().stream().anyMatch(member -> member.state() == ProgressState.SNAPSHOT);
   }

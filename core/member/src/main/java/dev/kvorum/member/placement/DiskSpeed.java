@@ -8,6 +8,6 @@ sealed interface DiskSpeed {
   /// Also if the speed is not known.
   record Similar() implements DiskSpeed {}
 
-  /// Far slower in the last sample.
+  /// Far slower in each of the last samples.
   record Slower() implements DiskSpeed {}
 }

@@ -129,7 +129,7 @@ public final class Placement implements RaftLoop.Successors {
         yield why.isEmpty() ? "" : " " + Character.toUpperCase(why.charAt(0)) + why.substring(1) + ".";
       }
       case Decision.Move move -> {
-        if (hasBeenDue(move) && history.allows(move.reason()) && !isMoving) {
+        if (hasBeenDue(move) && history.allows(move.reason()) && !isMoving && !raftLoop.isTransferringLeadership()) {
           begin(move);
         }
         String when = history.allows(move.reason()) || isMoving ? "soon" : "after a pause between transfers";

@@ -12,6 +12,7 @@ import java.util.function.ToLongFunction;
 final class SyncComparison {
   private static final int SAMPLES_MAX = 30;
   private static final int SLOW_SAMPLES_MIN = 24;
+  private static final int FOLLOWER_SLOW_SAMPLES = 3;
   private static final int AGE_ELECTIONS_MAX = 600;
   private static final int SLOW_FACTOR = 4;
 
@@ -85,7 +86,8 @@ final class SyncComparison {
     if (ageNanos <= electionNanos && isLeaderSlow(nowNanos)) { // the disk may have recovered since an older sample
       return new DiskSpeed.Faster(leaderNanos(), followerNanos());
     }
-    boolean isSlower = last != null && last.isFollowerSlow() && ageNanos <= ageNanosMax;
+    long slow = samples.reversed().stream().takeWhile(Sample::isFollowerSlow).count();
+    boolean isSlower = slow >= FOLLOWER_SLOW_SAMPLES && ageNanos <= ageNanosMax;
     return isSlower ? new DiskSpeed.Slower() : new DiskSpeed.Similar();
   }
 

@@ -34,8 +34,8 @@ final class TransferBackoff {
   /// Takes the [#count] and the [#ageNanos] of another member.
   void adopt(long nowNanos, int otherCount, long otherAgeNanos) {
     if (otherCount > count(nowNanos)) {
+      lastNanos = nowNanos - (count == 0 ? otherAgeNanos : Math.min(otherAgeNanos, ageNanos(nowNanos)));
       count = otherCount;
-      lastNanos = nowNanos - otherAgeNanos;
     }
   }
 

@@ -23,6 +23,15 @@ class TransferBackoffTest {
   }
 
   @Test
+  void aHigherCountOfOlderTransfersDoesNotEndThePause() {
+    TransferBackoff backoff = new TransferBackoff(Reason.CUT_LINK, 1);
+    backoff.attempted(100);
+    backoff.adopt(101, 2, 90);
+    assertThat(backoff.allows(107)).isFalse();
+    assertThat(backoff.allows(108)).isTrue();
+  }
+
+  @Test
   void aLongTimeWithoutATransferResetsThePause() {
     TransferBackoff backoff = new TransferBackoff(Reason.SLOW_DISK, 1);
     backoff.attempted(0);
