@@ -2,6 +2,7 @@ package dev.kvorum.sim;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.Member;
+import dev.kvorum.member.placement.Reason;
 import dev.kvorum.sim.backup.BackupRun;
 import dev.kvorum.sim.client.CanaryClient;
 import dev.kvorum.sim.client.KvClient;
@@ -22,7 +23,9 @@ import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.cluster.Scenario;
 import dev.kvorum.sim.cluster.SelfHealing;
 import dev.kvorum.sim.cluster.Trouble;
+import dev.kvorum.sim.cluster.Zones;
 import dev.kvorum.sim.judge.Judges;
+import dev.kvorum.sim.judge.PlacementJudge;
 import dev.kvorum.sim.model.Answer;
 import dev.kvorum.sim.part.DatabaseLives;
 import dev.kvorum.sim.part.LogLives;
@@ -55,11 +58,16 @@ public final class Simulation {
 
   private static final int BACKUP_ONE_IN = 3;
   private static final int COPIES_ONE_IN = 2;
+  private static final int CUTS_ONE_IN = 3;
   private static final int LATE_READERS = 10;
   private static final int LATE_WRITERS = 2;
   private static final long LATE_PAUSE_NANOS = 20_000_000;
   private static final long PROGRESS_NANOS = 120 * SECOND;
   private static final long TAKEOVER_NANOS = 30 * SECOND;
+  /// No further link of a leader is cut after this time.
+  private static final long CUTS_NANOS = 12 * SECOND;
+  /// After so many transfers for priority, the pause until the next is too long to wait for.
+  private static final int PRIORITY_TRANSFERS_MAX = 3;
   /// Besides their longest time: a leader that is new gives each its full time once more.
   private static final long LEASES_END_NANOS = 40 * SECOND;
 
@@ -80,6 +88,7 @@ public final class Simulation {
   private final SelfHealing selfHealing;
   private final @Nullable BackupRun backupRun;
   private final NoisyBursts noise;
+  private final Zones zones;
   private final SplittableRandom random;
   private boolean examined;
 
@@ -168,6 +177,7 @@ public final class Simulation {
     if (!scenario.noise().isFair()) {
       cluster.count("run: fair admission off");
     }
+    this.zones = new Zones(cluster, root.split());
   }
 
   /// Plays `seed`.
@@ -247,6 +257,7 @@ public final class Simulation {
   }
 
   private @Nullable Finding acts() {
+    cluster.placementJudge().begin();
     if (scenario.selfHeals()) {
       selfHealing.begin();
     } else {
@@ -258,6 +269,7 @@ public final class Simulation {
       client.begin(scenario.opsEach(), scenario.actOneNanos());
     }
     trouble.begin();
+    zones.beginLinkFaults();
     scheduler.runUntil(() -> cluster.finding() != null, scheduler.now() + scenario.actOneNanos());
     if (cluster.finding() != null) {
       return cluster.finding();
@@ -321,6 +333,10 @@ public final class Simulation {
         return;
       }
     }
+    preferredMemberLeads(core);
+    if (random.nextInt(CUTS_ONE_IN) == 0) {
+      leadersLoseLinks(core);
+    }
     if (scenario.extras().movesLeader()) {
       List<Node> heirs = staying(core);
       Node heir = heirs.get(random.nextInt(heirs.size()));
@@ -364,6 +380,38 @@ public final class Simulation {
     }
     watchers.forEach(WatchClient::end);
     staying(core).forEach(cluster.admissionJudge()::awaitIdle);
+  }
+
+  private void preferredMemberLeads(List<Node> core) {
+    PlacementJudge judge = cluster.placementJudge();
+    waitFor(
+        "the preferred member leads",
+        PROGRESS_NANOS,
+        () -> {
+          Node leader = cluster.leader();
+          return leader != null
+              && (staying(core).stream().allMatch(node -> cluster.priorityOf(node) <= cluster.priorityOf(leader))
+                  || judge.isRequested(leader)
+                  || judge.transfers(Reason.PRIORITY) >= PRIORITY_TRANSFERS_MAX);
+        });
+  }
+
+  /// One leader after another loses its link to a follower, which must serve all the same.
+  private void leadersLoseLinks(List<Node> core) {
+    long endNanos = scheduler.now() + CUTS_NANOS;
+    while (staying(core).size() > 2 && scheduler.now() < endNanos && cluster.finding() == null) {
+      Node leader = cluster.leader();
+      List<Node> followers = staying(core).stream().filter(node -> node != leader).toList();
+      if (leader != null) {
+        Node follower = followers.get(random.nextInt(followers.size()));
+        cluster.count("fault: cut link of the leader");
+        cluster.network().partition(List.of(leader.address()), List.of(follower.address()));
+        waitFor("a cut link is masked", PROGRESS_NANOS, () -> cluster.leader() != leader || isRemoved(follower));
+        isAnswered(KvClient.everything(), follower);
+        cluster.network().heal();
+      }
+      scheduler.sleep(SECOND / 4);
+    }
   }
 
   /// The others go on without a leader whose log hangs, if they are enough. They could write with him, too, but he applies

@@ -42,8 +42,12 @@ public final class TransferClient {
 
   private void move(Node asked, Node heir) {
     MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(heir.id()).build();
-    Heard heard = caller.ask(asked, TIMEOUT_NANOS, (member, from, reply) ->
-        member.maintenance().moveLeader(request, from, reply));
+    Heard heard =
+        caller.ask(
+            asked,
+            TIMEOUT_NANOS,
+            (member, from, reply) ->
+                member.maintenance().moveLeader(request, from, cluster.placementJudge().moving(member, heir, reply)));
     String came =
         switch (heard) {
           case Heard.Answered _ -> "moved";

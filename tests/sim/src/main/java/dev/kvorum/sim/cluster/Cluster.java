@@ -16,6 +16,7 @@ import dev.kvorum.sim.judge.ConfirmationJudge;
 import dev.kvorum.sim.judge.DamageJudge;
 import dev.kvorum.sim.judge.HealingJudge;
 import dev.kvorum.sim.judge.LogJudge;
+import dev.kvorum.sim.judge.PlacementJudge;
 import dev.kvorum.sim.judge.StateJudge;
 import dev.kvorum.sim.judge.VoteJudge;
 import dev.kvorum.sim.net.SimNetwork;
@@ -38,6 +39,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +62,7 @@ public final class Cluster {
   private final HealingJudge healingJudge = new HealingJudge(this);
   private final DamageJudge damageJudge = new DamageJudge(this);
   private final AdmissionJudge admissionJudge = new AdmissionJudge(this);
+  private final PlacementJudge placementJudge = new PlacementJudge(this);
   private final Map<String, Integer> counts = new TreeMap<>();
   private final Set<Excuse> excuses = EnumSet.noneOf(Excuse.class);
   private final List<Stall> stalls = new ArrayList<>();
@@ -67,6 +70,7 @@ public final class Cluster {
   private Consumer<Node> leading = node -> {};
   private BiConsumer<Node, HealingEvent> healingListener = (node, event) -> {};
   private Function<Node, @Nullable BackupTarget> backups = node -> null;
+  private ToLongFunction<Node> priorities = node -> 0;
   private boolean restoresAutomatically;
   private Predicate<String> applies = judge -> true;
   private Login login = Login.MEMBER;
@@ -135,6 +139,15 @@ public final class Cluster {
     return backups.apply(node);
   }
 
+  /// Sets `--leader-priority` for the next start of each member.
+  void prioritize(ToLongFunction<Node> priority) {
+    priorities = priority;
+  }
+
+  public long priorityOf(Node node) {
+    return priorities.applyAsLong(node);
+  }
+
   /// Gives all members `--backup-auto-restore` at their next start.
   void restoreAutomatically() {
     restoresAutomatically = true;
@@ -158,6 +171,10 @@ public final class Cluster {
 
   public AdmissionJudge admissionJudge() {
     return admissionJudge;
+  }
+
+  public PlacementJudge placementJudge() {
+    return placementJudge;
   }
 
   /// For a run without authentication. Fair admission then tells the clients apart by their addresses.
@@ -448,6 +465,7 @@ public final class Cluster {
     scheduler.trace().event(scheduler.now(), "cluster", "heals", core.size(), nodes.size());
     damage.heal();
     network.heal();
+    network.mendLastingCuts();
     network.weather(dev.kvorum.sim.net.Weather.FAIR);
     for (Node node : core) {
       node.healSoon();

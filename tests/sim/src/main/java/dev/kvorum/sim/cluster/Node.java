@@ -237,6 +237,7 @@ public final class Node {
     }
     phase = Phase.STARTING;
     ready = false;
+    config = config.withRaft(raft -> raft.withLeaderPriority(cluster.priorityOf(this)));
     String lifeName = name + "." + ++lives;
     SimHost process = new SimHost(scheduler, random.split(), lifeName);
     host = process;

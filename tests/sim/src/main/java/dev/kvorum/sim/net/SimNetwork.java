@@ -24,6 +24,7 @@ public final class SimNetwork {
   private final Map<List<String>, Long> addressByUrls = new HashMap<>();
   private final Map<Long, Long> addressById = new HashMap<>();
   private final TreeSet<Pair> cuts = new TreeSet<>();
+  private final TreeSet<Pair> lastingCuts = new TreeSet<>();
   private final Map<Long, Long> slow = new TreeMap<>();
   private final TreeSet<Long> silent = new TreeSet<>();
   private final TreeSet<Long> losingNextDatabase = new TreeSet<>();
@@ -98,7 +99,23 @@ public final class SimNetwork {
 
   /// Nothing goes from `from` to `to` any more.
   public void cut(long from, long to) {
-    if (cuts.add(new Pair(from, to))) {
+    cut(cuts, from, to);
+  }
+
+  /// A cut that only [#mendLastingCuts] ends, so it outlasts the other faults.
+  public void cutLastingly(long from, long to) {
+    cut(lastingCuts, from, to);
+  }
+
+  public void mendLastingCuts() {
+    if (!lastingCuts.isEmpty()) {
+      lastingCuts.clear();
+      scheduler.trace().event(scheduler.now(), "network", "mends its lasting cuts", 0, 0);
+    }
+  }
+
+  private void cut(TreeSet<Pair> kind, long from, long to) {
+    if (kind.add(new Pair(from, to))) {
       sinceNanos.remove(new Pair(from, to));
       sinceNanos.remove(new Pair(to, from));
       scheduler.trace().event(scheduler.now(), "network", "cuts", from, to);
@@ -163,7 +180,17 @@ public final class SimNetwork {
   }
 
   public boolean isCut(long from, long to) {
-    return cuts.contains(new Pair(from, to));
+    Pair pair = new Pair(from, to);
+    return cuts.contains(pair) || lastingCuts.contains(pair);
+  }
+
+  /// Whether every message that no cut stops arrives, and in time.
+  public boolean isReliable() {
+    return !hasSlowLinks() && silent.isEmpty() && weather.lossPerMille() == 0 && weather.reorderPerMille() == 0;
+  }
+
+  public boolean hasSlowLinks() {
+    return !slow.isEmpty();
   }
 
   Scheduler scheduler() {

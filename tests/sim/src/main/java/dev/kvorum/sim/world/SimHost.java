@@ -94,6 +94,11 @@ public final class SimHost {
     return pausedUntilNanos > scheduler.now();
   }
 
+  /// Whether it is paused, or one of its loops is starved.
+  public boolean isHeld() {
+    return all.stream().anyMatch(loop -> heldUntil(loop.strand()) > scheduler.now());
+  }
+
   /// One of its loops, drawn, does not run for a while.
   public void starve(long nanos) {
     if (!all.isEmpty()) {
