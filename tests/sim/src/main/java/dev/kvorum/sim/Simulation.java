@@ -338,7 +338,7 @@ public final class Simulation {
       leadersLoseLinks(core);
     }
     if (scenario.extras().movesLeader()) {
-      List<Node> heirs = staying(core);
+      List<Node> heirs = voting(core);
       Node heir = heirs.get(random.nextInt(heirs.size()));
       if (!transfers.insist(heir, PROGRESS_NANOS)) {
         noProgress(heir.name() + " is never handed leadership");
@@ -390,7 +390,7 @@ public final class Simulation {
         () -> {
           Node leader = cluster.leader();
           return leader != null
-              && (staying(core).stream().allMatch(node -> cluster.priorityOf(node) <= cluster.priorityOf(leader))
+              && (voting(core).stream().allMatch(node -> cluster.priorityOf(node) <= cluster.priorityOf(leader))
                   || judge.isRequested(leader)
                   || judge.transfers(Reason.PRIORITY) >= PRIORITY_TRANSFERS_MAX);
         });
@@ -399,16 +399,17 @@ public final class Simulation {
   /// One leader after another loses its link to a follower, which must serve all the same.
   private void leadersLoseLinks(List<Node> core) {
     long endNanos = scheduler.now() + CUTS_NANOS;
-    while (staying(core).size() > 2 && scheduler.now() < endNanos && cluster.finding() == null) {
+    while (voting(core).size() > 2 && scheduler.now() < endNanos && cluster.finding() == null) {
       Node leader = cluster.leader();
       List<Node> followers = staying(core).stream().filter(node -> node != leader).toList();
       if (leader != null) {
         Node follower = followers.get(random.nextInt(followers.size()));
         cluster.count("fault: cut link of the leader");
-        cluster.network().partition(List.of(leader.address()), List.of(follower.address()));
+        cluster.network().cutLastingly(leader.address(), follower.address());
+        cluster.network().cutLastingly(follower.address(), leader.address());
         waitFor("a cut link is masked", PROGRESS_NANOS, () -> cluster.leader() != leader || isRemoved(follower));
         isAnswered(KvClient.everything(), follower);
-        cluster.network().heal();
+        cluster.network().mendLastingCuts();
       }
       scheduler.sleep(SECOND / 4);
     }
@@ -418,8 +419,8 @@ public final class Simulation {
   /// nothing, and so nobody hears of a lease.
   private void leaderHangs(List<Node> core) {
     Node leader = cluster.leader();
-    List<Node> others = staying(core).stream().filter(node -> node != leader && node.isReady()).toList();
-    if (leader == null || 2 * others.size() <= cluster.members().size()) {
+    List<Node> others = voting(core).stream().filter(node -> node != leader && node.isReady()).toList();
+    if (leader == null || 2 * others.size() <= cluster.voterMachines().size()) {
       return;
     }
     leader.hangLog(2 * TAKEOVER_NANOS);
@@ -434,7 +435,7 @@ public final class Simulation {
 
   private void leaderIsSlow() {
     Node leader = cluster.leader();
-    if (leader == null || cluster.members().size() < 2) {
+    if (leader == null || cluster.voterMachines().size() < 2) {
       return;
     }
     cluster.count("fault: slow disk of the leader");
@@ -460,6 +461,10 @@ public final class Simulation {
   /// A removal that was asked for in act one may come through only now.
   private static List<Node> staying(List<Node> nodes) {
     return nodes.stream().filter(node -> !isRemoved(node)).toList();
+  }
+
+  private static List<Node> voting(List<Node> nodes) {
+    return staying(nodes).stream().filter(node -> !node.isReadReplica()).toList();
   }
 
   private static boolean isRemoved(Node node) {

@@ -77,6 +77,7 @@ public final class Cluster {
   private boolean healing;
   private @Nullable Finding finding;
   private int namesGiven;
+  private int learnersMax = 1;
 
   public Cluster(Scheduler scheduler, SplittableRandom random, Scenario scenario) {
     this.scheduler = scheduler;
@@ -100,25 +101,38 @@ public final class Cluster {
     damage = new Damage(this, random.split());
   }
 
-  /// Adds machines that list all machines in `--initial-cluster`, and does not start them.
+  /// Adds machines that list all machines of voters in `--initial-cluster`, and does not start them.
   List<Node> addMachines(int count) {
     List<String> names = Stream.generate(this::nextName).limit(count).toList();
-    Map<String, List<String>> listed = new TreeMap<>();
-    Stream.concat(members().stream().map(Node::name), names.stream()).forEach(name -> listed.put(name, Node.urls(name)));
+    Map<String, List<String>> listed = listedVoters();
+    names.forEach(name -> listed.put(name, Node.urls(name)));
     for (String name : names) {
       long address = MemberIds.ofBootstrap(Node.urls(name), TOKEN);
       network.register(Node.urls(name), address);
-      nodes.add(new Node(this, random.split(), name, clock(), address, MemberConfigs.of(scenario, name, listed), null));
+      MemberConfig config = MemberConfigs.of(scenario, name, listed).withCluster(o -> o.withLearnersMax(learnersMax));
+      nodes.add(new Node(this, random.split(), name, clock(), address, config, null));
     }
     return List.copyOf(nodes.subList(nodes.size() - count, nodes.size()));
   }
 
-  /// Adds a machine with `--read-replica` that lists the other machines, and does not start it.
-  Node addReadReplica(int learnersMax) {
+  /// A value for `--initial-cluster`.
+  Map<String, List<String>> listedVoters() {
     Map<String, List<String>> listed = new TreeMap<>();
-    members().stream().filter(node -> !node.isReadReplica()).forEach(n -> listed.put(n.name(), Node.urls(n.name())));
+    voterMachines().forEach(node -> listed.put(node.name(), Node.urls(node.name())));
+    return listed;
+  }
+
+  /// Sets `--max-learners` for the next start of each member, and for the machines that are added later.
+  void allowLearners(int count) {
+    learnersMax = count;
+    nodes.forEach(node -> node.configure(options -> options.withLearnersMax(count)));
+  }
+
+  /// Adds a machine with `--read-replica` that lists the other machines, and does not start it.
+  Node addReadReplica(int limit) {
+    Map<String, List<String>> listed = listedVoters();
     Node added = addMachines(1).getFirst();
-    added.configure(options -> options.withInitial(listed).withLearnersMax(learnersMax));
+    added.configure(options -> options.withInitial(listed).withLearnersMax(limit));
     added.makeReadReplica();
     return added;
   }
@@ -326,9 +340,14 @@ public final class Cluster {
     return nodes.stream().filter(node -> node.phase() != Node.Phase.REMOVED).toList();
   }
 
+  /// The [#members] without the read replicas.
+  public List<Node> voterMachines() {
+    return members().stream().filter(node -> !node.isReadReplica()).toList();
+  }
+
   /// The number of voters that a majority must be counted of: the present ones, or all machines once they have joined.
   int size() {
-    return Math.max(members().size(), configurations.newest().voters().size());
+    return Math.max(voterMachines().size(), configurations.newest().voters().size());
   }
 
   long intactVotersBesides(Node node) {

@@ -59,7 +59,8 @@ final class DataFaults {
   }
 
   private void backUp(Node node) {
-    if (node.isIntactVoter() && node.isReady() && (!backups.containsKey(node) || random.nextInt(3) == 0)) {
+    boolean isIntact = node.isReadReplica() ? cluster.ledger().isIntact(node.id()) : node.isIntactVoter();
+    if (isIntact && node.isReady() && (!backups.containsKey(node) || random.nextInt(3) == 0)) {
       backups.put(node, node.disk().copy());
     }
   }

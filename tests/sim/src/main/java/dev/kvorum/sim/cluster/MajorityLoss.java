@@ -12,12 +12,13 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /// The last step of a self-healing run: so many members lose data that the others are no majority. The judge *waits in
-/// doubt* requires that the membership stays as it is, and that a member reports why it waits.
+/// doubt* requires that the membership stays as it is, and that a member reports why it waits. Read replicas stay
+/// healthy, and must not make up a majority.
 record MajorityLoss(Cluster cluster, SplittableRandom random) {
   private static final long WAIT_NANOS = 9_000_000_000L;
 
   void play() {
-    List<Node> victims = new ArrayList<>(cluster.members());
+    List<Node> victims = new ArrayList<>(cluster.voterMachines());
     if (victims.size() < 2) {
       return;
     }
@@ -26,7 +27,7 @@ record MajorityLoss(Cluster cluster, SplittableRandom random) {
     ConfState before = cluster.configurations().newest();
     Set<HealingStep> steps = EnumSet.noneOf(HealingStep.class);
     cluster.onHealingStep((node, event) -> steps.add(event.step()));
-    if (!inject(victims.subList(0, (cluster.members().size() + 1) / 2))) {
+    if (!inject(victims.subList(0, (cluster.voterMachines().size() + 1) / 2))) {
       return;
     }
     Scheduler scheduler = cluster.scheduler();

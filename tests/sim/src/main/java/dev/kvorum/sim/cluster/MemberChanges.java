@@ -6,7 +6,6 @@ import dev.kvorum.state.membership.ClusterMember;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// An operator who changes the members of a self-healing cluster by etcd's procedures, while the cluster changes them,
@@ -76,7 +75,7 @@ final class MemberChanges {
   private void addAndStart(Node machine) {
     long intact = cluster.intactVotersBesides(machine);
     boolean mayVote = intact > cluster.size() / 2 || (intact == 1 && cluster.size() == 2);
-    operator.add(machine, !mayVote || random.nextBoolean());
+    operator.add(machine, machine.isReadReplica() || !mayVote || random.nextBoolean());
     machine.startAfter(random.nextLong(SECOND << random.nextInt(3)));
   }
 
@@ -86,8 +85,7 @@ final class MemberChanges {
     }
     cluster.count("operator: removal");
     node.remove();
-    Map<String, List<String>> listed = new TreeMap<>();
-    cluster.members().forEach(each -> listed.put(each.name(), Node.urls(each.name())));
+    Map<String, List<String>> listed = cluster.listedVoters();
     cluster.members().forEach(each -> each.configure(options -> options.withInitial(listed)));
   }
 

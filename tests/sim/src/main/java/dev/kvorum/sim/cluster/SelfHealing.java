@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /// What a run adds for a self-healing cluster: the founding, growth, [DataFaults], the judge *healthy again*, and a
-/// [MajorityLoss] at the end. Some runs have [MemberChanges]. The methods advance the simulated time.
+/// [MajorityLoss] at the end. Some runs have [MemberChanges] or read replicas. The methods advance the simulated time.
 public final class SelfHealing {
   private static final long SECOND = 1_000_000_000L;
   private static final long HEALTH_NANOS = 180 * SECOND;
@@ -23,6 +23,8 @@ public final class SelfHealing {
 
   /// A member repeats its report after one or two minutes.
   private static final long TIE_REPORT_NANOS = 150 * SECOND;
+
+  private static final int REPLICAS_ONE_IN = 3;
 
   private final Cluster cluster;
   private final Scheduler scheduler;
@@ -59,10 +61,13 @@ public final class SelfHealing {
     if (plan.crashesAtSteps()) {
       cluster.onHealingStep(this::crashSoon);
     }
+    int replicas = random.nextInt(REPLICAS_ONE_IN) == 0 ? 1 + random.nextInt(2) : 0;
+    cluster.allowLearners(replicas + 1);
     founding.play();
     await("no cluster is founded", this::superviseUntilReady);
     cluster.network().weather(cluster.scenario().weather());
     scheduleGrowth();
+    scheduleReadReplicas(replicas);
     faults.scheduleNext();
     if (plan.hasOperator()) {
       changes.begin();
@@ -94,8 +99,16 @@ public final class SelfHealing {
     node.await(new Strike(Strike.Place.ANYTHING, random.nextInt(2 << random.nextInt(6)), crash));
   }
 
+  private void scheduleReadReplicas(int count) {
+    for (int i = 0; i < count; i++) {
+      cluster.countOnce("run: read replicas");
+      long nanos = random.nextLong(cluster.scenario().actOneNanos() / 4);
+      scheduler.after(nanos, () -> cluster.addReadReplica(count + 1).start());
+    }
+  }
+
   private void scheduleGrowth() {
-    int missing = plan.finalMembers() - cluster.nodes().size();
+    int missing = plan.finalMembers() - (int) cluster.nodes().stream().filter(node -> !node.isReadReplica()).count();
     if (missing > 0) {
       scheduler.after(random.nextLong(cluster.scenario().actOneNanos() / 3), () -> grow(Math.min(2, missing)));
     }
@@ -103,7 +116,7 @@ public final class SelfHealing {
 
   private void grow(int count) {
     addMachines(cluster, count).forEach(Node::start);
-    cluster.count("run: growth to " + cluster.members().size());
+    cluster.count("run: growth to " + cluster.voterMachines().size());
     scheduleGrowth();
   }
 
@@ -111,8 +124,8 @@ public final class SelfHealing {
   static List<Node> addMachines(Cluster cluster, int count) {
     List<Node> old = cluster.members();
     List<Node> added = cluster.addMachines(count);
-    if (old.size() < 3) {
-      old.forEach(node -> node.configure(options -> added.getFirst().config().cluster()));
+    if (cluster.voterMachines().size() - count < 3) {
+      old.forEach(node -> node.configure(options -> options.withInitial(cluster.listedVoters())));
     }
     return added;
   }

@@ -26,8 +26,12 @@ public final class Zones {
     this.random = random;
     if (random.nextInt(PRIORITIES_ONE_IN) == 0) {
       cluster.count("run: leader priorities");
-      cluster.prioritize(node -> priorities.computeIfAbsent(node, none -> random.nextLong(3)));
+      cluster.prioritize(node -> priorities.computeIfAbsent(node, this::drawPriority));
     }
+  }
+
+  private long drawPriority(Node node) {
+    return node.isReadReplica() ? 0 : random.nextLong(3);
   }
 
   public void beginLinkFaults() {

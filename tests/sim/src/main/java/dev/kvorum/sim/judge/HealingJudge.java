@@ -71,6 +71,9 @@ public final class HealingJudge {
     }
     for (Node node : cluster.nodes()) {
       long id = node.id();
+      if (node.isReadReplica() && after.voters().contains(id) && !before.voters().contains(id)) {
+        cluster.found("a replica never votes", node.name() + " is promoted");
+      }
       boolean hasIntactData = idsWithData.contains(id) && ledger.isIntact(id);
       if (before.voters().contains(id) && !after.voters().contains(id) && hasIntactData) {
         cluster.found("no false alarm", node.name() + " is removed, although its data is intact");
