@@ -22,20 +22,25 @@ final class FastElection {
   private final RaftOptions options;
   private final Loop loop;
   private final Standby standby;
+  private final boolean isReadReplica;
   private Cancellable turn = () -> {};
   private boolean anotherStands;
 
-  FastElection(RawNode node, RaftOptions options, Loop loop, Standby standby) {
+  FastElection(RawNode node, RaftOptions options, Loop loop, Standby standby, boolean isReadReplica) {
     this.node = node;
     this.options = options;
     this.loop = loop;
     this.standby = standby;
+    this.isReadReplica = isReadReplica;
   }
 
-  /// Gives up a silent leader at the earliest tick at which Raft's random timeout could fire.
+  /// Gives up a silent leader at the earliest tick at which Raft's random timeout could fire. A learner has no such
+  /// timeout and keeps its leader, but the clients of a read replica must learn that it is cut off.
   void beforeTick() {
     if (node.silentTicks() + 1 == options.electionTicks() && isVoter()) {
       gone(node.lead());
+    } else if (isReadReplica && node.silentTicks() >= options.electionTicks() && node.lead() != 0 && !isVoter()) {
+      node.forgetLeader();
     }
   }
 

@@ -176,7 +176,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     // longer than a transfer that fails
     this.forwarded = new ForwardedProposals(node, backlog, context.memory(), 2 * electionTicks);
     this.standby = new Standby(node, links, world.clock());
-    this.fastElection = new FastElection(node, config.raft(), loop, standby);
+    this.fastElection = new FastElection(node, config.raft(), loop, standby, config.cluster().isReadReplica());
     this.readIndex = new ReadIndex(world.clock(), config, this, applyLoop, ids, context.meters());
   }
 

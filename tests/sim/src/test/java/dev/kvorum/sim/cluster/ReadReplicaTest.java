@@ -12,9 +12,11 @@ import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.cluster.ReadReplicas;
 import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Three voters with `--self-heal`, and members with `--read-replica`.
 class ReadReplicaTest {
-  private final HealingStage run = new HealingStage(3);
+  private final HealingStage run = new HealingStage(1, 3, HealingStage.OPTIONS.withDefragmentation(50, 500_000));
   private final List<Node> voters = List.copyOf(run.cluster.nodes());
 
   @Test
@@ -88,6 +90,60 @@ class ReadReplicaTest {
 
     run.cluster.network().heal();
     run.assertHeals();
+  }
+
+  @Test
+  void aReplicaWhoseDiskHangsDelaysNoWriteAndCatchesUp() {
+    Node replica = join(1).getFirst();
+    replica.hangLog(60 * SECOND);
+    long begun = run.stage.scheduler.now();
+
+    run.write();
+    run.stage.ask(run.leader(), Request.Put.of(Bytes.utf8("k"), Bytes.utf8("last")));
+
+    assertThat(run.stage.scheduler.now() - begun).isLessThan(SECOND);
+    run.stage.pass(60 * SECOND);
+    assertThat(read(replica)).contains("last");
+  }
+
+  /// Raft's learner keeps its leader for ever, because it never campaigns.
+  @Test
+  void aReplicaThatIsCutOffKnowsThatItHasNoLeader() {
+    Node replica = join(1).getFirst();
+
+    run.isolate(List.of(replica));
+    assertThat(run.stage.within(3 * SECOND, () -> !memberOf(replica).expectsLeader())).isTrue();
+
+    run.cluster.network().heal();
+    assertThat(run.stage.within(3 * SECOND, memberOf(replica)::hasLeader)).isTrue();
+  }
+
+  @Test
+  void aSilentReplicaDoesNotBlockADefragmentation() {
+    run.isolate(join(1));
+    for (int i = 0; i < 20; i++) {
+      run.stage.ask(run.leader(), Request.Put.of(Bytes.utf8("k"), Bytes.utf8("v".repeat(50_000))));
+    }
+    run.write();
+
+    run.stage.ask(run.leader(), new Request.Compact(memberOf(run.leader()).currentRevision(), false));
+
+    run.await(() -> voters.stream().allMatch(node -> run.stepsOf(node).contains(HealingStep.DEFRAGMENTED)));
+  }
+
+  @Test
+  void aRunningReplicaGivesUpItsDataWhenTheVotersArePutBackFromCopies() {
+    Node replica = join(1).getFirst();
+    run.stage.pass(5 * SECOND);
+    List<SimDisk> copies = voters.stream().map(node -> node.disk().copy()).toList();
+    run.stage.ask(replica, Request.Put.of(Bytes.utf8("k"), Bytes.utf8("after the copies")));
+    run.cluster.judgeOnly(Set.of("starts", "runs", "nothing throws")); // there are two histories
+
+    voters.forEach(node -> run.volume(node).restoreFiles(copies.get(voters.indexOf(node))));
+    run.await(() -> run.stepsOf(replica).contains(HealingStep.SET_ASIDE));
+
+    run.assertHeals();
+    assertThat(read(replica)).doesNotContain("after the copies");
   }
 
   @Test
