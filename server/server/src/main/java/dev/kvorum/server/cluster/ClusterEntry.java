@@ -140,12 +140,18 @@ public final class ClusterEntry implements FirstStart {
     return others;
   }
 
-  /// @return the first usable response; null when there is none
+  /// @return the first usable response, but that of a learner only as the last resort, because a learner can lag for
+  ///     long. Null when there is none
   private static @Nullable RemoteCluster ask(
       PeerInquiry inquiry, List<GoUrl> urls, long timeoutNanos, boolean isExpected) throws InterruptedIOException {
+    RemoteCluster ofLearner = null;
     for (GoUrl url : urls) {
       try {
-        return inquiry.ask(url, timeoutNanos, (peer, reply) -> peer.members(Caller.LOCAL, reply));
+        RemoteCluster answer = inquiry.ask(url, timeoutNanos, (peer, reply) -> peer.members(Caller.LOCAL, reply));
+        if (answer.members().stream().noneMatch(m -> m.isLearner() && m.peerUrlsOrNone().contains(url.text()))) {
+          return answer;
+        }
+        ofLearner = answer;
       } catch (InterruptedIOException e) {
         throw e;
       } catch (IOException e) {
@@ -157,6 +163,6 @@ public final class ClusterEntry implements FirstStart {
         }
       }
     }
-    return null;
+    return ofLearner;
   }
 }

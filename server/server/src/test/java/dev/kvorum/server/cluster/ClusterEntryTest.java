@@ -96,6 +96,20 @@ class ClusterEntryTest {
   }
 
   @Test
+  void aLearnerThatHasMissedTheAdditionDoesNotKeepAMemberOut() throws Exception {
+    try (FakeMembers one = new FakeMembers();
+        FakeMembers other = new FakeMembers()) {
+      FakeMembers askedFirst = one.url().compareTo(other.url()) < 0 ? one : other;
+      FakeMembers voter = askedFirst == one ? other : one;
+      ClusterMember learner = new ClusterMember(0xdL, List.of(askedFirst.url()), true, "r", CLIENTS);
+      askedFirst.members("c", running(voter), learner).version("3.7.4", "3.7.0").downgrading(false);
+      voter.members("c", running(voter), ADDED, learner).version("3.7.4", "3.7.0").downgrading(false);
+
+      assertThat(enter("existing", ",a=" + voter.url() + ",r=" + askedFirst.url()).memberId()).isEqualTo(0xb);
+    }
+  }
+
+  @Test
   void nobodyToAskIsNoWayIn() {
     assertThatThrownBy(() -> enter("existing", ",a=http://127.0.0.1:" + silent.getLocalPort()))
         .hasMessage(
