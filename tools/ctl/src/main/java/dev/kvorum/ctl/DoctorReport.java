@@ -53,7 +53,8 @@ record DoctorReport(
       boolean isLearner = member.number(Pb.MemberReport.ROLE) == Pb.MemberReport.Role.LEARNER;
       members.add(
           new ExaminedMember(member.number(Pb.MemberReport.ID), member.text(Pb.MemberReport.NAME),
-              member.texts(Pb.MemberReport.CLIENT_URLS), isLearner, member.truth(Pb.MemberReport.IS_REACHABLE), null));
+              member.texts(Pb.MemberReport.CLIENT_URLS), isLearner, member.truth(Pb.MemberReport.IS_READ_REPLICA),
+              member.truth(Pb.MemberReport.IS_REACHABLE), null));
     }
     List<Finding> findings = new ArrayList<>();
     for (Message finding : best.messages(Pb.ReportResponse.FINDINGS)) {

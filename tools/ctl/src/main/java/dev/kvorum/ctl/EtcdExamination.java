@@ -150,7 +150,7 @@ final class EtcdExamination {
     }
     ExaminedMember member =
         new ExaminedMember(id, listed.text(Pb.Member.NAME), listed.texts(Pb.Member.CLIENT_URLS),
-            listed.truth(Pb.Member.IS_LEARNER), isUp, own == null ? null : own.read());
+            listed.truth(Pb.Member.IS_LEARNER), false, isUp, own == null ? null : own.read());
     if (own == null && isUp) {
       unchecked.add("Member " + member.label() + " is connected to its peers, but does not answer from here.");
     } else if (own != null && !own.hasMetrics()) {

@@ -7,9 +7,10 @@ import org.jspecify.annotations.Nullable;
 /// An entry of the member list, and what is known about the member.
 ///
 /// @param name empty if the member has never started
+/// @param isReadReplica false if the member has not told
 /// @param answer null if the member is down, or runs but has told no facts
 public record ExaminedMember(
-    long id, String name, List<String> clientUrls, boolean isLearner, boolean isReachable,
+    long id, String name, List<String> clientUrls, boolean isLearner, boolean isReadReplica, boolean isReachable,
     @Nullable MemberFacts answer) {
 
   /// Only for a member with an answer.

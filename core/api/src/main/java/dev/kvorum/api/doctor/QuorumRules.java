@@ -99,16 +99,19 @@ final class QuorumRules {
         "The cluster has " + voters + " voters. It survives "
             + Figures.count(voters - cluster.quorum(), "failure", "failures") + ", the same as with " + (voters - 1)
             + ".";
-    for (ExaminedMember member : cluster.members()) {
-      if (member.isLearner() && member.isHealthy()) {
+    List<ExaminedMember> learners =
+        cluster.members().stream().filter(member -> member.isLearner() && !member.isReadReplica()).toList();
+    for (ExaminedMember member : learners) {
+      if (member.isHealthy()) {
         return new Finding(
             Problem.EVEN_VOTERS, false, 0, message, "Promote the learner " + member.label() + " when it has caught up.",
             cluster.etcdctl("member promote " + member.hexId()));
       }
     }
-    if (cluster.members().stream().anyMatch(ExaminedMember::isLearner)) {
+    if (!learners.isEmpty()) {
       return new Finding(
-          Problem.EVEN_VOTERS, false, 0, message, "Start or replace the learner. It can vote once it is promoted.",
+          Problem.EVEN_VOTERS, false, 0, message,
+          "Start or replace the learner, and promote it. If it is a read replica, add another member instead.",
           cluster.etcdctl("member list -w table"));
     }
     return new Finding(

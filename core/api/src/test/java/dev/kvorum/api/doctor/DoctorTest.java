@@ -40,6 +40,7 @@ class DoctorTest {
     List<Certificate> certificates = List.of();
     boolean isUp = true;
     boolean isLearner;
+    boolean isReadReplica;
     boolean isDamaged;
     Events events = Events.NONE;
     Shortages shortages = Shortages.NONE;
@@ -54,7 +55,8 @@ class DoctorTest {
               raft, space, history, syncs, backup, certificates, isDamaged, events, shortages, quotas, delays,
               network);
       boolean answers = isUp && !isEtcd;
-      return new ExaminedMember(id, "m" + id, List.of("http://m" + id), isLearner, isUp, answers ? facts : null);
+      return new ExaminedMember(
+          id, "m" + id, List.of("http://m" + id), isLearner, isReadReplica, isUp, answers ? facts : null);
     }
   }
 
@@ -385,6 +387,16 @@ class DoctorTest {
     follower.isUp = false;
     assertThat(findings().get(0).message()).endsWith("member m2 is unknown.");
     assertThat(command()).contains("//m2 etcdctl endpoint status");
+  }
+
+  @Test
+  void aReadReplicaIsNotPromoted() {
+    follower.isLearner = true;
+    follower.isReadReplica = true;
+    assertFound("even-voters");
+    assertThat(command()).contains("member add");
+    all.add(new Draft());
+    assertFound();
   }
 
   @Test

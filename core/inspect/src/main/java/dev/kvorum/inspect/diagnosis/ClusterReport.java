@@ -131,6 +131,7 @@ record ClusterReport(MemberView local, FactsSurvey.Result survey, boolean isRoot
             : null;
     return new ExaminedMember(
         member.id(), member.name(), member.clientUrls(), member.isLearner(),
+        facts != null && told != null && told.getIsReadReplica(),
         facts != null || survey.withoutFacts().contains(member.id()), facts);
   }
 
@@ -200,6 +201,7 @@ record ClusterReport(MemberView local, FactsSurvey.Result survey, boolean isRoot
     PeerFacts told = toldBy(member);
     return report
         .setHasDetails(true)
+        .setIsReadReplica(member.isReadReplica())
         .setIsDamaged(facts.isDamaged())
         .setVersion(told.getVersion())
         .setLagEntries(cluster.lagEntries(facts))

@@ -161,6 +161,7 @@ final class LocalFacts {
     facts
         .addAllDelays(activity.delays(DelayFacts.SECONDS, DELAYS_MAX))
         .setHasLackedLeader(facts.getLeaderId() == 0 || now.leaderChanges() > from.leaderChanges())
+        .setIsReadReplica(local.isReadReplica())
         .setIsFairAdmissionOff(!local.clients().fairness().isEnabled());
   }
 
