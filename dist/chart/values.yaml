@@ -1,9 +1,12 @@
 # The manual is docs/operating/kubernetes.md.
 
-# The number of members: 1, 3, 5 or 7.
+# The number of voting members: 1, 3, 5 or 7.
 replicas: 3
 # To lower `replicas`, remove the members with etcdctl first. Then set this value to the new number, too.
 confirmScaleDownTo: 0
+# The number of read replicas, from 0 to 15. They have their own service, and share all other values with the voters.
+# The first number restarts the voters. Later changes do not. To lower it, remove the members with etcdctl first.
+readReplicas: null
 # Whether `helm upgrade` looks at the running pods, and refuses a change that would cost the quorum.
 upgradeChecks: true
 

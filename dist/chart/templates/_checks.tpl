@@ -28,7 +28,7 @@
   {{- if hasKey (default dict .Values.podAnnotations) "kvorum.dev/force-new-cluster" -}}
     {{- fail "podAnnotations: kvorum.dev/force-new-cluster would make a separate cluster of each pod" -}}
   {{- end -}}
-  {{- $reserved := list "--config-file" "--force-new-cluster" "--initial-cluster-state" -}}
+  {{- $reserved := list "--config-file" "--force-new-cluster" "--initial-cluster-state" "--read-replica" -}}
   {{- range include "kvorum.flags" . | fromYamlArray | concat $reserved -}}
     {{- $flag := splitList "=" . | first -}}
     {{- range $.Values.extraArgs -}}
@@ -47,10 +47,13 @@
 {{/* Compares the values with the running release. Under `helm template`, lookup finds nothing. */}}
 {{- define "kvorum.checkUpgrade" -}}
   {{- $selector := include "kvorum.selector" . | fromYaml -}}
+  {{- $replicaSelector := include "kvorum.selector" (merge (dict "IsReadReplica" true) .) | fromYaml -}}
   {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items -}}
     {{- if deepEqual .spec.selector.matchLabels $selector -}}
       {{- include "kvorum.checkIdentity" (list $ .) -}}
       {{- include "kvorum.checkQuorum" (list $ .) -}}
+    {{- else if deepEqual .spec.selector.matchLabels $replicaSelector -}}
+      {{- include "kvorum.checkReadReplicas" (list $ .) -}}
     {{- end -}}
   {{- end -}}
 {{- end -}}
@@ -91,5 +94,19 @@
   {{- if and (eq (len $ready) $quorum) (ge (int (last $ready)) $quorum) -}}
     {{- fail (print "only the pods " $ready " of " $set.metadata.name " are ready, so a restart would cost the quorum. "
         "Wait for the other pods, or set upgradeChecks=false") -}}
+  {{- end -}}
+{{- end -}}
+
+{{/* Takes the context and the running StatefulSet of the read replicas. */}}
+{{- define "kvorum.checkReadReplicas" -}}
+  {{- $set := last . -}}
+  {{- range $ordinal := untilStep (int (first .).Values.readReplicas) (int $set.spec.replicas) 1 -}}
+    {{- $name := printf "%s-%d" $set.metadata.name $ordinal -}}
+    {{- range dig "status" "conditions" list (lookup "v1" "Pod" $set.metadata.namespace $name) -}}
+      {{- if and (eq .type "Ready") (eq .status "True") -}}
+        {{- fail (print "scaling down removes no members. Run `etcdctl member remove` for " $name
+            " and all higher pods, and wait until these pods are not ready") -}}
+      {{- end -}}
+    {{- end -}}
   {{- end -}}
 {{- end -}}

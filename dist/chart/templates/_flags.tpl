@@ -4,7 +4,11 @@
 {{- $peer := include "kvorum.scheme" .Values.tls.peer -}}
 {{- $domain := include "kvorum.domain" . -}}
 {{- $retention := .Values.autoCompaction.retention -}}
-- --self-heal
+- {{ if .IsReadReplica }}--read-replica{{ else }}--self-heal{{ end }}
+{{- if include "kvorum.hasReadReplicas" . }}
+{{- /* The highest count and one voter that is being replaced, so that scaling restarts no member. */}}
+- --max-learners=16
+{{- end }}
 - --name=$(POD_NAME)
 - --data-dir=/var/lib/etcd/{{ .Values.persistence.directory }}
 - --initial-cluster=$(INITIAL_CLUSTER)
@@ -20,7 +24,8 @@
 {{- end }}
 - --auto-compaction-mode={{ .Values.autoCompaction.mode }}
 - --auto-compaction-retention={{ kindIs "string" $retention | ternary $retention (int64 $retention) }}
-{{- include "kvorum.backupFlags" (default dict .Values.backup) }}
+{{- $backup := default dict .Values.backup }}
+{{- include "kvorum.backupFlags" (empty .IsReadReplica | ternary $backup (omit $backup "autoRestore")) }}
 {{- if .Values.enableUi }}
 - --enable-ui
 {{- end }}
@@ -42,6 +47,6 @@ The check of a peer's address needs current PTR records, and accepts a client's 
 Instead, the certificate that all members share must be valid for the first member's name.
 */}}
 - --peer-skip-client-san-verification
-- --peer-cert-allowed-hostname={{ include "kvorum.name" . }}-0.{{ $domain }}
+- --peer-cert-allowed-hostname={{ include "kvorum.name" . }}-0.{{ include "kvorum.domain" (omit . "IsReadReplica") }}
 {{- end }}
 {{- end -}}

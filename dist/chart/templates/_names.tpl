@@ -11,20 +11,38 @@ A name that had to be changed ends with a hash, so that two releases do not get 
   {{- .Values.fullnameOverride | default $name -}}
 {{- end -}}
 
+{{/* Whether `readReplicas` is a number, which may be 0. */}}
+{{- define "kvorum.hasReadReplicas" -}}
+  {{- if not (kindIs "invalid" .Values.readReplicas) }}true{{ end -}}
+{{- end -}}
+
+{{/*
+The name of the StatefulSet and of the client service. This template and the next three are about the read replicas if
+the context has IsReadReplica, and otherwise about the voters.
+*/}}
+{{- define "kvorum.setName" -}}
+  {{- $name := include "kvorum.name" . -}}
+  {{- if .IsReadReplica -}}
+    {{- gt (len $name) 44 | ternary (printf "%.35s-%.8s" $name (sha256sum $name)) $name }}-replica
+  {{- else -}}
+    {{- $name -}}
+  {{- end -}}
+{{- end -}}
+
 {{/* The domain of the pods' DNS names. */}}
 {{- define "kvorum.domain" -}}
-  {{ include "kvorum.name" . }}-members.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+  {{ include "kvorum.setName" . }}-members.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end -}}
 
 {{- define "kvorum.selector" -}}
-app.kubernetes.io/name: {{ quote .Chart.Name }}
+app.kubernetes.io/name: {{ if .IsReadReplica }}"{{ .Chart.Name }}-replica"{{ else }}{{ quote .Chart.Name }}{{ end }}
 app.kubernetes.io/instance: {{ quote .Release.Name }}
 {{- end -}}
 
 {{/* Takes the context and the suffix of the name. The labels come last, so that the caller can add more. */}}
 {{- define "kvorum.metadata" -}}
 {{- $top := first . -}}
-name: {{ print (include "kvorum.name" $top) (last .) | quote }}
+name: {{ print (include "kvorum.setName" $top) (last .) | quote }}
 namespace: {{ quote $top.Release.Namespace }}
 labels:
   {{- include "kvorum.selector" $top | nindent 2 }}

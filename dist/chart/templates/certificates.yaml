@@ -1,4 +1,8 @@
 {{- $name := include "kvorum.name" . -}}
+{{- $roles := list . -}}
+{{- if include "kvorum.hasReadReplicas" . -}}
+  {{- $roles = append $roles (merge (dict "IsReadReplica" true) .) -}}
+{{- end -}}
 {{- range $port, $tls := .Values.tls }}
 {{- if $tls.issuerRef }}
 ---
@@ -16,16 +20,19 @@ spec:
     organizations: [kvorum]
   dnsNames:
     # With a wildcard, scaling needs no new certificate.
-    - "*.{{ include "kvorum.domain" $ }}"
+    {{- range $roles }}
+    {{- $set := include "kvorum.setName" . }}
+    - "*.{{ include "kvorum.domain" . }}"
     {{- if eq $port "client" }}
-    - "*.{{ $name }}-members.{{ $.Release.Namespace }}.svc"
-    - "{{ $name }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}"
-    - "{{ $name }}.{{ $.Release.Namespace }}.svc"
-    - "{{ $name }}.{{ $.Release.Namespace }}"
-    - "{{ $name }}"
+    - "*.{{ $set }}-members.{{ $.Release.Namespace }}.svc"
+    - "{{ $set }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}"
+    - "{{ $set }}.{{ $.Release.Namespace }}.svc"
+    - "{{ $set }}.{{ $.Release.Namespace }}"
+    - "{{ $set }}"
+    {{- end }}
+    {{- end }}
     {{- range $tls.extraDnsNames }}
     - {{ quote . }}
-    {{- end }}
     {{- end }}
 {{- end }}
 {{- end }}

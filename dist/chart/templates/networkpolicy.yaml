@@ -1,3 +1,6 @@
+{{- include "kvorum.networkPolicy" . }}
+
+{{- define "kvorum.networkPolicy" -}}
 {{- if .Values.networkPolicy.enabled -}}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -11,7 +14,11 @@ spec:
     - ports: [{port: 2379}, {port: 2380}]
       from:
         - podSelector:
-            matchLabels: {{- include "kvorum.selector" . | nindent 14 }}
+            matchLabels: {{- include "kvorum.selector" (omit . "IsReadReplica") | nindent 14 }}
+        {{- if include "kvorum.hasReadReplicas" . }}
+        - podSelector:
+            matchLabels: {{- include "kvorum.selector" (merge (dict "IsReadReplica" true) .) | nindent 14 }}
+        {{- end }}
     - ports: [{port: 2379}]
       {{- with .Values.networkPolicy.clientsFrom }}
       from: {{- toYaml . | nindent 8 }}
@@ -20,4 +27,5 @@ spec:
       {{- with .Values.networkPolicy.metricsFrom }}
       from: {{- toYaml . | nindent 8 }}
       {{- end }}
+{{- end }}
 {{- end }}

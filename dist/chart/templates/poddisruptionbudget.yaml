@@ -1,3 +1,6 @@
+{{- include "kvorum.podDisruptionBudget" . }}
+
+{{- define "kvorum.podDisruptionBudget" -}}
 {{- if .Values.podDisruptionBudget.enabled -}}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -7,4 +10,5 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {{- include "kvorum.selector" . | nindent 6 }}
+{{- end }}
 {{- end }}

@@ -1,3 +1,6 @@
+{{- include "kvorum.serviceMonitor" . }}
+
+{{- define "kvorum.serviceMonitor" -}}
 {{- if .Values.serviceMonitor.enabled -}}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
@@ -17,4 +20,5 @@ spec:
         - {action: replace, targetLabel: job, replacement: etcd/{{ .Release.Namespace }}/{{ include "kvorum.name" . }}}
         # The address changes with each new pod.
         - {action: replace, targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
+{{- end }}
 {{- end }}

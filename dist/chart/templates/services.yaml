@@ -1,12 +1,15 @@
+{{- include "kvorum.services" . }}
+
+{{- define "kvorum.services" -}}
 apiVersion: v1
 kind: Service
 metadata:
   {{- include "kvorum.metadata" (list . "") | nindent 2 }}
-  {{- with .Values.service.annotations }}
+  {{- with and (not .IsReadReplica) .Values.service.annotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
-  type: {{ .Values.service.type }}
+  type: {{ if .IsReadReplica }}ClusterIP{{ else }}{{ .Values.service.type }}{{ end }}
   selector: {{- include "kvorum.selector" . | nindent 4 }}
   ports:
     - {name: client, port: 2379, targetPort: client}
@@ -25,3 +28,4 @@ spec:
     - {name: client, port: 2379, targetPort: client}
     - {name: peer, port: 2380, targetPort: peer}
     - {name: metrics, port: 2381, targetPort: metrics}
+{{- end }}

@@ -2,6 +2,9 @@
 {{- if and .Release.IsUpgrade .Values.upgradeChecks -}}
   {{- include "kvorum.checkUpgrade" . -}}
 {{- end -}}
+{{- include "kvorum.statefulSet" . }}
+
+{{- define "kvorum.statefulSet" -}}
 {{- $name := include "kvorum.name" . -}}
 {{- $selector := include "kvorum.selector" . | fromYaml -}}
 {{- $backup := default dict .Values.backup -}}
@@ -16,8 +19,14 @@ kind: StatefulSet
 metadata:
   {{- include "kvorum.metadata" (list . "") | nindent 2 }}
 spec:
+  {{- if .IsReadReplica }}
+  replicas: {{ .Values.readReplicas }}
+  # A removed member would stay out of the cluster on its old volume.
+  persistentVolumeClaimRetentionPolicy: {whenScaled: Delete, whenDeleted: Retain}
+  {{- else }}
   replicas: {{ .Values.replicas }}
-  serviceName: {{ $name }}-members
+  {{- end }}
+  serviceName: {{ include "kvorum.setName" . }}-members
   # No member becomes ready without the others.
   podManagementPolicy: Parallel
   minReadySeconds: {{ int .Values.minReadySeconds }}
@@ -126,7 +135,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 10
             failureThreshold: 8
-          # /readyz fails on a learner.
+          # /readyz fails on a learner, unless it is a read replica.
           readinessProbe:
             httpGet: {path: /readyz, port: metrics}
             periodSeconds: 2
@@ -198,3 +207,4 @@ spec:
         resources:
           requests:
             storage: {{ .Values.persistence.size }}
+{{- end }}

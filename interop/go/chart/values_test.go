@@ -27,6 +27,7 @@ func podTemplate(t *testing.T, flags ...string) manifest {
 func TestTheChartPassesLint(t *testing.T) {
 	succeeded(t, helm(t, os.DevNull, "lint", "--strict", chartDir()))
 	succeeded(t, helm(t, os.DevNull, "lint", "--strict", chartDir(), allValues))
+	succeeded(t, helm(t, os.DevNull, "lint", "--strict", chartDir(), allValues, "--set=readReplicas=2"))
 }
 
 func TestAPodRunsOnlyTheServerOfThisVersion(t *testing.T) {
@@ -50,7 +51,7 @@ func TestAPodRunsOnlyTheServerOfThisVersion(t *testing.T) {
 }
 
 func TestOptionalValuesMayBeNull(t *testing.T) {
-	nulls := "backup=null,podLabels=null,podAnnotations=null,extraArgs=null,image.tag=null,persistence.storageClass=null,tls.peer.issuerRef=null"
+	nulls := "readReplicas=null,backup=null,podLabels=null,podAnnotations=null,extraArgs=null,image.tag=null,persistence.storageClass=null,tls.peer.issuerRef=null"
 	if got, want := succeeded(t, template(t, "--set", nulls)), succeeded(t, template(t)); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
@@ -68,6 +69,10 @@ func TestLargeNumbersHaveNoExponent(t *testing.T) {
 func TestBadValuesAreRefusedByName(t *testing.T) {
 	for _, c := range []struct{ values, message string }{
 		{"replicas=2", "replicas"},
+		{"readReplicas=16", "readReplicas"},
+		{"readReplicas=-1", "readReplicas"},
+		{"readReplicas=0,extraArgs={--max-learners=3}", "the chart controls --max-learners"},
+		{"extraArgs={--read-replica}", "the chart controls --read-replica"},
 		{"spread=null", "schema"},
 		{"replicaCount=3", "replicaCount"},
 		{"fullnameOverride=a.b", "fullnameOverride"},
@@ -108,12 +113,12 @@ func TestKubernetesCreatesPodsForAllValuesAndOddNames(t *testing.T) {
 		api := startAPIServer(t)
 		names := []string{"true", "123", strings.Repeat("x", 45), oddName, oddName[:52] + "y"}
 		for _, name := range names {
-			succeeded(t, helm(t, api.kubeconfig, "install", name, chartDir(), allValues))
+			succeeded(t, helm(t, api.kubeconfig, "install", name, chartDir(), allValues, "--set=readReplicas=7"))
 		}
 		for _, set := range list[statefulSet](api, inGroup("apps")+"/statefulsets") {
 			harness.Await(t, "the last pod", func() error { return api.call("GET", core+"/pods/"+set.Metadata.Name+"-6", nil, nil) })
 		}
-		if monitors := list[object](api, inGroup("monitoring.coreos.com")+"/servicemonitors"); len(monitors) != len(names) {
+		if monitors := list[object](api, inGroup("monitoring.coreos.com")+"/servicemonitors"); len(monitors) != 2*len(names) {
 			t.Errorf("%d releases have %d ServiceMonitors", len(names), len(monitors))
 		}
 	})
