@@ -47,6 +47,7 @@ public final class Main {
             case Backup.COMMAND -> new Backup(Backup.Options.parse(root, words)).run();
             case Large.PAUSES, Large.RESTART, Large.VALUES -> new Large(Large.Options.parse(root, words)).run();
             case ListStorm.COMMAND -> new ListStorm(ListStorm.Options.parse(root, words)).run();
+            case ReplicaWatchers.COMMAND -> new ReplicaWatchers(root, words).run();
             case Failover.COMMAND -> Failover.run(root, words);
             case EtcdctlCalls.COMMAND -> EtcdctlCalls.run(root, words);
             case Page.COMMAND -> new Page(root, words).run();

@@ -38,7 +38,7 @@ record Options(
   static final String USAGE =
       """
       usage: bench/run ROW[,ROW...]|steady|crowd|neighbours|cold|million|heartbeat|laggard|list-storm [options]
-             bench/run pauses|restart|large-values|healing|backup|inspect|failover|etcdctl [options]
+             bench/run pauses|restart|large-values|healing|backup|inspect|failover|replica|etcdctl [options]
              bench/run page --against PATH
 
       rows: put, txn, range, range-many, watch, lease-keepalive, mixed; all
@@ -117,6 +117,13 @@ record Options(
         --at N             no search: one trial at this rate
         --seconds N        for which a rate has to hold (default 15)
         --rounds N         searches per cluster, in turns (default 1)
+
+      replica: the leader's CPU time under puts, with and without watchers on a read replica
+
+        --watchers N       each on a key of its own (default 10000)
+        --rate N           puts per second, to those keys (default 1000)
+        --seconds N        of each measurement (default 10)
+        --rounds N         pairs of measurements, after one for the warm-up (default 3)
 
       laggard: one of three members comes back after a large database grew without it; puts beside that
 

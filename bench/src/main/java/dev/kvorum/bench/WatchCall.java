@@ -20,7 +20,11 @@ final class WatchCall extends GrpcStream {
   }
 
   void start(Http2Connection connection) {
-    start(connection, WatchCreateRequest.newBuilder().setKey(Template.key(0)).build());
+    start(connection, 0);
+  }
+
+  void start(Http2Connection connection, int key) {
+    start(connection, WatchCreateRequest.newBuilder().setKey(Template.key(key)).build());
   }
 
   void startOnAll(Http2Connection connection, Keys keys) {
