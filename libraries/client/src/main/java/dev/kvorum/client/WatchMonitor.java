@@ -61,6 +61,7 @@ final class WatchMonitor {
     if (silentTicks > silentTicksAllowed) {
       silentTicks = 0;
       silentTicksAllowed = Math.min(SILENT_TICKS_MAX, 2 * silentTicksAllowed);
+      stream.abandon();
       watches.reconnect();
       return;
     }

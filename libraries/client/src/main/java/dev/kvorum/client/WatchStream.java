@@ -209,6 +209,11 @@ final class WatchStream {
             sender);
   }
 
+  /// Ends the stream of a silent member.
+  void abandon() {
+    call.abandon();
+  }
+
   void close() {
     call.close();
   }

@@ -22,6 +22,11 @@ public interface CallStream extends AutoCloseable {
   /// goes on
   byte @Nullable [] next(Duration patience) throws CallException, InterruptedException;
 
+  /// Like [#close], for a call that the server has left unanswered. The next calls avoid that server.
+  default void abandon() {
+    close();
+  }
+
   /// Cancels the call unless it has ended.
   @Override
   void close();

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
@@ -16,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -25,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// Calls to the members of a cluster in turn, each over a connection of its own that is made in the background.
 ///
 /// A call waits until some member can take it, for as long as its patience lasts. Which ones are made again when they
-/// fail is up to [RetryRules]. Calls avoid a member that does not answer ([KeepAlive]).
+/// fail is up to [RetryRules]. Calls avoid a member that does not answer ([KeepAlive]). The client of an application
+/// also prefers near and healthy members ([MemberRating]).
 ///
 /// One lock guards all state, from here down to the streams of each connection. It is held for moments, never while a
 /// socket or a caller's code is waited for.
@@ -36,6 +39,8 @@ public final class Cluster implements Calls {
   private static final int URGENT_CALLBACK_WORKERS_MAX = 4;
   private static final long CLOSED_TIMER_IDLE_MILLIS = 100;
   private static final long EMPTY_TASK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private static final List<MemberRating.Rank> RANKS = List.of(MemberRating.Rank.values());
 
   final ReentrantLock lock = new ReentrantLock();
 
@@ -52,6 +57,9 @@ public final class Cluster implements Calls {
   private final AtomicLong sequence = new AtomicLong();
   private final CountDownLatch firstConnection = new CountDownLatch(1);
   private final Login login;
+
+  /// Null for a client that uses all members in turn.
+  private final @Nullable ProbeRounds probeRounds;
 
   private List<Route> routes = List.of();
   private int turn;
@@ -72,7 +80,8 @@ public final class Cluster implements Calls {
     this(settings, null, null, null);
   }
 
-  /// Begins to connect, and reports the connections to `observer`.
+  /// The client of an application. It begins to connect, reports the connections to `observer`, and prefers near and
+  /// healthy members.
   public Cluster(ClusterSettings settings, ConnectionObserver observer) {
     this(settings, null, null, observer);
   }
@@ -108,6 +117,8 @@ public final class Cluster implements Calls {
         new CallbackPool(task -> thread("renewal callbacks", task), URGENT_CALLBACK_WORKERS_MAX, timer);
     this.keepAliveNanos = settings.keepAliveTime().toNanos();
     this.login = new Login(this, settings.credentials());
+    this.probeRounds = observer == null ? null : new ProbeRounds(this);
+    this.turn = observer == null ? 0 : ThreadLocalRandom.current().nextInt(Math.max(1, settings.endpoints().size()));
     turnTo(settings.endpoints());
   }
 
@@ -212,6 +223,9 @@ public final class Cluster implements Calls {
     if (closed) {
       exchange.end(closing(false), false);
     } else {
+      if (probeRounds != null && hasSeveralEndpoints()) {
+        probeRounds.callBegun();
+      }
       waiting.add(exchange);
       dispatch();
     }
@@ -243,28 +257,39 @@ public final class Cluster implements Calls {
     }
   }
 
-  /// The next member in turn that can take a call.
+  /// The next member in turn that can take a call, among those of the best rank. An unhealthy member gets calls only
+  /// while no member is healthy.
   ///
   /// No call is sent while a ping is unanswered: a write that is lost with the connection cannot be repeated.
   private @Nullable Connection next() {
     long now = System.nanoTime();
     Connection slow = null;
-    for (int i = 0; i < routes.size(); i++) {
-      int at = (turn + i) % routes.size();
-      Connection connection = routes.get(at).connection();
-      if (connection == null || !connection.hasRoom()) {
-        continue;
+    boolean hasHealthy = false;
+    for (MemberRating.Rank rank : RANKS) {
+      if (rank == MemberRating.Rank.UNHEALTHY && hasHealthy) {
+        break;
       }
-      KeepAlive keepAlive = connection.keepAlive();
-      if (keepAlive.needsPingBeforeCall(now)) {
-        connection.ping(now);
-      }
-      if (!keepAlive.isOverdue(now)) {
-        turn = keepAlive.isPingPending() ? at : at + 1;
-        return keepAlive.isPingPending() ? null : connection;
-      }
-      if (slow == null && !keepAlive.isPingPending()) {
-        slow = connection;
+      for (int i = 0; i < routes.size(); i++) {
+        int at = (turn + i) % routes.size();
+        Connection connection = routes.get(at).connection();
+        if (connection == null || connection.probes().rating.rank() != rank) {
+          continue;
+        }
+        hasHealthy |= rank.isHealthy();
+        if (!connection.hasRoom()) {
+          continue;
+        }
+        KeepAlive keepAlive = connection.keepAlive();
+        if (keepAlive.needsPingBeforeCall(now)) {
+          connection.ping(now);
+        }
+        if (!keepAlive.isOverdue(now)) {
+          turn = keepAlive.isPingPending() ? at : at + 1;
+          return keepAlive.isPingPending() ? null : connection;
+        }
+        if (slow == null && !keepAlive.isPingPending()) {
+          slow = connection;
+        }
       }
     }
     return slow;
@@ -304,9 +329,28 @@ public final class Cluster implements Calls {
   }
 
   /// A member has a new connection.
-  void connected() {
+  void connected(Connection connection) {
     firstConnection.countDown();
+    if (ratesMembers()) {
+      connection.probes().check();
+    }
     dispatch();
+  }
+
+  boolean ratesMembers() {
+    return probeRounds != null && hasSeveralEndpoints() && !closed;
+  }
+
+  /// The connections for new calls.
+  List<Connection> usableConnections() {
+    return routes.stream().map(Route::connection).filter(Objects::nonNull).toList();
+  }
+
+  /// A member's rating has changed, or a member is gone.
+  void compareMembers() {
+    if (ratesMembers()) {
+      MemberRating.compare(usableConnections().stream().map(connection -> connection.probes().rating).toList());
+    }
   }
 
   private boolean isConnected() {

@@ -29,6 +29,7 @@ final class Connection {
   private final Line line;
   private final FrameWriter writer;
   private final KeepAlive keepAlive;
+  private final Probes probes;
   private final Map<Integer, Exchange> exchanges = new LinkedHashMap<>();
 
   private int streamWindow = Frame.INITIAL_WINDOW_BYTES;
@@ -37,6 +38,7 @@ final class Connection {
   private long nextStream = 1;
   private int receivedBytes;
   private boolean served;
+  private boolean hasTakenCall;
   /// The connection takes no more calls, and ends with its last call.
   private boolean draining;
   private boolean endsOrderly;
@@ -54,6 +56,7 @@ final class Connection {
     this.line = line;
     this.writer = new FrameWriter(cluster.lock, RECEIVE_WINDOW_BYTES);
     this.keepAlive = cluster.newKeepAlive();
+    this.probes = new Probes(cluster, this);
   }
 
   /// Serves until the connection ends. Returns the reason.
@@ -171,6 +174,7 @@ final class Connection {
     Exchange exchange = exchangeOf(frame);
     served = true;
     if (frame.type() == Frame.DATA) {
+      probes.received(frame.length());
       receivedBytes += frame.length();
       if (receivedBytes >= RECEIVE_WINDOW_BYTES / 2) {
         grant(0, receivedBytes);
@@ -285,9 +289,9 @@ final class Connection {
     }
   }
 
-  /// Whether the server has processed a call.
+  /// Whether the server has processed a call of the application.
   boolean hasServed() {
-    return served;
+    return served && hasTakenCall;
   }
 
   /// Whether the connection drains without an error.
@@ -297,6 +301,19 @@ final class Connection {
 
   boolean hasRoom() {
     return !writeFailed && exchanges.size() < streamsMax;
+  }
+
+  boolean takesCalls() {
+    return closed == null && !draining && hasRoom();
+  }
+
+  /// A copy.
+  List<Exchange> exchanges() {
+    return List.copyOf(exchanges.values());
+  }
+
+  Probes probes() {
+    return probes;
   }
 
   KeepAlive keepAlive() {
@@ -330,6 +347,7 @@ final class Connection {
     int stream = (int) nextStream;
     nextStream += 2;
     exchanges.put(stream, exchange);
+    hasTakenCall |= !exchange.isProbe();
     exchange.begin(this, stream, token);
     writer.headers(stream, headers);
     widen(exchange, streamWindow);

@@ -26,6 +26,7 @@ abstract class Exchange implements Comparable<Exchange> {
 
   private @Nullable Connection connection;
   private int stream;
+  private long begunNanos;
   private String token = "";
   /// What the server may still send.
   private int window = WINDOW_BYTES;
@@ -57,6 +58,16 @@ abstract class Exchange implements Comparable<Exchange> {
 
   /// Whether so many messages are unread that the server should pause.
   abstract boolean isFull();
+
+  /// Whether the client makes the call to rate one member. Such a call never moves to another connection.
+  boolean isProbe() {
+    return false;
+  }
+
+  /// Whether it is a call of the application that expects one response.
+  boolean isUnary() {
+    return false;
+  }
 
   /// Whether a lease depends on the call, so that it goes before the application's other calls.
   final boolean isUrgent() {
@@ -122,7 +133,7 @@ abstract class Exchange implements Comparable<Exchange> {
     if (over || refusing == null) {
       return;
     }
-    if (answering || restarted && !isRenewal || !outgoing.rewind()) {
+    if (answering || isProbe() || restarted && !isRenewal || !outgoing.rewind()) {
       end(new CallException(GrpcCode.UNAVAILABLE, text, answering), false);
       return;
     }
@@ -136,11 +147,21 @@ abstract class Exchange implements Comparable<Exchange> {
   final void begin(Connection on, int as, String carried) {
     connection = on;
     stream = as;
+    begunNanos = System.nanoTime();
     token = carried;
   }
 
   final boolean hasBegun() {
     return connection != null;
+  }
+
+  /// When a connection has taken it.
+  final long begunNanos() {
+    return begunNanos;
+  }
+
+  final @Nullable Connection connection() {
+    return connection;
   }
 
   final int stream() {
@@ -236,6 +257,9 @@ abstract class Exchange implements Comparable<Exchange> {
     over = true;
     cluster.forget(this);
     if (connection != null) {
+      if (why != null && !isProbe() && cluster.ratesMembers()) {
+        connection.probes().callFailed(this, why);
+      }
       connection.release(this, resets);
     }
     ended(why);

@@ -107,7 +107,7 @@ final class Route {
     if (observer != null) {
       observer.connected(endpoint.text());
     }
-    cluster.connected();
+    cluster.connected(made);
   }
 
   /// A connection takes no more calls.
@@ -143,6 +143,7 @@ final class Route {
     failure = why;
     boolean wasGood = connection != null && (connection.hasServed() || System.nanoTime() - readyNanos > GOOD_NANOS);
     connection = null;
+    cluster.compareMembers();
     if (closed) {
       return;
     }

@@ -129,6 +129,22 @@ final class StreamingCall extends Exchange implements CallStream {
   }
 
   @Override
+  public void abandon() {
+    cluster.lock.lock();
+    try {
+      Connection silent = connection();
+      if (silent == null || isOver()) {
+        close();
+      } else {
+        silent.probes().rating.watchWasSilent();
+        end(new CallException(GrpcCode.UNAVAILABLE, "no response from " + silent.endpoint(), true), true);
+      }
+    } finally {
+      cluster.lock.unlock();
+    }
+  }
+
+  @Override
   public void close() {
     cluster.lock.lock();
     try {

@@ -200,6 +200,11 @@ final class UnaryCall {
     }
 
     @Override
+    boolean isUnary() {
+      return true;
+    }
+
+    @Override
     void sent() {}
 
     @Override
