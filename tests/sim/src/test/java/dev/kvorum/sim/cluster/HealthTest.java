@@ -9,6 +9,8 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.host.Outage;
+import dev.kvorum.member.host.ServingStatus;
 import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,6 +106,41 @@ class HealthTest {
 
     assertThat(probe(stage, follower, true)).isEqualTo(TIMED_OUT);
     assertThat(probe(stage, leader(stage), true)).isEqualTo(OK);
+  }
+
+  @Test
+  void aMemberWhoseLogHangsSendsItsClientsAwayAndServesAgainLater() {
+    Stage stage = serving(3);
+    Member hung = member(followers(stage).getFirst());
+
+    hangWithAPutWaiting(stage, followers(stage).getFirst());
+
+    assertThat(stage.within(6 * SECOND, () -> hung.serving().sendsClientsAway())).isTrue();
+    assertThat(hung.serving().outage()).isEqualTo(Outage.WAL_STALLED);
+    assertThat(member(leader(stage)).serving()).isEqualTo(ServingStatus.SERVING);
+    assertThat(stage.within(100 * SECOND, () -> hung.serving().outage() == null)).isTrue();
+  }
+
+  @Test
+  void aLoneMemberWhoseLogHangsKeepsItsClients() {
+    Stage stage = serving(1);
+    Member lone = member(leader(stage));
+
+    hangWithAPutWaiting(stage, leader(stage));
+
+    assertThat(stage.within(6 * SECOND, () -> lone.serving().outage() != null)).isTrue();
+    assertThat(lone.serving()).isEqualTo(new ServingStatus(Outage.WAL_STALLED, false));
+  }
+
+  @Test
+  void anElectionIsNoOutage() {
+    Stage stage = serving(3);
+    List<Member> followers = followers(stage).stream().map(HealthTest::member).toList();
+
+    leader(stage).kill();
+
+    assertThat(stage.within(6 * SECOND, () -> followers.stream().anyMatch(one -> one.serving().outage() != null)))
+        .isFalse();
   }
 
   @Test

@@ -1,0 +1,95 @@
+package dev.kvorum.interop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Conditions;
+import dev.kvorum.rig.Host;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
+import dev.kvorum.testing.LongTier;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.Watch;
+import io.etcd.jetcd.options.WatchOption;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// jetcd's watches on a member that is cut off. jetcd ends a watch for good on etcd's `no leader`.
+@LongTier
+class JetcdOutageTest {
+  private static final ByteSequence KEY = ByteSequence.from("key", StandardCharsets.UTF_8);
+
+  @TempDir Path directory;
+
+  /// One watch, and what its listener has heard.
+  private record Heard(List<Long> revisions, List<Throwable> errors) {
+    static Heard watch(Client client, long firstRevision) throws InterruptedException {
+      Heard heard = new Heard(new CopyOnWriteArrayList<>(), new CopyOnWriteArrayList<>());
+      CountDownLatch created = new CountDownLatch(1);
+      Watch.Listener listener =
+          Watch.listener(
+              response -> {
+                response.getEvents().forEach(event -> heard.revisions.add(event.getKeyValue().getModRevision()));
+                created.countDown();
+              },
+              heard.errors::add);
+      WatchOption option = WatchOption.builder().withRevision(firstRevision).withCreateNotify(true).build();
+      client.getWatchClient().watch(KEY, option, listener);
+      assertThat(created.await(1, TimeUnit.MINUTES)).isTrue();
+      return heard;
+    }
+
+    void await(List<Long> written, Duration limit) {
+      Await.until("the watch has " + written, limit, () -> revisions.size() >= written.size());
+      assertThat(revisions).isEqualTo(written);
+    }
+  }
+
+  private static long put(Client client) throws Exception {
+    return client.getKVClient().put(KEY, KEY).get(1, TimeUnit.MINUTES).getHeader().getRevision();
+  }
+
+  @Test
+  void aWatchMovesToAnotherEndpointOrWaitsAtItsOnlyOne() throws Exception {
+    try (Cluster cluster = new Cluster(directory, Conditions.NONE, List.of(), _ -> Host.LOOPBACK)) {
+      cluster.found(Collections.nCopies(3, Program.underTest()), Node::peerRelay);
+      Node leader = cluster.leader();
+      Node victim = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
+      String[] urls = cluster.nodes().stream().map(Node::clientUrl).toArray(String[]::new);
+      try (Client writer = Client.builder().endpoints(leader.clientUrl()).build();
+          Client all = Client.builder().endpoints(urls).build();
+          Client one = Client.builder().endpoints(victim.clientUrl()).build()) {
+        List<Long> written = new ArrayList<>(List.of(put(writer)));
+        Heard staying = Heard.watch(one, written.getFirst());
+        List<Heard> moving = new ArrayList<>();
+        for (int i = 0; i < 6; i++) { // each has a stream of its own, on the members in turn
+          moving.add(Heard.watch(all, written.getFirst()));
+        }
+        staying.await(written, Await.LONG);
+        moving.forEach(heard -> heard.await(written, Await.LONG));
+
+        victim.peerRelay().cut();
+        written.add(put(writer));
+
+        moving.forEach(heard -> heard.await(written, Duration.ofSeconds(10)));
+        assertThat(moving).anyMatch(heard -> !heard.errors().isEmpty());
+        victim.peerRelay().reconnect();
+        written.add(put(writer));
+        staying.await(written, Await.LONG);
+        moving.forEach(heard -> heard.await(written, Await.LONG));
+        assertThat(staying.errors()).isNotEmpty();
+      }
+    }
+  }
+}
