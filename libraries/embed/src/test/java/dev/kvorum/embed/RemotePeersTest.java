@@ -83,6 +83,18 @@ class RemotePeersTest {
   }
 
   @Test
+  void aReadReplicaServesAlthoughItIsNeverPromoted() {
+    Kvorum.Builder voter = member("a", a, "a=" + a).flag("max-learners", "2");
+    voter.start().close(); // an automatic founding would wait for callers
+    try (Kvorum first = voter.initialClusterState("auto").start();
+        Kvorum replica = member("b", b, "a=" + a).flag("max-learners", "2").flag("read-replica", "true").start()) {
+      first.client().keys().put("k", "v");
+
+      assertThat(replica.client().keys().get("k")).isPresent();
+    }
+  }
+
+  @Test
   void anAutomaticStartEndsAtTheTimeout() throws IOException {
     Kvorum.Builder alone = member("a", a, "a=" + a + ",b=" + b).initialClusterState("auto");
     assertFails(alone.timeout(Duration.ofMillis(200)), "has not entered its cluster");

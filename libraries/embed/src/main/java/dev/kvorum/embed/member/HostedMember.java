@@ -118,10 +118,11 @@ public final class HostedMember {
     return plan.hasListeners() && plan.config().healing().autoJoin();
   }
 
-  /// Whether the member is ready, with its sockets. A member that joins automatically must also have been promoted.
+  /// Whether the member is ready, with its sockets. A member that joins automatically must also have been promoted,
+  /// unless it is a read replica.
   boolean isServing() {
     Member member = member();
-    if (joinsAutomatically() && (endpoint() == null || member == null || member.isLearner())) {
+    if (joinsAutomatically() && (endpoint() == null || member == null || member.isPlainLearner())) {
       return false;
     }
     return endpoint() != null && (port == null && !plan.hasListeners() || serving == run && advertised.isDone());
