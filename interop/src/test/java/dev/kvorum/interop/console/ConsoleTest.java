@@ -459,11 +459,13 @@ class ConsoleTest {
     browser.open(member + "/ui");
     browser.awaitText(leader.name() + " is the leader", "May still fail 1 member", "3 of 3 voters");
     browser.awaitCount("[role=img] canvas", 3);
+    browser.awaitText("Round trips", "Why " + leader.name() + " leads: ");
     browser.audit("overview");
 
     leader.kill();
     browser.awaitTextIn("[data-role=unreachable]", leader.name());
     browser.awaitText(cluster.leader().name() + " is the leader", "May still fail 0 members", "Findings");
+    browser.awaitCount("td.number .badge.neutral", 4);
     browser.audit("leader-killed");
 
     cluster.up().stream().filter(node -> !node.equals(survivor)).forEach(Node::kill);
@@ -475,6 +477,36 @@ class ConsoleTest {
     expectedErrors = refused("kv/txn", 503);
     browser.click("Save");
     browser.awaitTextIn("form [role=alert]", "no leader");
+  }
+
+  @Test
+  void theOverviewShowsACutLinkAndAPriorityWithNamesAsText() throws IOException {
+    open("space");
+    browser.awaitLoaded();
+    browser.run(
+        """
+        const original = window.fetch;
+        window.fetch = async (...request) => {
+          const response = await original(...request);
+          if (!response.url.endsWith('inspect/report')) {
+            return response;
+          }
+          const report = await response.json();
+          Object.assign(report.members[0], { name: '%1$s', leader_priority: '7' });
+          report.links[0].state = 'CUT';
+          return Response.json({ ...report, why_leader: '%1$s' });
+        };"""
+            .formatted(MARKUP));
+    try {
+      browser.click("Overview");
+      browser.awaitText("Priority", "leads: " + MARKUP);
+      browser.awaitTextIn("th.number", MARKUP);
+      browser.awaitCount("td.number .badge.critical", 2);
+      browser.awaitCount("main img, main script", 0);
+      browser.audit("cut-link");
+    } finally {
+      browser.reload();
+    }
   }
 
   private static void open(String address) {

@@ -89,7 +89,7 @@ declare namespace Api {
   type Storage = Numbers<
     'db_bytes' | 'db_bytes_in_use' | 'quota_bytes' | 'growth_bytes_per_hour' | 'seconds_until_quota'
   >;
-  interface Member extends Storage, Numbers<'lag_entries' | 'sync_nanos'> {
+  interface Member extends Storage, Numbers<'lag_entries' | 'sync_nanos' | 'leader_priority'> {
     id: Int64;
     name?: string;
     client_urls?: string[];
@@ -113,7 +113,14 @@ declare namespace Api {
     is_warn_only?: boolean;
     is_refusing?: boolean;
   }
+  interface Link extends Numbers<'round_trip_nanos'> {
+    member_id: Int64;
+    other_id: Int64;
+    state?: 'DOWN' | 'CUT';
+  }
   interface Report extends Header {
+    links?: Link[];
+    why_leader?: string;
     quotas?: Quota[];
     members?: Member[];
     findings?: Finding[];

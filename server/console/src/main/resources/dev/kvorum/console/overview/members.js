@@ -3,7 +3,7 @@ import { div, section, strong } from '../components/elements.js';
 import { badge, statusDot } from '../components/layout.js';
 import { dataTable } from '../components/table.js';
 import { capitalize, formatBytes, formatId, formatNanos, plural } from '../data/format.js';
-import { healthOf, memberName, membersByName } from '../state/cluster.js';
+import { healthOf, linkBetween, memberName, membersByName } from '../state/cluster.js';
 
 /** @import { Column } from '../components/table.js' */
 
@@ -64,7 +64,11 @@ function diagram(report) {
     'svg',
     { class: 'diagram', viewBox: '-110 -104 220 200', 'aria-hidden': true },
     h('circle', { class: 'ring', r: RING_RADIUS }),
-    leader && nodes.map(({ role, x, y }) => h('line', { class: role, x1: leader.x, y1: leader.y, x2: x, y2: y })),
+    leader &&
+      nodes.map(({ member, role, x, y }) => {
+        const isCut = linkBetween(report, leader.member.id, member.id)?.state === 'CUT';
+        return h('line', { class: isCut ? 'unreachable' : role, x1: leader.x, y1: leader.y, x2: x, y2: y });
+      }),
     shapes,
   );
 }
@@ -103,6 +107,9 @@ export function membersCard(report) {
         return statusDot(tone, text);
       },
     },
+    ...(report.members?.some((member) => member.leader_priority)
+      ? [detail('Priority', (member) => member.leader_priority ?? '0')]
+      : []),
     detail('Lag', (member) => plural(member.lag_entries, 'entry', 'entries')),
     detail('Disk sync', (member) => (member.sync_nanos ? formatNanos(member.sync_nanos) : '–')),
     detail('File size', (member) => formatBytes(member.db_bytes)),

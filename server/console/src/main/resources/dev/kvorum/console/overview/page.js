@@ -9,6 +9,7 @@ import { useAccess } from '../state/access.js';
 import { healthOf, memberName, membersByName, ownMember, useReport } from '../state/cluster.js';
 import { useQuery } from '../state/query.js';
 import { findingsCard } from './findings.js';
+import { linksCard } from './links.js';
 import { membersCard } from './members.js';
 import { Timeline } from './timeline.js';
 
@@ -41,6 +42,7 @@ export function OverviewPage({ params }) {
             ),
             membersCard(report),
             findingsCard(report),
+            linksCard(report),
             h(Timeline, { report, memberId: parseId(params.member) }),
           ),
         ),

@@ -25,6 +25,17 @@ export function membersByName(report) {
 }
 
 /**
+ * @param {Api.Report} report
+ * @param {Api.Int64} one
+ * @param {Api.Int64} other
+ */
+export function linkBetween(report, one, other) {
+  return report.links?.find(
+    ({ member_id: from, other_id: to }) => (from === one && to === other) || (from === other && to === one),
+  );
+}
+
+/**
  * The member that serves the console.
  * @param {Api.Report | undefined} report
  */
