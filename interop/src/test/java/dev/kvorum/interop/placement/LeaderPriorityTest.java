@@ -1,0 +1,97 @@
+package dev.kvorum.interop.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.interop.RealPrograms;
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Conditions;
+import dev.kvorum.rig.Host;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
+import dev.kvorum.testing.LongTier;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// The first of three members has `--leader-priority`.
+@LongTier
+class LeaderPriorityTest {
+  private static final Program OURS = Program.underTest();
+
+  /// A transfer by priority is due after ten election timeouts.
+  private static final Duration TWICE_THE_WAIT = Duration.ofSeconds(20);
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  static List<Program> olderPrograms() {
+    return List.of(RealPrograms.etcd(), RealPrograms.lastRelease());
+  }
+
+  private Cluster newCluster() {
+    return new Cluster(directory, Conditions.NONE, List.of(), _ -> Host.LOOPBACK);
+  }
+
+  private static void preferFirst(Node node) {
+    if (node.name().equals("m0")) {
+      node.addFlags(List.of("--leader-priority=1"));
+    }
+  }
+
+  private static void awaitLeader(Cluster cluster, Node node) {
+    Await.until(node + " leads", Await.LONG, () -> node.equals(cluster.leaderNow()));
+  }
+
+  private static long term(Node node) {
+    return Objects.requireNonNull(node.status()).getRaftTerm();
+  }
+
+  @Test
+  void thePreferredMemberLeadsAfterARollingRestart() {
+    try (Cluster cluster = newCluster()) {
+      cluster.found(List.of(OURS, OURS, OURS), LeaderPriorityTest::preferFirst);
+      Node preferred = cluster.nodes().getFirst();
+      awaitLeader(cluster, preferred);
+
+      for (Node node : cluster.nodes().reversed()) { // in the order of a StatefulSet
+        node.stop();
+        node.start();
+        node.awaitReady();
+      }
+
+      assertThat(cluster.leader()).isNotEqualTo(preferred);
+      long restartedNanos = System.nanoTime();
+      awaitLeader(cluster, preferred);
+      System.out.printf("the preferred member leads %.1f s later%n", (System.nanoTime() - restartedNanos) / 1e9);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("olderPrograms")
+  void aPriorityMovesNothingInAMixedClusterButAStopHandsOver(Program older) {
+    try (Cluster cluster = newCluster()) {
+      cluster.found(List.of(OURS, OURS, older), LeaderPriorityTest::preferFirst);
+      Node leader = cluster.nodes().get(1);
+      // An operator's choice would hold against the priority in any cluster, so the older member hands over.
+      cluster.lead(cluster.nodes().getLast());
+      cluster.lead(leader);
+      long term = term(leader);
+
+      Await.pause(TWICE_THE_WAIT.toNanos());
+
+      assertThat(cluster.leader()).isEqualTo(leader);
+      assertThat(term(leader)).isEqualTo(term);
+      leader.stop();
+      Node successor = cluster.leader();
+      assertThat(term(successor)).isEqualTo(term + 1);
+      assertThat(successor.output()).contains("received MsgTimeoutNow from " + Long.toHexString(leader.id()));
+    }
+  }
+}
