@@ -98,6 +98,7 @@ declare namespace Api {
     is_reachable?: boolean;
     is_damaged?: boolean;
     has_details?: boolean;
+    is_read_replica?: boolean;
   }
   type Finding = {
     code: string;

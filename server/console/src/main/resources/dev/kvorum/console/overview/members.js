@@ -99,7 +99,11 @@ export function membersCard(report) {
         div('muted small clip', member.client_urls?.[0] ?? 'Not started'),
       ],
     },
-    { title: 'Role', cell: (member) => badge(ROLE_TONES[roleOf(member)], capitalize(roleOf(member))) },
+    {
+      title: 'Role',
+      cell: (member) =>
+        badge(ROLE_TONES[roleOf(member)], member.is_read_replica ? 'Read replica' : capitalize(roleOf(member))),
+    },
     {
       title: 'Health',
       cell: (member) => {
