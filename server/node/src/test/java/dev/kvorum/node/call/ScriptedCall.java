@@ -35,6 +35,7 @@ final class ScriptedCall implements Call, CallLoop {
   final Map<String, String> headers = new HashMap<>();
   /// What the client has seen, such as `message 3` and `close OK`.
   final List<String> events = new ArrayList<>();
+  String method = "test.Service/Method";
   boolean ready = true;
   /// False to play a thread other than the call's loop.
   boolean onLoop = true;
@@ -99,7 +100,7 @@ final class ScriptedCall implements Call, CallLoop {
 
   @Override
   public String method() {
-    return "test.Service/Method";
+    return method;
   }
 
   @Override
