@@ -90,7 +90,9 @@ spec:
           args:
             {{- include "kvorum.flags" . | nindent 12 }}
             {{- range .Values.extraArgs }}
+            {{- if not (and $.IsReadReplica (hasPrefix "--leader-priority=" .)) }}
             - {{ quote . }}
+            {{- end }}
             {{- end }}
           {{- with $backup.credentialsSecretName }}
           envFrom:

@@ -52,6 +52,17 @@ func TestOnlyTheFirstCountOfReadReplicasChangesTheVoters(t *testing.T) {
 	}
 }
 
+func TestOnlyVotersGetALeaderPriority(t *testing.T) {
+	const flag = "--leader-priority=-$(POD_INDEX)"
+	objects := renderAll(t, "--set=readReplicas=2", "--set=extraArgs={"+flag+"}")
+	for name, wanted := range map[string]bool{"kvorum": true, "kvorum-replica": false} {
+		flags := objects["StatefulSet/"+name].Spec.Template.Spec.Containers[0].Args
+		if slices.Contains(flags, flag) != wanted {
+			t.Errorf("%s has the flags %v", name, flags)
+		}
+	}
+}
+
 func TestReadReplicasHaveTheirOwnServiceAndMayReachTheVoters(t *testing.T) {
 	objects := renderAll(t, allValues, "--set=readReplicas=2")
 	set := objects["StatefulSet/kvorum-replica"].Spec
