@@ -13,6 +13,7 @@ import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.interop.SelfSigned;
 import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Conditions;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
@@ -189,6 +190,21 @@ class DoctorTrialTest {
         cluster.lead(follower(cluster));
       }
       assertThat(doctor(cluster.leader()).codes()).containsExactly("frequent-elections");
+    }
+  }
+
+  @LongTier
+  @Test
+  void timeoutsThatAreTooShortForTheDistanceAreFoundBesideOlderMembers() {
+    List<Program> programs = List.of(OURS, RealPrograms.lastRelease(), ETCD);
+    try (Cluster cluster = Cluster.start(directory, Conditions.NONE.withRtt(120), programs)) {
+      await(cluster.nodes().getFirst(), "timeouts-short");
+      DoctorRun run = doctor(cluster.nodes().getFirst());
+      assertThat(run.codes()).containsExactly("timeouts-short");
+      assertThat(run.output())
+          .containsPattern("m0 - m1: 1[2-9]\\d\\.\\d ms\n  m0 - m2: up\n\n")
+          .contains("100 ms and 1000 ms on m0.", "an older Kvorum (m1) tell no links");
+      assertThat(cluster.nodes().subList(1, 3)).allSatisfy(node -> assertThat(doctor(node).codes()).isEmpty());
     }
   }
 

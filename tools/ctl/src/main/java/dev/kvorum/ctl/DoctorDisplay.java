@@ -106,7 +106,7 @@ final class DoctorDisplay {
     print("Links and round trips:");
     for (DoctorPlacement.Link link : placement.links()) {
       String time = String.format(Locale.ROOT, "%.1f ms", link.roundTripNanos() / 1e6);
-      String state = link.state().equals("up") ? time : link.state();
+      String state = link.roundTripNanos() > 0 ? time : link.state();
       print("  " + label(link.memberId()) + " - " + label(link.otherId()) + ": " + state);
     }
   }

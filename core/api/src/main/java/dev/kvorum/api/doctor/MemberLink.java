@@ -7,7 +7,8 @@ import java.util.stream.Stream;
 
 /// The link between two members, from what both ends tell.
 ///
-/// @param roundTripNanos 0 unless the link is up
+/// @param roundTripNanos 0 unless the link is up and both ends have told their facts. A question that etcd does not
+///     know takes several round trips
 /// @param isSettled see [NetworkFacts.Link]
 public record MemberLink(
     ExaminedMember one, ExaminedMember other, State state, long roundTripNanos, boolean isSettled) {
@@ -30,7 +31,8 @@ public record MemberLink(
           boolean isCut = isCut(one, other, members) || isCut(other, one, members);
           links.add(new MemberLink(one, other, isCut ? State.CUT : State.DOWN, 0, isCut));
         } else if (!told.isEmpty()) {
-          long nanos = told.stream().mapToLong(Link::roundTripNanos).min().orElseThrow();
+          boolean isMeasured = one.answer() != null && other.answer() != null;
+          long nanos = isMeasured ? told.stream().mapToLong(Link::roundTripNanos).min().orElseThrow() : 0;
           links.add(new MemberLink(one, other, State.UP, nanos, told.stream().allMatch(Link::isSettled)));
         }
       }

@@ -172,6 +172,13 @@ class DoctorTest {
   }
 
   @Test
+  void theTimeThatEtcdTakesToRefuseAQuestionIsNoRoundTrip() {
+    connect(150, true);
+    all.subList(1, 3).forEach(draft -> draft.isEtcd = true);
+    assertFound();
+  }
+
+  @Test
   void aBusyMachineIsNoDistance() {
     connect(15, true);
     all.forEach(draft -> setTimeouts(draft, 5, 50));

@@ -14,7 +14,7 @@ function linkCell(link) {
   if (link.state) {
     return link.state === 'CUT' ? badge('critical', 'Cut') : badge('neutral', 'Down');
   }
-  return formatNanos(link.round_trip_nanos);
+  return link.round_trip_nanos ? formatNanos(link.round_trip_nanos) : 'Up';
 }
 
 /**
