@@ -334,7 +334,7 @@ public final class Simulation {
       }
     }
     preferredMemberLeads(core);
-    if (random.nextInt(CUTS_ONE_IN) == 0) {
+    if (random.nextInt(CUTS_ONE_IN) == 0 || core.stream().anyMatch(Node::isReadReplica)) {
       leadersLoseLinks(core);
     }
     if (scenario.extras().movesLeader()) {
@@ -396,23 +396,32 @@ public final class Simulation {
         });
   }
 
-  /// One leader after another loses its link to a follower, which must serve all the same.
+  /// One leader after another loses its link to a follower, which must serve all the same. Replicas come first.
   private void leadersLoseLinks(List<Node> core) {
     long endNanos = scheduler.now() + CUTS_NANOS;
+    boolean isFirst = true;
     while (voting(core).size() > 2 && scheduler.now() < endNanos && cluster.finding() == null) {
       Node leader = cluster.leader();
-      List<Node> followers = staying(core).stream().filter(node -> node != leader).toList();
       if (leader != null) {
-        Node follower = followers.get(random.nextInt(followers.size()));
-        cluster.count("fault: cut link of the leader");
-        cluster.network().cutLastingly(leader.address(), follower.address());
-        cluster.network().cutLastingly(follower.address(), leader.address());
-        waitFor("a cut link is masked", PROGRESS_NANOS, () -> cluster.leader() != leader || isRemoved(follower));
-        isAnswered(KvClient.everything(), follower);
-        cluster.network().mendLastingCuts();
+        List<Node> followers = staying(core).stream().filter(node -> node != leader).toList();
+        Node drawn = followers.get(random.nextInt(followers.size()));
+        Node follower = isFirst ? followers.stream().filter(Node::isReadReplica).findFirst().orElse(drawn) : drawn;
+        isFirst = false;
+        Node third = voting(followers).stream().filter(node -> node != follower).findFirst().orElseThrow();
+        cutLink(leader, follower, third);
       }
       scheduler.sleep(SECOND / 4);
     }
+  }
+
+  /// The follower is asked for a write that it cannot have got yet.
+  private void cutLink(Node leader, Node follower, Node third) {
+    cluster.count("fault: cut link of the leader");
+    cluster.network().cutLastingly(leader.address(), follower.address());
+    cluster.network().cutLastingly(follower.address(), leader.address());
+    isAnswered(Request.Put.of(Bytes.utf8("k00"), Bytes.utf8("while " + follower.name() + " is cut off")), third);
+    isAnswered(KvClient.everything(), follower);
+    cluster.network().mendLastingCuts();
   }
 
   /// The others go on without a leader whose log hangs, if they are enough. They could write with him, too, but he applies

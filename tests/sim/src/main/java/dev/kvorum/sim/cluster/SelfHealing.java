@@ -25,6 +25,7 @@ public final class SelfHealing {
   private static final long TIE_REPORT_NANOS = 150 * SECOND;
 
   private static final int REPLICAS_ONE_IN = 3;
+  private static final long REPLICA_JOIN_NANOS = 10 * SECOND;
 
   private final Cluster cluster;
   private final Scheduler scheduler;
@@ -65,9 +66,9 @@ public final class SelfHealing {
     cluster.allowLearners(replicas + 1);
     founding.play();
     await("no cluster is founded", this::superviseUntilReady);
+    addReadReplicas(replicas);
     cluster.network().weather(cluster.scenario().weather());
     scheduleGrowth();
-    scheduleReadReplicas(replicas);
     faults.scheduleNext();
     if (plan.hasOperator()) {
       changes.begin();
@@ -99,11 +100,17 @@ public final class SelfHealing {
     node.await(new Strike(Strike.Place.ANYTHING, random.nextInt(2 << random.nextInt(6)), crash));
   }
 
-  private void scheduleReadReplicas(int count) {
+  /// A replica joins only while all members answer, so half of them get some time before the faults begin.
+  private void addReadReplicas(int count) {
     for (int i = 0; i < count; i++) {
       cluster.countOnce("run: read replicas");
-      long nanos = random.nextLong(cluster.scenario().actOneNanos() / 4);
-      scheduler.after(nanos, () -> cluster.addReadReplica(count + 1).start());
+      Node replica = cluster.addReadReplica(count + 1);
+      if (random.nextBoolean()) {
+        replica.startAfter(random.nextLong(cluster.scenario().actOneNanos() / 2));
+      } else {
+        replica.start();
+        scheduler.runUntil(replica::isReady, scheduler.now() + REPLICA_JOIN_NANOS);
+      }
     }
   }
 
@@ -208,7 +215,9 @@ public final class SelfHealing {
       } else if (scheduler.now() > deadline) {
         cluster.found("healthy again", failure + " within " + withinNanos / SECOND + " s:" + describe());
       }
-      scheduler.runUntil(() -> cluster.finding() != null, scheduler.now() + SECOND / 4);
+      // a check can read whole databases, so a long wait has fewer
+      long pauseNanos = Math.max(SECOND / 4, (scheduler.now() - deadline + withinNanos) / 10);
+      scheduler.runUntil(() -> cluster.finding() != null, scheduler.now() + Math.min(pauseNanos, 4 * SECOND));
     }
   }
 
