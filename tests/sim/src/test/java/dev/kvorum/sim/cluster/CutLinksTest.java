@@ -160,7 +160,7 @@ class CutLinksTest {
   void aLinkThatFlapsForAnHourCausesFewTransfers(int seconds) {
     List<Long> transfers = flap(seconds, 3_600);
 
-    assertThat(transfers).hasSizeLessThanOrEqualTo(15); // the pauses for priority allow seven returns
+    assertThat(transfers).hasSizeLessThanOrEqualTo(17); // seven pauses for priority fit between eight returns
     assertThat(transfers.stream().filter(second -> second > 1_800)).hasSizeLessThanOrEqualTo(4);
   }
 
