@@ -34,6 +34,9 @@ final class LinkMonitor {
   /// A link is down after this many rounds without an answer.
   private static final int SILENT_ROUNDS = 3;
 
+  /// A member without reports is asked once in this many rounds, because a question to etcd takes three requests.
+  private static final int ROUNDS_WITHOUT_REPORTS = 6;
+
   private static final int ROUND_TRIPS_KEPT = 16;
 
   /// Leaves time for a TLS handshake.
@@ -44,6 +47,7 @@ final class LinkMonitor {
   private final Clock clock;
   private final long electionNanos;
   private final Map<Long, Peer> peers = new TreeMap<>();
+  private long rounds;
 
   private static final class Peer {
     /// Empty until the first answer.
@@ -51,6 +55,10 @@ final class LinkMonitor {
     long answeredNanos;
     long askedNanos;
     PlacementReport report = PlacementReport.getDefaultInstance();
+
+    boolean makesReports() {
+      return report.getFitness() != Fitness.NO_REPORTS;
+    }
   }
 
   LinkMonitor(PeerLinks links, Loop loop, Clock clock, long electionNanos) {
@@ -63,14 +71,18 @@ final class LinkMonitor {
   /// @param onReport gets each report as it arrives
   void ask(List<ClusterMember> others, Consumer<PlacementReport> onReport) {
     peers.keySet().retainAll(others.stream().map(ClusterMember::id).toList());
-    others.forEach(member -> peers.computeIfAbsent(member.id(), id -> new Peer()));
+    boolean asksAll = ++rounds % ROUNDS_WITHOUT_REPORTS == 0;
+    List<ClusterMember> asked =
+        others.stream()
+            .filter(member -> peers.computeIfAbsent(member.id(), id -> new Peer()).makesReports() || asksAll)
+            .toList();
     long askedNanos = clock.nanos();
     PeerQuestion<PlacementReport> question = REPORT.question(PlacementQuery.getDefaultInstance());
     Survey.Call<PlacementReport> call =
         (member, reply) -> links.ask(member.id(), question, electionNanos + EXTRA_TIMEOUT_NANOS, reply);
     Consumer<Survey.Answer<PlacementReport>> each =
         answer -> reportIn(answer).filter(report -> keep(report, askedNanos)).ifPresent(onReport);
-    Survey.take(others, call, loop, each, all -> {});
+    Survey.take(asked, call, loop, each, all -> {});
   }
 
   private static Optional<PlacementReport> reportIn(Survey.Answer<PlacementReport> answer) {
@@ -106,7 +118,7 @@ final class LinkMonitor {
 
   private boolean isUp(long id, Peer peer) {
     return !peer.roundTrips.isEmpty()
-        && isRecent(peer.answeredNanos)
+        && (isRecent(peer.answeredNanos) || !peer.makesReports())
         && links.activeSinceNanos(id) != PeerLinks.INACTIVE;
   }
 
@@ -125,6 +137,6 @@ final class LinkMonitor {
 
   /// A member that is out of reach counts as what it was when it last answered.
   boolean knowsMemberWithoutReports() {
-    return peers.values().stream().anyMatch(peer -> peer.report.getFitness() == Fitness.NO_REPORTS);
+    return peers.values().stream().anyMatch(peer -> !peer.makesReports());
   }
 }
