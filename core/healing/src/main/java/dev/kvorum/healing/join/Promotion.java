@@ -38,7 +38,7 @@ public final class Promotion {
       } else if (local.state().isLearner() && !local.isDamaged()) {
         leader.ask(JoinRequest.Kind.PROMOTE, 0, () -> {}, this::step);
       }
-    } else if (isPlaceTaken(health.now())) {
+    } else if (hasLostPlace(health.now())) {
       actions.restart(); // that leader did not exist during the start
     } else {
       start();
@@ -56,6 +56,23 @@ public final class Promotion {
     }
   }
 
+  private boolean hasLostPlace(ClusterHealth now) {
+    boolean isUnknown = local.startCheck().isUnconfirmed() && isUnknownToLeader(now, local.raft().term());
+    return (isUnknown || isPlaceTaken(now))
+        && local.raft().lead() == 0
+        && now.etcdMembers().isEmpty()
+        && !local.config().cluster().forceNew();
+  }
+
+  /// Whether a leader of a later term does not list this member. Its copy can be newer than those that the others have
+  /// continued, and have an ID that they never added.
+  static boolean isUnknownToLeader(ClusterHealth now, long term) {
+    return now.statuses().values().stream()
+        .filter(other -> other.getIsLeader() && other.getIsReady() && other.getClusterId() == now.clusterId())
+        .filter(leader -> leader.getTerm() > term)
+        .anyMatch(leader -> leader.getMembersList().stream().noneMatch(member -> member.getId() == now.selfId()));
+  }
+
   /// Whether a leader expects another member at this member's peer URL: one of another cluster, or another ID. Or
   /// this member has removed that leader, and so drops its messages.
   private boolean isPlaceTaken(ClusterHealth now) {
@@ -66,7 +83,7 @@ public final class Promotion {
           && (other.getClusterId() != local.clusterId()
               || listed.id() != local.memberId()
               || now.membership().isRemoved(other.getMemberId()))) {
-        return local.raft().lead() == 0 && now.etcdMembers().isEmpty() && !local.config().cluster().forceNew();
+        return true;
       }
     }
     return false;
