@@ -125,6 +125,7 @@ class EtcdServerTest {
     // a stop also warns when the raft loop does not get to run for 400 ms
     assertThat(lines.list)
         .filteredOn(line -> Tier.current() == Tier.LONG || !line.getMessage().startsWith("leadership transfer failed"))
+        .filteredOn(line -> !line.getMessage().equals("the member cannot serve clients")) // its apply loop is held
         .noneMatch(line -> line.getLevel().isGreaterOrEqual(Level.WARN));
   }
 
