@@ -102,10 +102,6 @@ public final class MemberView {
     return config.cluster().isReadReplica() && (own == null || own.isLearner());
   }
 
-  public boolean isStandingBy() {
-    return replica.raftLoop.isStandingBy();
-  }
-
   public boolean isDamaged() {
     return replica.damage.isFound();
   }

@@ -2,7 +2,6 @@ package dev.kvorum.member;
 
 import dev.kvorum.bolt.PageScrub;
 import dev.kvorum.env.Loop;
-import dev.kvorum.member.consensus.SyncTotals;
 import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.wal.SyncedExtent;
 import java.io.IOException;
@@ -28,10 +27,6 @@ public final class StorageView {
 
   public SyncedExtent syncedExtent() {
     return replica.logLoop.syncedExtent();
-  }
-
-  public SyncTotals syncTotals() {
-    return replica.logLoop.syncTotals();
   }
 
   /// The age of the oldest append that is not durable yet, or 0.

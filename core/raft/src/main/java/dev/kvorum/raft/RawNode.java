@@ -245,6 +245,11 @@ public final class RawNode {
     return raft.transfers.transferee() != 0;
   }
 
+  /// Whether there is a leader, and this node is not handing its leadership over. Otherwise proposals are dropped.
+  public boolean takesProposals() {
+    return lead() != 0 && !isTransferringLeadership();
+  }
+
   public SoftState softState() {
     return raft.softState();
   }

@@ -111,7 +111,7 @@ final class CostlyProposals {
     if (entered != null && !isPausing) {
       pauseIfApplied(entered);
     }
-    while (!held.isEmpty() && entered == null && node.lead() != 0 && !node.isTransferringLeadership()) {
+    while (!held.isEmpty() && entered == null && node.takesProposals()) {
       Held next = held.remove();
       long now = clock.nanos();
       if (now - next.deadlineNanos() < 0) {

@@ -42,7 +42,7 @@ final class ForwardedProposals {
     if (held.isEmpty() && tryStep(proposal)) {
       return;
     }
-    if (!canStep()) {
+    if (!node.takesProposals()) {
       hold(proposal);
       return;
     }
@@ -74,12 +74,8 @@ final class ForwardedProposals {
     }
   }
 
-  private boolean canStep() {
-    return node.lead() != 0 && !node.isTransferringLeadership();
-  }
-
   private boolean tryStep(Message.Propose proposal) {
-    if (!canStep() || !backlog.admitsForwarded(EntrySize.payload(proposal.entries()))) {
+    if (!node.takesProposals() || !backlog.admitsForwarded(EntrySize.payload(proposal.entries()))) {
       return false;
     }
     backlog.step(proposal, proposal.entries());

@@ -86,7 +86,7 @@ final class ProposalQueue {
   /// Gives Raft the proposals that need not wait.
   void propose() {
     releaseEnded();
-    boolean isOpen = node.lead() != 0 && !node.isTransferringLeadership();
+    boolean isOpen = node.takesProposals();
     if (isOpen) {
       addWaiting(ordinaryGate);
       addWaiting(costlyGate);

@@ -32,7 +32,7 @@ final class ProposedChanges {
 
   /// Without a leader that takes them they wait, until their time is up.
   void propose() {
-    while (!waiting.isEmpty() && node.lead() != 0 && !node.isTransferringLeadership()) {
+    while (!waiting.isEmpty() && node.takesProposals()) {
       Change next = waiting.remove();
       StepResult result = node.proposeConfChange(next.change());
       if (result.isOk()) {

@@ -555,7 +555,8 @@ public final class RaftLoop implements ApplyLoop.Source {
     return appends.pendingNanos();
   }
 
-  private boolean isLogStalled() {
+  /// Whether an append has been waiting for an election timeout. Any thread.
+  public boolean isLogStalled() {
     return appends.pendingNanos() > config.raft().electionNanos();
   }
 

@@ -62,7 +62,7 @@ final class Observer {
   private Fitness fitness() {
     if (own.needsReplacement()) {
       return Fitness.DAMAGED;
-    } else if (raftLoop.pendingAppendNanos() > config.raft().electionNanos()) {
+    } else if (raftLoop.isLogStalled()) {
       return Fitness.HUNG;
     } else if (!own.isReady()) {
       return Fitness.UNKNOWN;
