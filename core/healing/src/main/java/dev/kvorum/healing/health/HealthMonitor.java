@@ -3,7 +3,6 @@ package dev.kvorum.healing.health;
 import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.api.healingpb.StatusQuery;
 import dev.kvorum.member.MemberView;
-import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.peer.PeerMethod;
 import dev.kvorum.member.peer.PeerMethods;
@@ -14,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// Keeps what the other members last said about themselves. Owned by the apply loop.
@@ -33,11 +31,6 @@ public final class HealthMonitor {
 
   public HealthMonitor(MemberView local) {
     this.local = local;
-  }
-
-  /// How long a member may take to tell its status, with a TLS handshake.
-  public static long timeoutNanos(MemberConfig config) {
-    return TimeUnit.SECONDS.toNanos(1) + config.raft().electionNanos();
   }
 
   /// Asks all members once in each election timeout from now on.
@@ -79,7 +72,7 @@ public final class HealthMonitor {
     etcdMembers.keySet().retainAll(ids);
     appliedIndexes.keySet().retainAll(ids);
     StatusQuery query = StatusQuery.newBuilder().addAllCallerPeerUrls(local.config().advertised().peer()).build();
-    Survey.Call<MemberStatus> call = local.asking(STATUS.question(query), timeoutNanos(local.config()));
+    Survey.Call<MemberStatus> call = local.asking(STATUS.question(query), local.config().raft().questionTimeoutNanos());
     Survey.take(members, call, local.loop(), this::keep, all -> then.accept(now()));
   }
 

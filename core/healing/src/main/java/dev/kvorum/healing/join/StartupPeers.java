@@ -110,7 +110,7 @@ final class StartupPeers {
             }
           });
     }
-    links.await(CompletableFuture.anyOf(all, decided), HealthMonitor.timeoutNanos(config));
+    links.await(CompletableFuture.anyOf(all, decided), config.raft().questionTimeoutNanos());
     links.await(CompletableFuture.allOf(all, own), config.raft().tickNanos());
 
     List<Answers.Answer> others = new ArrayList<>();
@@ -137,7 +137,7 @@ final class StartupPeers {
     links.ask(
         urls,
         HealthMonitor.STATUS.question(query.build()),
-        HealthMonitor.timeoutNanos(config),
+        config.raft().questionTimeoutNanos(),
         Reply.of(
             answer -> result.complete(new Answers.Answer(urls, answer, null)),
             why -> result.complete(failed(urls, why))));
@@ -157,8 +157,8 @@ final class StartupPeers {
     CompletableFuture<Optional<A>> result = new CompletableFuture<>();
     Reply<A> reply =
         Reply.of(answer -> result.complete(Optional.of(answer)), why -> result.complete(Optional.empty()));
-    links.ask(urls, question, HealthMonitor.timeoutNanos(config), reply);
-    links.await(result, HealthMonitor.timeoutNanos(config));
+    links.ask(urls, question, config.raft().questionTimeoutNanos(), reply);
+    links.await(result, config.raft().questionTimeoutNanos());
     return result.getNow(Optional.empty()).orElse(null);
   }
 

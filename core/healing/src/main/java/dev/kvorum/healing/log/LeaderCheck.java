@@ -104,7 +104,7 @@ public final class LeaderCheck {
 
   private void ask(Claim claim, long recordOf, Consumer<MemberStatus> answered, Consumer<EtcdException> failed) {
     StatusQuery query = StatusQuery.newBuilder().setLogFor(local.memberId()).setRecordOf(recordOf).build();
-    long timeoutNanos = HealthMonitor.timeoutNanos(local.config());
+    long timeoutNanos = local.config().raft().questionTimeoutNanos();
     local.ask(claim.from(), HealthMonitor.STATUS.question(query), timeoutNanos, Reply.of(answered, failed));
   }
 

@@ -26,6 +26,11 @@ public record RaftOptions(
     return electionTicks * tickNanos;
   }
 
+  /// How long another member may take to answer a small question. It leaves a second for a TLS handshake.
+  public long questionTimeoutNanos() {
+    return electionNanos() + TimeUnit.SECONDS.toNanos(1);
+  }
+
   public RaftOptions withTickNanos(long value) {
     return new RaftOptions(value, electionTicks, preVote, fastFirstElection, limits, leaderPriority);
   }

@@ -35,13 +35,11 @@ import dev.kvorum.state.keys.KvView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Owns the raft node and nothing else.
 ///
@@ -91,6 +89,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final FastElection fastElection;
   private final Availability availability;
   private final LeadershipLog leadershipLog;
+  private final LeaderTransfers transfers;
   private final RepeatedAcks repeatedAcks = new RepeatedAcks();
   private final Loop loop;
   private final Consumer<List<Message.StorageAppend>> whenDurable;
@@ -100,12 +99,10 @@ public final class RaftLoop implements ApplyLoop.Source {
   private long proposedLead;
   private long proposedTerm;
   private boolean unflushed;
-  private boolean resigning;
   private boolean soleVoter;
   private int voters;
   private boolean campaignWanted;
   private final AtomicInteger received = new AtomicInteger();
-  private volatile @Nullable Successors successors;
   private volatile boolean started;
   private volatile boolean stopping;
 
@@ -116,13 +113,6 @@ public final class RaftLoop implements ApplyLoop.Source {
   public interface SnapshotSender {
     /// @param failed runs, on any loop, when there is nothing to be sent, or the transfer has stayed silent
     void send(Message.InstallSnapshot message, Runnable failed);
-  }
-
-  /// Chooses the next leader when this one cannot go on. Called on this loop; 0 means that no voter is in reach.
-  public interface Successors {
-    long forStop();
-
-    long forHungDisk();
   }
 
   public RaftLoop(
@@ -168,6 +158,7 @@ public final class RaftLoop implements ApplyLoop.Source {
             .loops()
             .loop("raft", OFFERED_MAX, this::afterBatch, failure -> halt.because("raft loop", failure));
     int electionTicks = config.raft().electionTicks();
+    this.transfers = new LeaderTransfers(node, config, world.clock(), loop, leadershipLog);
     this.backlog = new WriteBacklog(node, context.memory(), stateMemory);
     this.costly = new CostlyProposals(node, backlog, config, world.clock(), views, loop);
     this.proposals = new ProposalQueue(node, config, backlog, costly, context.memory(), waiters, fairness);
@@ -180,8 +171,8 @@ public final class RaftLoop implements ApplyLoop.Source {
     this.readIndex = new ReadIndex(world.clock(), config, this, applyLoop, ids, context.meters());
   }
 
-  public void start(Successors chooser) {
-    successors = chooser;
+  public void start(LeaderTransfers.Successors successors) {
+    transfers.start(successors);
     started = true;
     loop.execute(
         () -> {
@@ -399,35 +390,8 @@ public final class RaftLoop implements ApplyLoop.Source {
     }
   }
 
-  /// Hands leadership to `heir`; `done` once it leads, or `refused`: this member does not lead, or it took too long. Any
-  /// thread; answered on this loop.
-  public void transferLeader(long heir, Runnable done, Consumer<EtcdException> refused) {
-    loop.execute(
-        () -> {
-          if (!node.isLeader()) {
-            refused.accept(EtcdException.of(EtcdError.NOT_LEADER));
-            return;
-          }
-          long begun = world.clock().nanos();
-          leadershipLog.transferring(heir);
-          node.transferLeader(heir);
-          Runnable finished =
-              () -> {
-                leadershipLog.transferred(heir, world.clock().nanos() - begun);
-                done.run();
-              };
-          awaitLeader(heir, begun + config.requestTimeoutNanos(), finished, refused);
-        });
-  }
-
-  private void awaitLeader(long heir, long deadlineNanos, Runnable done, Consumer<EtcdException> refused) {
-    if (node.lead() == heir) {
-      done.run();
-    } else if (world.clock().nanos() - deadlineNanos >= 0) {
-      refused.accept(EtcdException.of(EtcdError.TIMEOUT_LEADER_TRANSFER));
-    } else {
-      loop.schedule(config.raft().tickNanos(), () -> awaitLeader(heir, deadlineNanos, done, refused));
-    }
+  public LeaderTransfers transfers() {
+    return transfers;
   }
 
   /// Hands leadership to a successor, if this member has it. Then runs `done`, whether or not that worked. Any thread;
@@ -437,26 +401,12 @@ public final class RaftLoop implements ApplyLoop.Source {
       done.run(); // after a failure, or a stop before this one
       return;
     }
-    loop.execute(
-        () -> {
-          long heir = node.isLeader() && !soleVoter ? Objects.requireNonNull(successors).forStop() : 0;
-          if (heir == 0) {
-            leadershipLog.transferSkipped(node.lead(), soleVoter);
-            done.run();
-          } else {
-            transferLeader(heir, done, why -> done.run());
-          }
-        });
+    loop.execute(() -> transfers.beforeStop(soleVoter, done));
   }
 
   /// When each member last answered a heartbeat of this leader. On this loop.
   public Map<Long, Long> heartbeatAnswers() {
     return heartbeats.answeredNanos();
-  }
-
-  /// On this loop.
-  public boolean isTransferringLeadership() {
-    return node.isTransferringLeadership();
   }
 
   /// On this loop.
@@ -508,8 +458,8 @@ public final class RaftLoop implements ApplyLoop.Source {
   }
 
   private void send(Message message) {
-    if (resigning && (message instanceof Message.Heartbeat || message instanceof Message.Append)) {
-      return; // whoever hears a leader elects no other
+    if (transfers.withholds(message)) {
+      return;
     }
     if (!node.isLeader()) {
       world.failpoints().reach(Failpoint.RAFT_BEFORE_FOLLOWER_SEND);
@@ -560,21 +510,15 @@ public final class RaftLoop implements ApplyLoop.Source {
     return appends.pendingNanos() > config.raft().electionNanos();
   }
 
-  /// A leader whose disk hangs would go on being heard, and so lead for ever a cluster that it keeps from working: its
-  /// clock stops instead, and nobody hears from it as a leader any more. It offers leadership to another, which is quicker
-  /// than their waiting for an election.
+  /// A leader whose disk hangs stops its clock and resigns. Otherwise its heartbeats would keep it the leader of a
+  /// cluster that cannot commit.
   private void tick() {
     if (!isLogStalled() || soleVoter || !node.isLeader()) {
-      resigning = false;
+      transfers.endResignation();
       fastElection.beforeTick();
       node.tick();
-    } else if (!resigning) {
-      resigning = true;
-      leadershipLog.resigning(appends.pendingNanos());
-      long heir = Objects.requireNonNull(successors).forHungDisk();
-      if (heir != 0) {
-        node.transferLeader(heir);
-      }
+    } else {
+      transfers.resign(appends.pendingNanos());
     }
   }
 

@@ -5,6 +5,7 @@ import dev.kvorum.api.placementpb.PlacementQuery;
 import dev.kvorum.api.placementpb.PlacementReport;
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.Loop;
+import dev.kvorum.member.config.RaftOptions;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerMethod;
 import dev.kvorum.member.peer.PeerMethods;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// Asks the other members for their reports, and so learns which links work and how long they take. Owned by the raft
@@ -39,13 +39,10 @@ final class LinkMonitor {
 
   private static final int ROUND_TRIPS_KEPT = 16;
 
-  /// Leaves time for a TLS handshake.
-  private static final long EXTRA_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
-
   private final PeerLinks links;
   private final Loop loop;
   private final Clock clock;
-  private final long electionNanos;
+  private final RaftOptions raft;
   private final Map<Long, Peer> peers = new TreeMap<>();
   private long rounds;
 
@@ -61,11 +58,11 @@ final class LinkMonitor {
     }
   }
 
-  LinkMonitor(PeerLinks links, Loop loop, Clock clock, long electionNanos) {
+  LinkMonitor(PeerLinks links, Loop loop, Clock clock, RaftOptions raft) {
     this.links = links;
     this.loop = loop;
     this.clock = clock;
-    this.electionNanos = electionNanos;
+    this.raft = raft;
   }
 
   /// @param onReport gets each report as it arrives
@@ -79,7 +76,7 @@ final class LinkMonitor {
     long askedNanos = clock.nanos();
     PeerQuestion<PlacementReport> question = REPORT.question(PlacementQuery.getDefaultInstance());
     Survey.Call<PlacementReport> call =
-        (member, reply) -> links.ask(member.id(), question, electionNanos + EXTRA_TIMEOUT_NANOS, reply);
+        (member, reply) -> links.ask(member.id(), question, raft.questionTimeoutNanos(), reply);
     Consumer<Survey.Answer<PlacementReport>> each =
         answer -> reportIn(answer).filter(report -> keep(report, askedNanos)).ifPresent(onReport);
     Survey.take(asked, call, loop, each, all -> {});
@@ -113,7 +110,7 @@ final class LinkMonitor {
 
   /// Whether an answer at that time shows that a link works now.
   boolean isRecent(long answeredNanos) {
-    return clock.nanos() - answeredNanos <= SILENT_ROUNDS * electionNanos / ROUNDS_PER_ELECTION;
+    return clock.nanos() - answeredNanos <= SILENT_ROUNDS * raft.electionNanos() / ROUNDS_PER_ELECTION;
   }
 
   private boolean isUp(long id, Peer peer) {

@@ -38,7 +38,7 @@ final class Observer {
     this.links = context.links();
     this.own = own;
     this.history = history;
-    this.monitor = new LinkMonitor(links, raftLoop.loop(), clock, config.raft().electionNanos());
+    this.monitor = new LinkMonitor(links, raftLoop.loop(), clock, config.raft());
     this.speeds = new FollowerSpeeds(clock, config.raft().electionNanos());
   }
 

@@ -5,6 +5,7 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.GoDuration;
 import dev.kvorum.env.World;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.consensus.LeaderTransfers;
 import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.HealingStep;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// Carries out the [PlacementRules], and chooses the target of each leader transfer. Owned by the raft loop.
 ///
 /// A move must have been due for the patience of its [Reason], and must wait for the pause after the last one.
-public final class Placement implements RaftLoop.Successors {
+public final class Placement implements LeaderTransfers.Successors {
   private static final Logger LOG = LoggerFactory.getLogger(Placement.class);
 
   private final long memberId;
@@ -80,14 +81,14 @@ public final class Placement implements RaftLoop.Successors {
     return status;
   }
 
-  /// Like [RaftLoop#transferLeader], for `move-leader`. Priorities do not undo it. Any thread.
+  /// Like [LeaderTransfers#transferTo], for `move-leader`. Priorities do not undo it. Any thread.
   public void moveForOperator(long target, Runnable done, Consumer<EtcdException> refused) {
     raftLoop.loop().execute(
         () -> {
           if (raftLoop.status().leader()) {
             record(target, Reason.OPERATOR, "an operator asked for that");
           }
-          raftLoop.transferLeader(target, done, refused);
+          raftLoop.transfers().transferTo(target, done, refused);
         });
   }
 
@@ -129,7 +130,8 @@ public final class Placement implements RaftLoop.Successors {
         yield why.isEmpty() ? "" : " " + Character.toUpperCase(why.charAt(0)) + why.substring(1) + ".";
       }
       case Decision.Move move -> {
-        if (hasBeenDue(move) && history.allows(move.reason()) && !isMoving && !raftLoop.isTransferringLeadership()) {
+        boolean isBusy = isMoving || raftLoop.transfers().isTransferring();
+        if (hasBeenDue(move) && history.allows(move.reason()) && !isBusy) {
           begin(move);
         }
         String when = history.allows(move.reason()) || isMoving ? "soon" : "after a pause between transfers";
@@ -153,7 +155,7 @@ public final class Placement implements RaftLoop.Successors {
     if (move.reason() == Reason.SLOW_DISK && observer.diskOf(move.target().id()) instanceof DiskSpeed.Faster speed) {
       reportSlowDisk(move.target().describe(), speed);
     }
-    raftLoop.transferLeader(
+    raftLoop.transfers().transferTo(
         move.target().id(),
         () -> isMoving = false,
         why -> {

@@ -1,0 +1,108 @@
+package dev.kvorum.member.consensus;
+
+import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.env.Clock;
+import dev.kvorum.env.Loop;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.raft.Message;
+import dev.kvorum.raft.RawNode;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Moves the leadership to another member: on request, at a stop, and when the disk hangs. Owned by the raft loop.
+public final class LeaderTransfers {
+  private final RawNode node;
+  private final MemberConfig config;
+  private final Clock clock;
+  private final Loop loop;
+  private final LeadershipLog log;
+  private volatile @Nullable Successors successors;
+  private boolean isResigning;
+
+  /// Chooses the next leader when this one cannot go on. Called on the raft loop; 0 means that no voter is in reach.
+  public interface Successors {
+    long forStop();
+
+    long forHungDisk();
+  }
+
+  LeaderTransfers(RawNode node, MemberConfig config, Clock clock, Loop loop, LeadershipLog log) {
+    this.node = node;
+    this.config = config;
+    this.clock = clock;
+    this.loop = loop;
+    this.log = log;
+  }
+
+  void start(Successors chooser) {
+    successors = chooser;
+  }
+
+  /// Runs `done` once `target` leads, or `refused` if this member does not lead or the transfer takes too long. Any
+  /// thread; answered on the raft loop.
+  public void transferTo(long target, Runnable done, Consumer<EtcdException> refused) {
+    loop.execute(
+        () -> {
+          if (!node.isLeader()) {
+            refused.accept(EtcdException.of(EtcdError.NOT_LEADER));
+            return;
+          }
+          long begun = clock.nanos();
+          log.transferring(target);
+          node.transferLeader(target);
+          Runnable finished =
+              () -> {
+                log.transferred(target, clock.nanos() - begun);
+                done.run();
+              };
+          awaitLeader(target, begun + config.requestTimeoutNanos(), finished, refused);
+        });
+  }
+
+  private void awaitLeader(long target, long deadlineNanos, Runnable done, Consumer<EtcdException> refused) {
+    if (node.lead() == target) {
+      done.run();
+    } else if (clock.nanos() - deadlineNanos >= 0) {
+      refused.accept(EtcdException.of(EtcdError.TIMEOUT_LEADER_TRANSFER));
+    } else {
+      loop.schedule(config.raft().tickNanos(), () -> awaitLeader(target, deadlineNanos, done, refused));
+    }
+  }
+
+  public boolean isTransferring() {
+    return node.isTransferringLeadership();
+  }
+
+  void beforeStop(boolean isSoleVoter, Runnable done) {
+    long target = node.isLeader() && !isSoleVoter ? Objects.requireNonNull(successors).forStop() : 0;
+    if (target == 0) {
+      log.transferSkipped(node.lead(), isSoleVoter);
+      done.run();
+    } else {
+      transferTo(target, done, why -> done.run());
+    }
+  }
+
+  /// For a leader whose disk hangs. A transfer is quicker than an election, which follows if the transfer fails.
+  void resign(long pendingAppendNanos) {
+    if (!isResigning) {
+      isResigning = true;
+      log.resigning(pendingAppendNanos);
+      long target = Objects.requireNonNull(successors).forHungDisk();
+      if (target != 0) {
+        node.transferLeader(target);
+      }
+    }
+  }
+
+  void endResignation() {
+    isResigning = false;
+  }
+
+  /// A leader that resigns must be silent, because its followers elect no other while they hear it.
+  boolean withholds(Message message) {
+    return isResigning && (message instanceof Message.Heartbeat || message instanceof Message.Append);
+  }
+}
