@@ -11,6 +11,9 @@ import dev.kvorum.sim.cluster.FaultLedger;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.simdisk.Survival;
+import dev.kvorum.state.ApplyOutcome;
+import dev.kvorum.state.Effect;
+import dev.kvorum.state.membership.ClusterMember;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -30,6 +33,9 @@ public final class HealingJudge {
 
   /// A founder that loses power before its first entry is durable has no data, and may return under a new ID.
   private final Set<Long> idsWithData = new HashSet<>();
+
+  /// The IDs that were added at the URL of a read replica.
+  private final Set<Long> replicaIds = new HashSet<>();
 
   private final Map<Node, Long> defragmentationBegunNanos = new HashMap<>();
   private long defragmentationEndedNanos;
@@ -56,16 +62,21 @@ public final class HealingJudge {
   }
 
   /// Member `applier` has applied an entry. The two configurations are mostly the same.
-  public void configured(long applier, ConfState before, ConfState after) {
+  public void configured(long applier, ApplyOutcome outcome, ConfState before, ConfState after) {
     idsWithData.add(applier);
+    for (Effect effect : outcome.effects()) {
+      if (effect instanceof Effect.MembershipChanged changed) {
+        changed.view().members().stream().filter(this::isReadReplica).forEach(member -> replicaIds.add(member.id()));
+      }
+    }
     if (!cluster.scenario().selfHeals() || before.equals(after)) {
       return;
     }
     FaultLedger ledger = cluster.ledger();
     boolean hasRemovedVoter =
         before.voters().stream().anyMatch(id -> !after.voters().contains(id) && !ledger.isRemovedByOperator(id));
-    long replicas = cluster.nodes().stream().filter(Node::isReadReplica).count();
-    long joining = after.learners().stream().filter(id -> !ledger.isAddedByOperator(id)).count() - replicas;
+    long joining =
+        after.learners().stream().filter(id -> !ledger.isAddedByOperator(id) && !replicaIds.contains(id)).count();
     if (joining > (hasRemovedVoter ? 0 : 1)) {
       cluster.found("one at a time", "the members change from " + before + " to " + after);
     }
@@ -79,6 +90,11 @@ public final class HealingJudge {
         cluster.found("no false alarm", node.name() + " is removed, although its data is intact");
       }
     }
+  }
+
+  private boolean isReadReplica(ClusterMember member) {
+    return cluster.nodes().stream()
+        .anyMatch(node -> node.isReadReplica() && node.config().advertised().peer().equals(member.peerUrls()));
   }
 
   public Meters metersOf(Node node) {
@@ -103,7 +119,7 @@ public final class HealingJudge {
       case SET_ASIDE -> recordSetAside(node);
       case DEFRAGMENTED -> {
         if (cluster.configurations().newest().learners().contains(node.id())) {
-          return; // a voter asks no learner that may be a read replica
+          return; // a learner is in no quorum, and a voter does not wait for one that may be a read replica
         }
         if (defragmentationBegunNanos.getOrDefault(node, 0L) < defragmentationEndedNanos) {
           cluster.found("one at a time", node.name() + " has begun to defragment before another member had finished");
