@@ -43,7 +43,7 @@ record PlacementRules(
 
   Decision decide() {
     if (leader.fitness() == Fitness.DAMAGED) {
-      return best(PlacementRules::hasSoundData)
+      return best(voter -> hasSoundData(voter) || isStarting(voter))
           .<Decision>map(target -> new Move(target.member(), Reason.DAMAGE, "its data was damaged or deleted"))
           .orElse(new Stay("its data is damaged or deleted, but it reaches no healthy voter"));
     } else if (circumstances.contains(Circumstance.MIXED_CLUSTER)) {
@@ -122,6 +122,11 @@ record PlacementRules(
 
   private static boolean isFit(Voter voter) {
     return voter.fitness() == Fitness.HEALTHY && voter.isCaughtUp();
+  }
+
+  /// A member becomes ready with a commit. A damaged leader commits nothing if too many followers need its snapshot.
+  private static boolean isStarting(Voter voter) {
+    return voter.fitness() == Fitness.UNKNOWN && voter.isCaughtUp();
   }
 
   private static boolean hasSoundData(Voter voter) {

@@ -27,6 +27,7 @@ class PlacementRulesTest {
   private final Map<Long, Fitness> fitness = new HashMap<>();
   private final Map<Long, DiskSpeed> disks = new HashMap<>();
   private final Set<Circumstance> circumstances = EnumSet.noneOf(Circumstance.class);
+  private final Set<Long> behind = new HashSet<>();
   private int pattern;
   private long failedTarget;
 
@@ -46,7 +47,7 @@ class PlacementRulesTest {
         members.stream().map(ClusterMember::id).filter(to -> to == id || (pattern & bit(id, to)) == 0).collect(toSet());
     return new Voter(
         members.get((int) id - 1), fitness.getOrDefault(id, Fitness.HEALTHY), priorities.getOrDefault(id, 0L), reached,
-        true, disks.getOrDefault(id, new DiskSpeed.Similar()), id);
+        !behind.contains(id), disks.getOrDefault(id, new DiskSpeed.Similar()), id);
   }
 
   private PlacementRules rules(long leader) {
@@ -110,11 +111,22 @@ class PlacementRulesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"UNKNOWN", "HUNG", "DAMAGED"})
+  @EnumSource(names = {"HUNG", "DAMAGED"})
   void aDamagedLeaderStaysIfTheOthersAreNoBetter(Fitness others) {
     fitness.putAll(Map.of(1L, Fitness.DAMAGED, 2L, others, 3L, others));
 
     assertThat(settle(1)).isEqualTo(1);
+  }
+
+  @Test
+  void aDamagedLeaderHandsOverToAMemberThatIsNotReadyOnlyIfThatHasCaughtUp() {
+    fitness.putAll(Map.of(1L, Fitness.DAMAGED, 2L, Fitness.UNKNOWN, 3L, Fitness.UNKNOWN));
+    behind.addAll(List.of(2L, 3L));
+    assertThat(settle(1)).isEqualTo(1);
+
+    behind.remove(3L);
+    assertThat(rules(1).decide()).isInstanceOfSatisfying(
+        Decision.Move.class, move -> assertThat(move.target().id()).isEqualTo(3));
   }
 
   @Test
