@@ -92,6 +92,9 @@ final class ProposalQueue {
       addWaiting(costlyGate);
     }
     for (PendingProposal proposal : arrived) {
+      if (proposal.hasEnded) {
+        continue; // it has timed out while this loop was stalled
+      }
       if (isOpen && fitsBacklog(proposal) && gateOf(proposal).tryEnter(proposal)) {
         addToBatch(proposal);
       } else {
