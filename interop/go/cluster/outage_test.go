@@ -14,6 +14,7 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/client/v3/concurrency"
+	"go.uber.org/zap"
 	"google.golang.org/grpc/codes"
 	health "google.golang.org/grpc/health/grpc_health_v1"
 	"google.golang.org/grpc/status"
@@ -268,6 +269,43 @@ func TestAClientWithOneEndpointKeepsItsWatchesAndLocksThroughAnOutage(t *testing
 			default:
 			}
 		})
+	}
+}
+
+func TestAWatchWithAPasswordOutlastsALossOfTheQuorum(t *testing.T) {
+	members, _ := foundWithFailpoints(t, 1)
+	own, admin := members[1], members[0].Client(t)
+	if _, err := admin.UserAdd(t.Context(), "root", "secret"); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := admin.UserGrantRole(t.Context(), "root", "root"); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := admin.AuthEnable(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	client, err := clientv3.New(
+		clientv3.Config{Endpoints: []string{own.Endpoint()}, Username: "root", Password: "secret", Logger: zap.NewNop()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	watch := client.Watch(t.Context(), "key", clientv3.WithCreatedNotify())
+	<-watch
+
+	members[0].Process().Signal(syscall.SIGSTOP)
+	members[2].Process().Signal(syscall.SIGSTOP)
+	// The client logs in again before it resumes its watch.
+	awaitPage(t, own, "/metrics", `grpc_code="Unavailable",grpc_method="Authenticate",grpc_service="etcdserverpb.Auth",`+
+		`grpc_type="unary"} 1`)
+	members[0].Process().Signal(syscall.SIGCONT)
+	members[2].Process().Signal(syscall.SIGCONT)
+
+	revision := putAcrossElections(t, client, "key")
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	if err := follow(ctx, watch, 2, revision); err != nil {
+		t.Error(err)
 	}
 }
 

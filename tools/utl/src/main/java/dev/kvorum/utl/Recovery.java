@@ -18,6 +18,10 @@ import java.util.stream.Collectors;
 /// It writes what `--force-new-cluster` writes: log entries that remove the other members. Both Kvorum and etcd can
 /// start from the result. It also checks that the other members are really gone, and shows what the survivor holds.
 final class Recovery {
+  private static final String LEARNER_STEPS =
+      "It is a voter now. Add it to --initial-cluster of all members, itself included: empty members that do not list"
+          + " it would found another cluster. Start it without --read-replica, then add new members one by one.";
+
   private Recovery() {}
 
   static void run(Disk disk, Invocation call) throws IOException, ToolException, InterruptedException {
@@ -38,7 +42,7 @@ final class Recovery {
       requireSilence(Survey.answering(self, survivor.others()));
     }
     database.whenFree(() -> isolate(member));
-    report(survivor, call);
+    report(survivor, self.isLearner(), call);
   }
 
   private static MemberConfig member(Invocation call) throws IOException {
@@ -72,12 +76,12 @@ final class Recovery {
     return alone.memberId();
   }
 
-  private static void report(Survivor survivor, Invocation call) {
+  private static void report(Survivor survivor, boolean wasLearner, Invocation call) {
     String others = survivor.others().stream().map(Survivor::nameOf).collect(Collectors.joining(", "));
     call.out()
         .line(survivor.name() + " is a cluster of its own now, and holds all up to revision " + survivor.revision()
             + ".")
-        .line("Start it as before, then add new members one by one.")
+        .line(wasLearner ? LEARNER_STEPS : "Start it as before, then add new members one by one.")
         .line("Removed: " + others + ". Never start them again on their old data.");
   }
 }

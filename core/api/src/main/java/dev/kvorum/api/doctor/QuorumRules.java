@@ -35,9 +35,11 @@ final class QuorumRules {
     return new Finding(
         Problem.FREQUENT_ELECTIONS, false, 0,
         "Member " + witness.label() + " has seen " + witness.facts().events().leaderChanges() + " leader changes in "
-            + Figures.time(MemberFacts.Events.LEADER_CHANGE_SECONDS) + ". Requests can fail at each change.",
-        "Check the disks, the peer network, the processor time and the memory of the members. On a slow network, raise"
-            + " --heartbeat-interval and --election-timeout. Repeat the command to see whether the term still rises.",
+            + Figures.time(MemberFacts.Events.LEADER_CHANGE_SECONDS) + ". Requests can fail at each change that is no"
+            + " planned transfer.",
+        "Unless restarts or move-leader explain the changes, check the disks, the peer network, the processor time and"
+            + " the memory of the members. On a slow network, raise --heartbeat-interval and --election-timeout. Repeat"
+            + " the command to see whether the term still rises.",
         cluster.statusOfAll());
   }
 

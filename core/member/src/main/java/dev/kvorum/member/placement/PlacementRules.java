@@ -77,7 +77,7 @@ record PlacementRules(
   private Decision byPriority() {
     Predicate<Voter> isPreferred = voter -> voter.priority() > leader.priority();
     if (circumstances.contains(Circumstance.CHOSEN_BY_OPERATOR)) {
-      return new Stay("it stays until something fails");
+      return new Stay("priorities do not apply until the leader changes again");
     }
     Voter target = best(isPreferred.and(voter -> objectionTo(voter).isEmpty())).orElse(null);
     if (target != null) {

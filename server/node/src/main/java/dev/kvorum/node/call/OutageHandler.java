@@ -1,12 +1,18 @@
 package dev.kvorum.node.call;
 
+import dev.kvorum.api.Encoded;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.host.Outage;
 import dev.kvorum.member.host.ServingStatus;
 import dev.kvorum.member.metrics.Counter;
 import dev.kvorum.member.metrics.Gauge;
 import dev.kvorum.member.metrics.MetricFamily;
 import dev.kvorum.member.metrics.MetricsRegistry;
+import dev.kvorum.member.rpc.Rpc;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +39,38 @@ final class OutageHandler {
     for (Outage outage : Outage.values()) {
       outages.labels(outage.label());
       endedStreams.labels(outage.label());
+    }
+  }
+
+  /// Go's client logs in before it resumes a watch, and closes the watch if the login fails with one of etcd's errors,
+  /// such as a timeout. It repeats a login that fails with the outage's error.
+  <Q> Rpc.Handler<Q> forLogins(Rpc.Handler<Q> handler) {
+    return (request, caller, reply) -> handler.call(request, caller, new LoginReply(reply, source.get().outage()));
+  }
+
+  private final class LoginReply implements Reply<Encoded> {
+    private final Reply<Encoded> reply;
+    private final @Nullable Outage atStart;
+
+    LoginReply(Reply<Encoded> reply, @Nullable Outage atStart) {
+      this.reply = reply;
+      this.atStart = atStart;
+    }
+
+    @Override
+    public void complete(Encoded answer) {
+      reply.complete(answer);
+    }
+
+    @Override
+    public void refuse(EtcdException why) {
+      Outage outage = atStart != null ? atStart : source.get().outage();
+      reply.refuse(outage != null && why.code() == GrpcCode.UNAVAILABLE ? outage.refusal() : why);
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return reply.isCancelled();
     }
   }
 

@@ -25,6 +25,8 @@ public final class RpcDispatcher implements CallHandler {
   /// What etcd allows a request message beyond `--max-request-bytes`.
   public static final int REQUEST_OVERHEAD_BYTES = 512 * 1024;
 
+  private static final String LOGIN = "etcdserverpb.Auth/Authenticate";
+
   /// etcd's metrics list the methods of all other services before their first call.
   private static final Set<String> LISTED_ON_FIRST_CALL = Set.of("v3lockpb.Lock", "v3electionpb.Election");
 
@@ -78,6 +80,8 @@ public final class RpcDispatcher implements CallHandler {
         Endpoint<Q> endpoint = endpoint(rpc.name(), Type.BIDI_STREAM, rpc.parse());
         route(endpoint, call -> new KeepAliveCall<>(call, endpoint, renewal::call, memory));
       }
+      case Rpc.Unary<Q> login when login.name().equals(LOGIN) ->
+          addUnary(LOGIN, rpc.parse(), outages.forLogins(login::call));
       case Rpc.Unary<Q> unary -> addUnary(rpc.name(), rpc.parse(), unary::call);
       case Rpc.Stream<Q> stream -> addServerStream(rpc.name(), rpc.parse(), stream::call);
       case Rpc.Watch watch -> {

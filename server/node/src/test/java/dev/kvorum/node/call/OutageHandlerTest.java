@@ -2,10 +2,16 @@ package dev.kvorum.node.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.api.Encoded;
+import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.host.Outage;
 import dev.kvorum.member.host.ServingStatus;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.rpc.Rpc;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -61,6 +67,30 @@ class OutageHandlerTest {
     assertThat(early).containsExactly(closed(Outage.NO_LEADER));
     assertThat(late).isEmpty();
     assertThat(backup).isEmpty();
+  }
+
+  @Test
+  void aLoginThatTimesOutInAnOutageNamesTheOutage() {
+    List<Reply<Encoded>> waiting = new ArrayList<>();
+    List<String> errors = new ArrayList<>();
+    Rpc.Handler<String> logins = handler.forLogins((_, _, reply) -> waiting.add(reply));
+    Runnable login = () -> logins.call("", Caller.LOCAL, Reply.of(_ -> {}, why -> errors.add(why.text())));
+    EtcdException timeout = EtcdException.of(EtcdError.TIMEOUT);
+    EtcdException wrongPassword = EtcdException.of(EtcdError.AUTH_FAILED);
+
+    login.run();
+    become(Outage.NO_LEADER, true);
+    login.run();
+    waiting.removeFirst().refuse(timeout);
+    login.run();
+    become(null, false);
+    waiting.removeFirst().refuse(timeout);
+    waiting.removeFirst().refuse(wrongPassword);
+    login.run();
+    waiting.removeFirst().refuse(timeout);
+
+    String outage = Outage.NO_LEADER.refusal().text();
+    assertThat(errors).containsExactly(outage, outage, wrongPassword.text(), timeout.text());
   }
 
   @Test
