@@ -461,7 +461,7 @@ public final class Node {
       idWithData = id;
       ConfState before = cluster.configurations().newest();
       cluster.configurations().applied(entry, outcome);
-      cluster.healingJudge().configured(id, outcome, before, cluster.configurations().newest());
+      cluster.healingJudge().configured(id, before, cluster.configurations().newest());
       // A quarantined member may have read a damaged value for this entry. It serves none of the results.
       if (isQuarantined()) {
         cluster.excuse(Excuse.QUARANTINED_RESULTS);

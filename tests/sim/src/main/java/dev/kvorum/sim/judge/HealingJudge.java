@@ -11,9 +11,6 @@ import dev.kvorum.sim.cluster.FaultLedger;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.simdisk.Survival;
-import dev.kvorum.state.ApplyOutcome;
-import dev.kvorum.state.Effect;
-import dev.kvorum.state.membership.ClusterMember;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -33,9 +30,6 @@ public final class HealingJudge {
 
   /// A founder that loses power before its first entry is durable has no data, and may return under a new ID.
   private final Set<Long> idsWithData = new HashSet<>();
-
-  /// The IDs that were added at the URL of a read replica.
-  private final Set<Long> replicaIds = new HashSet<>();
 
   private final Map<Node, Long> defragmentationBegunNanos = new HashMap<>();
   private long defragmentationEndedNanos;
@@ -62,21 +56,17 @@ public final class HealingJudge {
   }
 
   /// Member `applier` has applied an entry. The two configurations are mostly the same.
-  public void configured(long applier, ApplyOutcome outcome, ConfState before, ConfState after) {
+  public void configured(long applier, ConfState before, ConfState after) {
     idsWithData.add(applier);
-    for (Effect effect : outcome.effects()) {
-      if (effect instanceof Effect.MembershipChanged changed) {
-        changed.view().members().stream().filter(this::isReadReplica).forEach(member -> replicaIds.add(member.id()));
-      }
-    }
     if (!cluster.scenario().selfHeals() || before.equals(after)) {
       return;
     }
     FaultLedger ledger = cluster.ledger();
     boolean hasRemovedVoter =
         before.voters().stream().anyMatch(id -> !after.voters().contains(id) && !ledger.isRemovedByOperator(id));
-    long joining =
-        after.learners().stream().filter(id -> !ledger.isAddedByOperator(id) && !replicaIds.contains(id)).count();
+    // A leader takes a learner that it has never reached for a read replica, so one may join in a replica's place.
+    long replicas = cluster.nodes().stream().filter(Node::isReadReplica).count();
+    long joining = after.learners().stream().filter(id -> !ledger.isAddedByOperator(id)).count() - replicas;
     if (joining > (hasRemovedVoter ? 0 : 1)) {
       cluster.found("one at a time", "the members change from " + before + " to " + after);
     }
@@ -90,11 +80,6 @@ public final class HealingJudge {
         cluster.found("no false alarm", node.name() + " is removed, although its data is intact");
       }
     }
-  }
-
-  private boolean isReadReplica(ClusterMember member) {
-    return cluster.nodes().stream()
-        .anyMatch(node -> node.isReadReplica() && node.config().advertised().peer().equals(member.peerUrls()));
   }
 
   public Meters metersOf(Node node) {
