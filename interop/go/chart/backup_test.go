@@ -58,8 +58,8 @@ func TestAContinuousBackupIsRestoredAfterTheLossOfAllVolumes(t *testing.T) {
 	withRelease(t, "kvorum", func(r *release) {
 		const values, store = fileBackup + ",backup.keySecretName=backup-key", "file:///backup/kvorum"
 		const keyFile = "--key-file=/etc/etcd/backup-key/key"
-		r.api.create(core+"/secrets", object{"metadata": object{"name": "backup-key"}, "stringData": object{"key": strings.Repeat("5a", 32)}})
-		r.api.create(core+"/persistentvolumeclaims", object{"metadata": object{"name": "shared"},
+		r.api.Create(core+"/secrets", object{"metadata": object{"name": "backup-key"}, "stringData": object{"key": strings.Repeat("5a", 32)}})
+		r.api.Create(core+"/persistentvolumeclaims", object{"metadata": object{"name": "shared"},
 			"spec": object{"accessModes": []string{"ReadWriteMany"}, "resources": object{"requests": object{"storage": "1Gi"}}}})
 		r.install(values)
 		r.awaitRollout(3)

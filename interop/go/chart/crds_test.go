@@ -43,7 +43,7 @@ func (a *apiServer) installCRDs() {
 		var definition object
 		must(a.t, yaml.Unmarshal(text, &definition))
 		definition["metadata"] = object{"name": crd.plural + "." + crd.group} // cert-manager's labels are templates
-		a.create("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition)
-		harness.Await(a.t, crd.plural, func() error { return a.call("GET", "/apis/"+crd.group+"/v1/"+crd.plural, nil, nil) })
+		a.Create("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition)
+		harness.Await(a.t, crd.plural, func() error { return a.Call("GET", "/apis/"+crd.group+"/v1/"+crd.plural, nil, nil) })
 	}
 }

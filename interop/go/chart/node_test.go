@@ -24,13 +24,13 @@ type node struct {
 }
 
 func startNode(api *apiServer) *node {
-	api.create("/api/v1/nodes", object{"metadata": object{"name": "node"}})
+	api.Create("/api/v1/nodes", object{"metadata": object{"name": "node"}})
 	return &node{api: api, names: startNameServer(api.t), claims: api.t.TempDir(), pods: map[string]*pod{}}
 }
 
 func (n *node) stop() {
 	for name, p := range n.pods {
-		logOnFailure(n.api.t, name, p.process)
+		p.process.LogOnFailure(n.api.t, name)
 		p.remove()
 	}
 }
@@ -73,7 +73,7 @@ func (n *node) start(m manifest) {
 		mounts = append(mounts, bind(dirs[mount.Name], mount.MountPath, mount.ReadOnly))
 	}
 	name := m.Metadata.Name
-	n.api.create(core+"/pods/"+name+"/binding", object{"metadata": object{"name": name}, "target": object{"name": "node"}})
+	n.api.Create(core+"/pods/"+name+"/binding", object{"metadata": object{"name": name}, "target": object{"name": "node"}})
 	n.started++
 	n.pods[name] = startPod(n.api, m, podNetwork+strconv.Itoa(1+n.started), mounts)
 }
@@ -84,7 +84,7 @@ func (n *node) prepare(v volume, group int) string {
 	dir := t.TempDir()
 	if v.PersistentVolumeClaim != nil {
 		var claim struct{ Metadata metadata }
-		err := n.api.call("GET", core+"/persistentvolumeclaims/"+v.PersistentVolumeClaim.ClaimName, nil, &claim)
+		err := n.api.Call("GET", core+"/persistentvolumeclaims/"+v.PersistentVolumeClaim.ClaimName, nil, &claim)
 		if err != nil || claim.Metadata.DeletionTimestamp != "" {
 			return ""
 		}

@@ -130,7 +130,7 @@ func TestScalingFromOneToFiveAndDownToThree(t *testing.T) {
 
 func (r *release) evict(ordinal int) error {
 	eviction := object{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": object{"name": r.podName(ordinal)}}
-	return r.api.call("POST", r.pod(ordinal).path()+"/eviction", eviction, nil)
+	return r.api.Call("POST", r.pod(ordinal).path()+"/eviction", eviction, nil)
 }
 
 // restartContainer waits for an expected exit, and starts the container again in the same pod.

@@ -72,7 +72,7 @@ func (p *pod) report(ready bool) {
 	if ready {
 		condition["status"] = "True"
 	}
-	p.api.patch(p.path()+"/status", object{"status": object{"phase": "Running", "podIP": p.ip, "conditions": []object{condition}}})
+	p.api.Patch(p.path()+"/status", object{"status": object{"phase": "Running", "podIP": p.ip, "conditions": []object{condition}}})
 }
 
 // sync reports the readiness. Where a kubelet would restart the container, the test fails.
@@ -97,7 +97,7 @@ func (p *pod) terminate() {
 		p.process.Signal(syscall.SIGTERM)
 		p.report(false)
 	case !p.process.Running():
-		p.api.delete(p.path() + "?gracePeriodSeconds=0")
+		p.api.Delete(p.path() + "?gracePeriodSeconds=0")
 	case time.Now().After(p.deadline):
 		p.api.t.Fatalf("%s has not stopped within its grace period", p.Metadata.Name)
 	}

@@ -32,11 +32,11 @@ func TestAfterTwoLostVolumesThePodsWaitForTheOperator(t *testing.T) {
 		}
 
 		r.step("the operator chooses pod 2")
-		r.api.patch(survivor.path(), object{"metadata": object{"annotations": object{"kvorum.dev/force-new-cluster": "true"}}})
+		r.api.Patch(survivor.path(), object{"metadata": object{"annotations": object{"kvorum.dev/force-new-cluster": "true"}}})
 		survivor.run("sh", "-c", "kill 1")
 		r.restartContainer(survivor)
 		r.awaitTrue("the survivor", func() bool { return survivor.ready })
-		r.api.delete(survivor.path())
+		r.api.Delete(survivor.path())
 		r.awaitRollout(3)
 		w.verifyStored()
 	})
@@ -72,7 +72,7 @@ func (r *release) restore(values string, command ...string) {
 	command = append(command, "--data-dir=/var/lib/etcd/restore-1", "--name=kvorum-0",
 		"--initial-advertise-peer-urls="+url, "--initial-cluster=kvorum-0="+url, "--initial-cluster-token=restore-1")
 	r.pod(0).run(append([]string{"etcdutl"}, command...)...)
-	succeeded(r.t, helm(r.t, r.api.kubeconfig, "uninstall", r.name))
+	succeeded(r.t, helm(r.t, r.api.Kubeconfig, "uninstall", r.name))
 	r.awaitTrue("the end of all pods", func() bool { return len(r.pods) == 0 })
 	r.install(values + ",persistence.directory=restore-1")
 	r.awaitRollout(3)

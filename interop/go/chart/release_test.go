@@ -39,7 +39,7 @@ func (r *release) step(what string) {
 
 // install also does the work of cert-manager.
 func (r *release) install(values string) {
-	succeeded(r.t, helm(r.t, r.api.kubeconfig, "install", r.name, chartDir(), "--set", values,
+	succeeded(r.t, helm(r.t, r.api.Kubeconfig, "install", r.name, chartDir(), "--set", values,
 		"--set", fmt.Sprintf("clusterDomain=%s,minReadySeconds=%.0f", clusterDomain, dnsCacheTime.Seconds())))
 	for _, certificate := range list[struct{ Spec certificateSpec }](r.api, inGroup("cert-manager.io")+"/certificates") {
 		r.createSecret(certificate.Spec)
@@ -47,11 +47,11 @@ func (r *release) install(values string) {
 }
 
 func (r *release) createSecret(spec certificateSpec) {
-	r.api.create(core+"/secrets", object{"metadata": object{"name": spec.SecretName}, "type": "kubernetes.io/tls", "data": r.ca.issue(spec)})
+	r.api.Create(core+"/secrets", object{"metadata": object{"name": spec.SecretName}, "type": "kubernetes.io/tls", "data": r.ca.issue(spec)})
 }
 
 func (r *release) upgrade(values string) harness.Outcome {
-	return helm(r.t, r.api.kubeconfig, "upgrade", r.name, chartDir(), "--reuse-values", "--set", values)
+	return helm(r.t, r.api.Kubeconfig, "upgrade", r.name, chartDir(), "--reuse-values", "--set", values)
 }
 
 type statefulSet struct {
@@ -71,13 +71,13 @@ func (r *release) pod(ordinal int) *pod { return r.pods[r.podName(ordinal)] }
 
 // deleteClaim takes effect when the pod is gone.
 func (r *release) deleteClaim(ordinal int) {
-	r.api.delete(core + "/persistentvolumeclaims/data-" + r.podName(ordinal))
+	r.api.Delete(core + "/persistentvolumeclaims/data-" + r.podName(ordinal))
 }
 
 // loseVolume kills a pod at the next sync. Its successor gets an empty volume.
 func (r *release) loseVolume(ordinal int) {
 	r.deleteClaim(ordinal)
-	r.api.delete(r.pod(ordinal).path() + "?gracePeriodSeconds=0")
+	r.api.Delete(r.pod(ordinal).path() + "?gracePeriodSeconds=0")
 }
 
 // await runs the node until the condition has no objection.

@@ -61,22 +61,12 @@ func sh(t *testing.T, script string, arguments ...string) string {
 	return succeeded(t, harness.Run(patience, "", nil, append([]string{"sh", "-euc", script, "sh"}, arguments...)...))
 }
 
-// program finds a program where .ci/install puts it, or else on the PATH.
-func program(t *testing.T, prefix, name string) string {
-	t.Helper()
-	if path, err := exec.LookPath(filepath.Join(harness.Root(), "build", prefix, "bin", name)); err == nil {
-		return path
-	}
-	harness.Needs(t, name)
-	return name
-}
-
 func chartDir() string { return filepath.Join(harness.Root(), "dist", "chart") }
 
 // helm runs Helm without the user's environment, which may name a real cluster.
 func helm(t *testing.T, kubeconfig string, words ...string) harness.Outcome {
 	t.Helper()
-	command := []string{"env", "-i", "PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir(), program(t, "helm", "helm"), "--kubeconfig=" + kubeconfig}
+	command := []string{"env", "-i", "PATH=" + os.Getenv("PATH"), "HOME=" + t.TempDir(), harness.Installed(t, "helm", "helm"), "--kubeconfig=" + kubeconfig}
 	return harness.Run(patience, "", nil, append(command, words...)...)
 }
 
@@ -91,8 +81,8 @@ ip address add "$1/24" dev pods; ip link set pods up`, nodeIP)
 		return
 	}
 	harness.NeedsNamespaces(t)
-	harness.Needs(t, "ip", "nsenter", "runc", "umoci", program(t, "helm", "helm"),
-		program(t, "kubernetes", "kube-apiserver"), program(t, "kubernetes", "kube-controller-manager"))
+	harness.Needs(t, "ip", "nsenter", "runc", "umoci", harness.Installed(t, "helm", "helm"),
+		harness.Installed(t, "kubernetes", "kube-apiserver"), harness.Installed(t, "kubernetes", "kube-controller-manager"))
 	child := exec.Command("unshare", "--net", "--pid", "--kill-child", "--mount-proc",
 		os.Args[0], "-test.run=^"+t.Name()+"$", "-test.timeout=20m")
 	child.Env = []string{

@@ -113,10 +113,10 @@ func TestKubernetesCreatesPodsForAllValuesAndOddNames(t *testing.T) {
 		api := startAPIServer(t)
 		names := []string{"true", "123", strings.Repeat("x", 45), oddName, oddName[:52] + "y"}
 		for _, name := range names {
-			succeeded(t, helm(t, api.kubeconfig, "install", name, chartDir(), allValues, "--set=readReplicas=7"))
+			succeeded(t, helm(t, api.Kubeconfig, "install", name, chartDir(), allValues, "--set=readReplicas=7"))
 		}
 		for _, set := range list[statefulSet](api, inGroup("apps")+"/statefulsets") {
-			harness.Await(t, "the last pod", func() error { return api.call("GET", core+"/pods/"+set.Metadata.Name+"-6", nil, nil) })
+			harness.Await(t, "the last pod", func() error { return api.Call("GET", core+"/pods/"+set.Metadata.Name+"-6", nil, nil) })
 		}
 		if monitors := list[object](api, inGroup("monitoring.coreos.com")+"/servicemonitors"); len(monitors) != 2*len(names) {
 			t.Errorf("%d releases have %d ServiceMonitors", len(names), len(monitors))

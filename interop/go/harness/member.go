@@ -283,6 +283,14 @@ func (p *Process) Output() string {
 	return string(content[p.logFrom:])
 }
 
+// LogOnFailure prints the end of the output if the test has failed.
+func (p *Process) LogOnFailure(tb testing.TB, name string) {
+	if tb.Failed() {
+		log := p.Output()
+		tb.Logf("end of the log of %s:\n%s", name, log[max(0, len(log)-deathLog):])
+	}
+}
+
 // AwaitLog waits until the process has written a text.
 func (p *Process) AwaitLog(text string, timeout time.Duration) error {
 	log, err := os.Open(p.logPath)

@@ -17,6 +17,17 @@ func Needs(tb testing.TB, programs ...string) {
 	}
 }
 
+// Installed finds a program where .ci/install puts it, below build/PREFIX, or else on the PATH.
+// It skips the test if there is none.
+func Installed(tb testing.TB, prefix, name string) string {
+	tb.Helper()
+	if path, err := exec.LookPath(filepath.Join(Root(), "build", prefix, "bin", name)); err == nil {
+		return path
+	}
+	Needs(tb, name)
+	return name
+}
+
 // Shared lists what matches a pattern in the optional folder ../shared beside
 // the repository, and skips the test if there is no such folder. The report of
 // a run knows the message.
