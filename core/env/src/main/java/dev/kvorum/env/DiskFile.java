@@ -23,6 +23,11 @@ public interface DiskFile extends ReadableFile, AutoCloseable {
     }
   }
 
+  /// Writes zeros that many small writes will replace.
+  default void writeZeros(long position, int length) throws IOException {
+    write(ByteBuffer.allocate(length), position);
+  }
+
   /// From where on the file is known to be zeros without being read: blocks that are reserved, and holes. Its size,
   /// where the file system does not tell.
   default long writtenSize() throws IOException {

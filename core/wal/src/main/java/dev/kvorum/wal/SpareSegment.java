@@ -3,24 +3,16 @@ package dev.kvorum.wal;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
 
 /// The next segment's file, made by a worker while the log loop still fills this one.
 ///
 /// Shared by two threads through one reference: a worker turns `EMPTY` into a file, the log loop takes the file. If the
-/// loop needs one before it is ready, it makes a plain one for itself under another name and does not wait.
+/// loop needs one before it is ready, it makes one for itself under another name and does not wait.
 final class SpareSegment {
-  private static final int ZEROS_BYTES = 1 << 20;
-
-  /// Synced in steps, so that the log's own syncs never queue behind 64 MB of zeros.
-  private static final long SYNC_EVERY_BYTES = 4 << 20;
-
-  /// A locked file of zeros, at `path` until it is renamed.
-  ///
-  /// @param zeroWritten whether its blocks were written, not only reserved
-  record Spare(Path path, DiskFile file, boolean zeroWritten) implements Slot {}
+  /// A locked file with reserved blocks, at `path` until it is renamed.
+  record Spare(Path path, DiskFile file) implements Slot {}
 
   private sealed interface Slot permits Spare, Mark {}
 
@@ -55,7 +47,7 @@ final class SpareSegment {
     }
     Slot made = Mark.EMPTY;
     try {
-      made = make(prepared++ % 2 + ".tmp", true);
+      made = make(prepared++ % 2 + ".tmp");
     } finally {
       if (!slot.compareAndSet(Mark.PREPARING, made) && made instanceof Spare late) {
         discard(late);
@@ -69,7 +61,7 @@ final class SpareSegment {
     if (found instanceof Spare spare && slot.compareAndSet(spare, Mark.EMPTY)) {
       return spare;
     }
-    return make("2.tmp", false);
+    return make("2.tmp");
   }
 
   /// On the log loop. A worker still preparing cleans up behind itself.
@@ -84,7 +76,7 @@ final class SpareSegment {
     disk.delete(spare.path());
   }
 
-  private Spare make(String name, boolean zeroWritten) throws IOException {
+  private Spare make(String name) throws IOException {
     Path path = directory.resolve(name);
     disk.delete(path);
     DiskFile file = disk.open(path, Disk.OpenMode.CREATE_NEW);
@@ -92,37 +84,13 @@ final class SpareSegment {
     try {
       Segment.lock(file);
       file.allocate(options.segmentBytes());
-      if (zeroWritten) {
-        writeZeros(file);
-      }
       made = true;
-      return new Spare(path, file, zeroWritten);
+      return new Spare(path, file);
     } finally {
       if (!made) {
         file.close();
         disk.delete(path);
       }
-    }
-  }
-
-  private void writeZeros(DiskFile file) throws IOException {
-    ByteBuffer zeros = ByteBuffer.allocateDirect(ZEROS_BYTES);
-    long synced = 0;
-    for (long at = 0; at < options.segmentBytes() && slot.get() != Mark.CLOSED; ) {
-      zeros.clear().limit((int) Math.min(ZEROS_BYTES, options.segmentBytes() - at));
-      int length = zeros.remaining();
-      file.write(zeros, at);
-      at += length;
-      if (at - synced >= SYNC_EVERY_BYTES || at == options.segmentBytes()) {
-        sync(file);
-        synced = at;
-      }
-    }
-  }
-
-  private void sync(DiskFile file) throws IOException {
-    if (!options.unsafeNoSync()) {
-      file.sync();
     }
   }
 

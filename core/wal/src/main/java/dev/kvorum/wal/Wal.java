@@ -29,7 +29,13 @@ import org.jspecify.annotations.Nullable;
 /// ```
 public final class Wal implements AutoCloseable {
   /// How far ahead of the tail the current segment is kept zero-written.
-  private static final long AHEAD_BYTES = 16 << 20;
+  private static final long AHEAD_BYTES = 2 << 20;
+
+  /// A sync into reserved blocks also writes the file's metadata, which is 4 to 16 KiB. Zeros ahead of the tail save
+  /// that, but double the bytes of the records.
+  private static final long SMALL_SYNC_BYTES_MAX = 8 << 10;
+
+  private static final int SYNCS_AVERAGED = 256;
 
   /// How near to the tail a write-ahead step may begin: what the log may write while the step waits for a worker. Less
   /// in small segments, a page at least.
@@ -71,6 +77,9 @@ public final class Wal implements AutoCloseable {
 
   /// In the tail segment.
   private long syncedTo;
+
+  /// A moving average.
+  private double bytesPerSync;
 
   private volatile SyncedExtent syncedExtent;
 
@@ -220,6 +229,7 @@ public final class Wal implements AutoCloseable {
   private void flushAndSync() throws IOException {
     writer.flush();
     sync(segments.getLast().file());
+    bytesPerSync += (writer.offset() - syncedTo - bytesPerSync) / SYNCS_AVERAGED;
     syncedTo = writer.offset();
     syncedExtent = extent();
     needsSync = false;
@@ -257,7 +267,7 @@ public final class Wal implements AutoCloseable {
       disk.syncDirectory(directory);
     }
     segments.addLast(new Segment(name, next.file()));
-    zeroWrittenTo = next.zeroWritten() ? options.segmentBytes() : 0;
+    zeroWrittenTo = 0;
     syncedTo = writer.offset();
     syncedExtent = extent();
     needsSync = false;
@@ -286,24 +296,28 @@ public final class Wal implements AutoCloseable {
   }
 
   /// Whether [#prepareNext] has work to do: the spare segment has been used up, and a quarter of the current one. This
-  /// keeps the zero-writing out of the start, where the spare may not be needed for days.
+  /// keeps its space free while the spare may not be needed for days.
   public boolean wantsNext() {
     return writer.offset() >= options.segmentBytes() / 4 && spare.isWanted();
   }
 
-  /// Makes the next segment's file ahead of its use: a segment of zeros, written and synced, so that later syncs need
-  /// no file system journal. For a worker thread; calls beyond the first in flight do nothing, nor do those after
-  /// [#close].
+  /// Makes the next segment's file ahead of its use. For a worker thread; calls beyond the first in flight do nothing,
+  /// nor do those after [#close].
   ///
   /// @throws IOException such as a full disk; the log itself is still well, and will try again when it needs the file
   public void prepareNext() throws IOException {
     spare.prepare();
   }
 
+  /// Whether the recent syncs were so small that [#writeAhead] saves more than it costs.
+  public boolean hasSmallSyncs() {
+    return bytesPerSync <= SMALL_SYNC_BYTES_MAX;
+  }
+
   /// A step of zero-writing the current segment ahead of its tail, or null when enough is written or a step is under
   /// way. Asked for on the log loop, run by any worker. What fails in it fails the log at its next sync.
   ///
-  /// @param bytesMax of one step; a mebibyte or a few
+  /// @param bytesMax of one step, which a sync of the log may have to wait for
   public @Nullable Runnable writeAhead(int bytesMax) {
     if (failure != null || closed || (writeAhead != null && !writeAhead.isSpent())) {
       return null;

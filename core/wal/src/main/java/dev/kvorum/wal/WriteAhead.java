@@ -3,7 +3,6 @@ package dev.kvorum.wal;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +22,6 @@ final class WriteAhead implements Runnable {
     FAILED,
     CALLED_OFF
   }
-
-  private static final int CHUNK_BYTES = 256 << 10;
 
   private final Disk disk;
   private final Path path;
@@ -49,7 +46,7 @@ final class WriteAhead implements Runnable {
     }
     State end = State.FAILED;
     try (DiskFile file = disk.open(path, Disk.OpenMode.WRITE)) {
-      writeZeros(file);
+      file.writeZeros(start, length);
       state.set(State.WRITTEN);
       if (sync) {
         file.sync();
@@ -59,13 +56,6 @@ final class WriteAhead implements Runnable {
       failure = e;
     } finally {
       state.set(end);
-    }
-  }
-
-  private void writeZeros(DiskFile file) throws IOException {
-    ByteBuffer zeros = ByteBuffer.allocateDirect(Math.min(length, CHUNK_BYTES));
-    for (long at = start; at < start + length; at += zeros.capacity()) {
-      file.write(zeros.clear().limit((int) Math.min(zeros.capacity(), start + length - at)), at);
     }
   }
 

@@ -340,7 +340,6 @@ class WalTest {
     save(wal, HardState.EMPTY, entries(1, 1, 1, 70_000));
     assertThat(disk.list(directory)).doesNotContain("0.tmp");
     assertThat(wal.wantsNext()).isFalse();
-    assertThat(wal.writeAhead(1 << 20)).isNull();
     wal.prepareNext();
     assertThat(disk.list(directory)).contains("1.tmp");
     wal.close();
@@ -389,6 +388,22 @@ class WalTest {
       }
     }
     assertThat(WalReading.read(disk, directory, WalSnapshot.EMPTY).entries()).isEqualTo(all);
+  }
+
+  @Test
+  void zerosAreWorthWritingOnlyWhileTheSyncsAreSmall() throws Exception {
+    try (Wal wal = Wal.create(new SimDisk(), directory, METADATA, new WalOptions(16 << 20, 64 << 10, false))) {
+      save(wal, HardState.EMPTY, entries(1, 1, 1, 1_000_000));
+      assertThat(wal.hasSmallSyncs()).as("one large sync").isTrue();
+      for (Entry entry : entries(1, 2, 500, 10_000)) {
+        save(wal, HardState.EMPTY, List.of(entry));
+      }
+      assertThat(wal.hasSmallSyncs()).isFalse();
+      for (Entry entry : entries(1, 502, 100, 300)) {
+        save(wal, HardState.EMPTY, List.of(entry));
+      }
+      assertThat(wal.hasSmallSyncs()).isTrue();
+    }
   }
 
   @Test

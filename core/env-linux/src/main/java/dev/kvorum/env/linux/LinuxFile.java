@@ -13,6 +13,7 @@ import java.nio.file.Path;
 final class LinuxFile implements DiskFile {
   private static final int NO_DESCRIPTOR = -1;
   private static final int ZEROS_BYTES = 1 << 20;
+  private static final ByteBuffer ZERO_PAGE = ByteBuffer.allocateDirect(4096).asReadOnlyBuffer();
   private static final long BACKGROUND_CLOSE_BYTES_MIN = 64 << 20;
 
   private final Path path;
@@ -50,6 +51,16 @@ final class LinuxFile implements DiskFile {
     }
   }
 
+  /// A large write makes Linux cache the file in large units. It would count a whole unit as written for each later
+  /// small write (`write_bytes` in `/proc/PID/io`).
+  @Override
+  public void writeZeros(long position, int length) throws IOException {
+    ByteBuffer zeros = ZERO_PAGE.duplicate();
+    for (int done = 0; done < length; done += zeros.capacity()) {
+      write(zeros.clear().limit(Math.min(zeros.capacity(), length - done)), position + done);
+    }
+  }
+
   @Override
   public long size() throws IOException {
     return channel.size();
@@ -75,10 +86,8 @@ final class LinuxFile implements DiskFile {
     if (Posix.allocate(descriptor(), size, path)) {
       return;
     }
-    ByteBuffer zeros = ByteBuffer.allocate(ZEROS_BYTES);
-    for (long at = channel.size(); at < size; ) {
-      zeros.clear().limit((int) Math.min(ZEROS_BYTES, size - at));
-      at += channel.write(zeros, at);
+    for (long at = channel.size(); at < size; at += ZEROS_BYTES) {
+      writeZeros(at, (int) Math.min(ZEROS_BYTES, size - at));
     }
   }
 

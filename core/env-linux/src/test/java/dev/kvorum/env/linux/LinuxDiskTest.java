@@ -47,25 +47,39 @@ class LinuxDiskTest extends LocalDiskContract {
   }
 
   @Test
+  void aSmallWriteOverZerosIsCountedAsOnePage() throws Exception {
+    try (DiskFile file = disk.open(directory.resolve("f"), Disk.OpenMode.CREATE_NEW)) {
+      file.writeZeros(0, 1 << 20);
+      file.sync();
+      long before = ioCounter("write_bytes");
+
+      file.write(ByteBuffer.allocate(100), 500_000);
+
+      assertThat(ioCounter("write_bytes") - before).isLessThanOrEqualTo(64 << 10); // the largest size of a page
+      assertThat(file.size()).isEqualTo(1 << 20);
+    }
+  }
+
+  @Test
   void aReadFromTheDevicePassesThePageCacheAndLeavesItAlone() throws Exception {
     assumeTrue(Files.getFileStore(directory).name().startsWith("/dev/"), "the file system has a device");
     try (DiskFile file = disk.open(directory.resolve("f"), Disk.OpenMode.CREATE_NEW)) {
       file.write(ByteBuffer.allocate(1 << 20), 0);
       file.sync();
-      long before = bytesReadFromDevices();
+      long before = ioCounter("read_bytes");
 
       assertThat(file.readFromDevice(ByteBuffer.allocate(1 << 20), 0)).isEqualTo(1 << 20);
 
-      assertThat(bytesReadFromDevices() - before).isGreaterThanOrEqualTo(1 << 20);
+      assertThat(ioCounter("read_bytes") - before).isGreaterThanOrEqualTo(1 << 20);
       try (DiskFile.Mapping map = file.map(1 << 20)) {
         assertThat(map.isAtHand(0, 1 << 20)).isTrue();
       }
     }
   }
 
-  private static long bytesReadFromDevices() throws IOException {
+  private static long ioCounter(String name) throws IOException {
     String counters = Files.readString(Path.of("/proc/thread-self/io"));
-    return Long.parseLong(counters.replaceAll("(?s).*\nread_bytes: (\\d+).*", "$1"));
+    return Long.parseLong(counters.replaceAll("(?s).*\n" + name + ": (\\d+).*", "$1"));
   }
 
   @Test

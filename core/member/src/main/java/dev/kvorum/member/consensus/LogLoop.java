@@ -33,7 +33,7 @@ public final class LogLoop {
   private static final long SLOW_SYNC_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// A worker writes zeros ahead of the WAL's tail in steps of this size.
-  private static final int WRITE_AHEAD_BYTES = 4 << 20;
+  private static final int WRITE_AHEAD_BYTES = 512 << 10;
 
   private final World world;
   private final Purge purge;
@@ -237,7 +237,7 @@ public final class LogLoop {
     if (preparing) {
       return;
     }
-    Runnable ahead = wal.writeAhead(WRITE_AHEAD_BYTES);
+    Runnable ahead = wal.hasSmallSyncs() ? wal.writeAhead(WRITE_AHEAD_BYTES) : null;
     if (ahead == null && !wal.wantsNext()) {
       return;
     }

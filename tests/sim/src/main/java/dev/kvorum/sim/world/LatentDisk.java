@@ -16,8 +16,6 @@ import java.util.SplittableRandom;
 /// during one ends the process there.
 public final class LatentDisk implements Disk {
 
-  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(1 << 20);
-
   private final SimDisk disk;
   private final SimHost host;
   private final Scheduler scheduler;
@@ -64,11 +62,6 @@ public final class LatentDisk implements Disk {
     void about(Deed deed);
 
     void did(Deed deed);
-  }
-
-  /// A log's next segment, being made: fresh, so it reads as zeros everywhere.
-  private boolean isSpareSegment(Path path) {
-    return host.isCurrent() && path.toString().endsWith(".tmp") && path.toString().contains("/wal/");
   }
 
   /// Disk work that may fail.
@@ -278,15 +271,6 @@ public final class LatentDisk implements Disk {
 
     @Override
     public void write(ByteBuffer src, long position) throws IOException {
-      boolean isLarge = src.remaining() >= ZEROS.capacity() / 8 && src.remaining() <= ZEROS.capacity();
-      if (isLarge && isSpareSegment(path()) && random.nextInt(16) > 0) {
-        ByteBuffer zeros = ZEROS.slice(0, src.remaining());
-        if (src.mismatch(zeros) < 0) {
-          scheduler.spend(src.remaining() / 2);
-          src.position(src.limit()); // skip zeros written to a new file, which took half of the simulator's time
-          return;
-        }
-      }
       change(new Deed("write", path(), position), src.remaining(), speed.writeNanos, () -> file.write(src, position));
     }
 
