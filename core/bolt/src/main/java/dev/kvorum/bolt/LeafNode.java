@@ -142,11 +142,16 @@ final class LeafNode extends Node {
       bytes += storedBytes(i);
     }
     right.reserve((int) Math.min(bytes * 2, 1 << 30));
+    moveTo(right, from);
+    return right;
+  }
+
+  /// Moves the elements from `from` on to the end of `right`.
+  void moveTo(LeafNode right, int from) {
     for (int i = from; i < count; i++) {
       right.appendRow(this, i);
     }
     removeRows(from, count);
-    return right;
   }
 
   @Override

@@ -200,6 +200,13 @@ abstract sealed class Node permits LeafNode, BranchNode {
     count -= to - from;
   }
 
+  /// Removes all elements, and keeps the arrays.
+  final void clear() {
+    removeRows(0, count);
+    dataEnd = 0;
+    garbage = 0;
+  }
+
   /// Appends bytes. @return where they lie. Moves the other elements' bytes if room is made by tidying up
   final int addData(byte[] source, int from, int length) {
     reserve(length);

@@ -108,18 +108,22 @@ final class Spill {
   }
 
   /// Writes the last leaf and what is appended to it. Whenever some pages have come together, all but the last go out.
+  /// Two nodes take turns, so that large values need no new memory.
   private void writeAppended(LeafNode last, Bucket.Pairs pairs, Bucket bucket, BranchNode above) throws IOException {
     LeafNode gathered = last;
+    LeafNode rest = new LeafNode();
     while (pairs.next()) {
       byte[] key = pairs.key();
       Invariant.check(
           gathered.count == 0 || gathered.compareKey(gathered.count - 1, key) < 0, "appended keys do not ascend");
       gathered.append(key, pairs.value(), 0);
       if (gathered.size > (long) Bucket.LEAF_PAGES_MAX * pageSize && gathered.count > WRITTEN_TOGETHER_MIN) {
-        int from = bucket.lastPieceOf(gathered);
-        LeafNode rest = gathered.splitOff(from);
-        writePieces(gathered, bucket.fillPercent, above);
+        LeafNode written = gathered;
+        written.moveTo(rest, bucket.lastPieceOf(written));
+        writePieces(written, bucket.fillPercent, above);
+        written.clear();
         gathered = rest;
+        rest = written;
       }
     }
     writePieces(gathered, bucket.fillPercent, above);
