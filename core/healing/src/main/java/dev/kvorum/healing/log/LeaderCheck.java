@@ -72,15 +72,18 @@ public final class LeaderCheck {
             .anyMatch(status -> status.getMembersList().stream().noneMatch(each -> each.getId() == local.memberId()));
   }
 
+  /// Before it is ready, a member may know no voters at all.
   private boolean mayEnd(ClusterHealth now) {
-    return !local.isReadReplica() && now.membership().voters().stream().allMatch(v -> isInOwnHistory(v.id(), now));
+    return !local.isReadReplica()
+        && now.isSelfHealthy()
+        && now.membership().voters().stream().allMatch(v -> isInOwnHistory(v.id(), now));
   }
 
   /// An older Kvorum does not tell its term.
   private boolean isInOwnHistory(long id, ClusterHealth now) {
     MemberStatus status = now.statuses().get(id);
     boolean hasOwnTerm = status == null || status.getTerm() == 0 || status.getTerm() == local.raft().term();
-    return now.isSelfHealthy() && (now.etcdMembers().contains(id) || (now.isHealthy(id) && hasOwnTerm));
+    return now.etcdMembers().contains(id) || (now.isHealthy(id) && hasOwnTerm);
   }
 
   /// The first message of a claim is delivered after the comparison.

@@ -170,6 +170,23 @@ class AutoJoinTest {
     assertThat(steps).contains(HealingStep.FOUNDED).doesNotContain(HealingStep.JOINED);
   }
 
+  /// A founder has such a database, and so has a disk snapshot from the first moments of a cluster.
+  @Test
+  void aMemberWhoseDatabaseHasNoMembersYetChecksItsLeader() {
+    Stage stage = new Stage(1, Scenarios.quiet(3, false, 1_000, 100, HealingStage.OPTIONS));
+    Cluster cluster = stage.cluster;
+    Node node = cluster.nodes().getFirst();
+    List<String> reasons = new ArrayList<>();
+    cluster.onHealingStep((reporter, event) -> reasons.add(reporter.name() + ": " + event.why()));
+    cluster.heal(cluster.nodes());
+    stage.scheduler.runUntil(() -> cluster.nodes().stream().allMatch(each -> each.member() != null), 20 * SECOND);
+    cluster.nodes().forEach(other -> cluster.network().cut(node.address(), other.address()));
+
+    stage.pass(10 * SECOND);
+
+    assertThat(reasons).anyMatch(why -> why.matches("m1: .* may not lead this member: its peer URL gives no answer"));
+  }
+
   /// One founder reaches too few members to finish the comparison that follows an ordinary founding (ADR 11).
   @Test
   void aFounderDoesNotHaltBecauseAnotherMemberDiffers() {
