@@ -14,6 +14,9 @@ public final class HashComparison {
   /// For the new revisions, and again for the history.
   private static final int SLICES_MAX = 8;
 
+  /// The pause between two slices is this part of the interval. Without it, a round delays requests on all members.
+  private static final int PAUSES_PER_INTERVAL = 256;
+
   private final MemberView local;
   private final MemberActions actions;
   private final StateHashes states;
@@ -47,7 +50,7 @@ public final class HashComparison {
     local.answer(SliceService.METHOD, service::answer);
     states.restart();
     if (intervalNanos > 0) {
-      new Confirmation(local, service, copies, this::newRound).start();
+      new Confirmation(local, service, copies, () -> new Round(local, service, this::report, 0)).start();
       local.loop().schedule(pauseNanos, this::beginRound);
     }
   }
@@ -65,10 +68,6 @@ public final class HashComparison {
     return guard.receiving(index);
   }
 
-  private Round newRound() {
-    return new Round(local, service, this::report);
-  }
-
   private void report(Mismatch mismatch) {
     if (mismatch.verdict() == Mismatch.Verdict.THIS_MEMBER_DIFFERS) {
       local.healingLog().report(HealingStep.HASH_MISMATCH, mismatch.why(), mismatch.verdict().next);
@@ -84,7 +83,7 @@ public final class HashComparison {
     } else if (local.state().membership().members().size() < 2) {
       local.loop().schedule(intervalNanos, this::beginRound);
     } else {
-      Round round = newRound();
+      Round round = new Round(local, service, this::report, intervalNanos / PAUSES_PER_INTERVAL);
       if (suspect == null) {
         compareNewRevisions(round);
       } else {

@@ -13,12 +13,15 @@ final class Round {
   private final MemberView local;
   private final SliceService service;
   private final Consumer<Mismatch> report;
+  private final long pauseNanos;
   private @Nullable RevisionRange suspect;
   private boolean hasReported;
   private boolean isUnanimous = true;
   private boolean hasConfirmed = true;
 
-  Round(MemberView local, SliceService service, Consumer<Mismatch> report) {
+  /// @param pauseNanos between two slices of a range
+  Round(MemberView local, SliceService service, Consumer<Mismatch> report, long pauseNanos) {
+    this.pauseNanos = pauseNanos;
     this.local = local;
     this.service = service;
     this.report = report;
@@ -47,7 +50,7 @@ final class Round {
           boolean isCompared = !result.agreeing().isEmpty() || !result.differing().isEmpty();
           RevisionRange rest = isCompared ? range.startingAt(result.range().to()) : range;
           if (isCompared && slicesMax > 1 && !rest.isEmpty()) {
-            compare(rest, slicesMax - 1, then);
+            local.loop().schedule(pauseNanos, () -> compare(rest, slicesMax - 1, then));
           } else {
             then.accept(rest);
           }
