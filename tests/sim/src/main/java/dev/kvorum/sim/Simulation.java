@@ -334,7 +334,7 @@ public final class Simulation {
       }
     }
     preferredMemberLeads(core);
-    if (random.nextInt(CUTS_ONE_IN) == 0 || core.stream().anyMatch(Node::isReadReplica)) {
+    if (scenario.preVote() && (random.nextInt(CUTS_ONE_IN) == 0 || core.stream().anyMatch(Node::isReadReplica))) {
       leadersLoseLinks(core);
     }
     if (scenario.extras().movesLeader()) {

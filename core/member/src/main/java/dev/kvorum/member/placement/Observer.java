@@ -127,6 +127,9 @@ final class Observer {
         || membership.members().stream().anyMatch(member -> monitor.reportOf(member.id()).getIsClusterMixed())) {
       all.add(Circumstance.MIXED_CLUSTER);
     }
+    if (!config.raft().preVote()) {
+      all.add(Circumstance.NO_PRE_VOTE);
+    }
     if (raftLoop.isSendingSnapshot()) {
       all.add(Circumstance.SENDING_SNAPSHOT);
     }

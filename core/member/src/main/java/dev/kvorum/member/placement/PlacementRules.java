@@ -28,6 +28,8 @@ record PlacementRules(
     MIXED_CLUSTER,
     /// A transfer would start the snapshot again.
     SENDING_SNAPSHOT,
+    /// A member with a cut link raises its term, and would depose each leader that reaches it.
+    NO_PRE_VOTE,
     CHOSEN_BY_OPERATOR,
     /// Leadership has recently left a slow disk, which may be that of the preferred member.
     AFTER_SLOW_DISK,
@@ -60,6 +62,9 @@ record PlacementRules(
   }
 
   private Optional<Decision> forCutLink() {
+    if (circumstances.contains(Circumstance.NO_PRE_VOTE) && !missedBy(leader).isEmpty()) {
+      return Optional.of(new Stay("it does not reach " + missedBy(leader) + ", but stays because of --pre-vote=false"));
+    }
     return best(voter -> isFit(voter) && compareReach(voter, leader) > 0)
         .map(target -> new Move(target.member(), Reason.CUT_LINK, "it did not reach " + missedBy(leader)));
   }

@@ -130,6 +130,16 @@ class PlacementRulesTest {
   }
 
   @Test
+  void withoutPreVoteACutLinkIsNotMasked() {
+    circumstances.add(Circumstance.NO_PRE_VOTE);
+    priorities.put(3L, 9L);
+    assertThat(settle(1)).isEqualTo(3);
+
+    pattern = bit(1, 2);
+    assertThat(settle(1)).isEqualTo(1);
+  }
+
+  @Test
   void anOperatorsChoiceBeatsAPriorityButNotACutLink() {
     circumstances.add(Circumstance.CHOSEN_BY_OPERATOR);
     priorities.put(2L, 9L);
