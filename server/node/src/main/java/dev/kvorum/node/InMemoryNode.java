@@ -10,7 +10,7 @@ import dev.kvorum.wal.WalOptions;
 public final class InMemoryNode {
   /// The backend quota. The caller must stay below it, for example by compacting: the quota is checked against the last
   /// commit, and the node fails if quick, large writes take the database beyond [#MAP_BYTES].
-  public static final long QUOTA_BYTES = 2 << 20;
+  public static final long QUOTA_BYTES = 4 << 20;
 
   private static final long MAP_BYTES = 2 * QUOTA_BYTES;
 

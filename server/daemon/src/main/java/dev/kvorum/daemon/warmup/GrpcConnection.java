@@ -25,7 +25,7 @@ import java.util.Set;
 /// timeout for each call, window updates and pings. The server then runs the code that real clients make it run.
 ///
 /// It counts responses and does not decode them. It ignores the server's flow-control windows, so the requests between
-/// two calls of [#awaitResponses] must be smaller than 16 KB together.
+/// two calls of [#awaitResponses] must be smaller than 32 KB together.
 final class GrpcConnection implements Closeable {
   private static final int WINDOW_BYTES = 1 << 24;
   private static final int PING_EVERY_BYTES = 16 * 1024;
@@ -97,10 +97,11 @@ final class GrpcConnection implements Closeable {
   }
 
   private void message(int stream, byte[] message, int flags) {
-    frame(5 + message.length, Http2FrameTypes.DATA, flags, stream)
-        .writeByte(0)
-        .writeInt(message.length)
-        .writeBytes(message);
+    ByteBuf rest = Unpooled.buffer(5 + message.length).writeByte(0).writeInt(message.length).writeBytes(message);
+    while (rest.isReadable()) {
+      int length = Math.min(rest.readableBytes(), Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE);
+      frame(length, Http2FrameTypes.DATA, length == rest.readableBytes() ? flags : 0, stream).writeBytes(rest, length);
+    }
   }
 
   private ByteBuf frame(int length, int type, int flags, int stream) {

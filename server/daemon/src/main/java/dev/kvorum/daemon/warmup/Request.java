@@ -13,6 +13,7 @@ import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.RequestOp;
 import dev.kvorum.api.etcdserverpb.TxnRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
+import dev.kvorum.api.etcdserverpb.WatchProgressRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 
 /// An encoded request of the [Workload], of a kind that Kubernetes and other clients send often.
@@ -54,18 +55,34 @@ record Request(String path, byte[] message) {
     return of("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(key(name)));
   }
 
-  /// Puts the key if it does not exist, and reads it otherwise.
+  static Request count() {
+    return of("KV/Range", RangeRequest.newBuilder().setKey(key("")).setRangeEnd(key("~")).setCountOnly(true));
+  }
+
+  /// Puts the key if it does not exist.
   static Request create(String name, int valueBytes) {
+    return compareOrGet(name, CompareResult.EQUAL, RequestOp.newBuilder().setRequestPut(putOf(name, valueBytes)));
+  }
+
+  /// Puts the key if it exists.
+  static Request update(String name, int valueBytes) {
+    return compareOrGet(name, CompareResult.GREATER, RequestOp.newBuilder().setRequestPut(putOf(name, valueBytes)));
+  }
+
+  static Request deleteIfPresent(String name) {
+    DeleteRangeRequest.Builder delete = DeleteRangeRequest.newBuilder().setKey(key(name));
+    return compareOrGet(name, CompareResult.GREATER, RequestOp.newBuilder().setRequestDeleteRange(delete));
+  }
+
+  /// The form of all writes of Kubernetes. It compares the key's revision with 0.
+  private static Request compareOrGet(String name, CompareResult result, RequestOp.Builder write) {
+    Compare.Builder compare =
+        Compare.newBuilder().setKey(key(name)).setTarget(Compare.CompareTarget.MOD).setResult(result).setModRevision(0);
     return of(
         "KV/Txn",
         TxnRequest.newBuilder()
-            .addCompare(
-                Compare.newBuilder()
-                    .setKey(key(name))
-                    .setTarget(Compare.CompareTarget.MOD)
-                    .setResult(CompareResult.EQUAL)
-                    .setModRevision(0))
-            .addSuccess(RequestOp.newBuilder().setRequestPut(putOf(name, valueBytes)))
+            .addCompare(compare)
+            .addSuccess(write)
             .addFailure(RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key(name)))));
   }
 
@@ -83,6 +100,10 @@ record Request(String path, byte[] message) {
                     .setKey(key(String.valueOf(first)))
                     .setRangeEnd(key(first + "~"))
                     .setPrevKv(true)));
+  }
+
+  static Request progress() {
+    return of("Watch/Watch", WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()));
   }
 
   static Request grantLease(long seconds) {

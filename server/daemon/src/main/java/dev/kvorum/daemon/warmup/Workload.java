@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// each member in turn, over connections that come and go.
 final class Workload implements Closeable {
   private static final int KEYS = 100;
+  private static final int POD_BYTES_MIN = 5_000;
+  private static final int POD_BYTES_MAX = 20_000;
   private static final int BATCH = 12;
   private static final int STEPS_PER_BATCH = 8;
   private static final int STEPS_PER_CONNECTION = 200;
@@ -21,6 +23,7 @@ final class Workload implements Closeable {
   private final Request renewal = Request.renewLease();
   private @Nullable GrpcConnection connection;
   private int renewals;
+  private int watch;
   private int steps;
   private int sent;
   /// The revision to which the next connection compacts, so that the database stays small.
@@ -37,16 +40,25 @@ final class Workload implements Closeable {
       int valueBytes = 20 + i * 6;
       mix.addAll(
           List.of(
-              Request.create(name, valueBytes), Request.put(name, valueBytes), Request.get(name, false),
+              Request.create(name, valueBytes), Request.update(name, valueBytes), Request.get(name, false),
               Request.put(name + "/status", 256), Request.get(name + "/status", i % 2 == 0)));
       switch (i % 10) {
         case 0 -> mix.add(Request.list(i + 1));
         case 1 -> mix.add(Request.putWithLease(name + "/event", valueBytes));
-        case 2, 3, 4 -> mix.add(Request.put(name, 8));
+        case 2, 3 -> mix.add(Request.put(name, 8));
+        case 4 -> mix.addAll(podLife(POD_BYTES_MIN + i * (POD_BYTES_MAX - POD_BYTES_MIN) / KEYS));
+        case 5 -> mix.add(Request.count());
+        case 6, 7 -> mix.add(Request.deleteIfPresent(name));
         default -> mix.add(Request.delete(name));
       }
     }
     return mix;
+  }
+
+  /// The second watch of a connection gets these events.
+  private static List<Request> podLife(int bytes) {
+    String name = "a-pod";
+    return List.of(Request.create(name, POD_BYTES_MIN), Request.update(name, bytes), Request.deleteIfPresent(name));
   }
 
   /// Sends one request or one batch, and waits for the responses. Returns the number of requests.
@@ -55,6 +67,7 @@ final class Workload implements Closeable {
     boolean isBatch = ++steps % STEPS_PER_BATCH == 0;
     if (isBatch) {
       current.send(renewals, renewal);
+      current.send(watch, Request.progress());
     }
     int count = isBatch ? BATCH : 1;
     for (int i = 0; i < count; i++) {
@@ -72,7 +85,7 @@ final class Workload implements Closeable {
     next.awaitResponses();
     revision = cluster.revision();
     next.openStream(Request.watch('1'));
-    next.openStream(Request.watch('a'));
+    watch = next.openStream(Request.watch('a'));
     renewals = next.openStream(renewal);
     return next;
   }
