@@ -209,8 +209,10 @@ exec_java() {
 # The start-up caches must hold no machine code: it would be for the processor of the build machine.
 portable_cache="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching"
 
-# Nothing of the JVM's own may reach stdout or stderr.
-jvm_options="-Xlog:disable -Xlog:all=off -XX:-PrintWarnings -XX:+DisplayVMOutputToStderr
+# Nothing of the JVM's own may reach stdout or stderr. The flight recorder takes "off" for the most detailed level, and
+# would format each event.
+jvm_options="-Xlog:disable -Xlog:all=off -Xlog:jfr+event=error,jfr+system+event=error:stderr
+  -XX:-PrintWarnings -XX:+DisplayVMOutputToStderr
   -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError $portable_cache
   --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
   -Dfile.encoding=UTF-8 -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8"
@@ -425,7 +427,8 @@ set_collector() {
     return
   fi
   # The heap grows a region at a time, and HeapTrimmer starts the concurrent cycles that shrink it again.
-  collector="-XX:+UseG1GC -XX:MaxGCPauseMillis=40 -XX:G1MixedGCCountTarget=64 -XX:G1HeapRegionSize=4m -XX:MaxNewSize=${young_kib}k
+  collector="-XX:+UseG1GC -XX:MaxGCPauseMillis=40 -XX:G1MixedGCCountTarget=64 -XX:G1HeapRegionSize=4m
+    -XX:NewSize=32m -XX:MaxNewSize=${young_kib}k
     -XX:InitialHeapSize=72m -XX:MinHeapSize=24m -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=50
     -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70 -XX:G1PeriodicGCInterval=300000
     -XX:+UnlockExperimentalVMOptions -XX:G1ExpandByPercentOfAvailable=0 -XX:GCTimeRatio=3

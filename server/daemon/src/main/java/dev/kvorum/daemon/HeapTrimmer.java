@@ -7,14 +7,14 @@ import java.util.concurrent.TimeUnit;
 /// G1 enlarges a heap that is far below its maximum whenever pauses take more than 1 % of the time, and shrinks it only
 /// at the end of a marking cycle. A busy member with few keys would therefore grow until it reached the maximum, and a
 /// member under light load would keep the heap of its busiest moment. This thread starts the cycles. They run
-/// concurrently with the member.
+/// concurrently with the member, but each has two pauses and leaves a small young generation. So a small heap is
+/// trimmed only when the member is nearly idle.
 final class HeapTrimmer {
   /// Set by the launcher together with `-XX:+ExplicitGCInvokesConcurrent`. Without that option, `System.gc()` is a
   /// full collection, which pauses the member.
   private static final String PROPERTY = "kvorum.heap.trim";
 
   private static final long CHECK_MILLIS = 1_000;
-  private static final long GROWTH_BYTES_MIN = 8 << 20;
 
   /// The rest between two cycles of a growing heap, as a multiple of the last cycle's duration.
   private static final int REST_FACTOR = 20;
@@ -22,14 +22,18 @@ final class HeapTrimmer {
   /// The same for a heap that does not grow.
   private static final int LONG_REST_FACTOR = 500;
 
-  /// Longer than the warm-up usually takes.
-  private static final long LONG_REST_NANOS_MIN = TimeUnit.SECONDS.toNanos(15);
+  private static final long LONG_REST_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
 
+  /// A request allocates about 10 KB.
+  private static final long IDLE_BYTES_PER_CHECK_MAX = 512 << 10;
+
+  private final long initialBytes;
   private long smallestBytes;
   private long bytesBeforeCycle;
   private long cycleNanos;
 
   HeapTrimmer(long heapBytes) {
+    this.initialBytes = heapBytes;
     this.smallestBytes = heapBytes;
   }
 
@@ -44,12 +48,19 @@ final class HeapTrimmer {
 
   private void run() {
     long restingSince = System.nanoTime();
+    long idleSince = restingSince;
+    long usedBytes = 0;
     try {
       while (true) {
         Thread.sleep(CHECK_MILLIS);
         long heapBytes = Runtime.getRuntime().totalMemory();
         long begun = System.nanoTime();
-        if (isDue(heapBytes, begun - restingSince)) {
+        long usedBefore = usedBytes;
+        usedBytes = heapBytes - Runtime.getRuntime().freeMemory();
+        if (usedBytes - usedBefore > IDLE_BYTES_PER_CHECK_MAX) {
+          idleSince = begun;
+        }
+        if (isDue(heapBytes, begun - restingSince, begun - idleSince)) {
           System.gc();
           restingSince = System.nanoTime();
           cycleEnded(heapBytes, Runtime.getRuntime().totalMemory(), restingSince - begun);
@@ -60,14 +71,18 @@ final class HeapTrimmer {
     }
   }
 
-  /// A cycle is due after a rest if the heap is a quarter larger than its smallest size since the last cycle. After a
-  /// long rest, it is due unless the last cycle found the heap at its present size.
-  boolean isDue(long heapBytes, long restedNanos) {
+  /// A cycle is due after a rest if the heap is a quarter larger than its initial size, and than its smallest size
+  /// since the last cycle. After a long rest, it is due for a large or idle heap, unless the last cycle found the heap
+  /// at its present size.
+  boolean isDue(long heapBytes, long restedNanos, long idleNanos) {
     smallestBytes = Math.min(smallestBytes, heapBytes);
-    if (heapBytes - smallestBytes >= Math.max(GROWTH_BYTES_MIN, smallestBytes / 4)) {
+    long baseBytes = Math.max(smallestBytes, initialBytes);
+    if (heapBytes - baseBytes >= baseBytes / 4) {
       return restedNanos >= REST_FACTOR * cycleNanos;
     }
-    return heapBytes != bytesBeforeCycle && restedNanos >= Math.max(LONG_REST_NANOS_MIN, LONG_REST_FACTOR * cycleNanos);
+    return heapBytes != bytesBeforeCycle
+        && restedNanos >= Math.max(LONG_REST_NANOS_MIN, LONG_REST_FACTOR * cycleNanos)
+        && (heapBytes > 2 * initialBytes || idleNanos >= LONG_REST_NANOS_MIN);
   }
 
   void cycleEnded(long bytesBefore, long bytesAfter, long tookNanos) {

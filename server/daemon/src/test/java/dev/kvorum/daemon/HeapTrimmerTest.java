@@ -8,39 +8,40 @@ class HeapTrimmerTest {
   private static final long MB = 1 << 20;
   private static final long SECOND = 1_000_000_000;
 
+  private final HeapTrimmer trimmer = new HeapTrimmer(72 * MB);
+
   @Test
-  void aCycleIsDueWhenTheHeapHasGrownByAQuarter() {
-    HeapTrimmer trimmer = new HeapTrimmer(400 * MB);
-    assertThat(trimmer.isDue(499 * MB, SECOND)).isFalse();
-    assertThat(trimmer.isDue(500 * MB, SECOND)).isTrue();
+  void aCycleIsDueWhenTheHeapHasGrownByAQuarterOfItsSmallestSize() {
+    trimmer.cycleEnded(500 * MB, 440 * MB, 0);
+    assertThat(trimmer.isDue(400 * MB, SECOND, 0)).isFalse();
+    assertThat(trimmer.isDue(499 * MB, SECOND, 0)).isFalse();
+    assertThat(trimmer.isDue(500 * MB, SECOND, 0)).isTrue();
   }
 
   @Test
-  void growthCountsFromTheSmallestSizeAndMustBeWorthACycle() {
-    HeapTrimmer trimmer = new HeapTrimmer(400 * MB);
-    assertThat(trimmer.isDue(16 * MB, SECOND)).isFalse();
-    assertThat(trimmer.isDue(20 * MB, SECOND)).isFalse();
-    assertThat(trimmer.isDue(24 * MB, SECOND)).isTrue();
+  void aBusyMemberGetsItsInitialHeapBackAndKeepsIt() {
+    trimmer.cycleEnded(72 * MB, 24 * MB, 0);
+    assertThat(trimmer.isDue(24 * MB, 3_600 * SECOND, 0)).isFalse();
+    assertThat(trimmer.isDue(88 * MB, 3_600 * SECOND, 0)).isFalse();
+    assertThat(trimmer.isDue(92 * MB, SECOND, 0)).isTrue();
   }
 
   @Test
   void aLongCycleIsFollowedByALongRest() {
-    HeapTrimmer trimmer = new HeapTrimmer(400 * MB);
     trimmer.cycleEnded(500 * MB, 400 * MB, 2 * SECOND);
-    assertThat(trimmer.isDue(500 * MB, 39 * SECOND)).isFalse();
-    assertThat(trimmer.isDue(500 * MB, 40 * SECOND)).isTrue();
-    assertThat(trimmer.isDue(400 * MB, 999 * SECOND)).isFalse();
-    assertThat(trimmer.isDue(400 * MB, 1_000 * SECOND)).isTrue();
+    assertThat(trimmer.isDue(500 * MB, 39 * SECOND, 0)).isFalse();
+    assertThat(trimmer.isDue(500 * MB, 40 * SECOND, 0)).isTrue();
+    assertThat(trimmer.isDue(400 * MB, 999 * SECOND, 0)).isFalse();
+    assertThat(trimmer.isDue(400 * MB, 1_000 * SECOND, 0)).isTrue();
   }
 
   @Test
-  void aHeapThatDoesNotGrowIsTrimmedUntilItStopsShrinking() {
-    HeapTrimmer trimmer = new HeapTrimmer(72 * MB);
-    assertThat(trimmer.isDue(72 * MB, 14 * SECOND)).isFalse();
-    assertThat(trimmer.isDue(72 * MB, 15 * SECOND)).isTrue();
+  void theHeapOfAnIdleMemberIsTrimmedUntilItStopsShrinking() {
+    assertThat(trimmer.isDue(72 * MB, 60 * SECOND, 9 * SECOND)).isFalse();
+    assertThat(trimmer.isDue(72 * MB, 60 * SECOND, 10 * SECOND)).isTrue();
     trimmer.cycleEnded(72 * MB, 32 * MB, SECOND / 100);
-    assertThat(trimmer.isDue(32 * MB, 15 * SECOND)).isTrue();
+    assertThat(trimmer.isDue(32 * MB, 10 * SECOND, 20 * SECOND)).isTrue();
     trimmer.cycleEnded(32 * MB, 32 * MB, SECOND / 100);
-    assertThat(trimmer.isDue(32 * MB, 3_600 * SECOND)).isFalse();
+    assertThat(trimmer.isDue(32 * MB, 3_600 * SECOND, 3_600 * SECOND)).isFalse();
   }
 }
