@@ -41,7 +41,17 @@ final class WatchEvent {
 
   /// Bytes of the records it holds.
   long heldBytes() {
-    return event.kv().length + (previous == null ? 0 : previous.length);
+    return recordBytes(previous);
+  }
+
+  private long recordBytes(byte @Nullable [] prev) {
+    return (long) event.kv().length + (prev == null ? 0 : prev.length);
+  }
+
+  /// The part of [#size] that [#writeTo] copies.
+  int copiedSize(boolean prevKv) {
+    long records = recordBytes(previousFor(prevKv));
+    return (int) (size(prevKv) - (records < LARGE_BYTES ? 0 : records));
   }
 
   /// Bytes of the response field that [#writeTo] writes.
@@ -66,7 +76,7 @@ final class WatchEvent {
   /// Writes it as one of the `events` of a response.
   void writeTo(ProtoWriter out, boolean prevKv) {
     byte[] prev = previousFor(prevKv);
-    if (event.kv().length + (prev == null ? 0 : prev.length) < LARGE_BYTES) {
+    if (recordBytes(prev) < LARGE_BYTES) {
       byte[] encoded = encoded(prev);
       out.bytesAlways(WatchResponse.EVENTS_FIELD_NUMBER, encoded, 0, encoded.length);
     } else {

@@ -17,7 +17,6 @@ final class WatchResponses {
 
   /// The gRPC clients of Java, Python and Rust refuse a message above 4 MiB by default.
   private static final int MERGED_BYTES_MAX = 1 << 20;
-  /// Larger values are probably spliced in by reference, not copied.
   private static final int FIRST_BUFFER_BYTES_MAX = 1 << 20;
   private static final Encoded NOTHING = Encoded.wrap(new byte[0]);
 
@@ -183,7 +182,7 @@ final class WatchResponses {
   private static Encoded encode(List<WatchEvent> events, boolean prevKv) {
     long size = 0;
     for (WatchEvent event : events) {
-      size += event.size(prevKv);
+      size += event.copiedSize(prevKv);
     }
     ProtoWriter out = new ProtoWriter((int) Math.min(size, FIRST_BUFFER_BYTES_MAX));
     for (WatchEvent event : events) {
