@@ -1,5 +1,8 @@
 package dev.kvorum.bench;
 
+import dev.kvorum.api.Pb;
+import dev.kvorum.api.ProtoReader;
+import dev.kvorum.api.WireFormatException;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.function.IntFunction;
@@ -15,6 +18,7 @@ final class Batch {
   private static final long TURN_NANOS = 5_000_000;
 
   private final IntFunction<Template> requests;
+  private final Answers answers;
   private final int count;
   private final ArrayDeque<Call> pausing = new ArrayDeque<>();
   private int next;
@@ -22,7 +26,14 @@ final class Batch {
   private int repeated;
   private String error = "";
 
-  private Batch(int count, IntFunction<Template> requests) {
+  /// Gets the revision in the header of each answer.
+  @FunctionalInterface
+  interface Answers {
+    void accept(int index, long revision);
+  }
+
+  private Batch(int count, IntFunction<Template> requests, Answers answers) {
+    this.answers = answers;
     this.count = count;
     this.requests = requests;
   }
@@ -32,7 +43,19 @@ final class Batch {
   static void run(
       Endpoint endpoint, int conns, int inflight, int count, long secondsMax, IntFunction<Template> requests)
       throws IOException {
-    Batch batch = new Batch(count, requests);
+    run(endpoint, conns, inflight, count, secondsMax, requests, (_, _) -> {});
+  }
+
+  static void run(
+      Endpoint endpoint,
+      int conns,
+      int inflight,
+      int count,
+      long secondsMax,
+      IntFunction<Template> requests,
+      Answers answers)
+      throws IOException {
+    Batch batch = new Batch(count, requests, answers);
     try (LoadLoop loop = new LoadLoop(endpoint)) {
       for (int i = 0; i < conns; i++) {
         Http2Connection connection = loop.connect();
@@ -68,7 +91,7 @@ final class Batch {
     private long againAtNanos;
 
     Call(Http2Connection connection) {
-      super(false);
+      super(true);
       this.connection = connection;
     }
 
@@ -87,8 +110,11 @@ final class Batch {
     }
 
     @Override
-    void onMessage(byte[] message, int length) {
-      // Only the status says whether the call succeeded.
+    void onMessage(byte[] message, int length) throws WireFormatException {
+      ProtoReader in = new ProtoReader(message, 0, length);
+      if (in.find(Pb.TxnResponse.HEADER)) { // the same field in every response
+        answers.accept(index, in.message().findNumber(Pb.ResponseHeader.REVISION));
+      }
     }
 
     @Override

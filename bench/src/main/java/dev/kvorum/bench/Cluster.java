@@ -10,8 +10,6 @@ import java.util.stream.Collectors;
 
 /// Several members on this machine that are one cluster. The clients connect to its leader.
 final class Cluster implements Server {
-  private static final String STATUS = "/etcdserverpb.Maintenance/Status";
-
   private final String label;
   private final Path binary;
   private final List<ServerProcess> members = new ArrayList<>();
@@ -37,6 +35,12 @@ final class Cluster implements Server {
     setInitialCluster();
   }
 
+  /// The same, and this process connects with the certificate, too.
+  void useMutualTls(Certificates certificates) {
+    useMutualTls(certificates.directory());
+    members.forEach(member -> member.connectWith(certificates.client()));
+  }
+
   Path binary() {
     return binary;
   }
@@ -53,6 +57,11 @@ final class Cluster implements Server {
   @Override
   public int port() {
     return members.getFirst().port();
+  }
+
+  @Override
+  public Endpoint endpoint() {
+    return leader().endpoint();
   }
 
   @Override
@@ -96,9 +105,9 @@ final class Cluster implements Server {
   }
 
   static StatusResponse status(ServerProcess member) throws IOException {
-    try (LoadLoop loop = new LoadLoop(member.port())) {
+    try (LoadLoop loop = new LoadLoop(member.endpoint())) {
       byte[] request = StatusRequest.getDefaultInstance().toByteArray();
-      return StatusResponse.parseFrom(loop.call(loop.connect(), STATUS, request));
+      return StatusResponse.parseFrom(loop.call(loop.connect(), Maintenance.STATUS, request));
     }
   }
 

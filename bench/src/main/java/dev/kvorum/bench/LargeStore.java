@@ -1,24 +1,18 @@
 package dev.kvorum.bench;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
-import dev.kvorum.api.etcdserverpb.CompactionRequest;
-import dev.kvorum.api.etcdserverpb.DefragmentRequest;
 import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.api.etcdserverpb.RequestOp;
-import dev.kvorum.api.etcdserverpb.StatusRequest;
-import dev.kvorum.api.etcdserverpb.StatusResponse;
 import dev.kvorum.api.etcdserverpb.TxnRequest;
 import java.io.IOException;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// The requests that fill and maintain the store of a [Large] row. They all go to one member.
+/// The requests that fill the store of a [Large] row. They all go to one member.
 final class LargeStore {
   static final Keys KEYS = Keys.REGISTRY;
 
@@ -47,7 +41,7 @@ final class LargeStore {
     put(options.keys(), 1);
     RangeRequest all =
         RangeRequest.newBuilder().setKey(KEYS.first()).setRangeEnd(KEYS.end()).setCountOnly(true).build();
-    long count = RangeResponse.parseFrom(call(Template.RANGE, all)).getCount();
+    long count = RangeResponse.parseFrom(new Maintenance(server).call(Template.RANGE, all)).getCount();
     if (count != options.keys()) {
       throw new IOException("the store has " + count + " keys instead of " + options.keys());
     }
@@ -86,30 +80,5 @@ final class LargeStore {
       txn.addSuccess(RequestOp.newBuilder().setRequestPut(put.setLease(isLeased ? key / keysPerLease + 1 : 0)));
     }
     return Template.fixed(Template.TXN, txn.build());
-  }
-
-  /// Compacts at the current revision, and returns when this member has finished.
-  void compact() throws IOException {
-    long revision = status().getHeader().getRevision();
-    call("/etcdserverpb.KV/Compact", CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
-  }
-
-  void defragment() throws IOException {
-    call("/etcdserverpb.Maintenance/Defragment", DefragmentRequest.getDefaultInstance());
-  }
-
-  /// Each election raises it.
-  long term() throws IOException {
-    return status().getRaftTerm();
-  }
-
-  private StatusResponse status() throws IOException {
-    return StatusResponse.parseFrom(call("/etcdserverpb.Maintenance/Status", StatusRequest.getDefaultInstance()));
-  }
-
-  private byte[] call(String path, MessageLite request) throws IOException {
-    try (LoadLoop loop = new LoadLoop(server.port())) {
-      return loop.call(loop.connect(), path, request.toByteArray(), TimeUnit.SECONDS.toNanos(WORK_SECONDS_MAX));
-    }
   }
 }

@@ -38,7 +38,8 @@ final class LargeValuesRound {
       cluster.follower().stop();
     }
     LargeStore store = new LargeStore(options, cluster.leader());
-    long firstTerm = store.term();
+    Maintenance leader = new Maintenance(cluster.leader());
+    long firstTerm = leader.term();
     double slowest;
     long failed;
     Template put = Template.put(PUT_VALUE_BYTES);
@@ -48,15 +49,15 @@ final class LargeValuesRound {
       double idle = puts.during(figures, cluster, "nothing", 0, () -> Thread.sleep(IDLE_MILLIS));
       slowest = puts.during(figures, cluster, "the load", idle, () -> load(store));
       figures.add("the leader's file", "MB", cluster.leader().dbBytes() / 1e6);
-      slowest = Math.max(slowest, puts.during(figures, cluster, "a compaction", idle, store::compact));
-      slowest = Math.max(slowest, puts.during(figures, cluster, "a defragmentation", idle, store::defragment));
+      slowest = Math.max(slowest, puts.during(figures, cluster, "a compaction", idle, leader::compact));
+      slowest = Math.max(slowest, puts.during(figures, cluster, "a defragmentation", idle, leader::defragment));
       if (hasSpare) {
         SteadyPuts.Work start = cluster.follower()::start;
         slowest = Math.max(slowest, puts.during(figures, cluster, "a follower's return", idle, start));
       }
       failed = figures.failedPuts();
     }
-    long elections = store.term() - firstTerm;
+    long elections = leader.term() - firstTerm;
     figures.add("elections", "count", (double) elections);
     if (cluster.label().equals("ours") && (elections > 0 || failed > 0 || slowest >= P99_MILLIS_MAX)) {
       throw new IOException(

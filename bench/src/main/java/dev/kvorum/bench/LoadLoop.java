@@ -15,8 +15,10 @@ import java.util.function.BooleanSupplier;
 ///
 /// That thread is the caller of [#run].
 final class LoadLoop implements AutoCloseable {
+  /// A shorter [#turn] polls, which costs processor time.
+  static final long SELECT_NANOS_MIN = 1_500_000;
+
   private static final long CALL_NANOS_MAX = 30_000_000_000L;
-  private static final long SELECT_NANOS_MIN = 1_500_000;
   private static final long POLL_NANOS = 50_000;
 
   private final Endpoint endpoint;
@@ -39,7 +41,12 @@ final class LoadLoop implements AutoCloseable {
   }
 
   Http2Connection connect(int windowBytes) throws IOException {
-    Http2Connection connection = new Http2Connection(endpoint, selector, windowBytes);
+    return connect(endpoint, windowBytes);
+  }
+
+  /// To another member than the loop's own.
+  Http2Connection connect(Endpoint member, int windowBytes) throws IOException {
+    Http2Connection connection = new Http2Connection(member, selector, windowBytes);
     connections.add(connection);
     return connection;
   }

@@ -37,7 +37,7 @@ record Options(
 
   static final String USAGE =
       """
-      usage: bench/run ROW[,ROW...]|steady|crowd|neighbours|cold|million|heartbeat|laggard|list-storm [options]
+      usage: bench/run ROW[,ROW...]|steady|crowd|neighbours|cold|million|kubernetes|laggard|list-storm [options]
              bench/run pauses|restart|large-values|healing|backup|inspect|failover|replica|etcdctl [options]
              bench/run page --against PATH
 
@@ -107,16 +107,13 @@ record Options(
         --rounds N         runs per server, in turns (default 3)
         --parts LIST       of start,reads,during (default all; start,reads above 2000000 keys)
 
-      heartbeat: the highest rate of compare-and-puts, as of the leases of many Kubernetes nodes, at which their p99
-      stays below 50 ms and five watchers of all keys at most a second behind
+      kubernetes: the largest number of nodes at which the p99 of writes and of watch delivery stay below 100 ms
 
-        --members N        of each cluster (default 3)
-        --keys N           number of keys (default 130000)
-        --value-size N     bytes per value (default 256)
-        --rate N           of the warm-up, and the first one tried, per second (default 1000)
-        --at N             no search: one trial at this rate
-        --seconds N        for which a rate has to hold (default 15)
-        --rounds N         searches per cluster, in turns (default 1)
+        --nodes N          no search: one trial with so many nodes
+        --from N           nodes of the first trial of a search (default 1000)
+        --warmup N         unmeasured seconds before each trial (default 8; with --nodes, 30)
+        --seconds N        of each trial (default 20)
+        --rounds N         runs per cluster, in turns (default 1)
 
       replica: the leader's CPU time under puts, with and without watchers on a read replica
 

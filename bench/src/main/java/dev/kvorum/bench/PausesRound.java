@@ -29,19 +29,20 @@ final class PausesRound {
     }
     cluster.start();
     LargeStore store = new LargeStore(options, cluster.leader());
-    long firstTerm = store.term();
+    Maintenance leader = new Maintenance(cluster.leader());
+    long firstTerm = leader.term();
     long begun = System.nanoTime();
     store.load();
     figures.add("load", "s", (System.nanoTime() - begun) / 1e9);
-    long loadedTerm = store.term();
+    long loadedTerm = leader.term();
     report("load", loadedTerm - firstTerm);
 
     Template put = Template.put(LargeStore.KEYS, options.valueBytes());
     try (SteadyPuts puts =
         new SteadyPuts(cluster.port(), 10, options.rate(), put, random -> random.nextInt(options.keys()))) {
-      puts.during(figures, cluster, "compactions", 0, () -> compactRepeatedly(store));
+      puts.during(figures, cluster, "compactions", 0, () -> compactRepeatedly(leader));
     }
-    long elections = store.term() - loadedTerm;
+    long elections = leader.term() - loadedTerm;
     PauseLog.Pauses pauses = report("compactions", elections);
     figures.add("the leader's memory without mapped files", "MB", cluster.leader().anonymousBytes() / 1e6);
     if (cluster.label().equals("ours")) {
@@ -50,7 +51,7 @@ final class PausesRound {
   }
 
   /// A compaction begins when the one before has ended, and a tenth of the time has passed since that one began.
-  private void compactRepeatedly(LargeStore store) throws IOException, InterruptedException {
+  private void compactRepeatedly(Maintenance leader) throws IOException, InterruptedException {
     long end = System.nanoTime() + options.seconds() * 1_000_000_000L;
     long next = System.nanoTime();
     int count = 0;
@@ -58,7 +59,7 @@ final class PausesRound {
       next += options.seconds() * 100_000_000L;
       Thread.sleep(Math.max(100, (next - System.nanoTime()) / 1_000_000));
       next = System.nanoTime();
-      store.compact();
+      leader.compact();
       count++;
     }
     figures.add("compactions finished", "count", count);

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /// One measured server, Kvorum or etcd: a [Node] of the rig in a directory of its own. It is alone, unless it is told
@@ -88,12 +89,17 @@ final class ServerProcess implements Server {
     return node.clientUrl();
   }
 
-  /// Before the first start: clients and peers must use TLS and present a certificate. Only a [GoClient] can then
-  /// connect. It writes the files into this directory.
+  /// Before the first start: clients and peers must use TLS and present a certificate. A [GoClient] or
+  /// [Certificates] writes the files into this directory.
   void useMutualTls(Path certificates) {
     node.useClientTls().usePeerTls();
     requireCertificates("--", certificates);
     requireCertificates("--peer-", certificates);
+  }
+
+  /// The clients of this process use this context, which has the certificate for [#useMutualTls].
+  void connectWith(SSLContext tls) {
+    endpoint = new Endpoint(port(), tls, "");
   }
 
   /// Before the first start: a second client port, with mutual TLS as in [#useMutualTls]. Returns its URL.
@@ -174,7 +180,9 @@ final class ServerProcess implements Server {
   public void start() throws IOException, InterruptedException {
     launch();
     awaitHealthy();
-    endpoint = protection.endpoint(port(), !hasUsers);
+    if (!protection.equals(Protection.NONE)) {
+      endpoint = protection.endpoint(port(), !hasUsers);
+    }
     hasUsers = true;
   }
 
@@ -212,7 +220,7 @@ final class ServerProcess implements Server {
       if (System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(secondsMax)) {
         throw new IOException(label + " was not ready within " + secondsMax + " s:\n" + logTail());
       }
-      Thread.sleep(2);
+      Thread.sleep(endpoint.tls() == null ? 2 : 100); // each TLS handshake slows down the start
     }
     readySeconds = (System.nanoTime() - begun) / 1e9;
   }
@@ -232,9 +240,8 @@ final class ServerProcess implements Server {
   private Socket connected() throws IOException {
     Socket socket = new Socket();
     socket.connect(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port()), 1_000);
-    return protection.tls()
-        ? TrustAll.context().getSocketFactory().createSocket(socket, "127.0.0.1", port(), true)
-        : socket;
+    SSLContext tls = protection.tls() ? TrustAll.context() : endpoint.tls();
+    return tls == null ? socket : tls.getSocketFactory().createSocket(socket, "127.0.0.1", port(), true);
   }
 
   @Override

@@ -77,12 +77,9 @@ final class Template {
     return put;
   }
 
-  static Template txn(int valueBytes) {
-    return txn(Keys.PLAIN, valueBytes);
-  }
-
   /// Compares the key's version in a way that always holds, then puts it.
-  static Template txn(Keys keys, int valueBytes) {
+  static Template txn(int valueBytes) {
+    Keys keys = Keys.PLAIN;
     return new Template(
         TXN,
         keys,

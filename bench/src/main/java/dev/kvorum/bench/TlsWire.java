@@ -30,6 +30,7 @@ final class TlsWire implements Wire {
     engine.setUseClientMode(true);
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setApplicationProtocols(new String[] {"h2"});
+    parameters.setCipherSuites(new String[] {"TLS_AES_128_GCM_SHA256"}); // a Go client's first choice
     engine.setSSLParameters(parameters);
   }
 

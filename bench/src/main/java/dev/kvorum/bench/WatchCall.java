@@ -6,13 +6,12 @@ import dev.kvorum.api.WireFormatException;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 
-/// One watcher of one key or of many: counts events, and takes their time from the stamp in the value.
+/// One watcher of one key: counts events, and takes their time from the stamp in the value.
 final class WatchCall extends GrpcStream {
   static final String PATH = "/etcdserverpb.Watch/Watch";
 
   private final Meter meter;
   private boolean created;
-  private long revision;
 
   WatchCall(Meter meter) {
     super(true);
@@ -24,14 +23,7 @@ final class WatchCall extends GrpcStream {
   }
 
   void start(Http2Connection connection, int key) {
-    start(connection, WatchCreateRequest.newBuilder().setKey(Template.key(key)).build());
-  }
-
-  void startOnAll(Http2Connection connection, Keys keys) {
-    start(connection, WatchCreateRequest.newBuilder().setKey(keys.first()).setRangeEnd(keys.end()).build());
-  }
-
-  private void start(Http2Connection connection, WatchCreateRequest create) {
+    WatchCreateRequest create = WatchCreateRequest.newBuilder().setKey(Template.key(key)).build();
     byte[] request = Template.framed(WatchRequest.newBuilder().setCreateRequest(create).build().toByteArray());
     connection.open(this, PATH);
     connection.send(this, request, request.length, false);
@@ -39,11 +31,6 @@ final class WatchCall extends GrpcStream {
 
   boolean isCreated() {
     return created;
-  }
-
-  /// Of the last event that it has heard.
-  long revision() {
-    return revision;
   }
 
   @Override
@@ -75,9 +62,7 @@ final class WatchCall extends GrpcStream {
 
   private void onKeyValue(byte[] message, ProtoReader in) throws WireFormatException {
     for (int field = in.next(); field != 0; field = in.next()) {
-      if (field == Pb.KeyValue.MOD_REVISION) {
-        revision = in.number();
-      } else if (field == Pb.KeyValue.VALUE) {
+      if (field == Pb.KeyValue.VALUE) {
         int outer = in.enter();
         if (in.limit() - in.position() >= Template.STAMP_BYTES) {
           meter.record(System.nanoTime() - Template.readStamp(message, in.position()));
