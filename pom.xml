@@ -358,6 +358,18 @@
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>
+        <artifactId>js-yaml</artifactId>
+        <version>4.3.1</version>
+        <exclusions>
+          <exclusion>
+            <!-- only for its command line -->
+            <groupId>org.webjars.npm</groupId>
+            <artifactId>argparse</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
         <artifactId>preact</artifactId>
         <version>10.26.4</version>
         <!-- The later WebJars, up to 10.28.0, have CVE-2026-22028. -->
@@ -366,6 +378,12 @@
         <groupId>org.webjars.npm</groupId>
         <artifactId>uplot</artifactId>
         <version>1.6.30</version>
+      </dependency>
+      <dependency>
+        <!-- The console takes Kubernetes' schemas from it. None of its classes is shipped. -->
+        <groupId>io.kubernetes</groupId>
+        <artifactId>client-java-proto</artifactId>
+        <version>27.0.1</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

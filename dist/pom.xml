@@ -64,6 +64,11 @@
     </dependency>
     <dependency>
       <groupId>org.webjars.npm</groupId>
+      <artifactId>js-yaml</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
       <artifactId>preact</artifactId>
       <scope>provided</scope>
     </dependency>
@@ -71,6 +76,18 @@
       <groupId>org.webjars.npm</groupId>
       <artifactId>uplot</artifactId>
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.kubernetes</groupId>
+      <artifactId>client-java-proto</artifactId>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <!-- the archive has only its schemas -->
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 

@@ -15,6 +15,14 @@
     <webjar.directory>^META-INF/resources/webjars/([^/]+)/[^/]+/</webjar.directory>
   </properties>
 
+  <dependencies>
+    <dependency>
+      <groupId>io.kubernetes</groupId>
+      <artifactId>client-java-proto</artifactId>
+      <scope>provided</scope>
+    </dependency>
+  </dependencies>
+
   <build>
     <resources>
       <resource>
@@ -60,6 +68,17 @@
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.webjars.npm</groupId>
+                  <artifactId>js-yaml</artifactId>
+                  <includes>**/js-yaml/*/LICENSE,**/dist/js-yaml.mjs</includes>
+                  <fileMappers>
+                    <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                      <pattern>${webjar.directory}</pattern>
+                      <replacement>$1/</replacement>
+                    </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                  </fileMappers>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.webjars.npm</groupId>
                   <artifactId>preact</artifactId>
                   <includes>**/preact/*/LICENSE,**/dist/preact.module.js,**/dist/hooks.module.js</includes>
                   <fileMappers>
@@ -83,6 +102,31 @@
               </artifactItems>
               <outputDirectory>${project.build.outputDirectory}/dev/kvorum/console/lib</outputDirectory>
               <overWriteReleases>true</overWriteReleases>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>kubernetes-schemas</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>false</skip>
+              <executable>java</executable>
+              <classpathScope>compile</classpathScope>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>src/build/KubernetesSchemas.java</argument>
+                <argument>${project.build.outputDirectory}/dev/kvorum/console/lib/client-java-proto/schemas.js</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>

@@ -29,7 +29,7 @@ class NoticesTest {
   private static final Set<String> NEED_NO_FILE = Set.of("Apache-2.0", "MIT-0");
 
   private static final Pattern ROW = Pattern.compile("^(\\S+):(\\S+):(\\S+) \\| (.+) \\| ", Pattern.MULTILINE);
-  private static final Pattern WEB_JAR = Pattern.compile("dev/kvorum/console/lib/([^/]+)/.+");
+  private static final Pattern CONSOLE_LIBRARY = Pattern.compile("dev/kvorum/console/lib/([^/]+)/.+");
 
   @TempDir static Path home;
 
@@ -70,9 +70,10 @@ class NoticesTest {
     Set<String> bundled = new TreeSet<>();
     for (String jar : List.of("kvorum.jar", "kvorum-s3.jar", "etcdctl.jar")) {
       for (String entry : entries(home.resolve("lib").resolve(jar))) {
-        Matcher webJar = WEB_JAR.matcher(entry);
-        if (webJar.matches()) {
-          bundled.add("org.webjars.npm:" + webJar.group(1));
+        Matcher library = CONSOLE_LIBRARY.matcher(entry);
+        if (library.matches()) {
+          String artifact = library.group(1);
+          bundled.add((artifact.equals("client-java-proto") ? "io.kubernetes:" : "org.webjars.npm:") + artifact);
         } else if (entry.endsWith(".class") && !entry.startsWith("dev/kvorum/")) {
           bundled.add(entry);
         }

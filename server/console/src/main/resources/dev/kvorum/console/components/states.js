@@ -28,7 +28,7 @@ export function notice(tone, ...content) {
   );
 }
 
-function skeleton() {
+export function skeleton() {
   return div(
     { class: 'skeleton', role: 'status', 'aria-busy': true, 'aria-label': 'Loading' },
     div(''),

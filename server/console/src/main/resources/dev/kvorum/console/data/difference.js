@@ -128,6 +128,14 @@ function splitLines(text) {
 }
 
 /**
+ * @param {string} before
+ * @param {string} after
+ */
+export function compareTexts(before, after) {
+  return compareLines(splitLines(before), splitLines(after));
+}
+
+/**
  * A unified difference of bounded size. JSON is indented first, unless only its white space has changed.
  * @param {Bytes} before
  * @param {Bytes} after
@@ -142,8 +150,8 @@ export function compareValues(before, after) {
     const oldJson = indentJson(oldText);
     const newJson = indentJson(newText);
     if (oldJson !== newJson) {
-      return compareLines(splitLines(oldJson), splitLines(newJson));
+      return compareTexts(oldJson, newJson);
     }
   }
-  return compareLines(splitLines(oldText), splitLines(newText));
+  return compareTexts(oldText, newText);
 }

@@ -1,38 +1,40 @@
-const PROTOBUF_MAGIC = 'k8s\0';
+import { readFields } from './protobuf.js';
+
+/** A `runtime.Unknown` follows it, with the `TypeMeta` in field 1 and the object in field 2. */
+export const PROTOBUF_MAGIC = 'k8s\0';
 const MAX_FIELDS = 64;
-const VARINT = 0;
-const LENGTH_DELIMITED = 2;
 
 /**
- * Returns a length-delimited field of a protobuf message, or no bytes if it is absent or the message is malformed.
+ * Returns a length-delimited field near the start of a message, or no bytes if it is absent or malformed.
  * @param {Bytes} message
- * @param {number} number
+ * @param {number} wanted
  */
-function protoField(message, number) {
-  let position = 0;
-  const readVarint = () => {
-    let value = 0;
-    for (let shift = 0; shift < 70 && position < message.length; shift += 7) {
-      const byte = message.charCodeAt(position++);
-      value += (byte & 0x7f) * 2 ** shift;
-      if (byte < 0x80) {
+function protoField(message, wanted) {
+  let count = 0;
+  try {
+    for (const [number, value] of readFields(message)) {
+      if (number === wanted && typeof value === 'string') {
         return value;
+      } else if (++count === MAX_FIELDS) {
+        break;
       }
     }
-    return NaN;
-  };
-  for (let i = 0; i < MAX_FIELDS; i++) {
-    const tag = readVarint();
-    const length = readVarint();
-    if (tag === number * 8 + LENGTH_DELIMITED) {
-      return message.slice(position, position + length);
-    } else if (tag % 8 === LENGTH_DELIMITED) {
-      position += length;
-    } else if (tag % 8 !== VARINT) {
-      break;
-    }
+  } catch {
+    // The fields before the malformed one have been searched.
   }
   return '';
+}
+
+/**
+ * The provider and the key of a value that Kubernetes has encrypted. Null for any other value.
+ * @param {Bytes} value
+ */
+export function encryptionOf(value) {
+  if (!value.startsWith('k8s:enc:')) {
+    return null;
+  }
+  const [, , provider = '', version = '', keyName = ''] = value.slice(0, 200).split(':');
+  return { provider: `${provider} ${version}`, keyName };
 }
 
 /**
@@ -41,14 +43,13 @@ function protoField(message, number) {
  * @returns {Record<string, Bytes> | null}
  */
 export function describeKubernetes(value) {
-  if (value.startsWith('k8s:enc:')) {
-    const [, , provider = '', , keyName = ''] = value.slice(0, 200).split(':');
-    return { Kubernetes: 'Encrypted object', Provider: provider, 'Key name': keyName };
+  const encryption = encryptionOf(value);
+  if (encryption) {
+    return { Kubernetes: 'Encrypted object', Provider: encryption.provider, 'Key name': encryption.keyName };
   }
   if (!value.startsWith(PROTOBUF_MAGIC)) {
     return null;
   }
-  // runtime.Unknown has the TypeMeta and the object, whose first field is its ObjectMeta.
   const envelope = value.slice(PROTOBUF_MAGIC.length);
   const type = protoField(envelope, 1);
   const metadata = protoField(protoField(envelope, 2), 1);
@@ -58,4 +59,38 @@ export function describeKubernetes(value) {
     Namespace: protoField(metadata, 3),
     Name: protoField(metadata, 1),
   };
+}
+
+/**
+ * The kind of a Kubernetes object in protobuf or JSON. It is empty if it is malformed, and null for any other value.
+ * @param {Bytes} value
+ * @returns {string | null}
+ */
+export function kindOf(value) {
+  if (value.startsWith(PROTOBUF_MAGIC)) {
+    return protoField(protoField(value.slice(PROTOBUF_MAGIC.length), 1), 2);
+  }
+  try {
+    const { apiVersion, kind, metadata } = JSON.parse(value);
+    return apiVersion && metadata && typeof kind === 'string' ? kind : null;
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * Whether Kubernetes would store a Secret at this key, with any `--etcd-prefix`.
+ * @param {Bytes} key
+ */
+export function isSecretKey(key) {
+  return /\/secrets\/[^/]+\/[^/]+$/.test(key);
+}
+
+/**
+ * The key identifies a Secret whose kind is malformed.
+ * @param {Bytes} key
+ * @param {Bytes} value
+ */
+export function isSecret(key, value) {
+  return kindOf(value) === 'Secret' || (isSecretKey(key) && /^(k8s\0|\{"(kind|apiVersion)")/.test(value));
 }

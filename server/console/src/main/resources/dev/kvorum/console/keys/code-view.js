@@ -9,6 +9,7 @@ const PAGE_LINES = 500;
 const PAGE_LENGTH = 24_000;
 const HIDDEN_RUN = new RegExp(`((?:(?!\\t)${INVISIBLE.source})+)`, 'u');
 const JSON_LINE = /^(\s*)("(?:[^"\\]|\\.)*"(?=: ))?(: )?(.*?)(,?)$/s;
+const YAML_LINE = /^([ -]*)(\S+(?=:(?: |$)))?(.*)$/s;
 
 /**
  * Shows invisible characters as marked escapes.
@@ -41,6 +42,12 @@ function colourJson(line) {
   return [indent, name && bdi('json-name', visibleText(name)), colon, bdi(kind, visibleText(value)), comma];
 }
 
+/** @param {string} line */
+function colourYaml(line) {
+  const [, indent, name, rest = ''] = YAML_LINE.exec(line) ?? [];
+  return [indent, name && bdi('json-name', visibleText(name)), visibleText(rest)];
+}
+
 /**
  * A page ends with a line, unless one line is longer than a page.
  * @param {string} text
@@ -62,13 +69,14 @@ function paginate(text) {
   return pages;
 }
 
-/** @param {{ text: string, hasColours: boolean }} props */
-export function TextView({ text, hasColours }) {
+/** @param {{ text: string, format: string }} props */
+export function TextView({ text, format }) {
   const pages = useMemo(() => paginate(text), [text]);
   const { page, pager } = usePages(pages.length);
   const rows = useMemo(() => {
     const { lines = [], firstLine = 1 } = pages[page] ?? {};
-    return lines.map((line, index) => codeLine(firstLine + index, hasColours ? colourJson(line) : visibleText(line)));
+    const show = format === 'json' ? colourJson : format === 'yaml' ? colourYaml : visibleText;
+    return lines.map((line, index) => codeLine(firstLine + index, show(line)));
   }, [pages, page]);
   return fragment(pager, codeBlock('Content', rows));
 }

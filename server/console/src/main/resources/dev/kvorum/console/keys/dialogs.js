@@ -62,7 +62,7 @@ export function confirmRevert(key, current, target) {
       onSubmit: () => replaceSeen(key, target.value, current),
     },
     p('', 'This writes the old value as a new version of ', keyText(key), '.'),
-    div('card', h(DiffView, { before: current?.value ?? '', after: target.value })),
+    div('card', h(DiffView, { name: key, before: current?.value ?? '', after: target.value })),
     target.lease !== current?.lease &&
       notice(
         'warning',

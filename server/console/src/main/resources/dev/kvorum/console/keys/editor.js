@@ -7,9 +7,12 @@ import { button, div, form, p, span, strong } from '../components/elements.js';
 import { submitHandler } from '../components/form.js';
 import { notice } from '../components/states.js';
 import { showToast } from '../components/toast.js';
+import { asText } from '../data/bytes.js';
+import { PROTOBUF_MAGIC } from '../data/kubernetes.js';
 import { refreshAll, useAction } from '../state/query.js';
 import { DiffView } from './diff-view.js';
 import { dropIfUnmodified, isModified, setDraft } from './drafts.js';
+import { hiddenSecret, useSecret } from './objects.js';
 import { ValueInput, requireBytes } from './value-input.js';
 
 /** @import { Draft } from './drafts.js' */
@@ -19,12 +22,17 @@ export function Editor({ name, draft, current, onClose }) {
   const { start, isBusy, error } = useAction();
   // The version that the conflict shows. Overwriting replaces this version only, and never a later one.
   const [conflict, setConflict] = useState(/** @type {{ theirs: Entry | null } | null} */ (null));
+  const { isHidden } = useSecret(name, [draft.base?.value ?? '']);
 
   useLayoutEffect(() => () => dropIfUnmodified(name), []);
 
   /** @param {Entry | null} expected */
   async function save(expected) {
-    if (await writeIfUnchanged(name, requireBytes(draft), expected?.revision ?? ABSENT)) {
+    const value = requireBytes(draft);
+    if (expected?.value.startsWith(PROTOBUF_MAGIC) && asText(value) !== null) {
+      throw new Error('Text cannot replace an object that Kubernetes has stored as protobuf. Change it with kubectl.');
+    }
+    if (await writeIfUnchanged(name, value, expected?.revision ?? ABSENT)) {
       showToast('Saved');
       onClose();
     } else {
@@ -56,13 +64,16 @@ export function Editor({ name, draft, current, onClose }) {
     { class: 'stack', onKeyDown, onSubmit: submitHandler(() => start(() => save(draft.base))) },
     conflict
       ? h(Conflict, {
+          name,
           base: draft.base,
           theirs: conflict.theirs,
           onOverwrite: () => start(() => save(conflict.theirs)),
           onDiscard: onClose,
         })
       : isOutdated && notice('warning', 'Another client has changed this key. “Save” will show you that change first.'),
-    h(ValueInput, { draft, onChange: (content) => setDraft(name, { ...draft, ...content }) }),
+    isHidden
+      ? div('card', hiddenSecret(name))
+      : h(ValueInput, { draft, onChange: (content) => setDraft(name, { ...draft, ...content }) }),
     error && notice('critical', error.message),
     !conflict &&
       div(
@@ -74,8 +85,11 @@ export function Editor({ name, draft, current, onClose }) {
   );
 }
 
-/** @param {{ base: Entry | null, theirs: Entry | null, onOverwrite: () => void, onDiscard: () => void }} props */
-function Conflict({ base, theirs, onOverwrite, onDiscard }) {
+/**
+ * @param {{ name: Bytes, base: Entry | null, theirs: Entry | null, onOverwrite: () => void,
+ *   onDiscard: () => void }} props
+ */
+function Conflict({ name, base, theirs, onOverwrite, onDiscard }) {
   const ref = useRef(/** @type {HTMLDivElement | null} */ (null));
   useLayoutEffect(() => ref.current?.focus(), [theirs]);
   const change = theirs
@@ -85,7 +99,7 @@ function Conflict({ base, theirs, onOverwrite, onDiscard }) {
   return div(
     { ref, class: 'conflict card', tabIndex: -1 },
     notice('warning', strong('', 'Not saved. '), change),
-    theirs && h(DiffView, { before: base?.value ?? '', after: theirs.value }),
+    theirs && h(DiffView, { name, before: base?.value ?? '', after: theirs.value }),
     div(
       'pager end',
       textButton('Discard my changes', onDiscard),

@@ -133,7 +133,7 @@ function VersionView({ name, current, isEditable, revision }) {
         p('muted', 'The version before is compacted, so this is the whole value.'),
       mode === 'value' && after
         ? h(ValueView, { name, value: after.value })
-        : div('card', h(DiffView, { before: from?.value ?? '', after: to?.value ?? '' })),
+        : div('card', h(DiffView, { name, before: from?.value ?? '', after: to?.value ?? '' })),
     );
   });
 }

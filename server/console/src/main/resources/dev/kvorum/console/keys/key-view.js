@@ -19,6 +19,7 @@ import { confirmDeleteKey } from './dialogs.js';
 import { drafts, newDraft, setDraft } from './drafts.js';
 import { Editor } from './editor.js';
 import { KeyHistory } from './history.js';
+import { shownSecret } from './objects.js';
 import { ValueView } from './value-view.js';
 
 const TABS = { '': 'Value', history: 'History' };
@@ -57,6 +58,7 @@ function ReadableKey({ name, params }) {
       heading.current?.focus();
     }
   }, [isAbsent]);
+  useLayoutEffect(() => () => shownSecret.set(null), []);
 
   /** @param {Entry | null} entry */
   function edit(entry) {

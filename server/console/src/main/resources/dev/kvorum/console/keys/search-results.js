@@ -5,6 +5,7 @@ import { cursorPager, useCursor } from '../components/paging.js';
 import { emptyState, whenLoaded } from '../components/states.js';
 import { escapeKey, fromBase64, parseKey, printable, shortKey } from '../data/bytes.js';
 import { amount, formatCount, plural } from '../data/format.js';
+import { isSecretKey } from '../data/kubernetes.js';
 import { useQuery } from '../state/query.js';
 import { selectionUrl } from './address.js';
 
@@ -64,12 +65,14 @@ function highlighted(bytes, { match_start: start = 0, match_end: end = 0 }) {
  */
 function result(match, params) {
   const key = fromBase64(match.key);
-  const excerpt = fromBase64(match.excerpt).replace(/[\t\r\n]/g, ' ');
+  const excerpt = isSecretKey(key)
+    ? 'Hidden, because this can be a Kubernetes Secret'
+    : highlighted(fromBase64(match.excerpt).replace(/[\t\r\n]/g, ' '), match);
   return li(
     '',
     a(
       { href: selectionUrl({ key }), 'aria-current': key === params.key },
-      params.values ? [keyText(key), div('muted', highlighted(excerpt, match))] : highlighted(key, match),
+      params.values ? [keyText(key), div('muted', excerpt)] : highlighted(key, match),
     ),
   );
 }

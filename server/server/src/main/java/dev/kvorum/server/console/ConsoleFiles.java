@@ -8,10 +8,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the console's files from the class path, each at its first request. Thread-safe.
+/// Reads the console's files from the class path when they are requested. Thread-safe.
 final class ConsoleFiles {
   private static final String DIRECTORY = "dev/kvorum/console/";
   private static final int NAME_LENGTH_MAX = 200;
+
+  /// Larger files, such as Kubernetes' schemas, are read for each request and take no memory in between.
+  private static final int CACHED_BYTES_MAX = 64 * 1024;
 
   /// No segment is empty or starts with a dot. So a name stays within the directory, and a file has only one name.
   private static final Pattern NAME = Pattern.compile("([\\w@][\\w.-]*/)*\\w[\\w.-]*");
@@ -41,7 +44,7 @@ final class ConsoleFiles {
     }
     try (InputStream in = url.openStream()) {
       ConsoleFile file = ConsoleFile.of(contentType, in.readAllBytes());
-      if (!url.getProtocol().equals("file")) {
+      if (!url.getProtocol().equals("file") && file.content().length <= CACHED_BYTES_MAX) {
         cache.put(name, file);
       }
       return file;
