@@ -352,21 +352,22 @@ public final class Backend implements AutoCloseable {
     }
     try (WriteTx tx = bolt.bolt().beginWrite()) {
       failpoints.reachDisk(Failpoint.COMPACT_AFTER_ACQUIRED_BATCH_TX_LOCK);
+      long deletedBefore = sweep.deleted();
       if (sweep.step(tx, keep, scanMax)) {
-        commitBetween(tx, Failpoint.COMPACT_BEFORE_COMMIT_BATCH, Failpoint.COMPACT_AFTER_COMMIT_BATCH);
+        failpoints.reachDisk(Failpoint.COMPACT_BEFORE_COMMIT_BATCH);
+        if (sweep.deleted() > deletedBefore) { // most steps find only live keys
+          tx.commit();
+        }
+        failpoints.reachDisk(Failpoint.COMPACT_AFTER_COMMIT_BATCH);
       } else if (sweep.isFinished()) {
-        commitBetween(tx, Failpoint.COMPACT_BEFORE_SET_FINISHED, Failpoint.COMPACT_AFTER_SET_FINISHED);
+        failpoints.reachDisk(Failpoint.COMPACT_BEFORE_SET_FINISHED);
+        tx.commit();
+        failpoints.reachDisk(Failpoint.COMPACT_AFTER_SET_FINISHED);
       } else {
         tx.commit();
       }
     }
     return commitOf(null);
-  }
-
-  private void commitBetween(WriteTx tx, Failpoint before, Failpoint after) throws IOException {
-    failpoints.reachDisk(before);
-    tx.commit();
-    failpoints.reachDisk(after);
   }
 
   Failpoints failpoints() {

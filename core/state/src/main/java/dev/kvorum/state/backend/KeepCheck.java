@@ -4,7 +4,8 @@ package dev.kvorum.state.backend;
 @FunctionalInterface
 public interface KeepCheck {
   /// @param record the stored `mvccpb.KeyValue`, which names the key the revision belongs to
-  boolean isKept(byte[] record, long main, int sub);
+  /// @param length of the record, which can be shorter than its array
+  boolean isKept(byte[] record, int length, long main, int sub);
 
   /// Whether any revision is kept at all. Asked at most once, and only when the first revision met was not.
   default boolean keepsAnything() {

@@ -26,16 +26,16 @@ public final class RevisionHasher {
   /// @param key 17 bytes, or 18 for a tombstone
   public void add(byte[] key, int keyLength, byte[] record, KeepCheck keep) {
     long main = RevisionKey.main(key);
-    boolean kept = main <= compactRev && keep.isKept(record, main, RevisionKey.sub(key));
-    add(key, keyLength, record, keep, kept);
+    boolean kept = main <= compactRev && keep.isKept(record, record.length, main, RevisionKey.sub(key));
+    add(key, keyLength, record, record.length, keep, kept);
   }
 
   /// Like the other for a caller that has asked already.
-  void add(byte[] key, int keyLength, byte[] record, KeepCheck keep, boolean kept) {
+  void add(byte[] key, int keyLength, byte[] record, int length, KeepCheck keep, boolean kept) {
     long main = RevisionKey.main(key);
     if (main <= rev && (main > compactRev || kept || leavesNothingOut(keep))) {
       keepsSome |= kept;
-      update(key, keyLength, record, main);
+      update(key, keyLength, record, length, main);
     }
   }
 
@@ -48,12 +48,12 @@ public final class RevisionHasher {
     return keepsNone;
   }
 
-  private void update(byte[] key, int keyLength, byte[] record, long main) {
+  private void update(byte[] key, int keyLength, byte[] record, int length, long main) {
     if (main == compactRev && keyLength == RevisionKey.TOMBSTONE_SIZE) {
       return;
     }
     crc.update(key, 0, keyLength);
-    crc.update(record);
+    crc.update(record, 0, length);
   }
 
   /// Unsigned.

@@ -34,6 +34,7 @@ public final class RevisionSweep {
     Bucket keys = BatchWriter.bucket(tx, BucketName.KEY);
     keys.fillPercent(BatchWriter.ASCENDING_FILL);
     Cursor cursor = keys.cursor();
+    byte[] record = new byte[0]; // reused, because a sweep reads the whole database
     int scanned = 0;
     long bytes = 0;
     boolean isFull = false;
@@ -45,11 +46,15 @@ public final class RevisionSweep {
         break;
       }
       int sub = RevisionKey.sub(key);
-      byte[] record = cursor.value();
-      bytes += record.length;
+      int recordLength = cursor.valueLength();
+      if (record.length < recordLength) {
+        record = new byte[recordLength];
+      }
+      cursor.copyValue(record, 0);
+      bytes += recordLength;
       isFull = ++scanned == scanMax || bytes >= STEP_BYTES_MAX;
-      boolean kept = keep.isKept(record, main, sub);
-      hasher.add(key, length, record, keep, kept);
+      boolean kept = keep.isKept(record, recordLength, main, sub);
+      hasher.add(key, length, record, recordLength, keep, kept);
       RevisionKey.write(next, main, sub + 1);
       if (!kept) {
         cursor.delete();

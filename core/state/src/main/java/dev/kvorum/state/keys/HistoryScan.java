@@ -61,7 +61,7 @@ public record HistoryScan(Revision from, Revision to, long compactRevision, int 
   private static boolean isInForce(RevisionReader row, KeepCheck keep) {
     try {
       // A restore marks a bumped revision with an empty record, which belongs to no key.
-      return row.record().length > 0 && keep.isKept(row.record(), row.main(), row.sub());
+      return row.record().length > 0 && keep.isKept(row.record(), row.record().length, row.main(), row.sub());
     } catch (InvariantViolation malformed) {
       return true; // so that the damage shows as a difference
     }

@@ -72,8 +72,8 @@ final class IndexView {
   KeepCheck keepCheck(long rev, boolean withTombstones) {
     return new KeepCheck() {
       @Override
-      public boolean isKept(byte[] record, long main, int sub) {
-        KeyEntry entry = find(StoredKv.keyOf(record));
+      public boolean isKept(byte[] record, int length, long main, int sub) {
+        KeyEntry entry = find(StoredKv.keyOf(record, length));
         return entry != null && entry.isKept(main, sub, rev, withTombstones);
       }
 

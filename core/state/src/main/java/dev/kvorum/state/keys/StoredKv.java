@@ -176,7 +176,11 @@ public final class StoredKv {
 
   /// The key of a record, as [#decode] finds it: the last, should it be there twice.
   static byte[] keyOf(byte[] record) {
-    ProtoReader in = new ProtoReader(record);
+    return keyOf(record, record.length);
+  }
+
+  static byte[] keyOf(byte[] record, int length) {
+    ProtoReader in = new ProtoReader(record, 0, length);
     byte[] key = NONE;
     try {
       while (in.find(Pb.KeyValue.KEY)) {

@@ -128,7 +128,7 @@ class DefragmentationTest {
   private void deleteMost() throws IOException {
     RevisionSweep sweep = new RevisionSweep(-1, main);
     while (!sweep.isFinished()) {
-      BackendCommit commit = backend.compact(sweep, (record, revision, sub) -> revision % 100 == 0, 100);
+      BackendCommit commit = backend.compact(sweep, (_, _, revision, _) -> revision % 100 == 0, 100);
       assertThat(commit).isNotNull();
       backend.committed(commit);
     }
@@ -252,14 +252,25 @@ class DefragmentationTest {
   }
 
   @Test
+  void aStepOfACompactionThatDeletesNothingWritesNothing() throws IOException {
+    byte[] before = Files.readAllBytes(file);
+
+    BackendCommit commit = backend.compact(new RevisionSweep(-1, main), (_, _, _, _) -> true, 10);
+
+    assertThat(commit).isNotNull();
+    backend.committed(commit);
+    assertThat(Files.readAllBytes(file)).isEqualTo(before);
+  }
+
+  @Test
   void compactionWaitsUntilTheCopyIsDone() throws IOException {
     RevisionSweep sweep = new RevisionSweep(-1, main);
     Defragmentation copying = backend.beginDefragmentation();
     copying.step(10, 1 << 20);
-    assertThat(backend.compact(sweep, (record, revision, sub) -> true, 10)).isNull();
+    assertThat(backend.compact(sweep, (_, _, _, _) -> true, 10)).isNull();
     assertThatThrownBy(() -> backend.beginDefragmentation()).isInstanceOf(InvariantViolation.class);
     copying.close();
-    BackendCommit commit = backend.compact(sweep, (record, revision, sub) -> true, 10);
+    BackendCommit commit = backend.compact(sweep, (_, _, _, _) -> true, 10);
     assertThat(commit).isNotNull();
     backend.committed(commit);
   }
