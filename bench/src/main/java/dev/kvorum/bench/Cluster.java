@@ -3,6 +3,7 @@ package dev.kvorum.bench;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,6 +110,10 @@ final class Cluster implements Server {
       byte[] request = StatusRequest.getDefaultInstance().toByteArray();
       return StatusResponse.parseFrom(loop.call(loop.connect(), Maintenance.STATUS, request));
     }
+  }
+
+  long freeDiskBytes() throws IOException {
+    return Files.getFileStore(leader().directory()).getUsableSpace();
   }
 
   long revision() throws IOException {

@@ -9,15 +9,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
-/// Reads all [Keys#REGISTRY] keys of an idle server, in pages.
+/// Reads many keys of an idle server, in pages.
 final class KeyScan {
   private static final int PAGE_KEYS = 5_000;
 
   private KeyScan() {}
 
+  /// All [Keys#REGISTRY] keys.
   static void forEach(Server server, Consumer<KeyValue> action) throws IOException {
-    RangeRequest.Builder request =
-        RangeRequest.newBuilder().setKey(Keys.REGISTRY.first()).setRangeEnd(Keys.REGISTRY.end()).setLimit(PAGE_KEYS);
+    RangeRequest.Builder all = RangeRequest.newBuilder().setKey(Keys.REGISTRY.first()).setRangeEnd(Keys.REGISTRY.end());
+    forEach(server, all.setLimit(PAGE_KEYS).build(), action);
+  }
+
+  static void forEach(Server server, RangeRequest firstPage, Consumer<KeyValue> action) throws IOException {
+    RangeRequest.Builder request = firstPage.toBuilder();
     try (LoadLoop loop = new LoadLoop(server.endpoint())) {
       Http2Connection connection = loop.connect();
       while (true) {

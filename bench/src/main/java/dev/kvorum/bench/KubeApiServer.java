@@ -54,10 +54,9 @@ final class KubeApiServer {
     KubeResource[] written = KubeResource.values();
     for (int i = 0; i < WATCHES; i++) {
       String prefix = i < written.length ? written[i].prefix() : KubeResource.prefixOf("idle-" + i);
-      Http2Connection connection = loop.connect(member, Http2Connection.USUAL_WINDOW_BYTES);
-      KubeWatch watch = new KubeWatch(connection, prefix, revision, results);
+      KubeWatch watch = new KubeWatch(prefix, revision, results);
       watches.put(prefix, watch);
-      watch.start();
+      watch.start(loop.connect(member, Http2Connection.USUAL_WINDOW_BYTES));
     }
     compactor = loop.connect(member, Http2Connection.USUAL_WINDOW_BYTES);
     eventLease = LeaseGrantResponse.parseFrom(loop.call(compactor, GRANT, LEASE.toByteArray())).getID();

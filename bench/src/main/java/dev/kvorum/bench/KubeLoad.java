@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Plays [KubeTraffic] in an open loop, with one API server for each member. It runs on its own thread until closed.
-final class KubeLoad implements AutoCloseable {
+final class KubeLoad implements TimedWrites, AutoCloseable {
   /// For the last answers and events.
   private static final long FINISH_NANOS = 15_000_000_000L;
 
@@ -18,6 +18,7 @@ final class KubeLoad implements AutoCloseable {
   private final LoadLoop loop;
   private final KubeTraffic traffic;
   private volatile boolean isStopping;
+  private volatile String failure = "";
 
   /// Connects the API servers.
   ///
@@ -47,6 +48,16 @@ final class KubeLoad implements AutoCloseable {
     thread.start();
   }
 
+  @Override
+  public Tally count() {
+    return results.beginPeriod().writes();
+  }
+
+  @Override
+  public String failure() {
+    return failure;
+  }
+
   private void run() {
     try {
       while (!isStopping) {
@@ -59,6 +70,7 @@ final class KubeLoad implements AutoCloseable {
       }
       unfinished().forEach(results::fail);
     } catch (IOException | RuntimeException e) {
+      failure = e.toString();
       results.fail("the load ended: " + e);
     }
   }

@@ -2,6 +2,7 @@ package dev.kvorum.bench;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.kvorum.api.mvccpb.KeyValue;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -70,6 +71,10 @@ final class KubeObjects {
     return taken.stream().toArray();
   }
 
+  boolean isTaken(int slot) {
+    return taken.get(slot);
+  }
+
   void release(int slot) {
     taken.clear(slot);
   }
@@ -94,12 +99,18 @@ final class KubeObjects {
   /// Chooses the slot's next value, which begins with a time stamp as in a [Template].
   ByteString newValue(int slot, int bytes, long stampNanos) {
     poolOffsets[slot] = random.nextInt(POOL.length - resource.bytes(slot));
-    return value(slot, bytes, stampNanos);
-  }
-
-  private ByteString value(int slot, int bytes, long stampNanos) {
     byte[] value = Arrays.copyOfRange(POOL, poolOffsets[slot], poolOffsets[slot] + bytes);
     ByteBuffer.wrap(value).putLong(stampNanos);
     return UnsafeByteOperations.unsafeWrap(value);
+  }
+
+  /// Whether a stored key has the name, the revision and the value of the slot's last write, apart from the stamp.
+  boolean isLastWrite(int slot, KeyValue stored) {
+    int bytes = resource.bytes(slot);
+    ByteString value = UnsafeByteOperations.unsafeWrap(POOL, poolOffsets[slot], bytes);
+    return stored.getKey().equals(key(slot))
+        && stored.getModRevision() == revisions[slot]
+        && stored.getValue().size() == bytes
+        && stored.getValue().substring(Template.STAMP_BYTES).equals(value.substring(Template.STAMP_BYTES));
   }
 }

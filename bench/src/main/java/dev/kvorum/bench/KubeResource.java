@@ -14,6 +14,7 @@ enum KubeResource {
   EVENTS("events", 0, 611);
 
   private static final int OBJECTS_PER_NAMESPACE = 3_000;
+  private static final int SLOT_DIGITS = 9;
 
   private final String prefix;
   private final int perNode;
@@ -49,7 +50,14 @@ enum KubeResource {
   /// Keys are in the order of their slots. An object that replaces another in a slot has the next generation.
   ByteString key(int slot, int generation) {
     String namespace = "team-" + digits(slot / OBJECTS_PER_NAMESPACE, 5);
-    return ByteString.copyFromUtf8(prefix + namespace + "/app-" + digits(slot, 9) + "-" + generation);
+    return ByteString.copyFromUtf8(prefix + namespace + "/app-" + digits(slot, SLOT_DIGITS) + "-" + generation);
+  }
+
+  /// The reverse of [#key].
+  static int slotOf(ByteString key) {
+    String text = key.toStringUtf8();
+    int end = text.lastIndexOf('-');
+    return Integer.parseInt(text, end - SLOT_DIGITS, end, 10);
   }
 
   private static String digits(int number, int count) {

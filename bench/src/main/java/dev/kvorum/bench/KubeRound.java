@@ -2,7 +2,6 @@ package dev.kvorum.bench;
 
 import dev.kvorum.api.etcdserverpb.DeleteRangeRequest;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,9 +11,6 @@ import java.util.concurrent.TimeUnit;
 final class KubeRound {
   private static final double P99_MILLIS_MAX = 100;
   private static final int TRIES = 2;
-
-  /// Kubernetes' interval of compactions.
-  private static final int CYCLE_SECONDS_MAX = 300;
 
   /// Of the disk space of a member, to the size of its values.
   private static final double DISK_FACTOR = 2;
@@ -43,7 +39,7 @@ final class KubeRound {
   }
 
   void run() throws IOException, InterruptedException {
-    freeBytes = Files.getFileStore(cluster.leader().directory()).getUsableSpace();
+    freeBytes = cluster.freeDiskBytes();
     Kubernetes.configure(cluster);
     cluster.start();
     if (options.nodes() == 0) {
@@ -68,13 +64,16 @@ final class KubeRound {
     }
   }
 
-  /// Other work on the machine can spoil a trial, so each size has a second try.
+  /// Other work on the machine can spoil a trial, so a size has a second try, unless most writes were too slow.
   private boolean holds(int nodes, List<Trial> held) throws IOException, InterruptedException {
     for (int i = 0; i < TRIES; i++) {
       Trial trial = trial(nodes);
       if (trial.holds()) {
         held.add(trial);
         return true;
+      }
+      if (trial.period().writes().millisAt(50) >= P99_MILLIS_MAX) {
+        return false;
       }
     }
     return false;
@@ -120,7 +119,7 @@ final class KubeRound {
     List<Endpoint> members = cluster.members().stream().map(ServerProcess::endpoint).toList();
     try (KubeLoad load = new KubeLoad(members, revision, nodes, store, results)) {
       long firstCycleNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(options.warmupSeconds());
-      long cycleNanos = TimeUnit.SECONDS.toNanos(Math.min(options.seconds(), CYCLE_SECONDS_MAX));
+      long cycleNanos = Math.min(TimeUnit.SECONDS.toNanos(options.seconds()), Kubernetes.COMPACTION_INTERVAL.toNanos());
       load.traffic().compactInCycles(firstCycleNanos, cycleNanos);
       load.traffic().listInCycles(firstCycleNanos, cycleNanos);
       load.start();

@@ -8,6 +8,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// All objects of a simulated Kubernetes cluster. It changes the database only while no [KubeLoad] runs.
@@ -37,11 +38,21 @@ final class KubeStore {
   /// again whose state a failed request has left unknown.
   void resize(Endpoint member, int nodes) throws IOException {
     for (KubeObjects each : objects.values()) {
-      int count = nodes * each.resource().perNode();
-      deleteFrom(member, each, count);
-      each.resize(count);
-      put(member, each, each.takenSlots());
+      resize(member, each, nodes * each.resource().perNode());
     }
+  }
+
+  private static void resize(Endpoint member, KubeObjects objects, int count) throws IOException {
+    deleteFrom(member, objects, count);
+    objects.resize(count);
+    put(member, objects, objects.takenSlots());
+  }
+
+  /// Adds pods with values of this size in all. Then writes one pod in `stride` again.
+  void addPods(Endpoint member, long bytes, int stride) throws IOException {
+    KubeObjects pods = of(KubeResource.PODS);
+    resize(member, pods, pods.count() + (int) (bytes / KubeResource.PODS.meanBytes()));
+    put(member, pods, IntStream.iterate(0, slot -> slot < pods.count(), slot -> slot + stride).toArray());
   }
 
   private static void deleteFrom(Endpoint member, KubeObjects objects, int first) throws IOException {

@@ -4,26 +4,28 @@ import dev.kvorum.api.Pb;
 import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// An API server's watch of one resource. It times and checks the events.
 final class KubeWatch extends GrpcStream {
-  private final Http2Connection connection;
   private final String prefix;
   private final KubeResults results;
   private KubeResults.Changes received = KubeResults.Changes.NONE;
+  private @Nullable Http2Connection connection;
   private long revision;
   private boolean isCreated;
 
   /// @param revision the last one that the watch does not get
-  KubeWatch(Http2Connection connection, String prefix, long revision, KubeResults results) {
+  KubeWatch(String prefix, long revision, KubeResults results) {
     super(true);
-    this.connection = connection;
     this.prefix = prefix;
     this.revision = revision;
     this.results = results;
   }
 
-  void start() {
+  void start(Http2Connection connection) {
+    this.connection = connection;
     connection.open(this, WatchCall.PATH);
     send(KubeRequests.watch(prefix, revision + 1));
   }
@@ -34,12 +36,12 @@ final class KubeWatch extends GrpcStream {
 
   private void send(WatchRequest request) {
     byte[] framed = Template.framed(request.toByteArray());
-    connection.send(this, framed, framed.length, false);
+    connection().send(this, framed, framed.length, false);
   }
 
   /// The API server sends all requests about this resource on it.
   Http2Connection connection() {
-    return connection;
+    return Objects.requireNonNull(connection);
   }
 
   String prefix() {

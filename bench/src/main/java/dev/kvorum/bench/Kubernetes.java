@@ -2,6 +2,7 @@ package dev.kvorum.bench;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /// `bench/run kubernetes`: three members with mutual TLS under the traffic of three API servers. See [KubeRound].
@@ -10,6 +11,7 @@ final class Kubernetes {
   static final int MEMBERS = 3;
   static final int NODES_MIN = 50;
   static final int NODES_MAX = 1_000_000;
+  static final Duration COMPACTION_INTERVAL = Duration.ofMinutes(5);
 
   /// The command line, checked.
   ///

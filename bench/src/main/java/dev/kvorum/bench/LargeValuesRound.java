@@ -12,9 +12,6 @@ final class LargeValuesRound {
   private static final int WARM_UP_MILLIS = 10_000;
   private static final int IDLE_MILLIS = 5_000;
 
-  /// One key in so many is put twice, so that the compaction has revisions to delete all over the file.
-  private static final int KEYS_PER_OVERWRITE = 10;
-
   private final Large.Options options;
   private final Cluster cluster;
   private final Figures figures;
@@ -26,20 +23,13 @@ final class LargeValuesRound {
   }
 
   void run() throws IOException, InterruptedException {
-    for (ServerProcess member : cluster.members()) {
-      Ceiling ceiling = Ceiling.of((long) options.memoryMegabytes() << 20, cluster.label() + "-" + member.port());
-      member.limitMemory(ceiling);
-      member.allowLargeStore();
-      System.out.println("    " + ceiling.description());
+    try (LimitedCluster limited = new LimitedCluster(cluster, options.memoryMegabytes(), figures)) {
+      measure(limited);
     }
-    cluster.start();
-    boolean hasSpare = options.members() >= 3;
-    if (hasSpare) {
-      cluster.follower().stop();
-    }
+  }
+
+  private void measure(LimitedCluster limited) throws IOException, InterruptedException {
     LargeStore store = new LargeStore(options, cluster.leader());
-    Maintenance leader = new Maintenance(cluster.leader());
-    long firstTerm = leader.term();
     double slowest;
     long failed;
     Template put = Template.put(PUT_VALUE_BYTES);
@@ -48,16 +38,10 @@ final class LargeValuesRound {
       Thread.sleep(WARM_UP_MILLIS);
       double idle = puts.during(figures, cluster, "nothing", 0, () -> Thread.sleep(IDLE_MILLIS));
       slowest = puts.during(figures, cluster, "the load", idle, () -> load(store));
-      figures.add("the leader's file", "MB", cluster.leader().dbBytes() / 1e6);
-      slowest = Math.max(slowest, puts.during(figures, cluster, "a compaction", idle, leader::compact));
-      slowest = Math.max(slowest, puts.during(figures, cluster, "a defragmentation", idle, leader::defragment));
-      if (hasSpare) {
-        SteadyPuts.Work start = cluster.follower()::start;
-        slowest = Math.max(slowest, puts.during(figures, cluster, "a follower's return", idle, start));
-      }
+      slowest = Math.max(slowest, limited.maintain(limited.leader().revision(), puts, idle));
       failed = figures.failedPuts();
     }
-    long elections = leader.term() - firstTerm;
+    long elections = limited.elections();
     figures.add("elections", "count", (double) elections);
     if (cluster.label().equals("ours") && (elections > 0 || failed > 0 || slowest >= P99_MILLIS_MAX)) {
       throw new IOException(
@@ -67,6 +51,6 @@ final class LargeValuesRound {
 
   private void load(LargeStore store) throws IOException {
     store.load();
-    store.put(options.keys() / KEYS_PER_OVERWRITE, KEYS_PER_OVERWRITE);
+    store.put(options.keys() / LimitedCluster.KEYS_PER_OVERWRITE, LimitedCluster.KEYS_PER_OVERWRITE);
   }
 }

@@ -41,6 +41,7 @@ public final class Main {
             case Steady.COMMAND, Steady.CROWD_COMMAND -> new Steady(root, Steady.Options.parse(root, words)).run();
             case Neighbours.COMMAND -> new Neighbours(root, Neighbours.Options.parse(root, words)).run();
             case Kubernetes.COMMAND -> Kubernetes.run(Kubernetes.Options.parse(root, words));
+            case KubeLarge.COMMAND -> KubeLarge.run(KubeLarge.Options.parse(root, words));
             case Laggard.COMMAND -> new Laggard(Laggard.Options.parse(root, words)).run();
             case Healing.COMMAND -> new Healing(Healing.Options.parse(root, words)).run();
             case Inspect.COMMAND -> new Inspect(Inspect.Options.parse(root, words)).run();

@@ -3,6 +3,8 @@ package dev.kvorum.bench;
 import com.google.protobuf.MessageLite;
 import dev.kvorum.api.etcdserverpb.CompactionRequest;
 import dev.kvorum.api.etcdserverpb.DefragmentRequest;
+import dev.kvorum.api.etcdserverpb.HashKVRequest;
+import dev.kvorum.api.etcdserverpb.HashKVResponse;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
@@ -22,6 +24,12 @@ record Maintenance(ServerProcess member) {
 
   void defragment() throws IOException {
     call("/etcdserverpb.Maintenance/Defragment", DefragmentRequest.getDefaultInstance());
+  }
+
+  /// The hash of the history up to this revision.
+  int hash(long revision) throws IOException {
+    HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
+    return HashKVResponse.parseFrom(call("/etcdserverpb.Maintenance/HashKV", request)).getHash();
   }
 
   long revision() throws IOException {

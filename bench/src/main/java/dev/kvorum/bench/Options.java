@@ -39,6 +39,7 @@ record Options(
       """
       usage: bench/run ROW[,ROW...]|steady|crowd|neighbours|cold|million|kubernetes|laggard|list-storm [options]
              bench/run pauses|restart|large-values|healing|backup|inspect|failover|replica|etcdctl [options]
+             bench/run kubernetes-large [options]
              bench/run page --against PATH
 
       rows: put, txn, range, range-many, watch, lease-keepalive, mixed; all
@@ -114,6 +115,12 @@ record Options(
         --warmup N         unmeasured seconds before each trial (default 8; with --nodes, 30)
         --seconds N        of each trial (default 20)
         --rounds N         runs per cluster, in turns (default 1)
+
+      kubernetes-large: compaction, defragmentation and a follower's return under that traffic; fails at any loss
+
+        --megabytes N      of all objects (default 20000)
+        --nodes N          whose traffic runs (default 500)
+        --memory N         megabytes for each member (default 4096)
 
       replica: the leader's CPU time under puts, with and without watchers on a read replica
 
@@ -215,7 +222,7 @@ record Options(
         --data-dir DIR     where the servers' data goes, not a tmpfs (default bench/target/data)
         --rtt N            milliseconds of a round trip between members, through relays in this process
         --client-rtt N     the same between clients and members
-        --memory N         MiB for each member, as KVORUM_MEMORY and GOMEMLIMIT (but see list-storm, large-values)
+        --memory N         MiB for each member, as KVORUM_MEMORY and GOMEMLIMIT (unless it is listed above)
       """;
 
   private static final int CONNS_MAX = 10_000;

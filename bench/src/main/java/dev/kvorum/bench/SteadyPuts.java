@@ -13,9 +13,8 @@ import java.util.function.ToIntFunction;
 /// Each is timed from the moment it was due, so that a stall counts against every put that had to wait for its end (no
 /// *coordinated omission*), and belongs to the [Tally] in force when it was due. Runs on a thread of its own until
 /// closed.
-final class SteadyPuts implements AutoCloseable {
+final class SteadyPuts implements TimedWrites, AutoCloseable {
   private static final long RECONNECT_NANOS = 100_000_000;
-  private static final long ANSWERS_MILLIS_MAX = 30_000;
 
   private final LoadLoop loop;
   private final int conns;
@@ -58,41 +57,11 @@ final class SteadyPuts implements AutoCloseable {
     thread.start();
   }
 
-  /// Puts due from now on are counted anew.
-  Tally count() {
+  @Override
+  public Tally count() {
     Tally fresh = new Tally();
     tally = fresh;
     return fresh;
-  }
-
-  /// What the server does beside the puts.
-  @FunctionalInterface
-  interface Work {
-    void run() throws IOException, InterruptedException;
-  }
-
-  /// Runs `work`, and adds the puts that were due meanwhile to `figures` under `name`.
-  ///
-  /// @param idle the p99 without work; 0 where that is not known
-  /// @return the p99 of these puts, in milliseconds
-  double during(Figures figures, Server server, String name, double idle, Work work)
-      throws IOException, InterruptedException {
-    double cpu = server.leaderCpuSeconds();
-    Tally due = count();
-    long begun = System.nanoTime();
-    work.run();
-    double seconds = (System.nanoTime() - begun) / 1e9;
-    cpu = server.leaderCpuSeconds() - cpu;
-    count();
-    for (long waited = 0; due.unanswered() > 0 && waited < ANSWERS_MILLIS_MAX; waited += 10) {
-      Thread.sleep(10);
-    }
-    if (!failure.isEmpty()) {
-      throw new IOException("the puts ended: " + failure);
-    }
-    double p99 = due.millisAt(99);
-    figures.add(name, new Figures.During(seconds, cpu, due, idle == 0 ? 1 : p99 / idle));
-    return p99;
   }
 
   /// The longest time in which no put was answered, up to now; in milliseconds.
@@ -100,8 +69,8 @@ final class SteadyPuts implements AutoCloseable {
     return Math.max(longestGapNanos, System.nanoTime() - lastAnsweredNanos) / 1e6;
   }
 
-  /// Why there are no more puts; empty while there are.
-  String failure() {
+  @Override
+  public String failure() {
     return failure;
   }
 
