@@ -46,7 +46,7 @@ func TestBadCommandLinesAreRefusedLikeEtcdDoes(t *testing.T) {
 		text  string // in the output of both
 	}{
 		{"an unknown flag", []string{"--nonsense"}, "flag provided but not defined: -nonsense"},
-		{"a gone flag", []string{"--experimental-watch-progress-notify-interval=1s"}, "flag provided but not defined"},
+		{"a gone flag", []string{"--experimental-enable-v2v3=/v2"}, "flag provided but not defined"},
 		{"a stray word", []string{"stray"}, `"stray" is not a valid flag`},
 		{"a flag without its number", []string{"--snapshot-count=many"}, `invalid value "many" for flag -snapshot-count`},
 		{"a bad duration", []string{"--backend-batch-interval=soon"}, `invalid value "soon" for flag -backend-batch-interval`},

@@ -66,6 +66,7 @@ public final class Arguments {
           return new StartRequest.Refused(1, "", Note.plus(notes, fatal));
         }
       }
+      RenamedFlags.replace(effective, notes);
       tellDeprecated(effective);
       ConfigCheck.run(effective, !file.isEmpty(), notes);
       SuspiciousValues.warn(effective, notes);

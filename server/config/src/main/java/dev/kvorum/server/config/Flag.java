@@ -1,5 +1,6 @@
 package dev.kvorum.server.config;
 
+import dev.kvorum.server.config.ConfigValues.Source;
 import java.util.List;
 import java.util.Locale;
 
@@ -33,6 +34,15 @@ record Flag(
   /// The environment variable that sets it.
   String variable() {
     return PREFIX + name.toUpperCase(Locale.ROOT).replace('-', '_');
+  }
+
+  /// The name under which an operator sets it there.
+  String spelling(Source source) {
+    return switch (source) {
+      case FLAG -> "--" + name;
+      case VARIABLE -> variable();
+      case FILE -> yamlKey.isEmpty() ? "the flag --" + name : yamlKey;
+    };
   }
 
   boolean isHidden() {

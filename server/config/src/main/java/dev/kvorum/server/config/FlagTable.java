@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -138,6 +139,14 @@ final class FlagTable {
     group = "";
     for (String name : IGNORED_NAMES) {
       add(name, IGNORED, "", "").yaml("");
+    }
+    for (RenamedFlags.Renamed old : RenamedFlags.ALL) {
+      Flag replacement = Objects.requireNonNull(find(old.replacement()));
+      Row row =
+          old.gate() == null
+              ? add(old.name(), replacement.type(), replacement.defaultText(), "").unit(replacement.unit())
+              : add(old.name(), BOOL, "false", "");
+      row.yaml(old.yamlKey());
     }
   }
 

@@ -16,17 +16,6 @@ import java.util.stream.Stream;
 final class Suggestion {
   private static final String EXPERIMENTAL = "experimental-";
 
-  /// Settings of etcd 3.4 to 3.6 that became features.
-  private static final Map<String, Gate> GATES =
-      Map.of(
-          "experimental-initial-corrupt-check", Gate.InitialCorruptCheck,
-          "experimental-compact-hash-check-enabled", Gate.CompactHashCheck,
-          "experimental-txn-mode-write-with-shared-buffer", Gate.TxnModeWriteWithSharedBuffer,
-          "experimental-stop-grpc-service-on-defrag", Gate.StopGRPCServiceOnDefrag,
-          "experimental-enable-lease-checkpoint", Gate.LeaseCheckpoint,
-          "experimental-enable-lease-checkpoint-persist", Gate.LeaseCheckpointPersist,
-          "experimental-set-member-localaddr", Gate.SetMemberLocalAddr);
-
   /// Settings that others took the place of.
   private static final Map<String, List<String>> REPLACED =
       Map.of(
@@ -54,12 +43,8 @@ final class Suggestion {
 
   private static String gone(String name, Source source) {
     String is = source == Source.FILE ? ": " : "=";
-    Gate gate = GATES.get(name);
-    if (gate != null) {
-      return "now " + called(flag("feature-gates"), source) + is + gate + "=true";
-    }
     if (name.equals("debug")) {
-      return "now " + called(flag("log-level"), source) + is + name;
+      return "now " + flag("log-level").spelling(source) + is + name;
     }
     List<String> successors = REPLACED.get(name);
     if (successors == null && name.startsWith(EXPERIMENTAL)) {
@@ -67,7 +52,7 @@ final class Suggestion {
       successors = grown == null ? null : List.of(grown.name());
     }
     if (successors != null) {
-      return "now " + String.join(" and ", successors.stream().map(one -> called(flag(one), source)).toList());
+      return "now " + String.join(" and ", successors.stream().map(one -> flag(one).spelling(source)).toList());
     }
     if (name.equals("enable-v2") || name.equals("experimental-enable-v2v3")) {
       return "gone since etcd 3.6, with the v2 API";
@@ -85,7 +70,7 @@ final class Suggestion {
       typed = name.substring(parent.length());
       Flag elsewhere = FlagTable.SERVER.find(typed);
       if (elsewhere != null && !elsewhere.isHidden()) {
-        return List.of(called(elsewhere, source));
+        return List.of(elsewhere.spelling(source));
       }
       List<String> siblings = pick(SimilarNames.byWords(typed, siblings(parent).keySet()), siblings(parent));
       if (!siblings.isEmpty()) {
@@ -93,7 +78,7 @@ final class Suggestion {
       }
     }
     Map<String, String> names = new LinkedHashMap<>();
-    flags().forEach(flag -> names.put(flag.name(), called(flag, source)));
+    flags().forEach(flag -> names.put(flag.name(), flag.spelling(source)));
     // strangers' variables begin with ETCD_, too
     return pick(
         source == Source.VARIABLE
@@ -144,13 +129,5 @@ final class Suggestion {
 
   private static Flag flag(String name) {
     return Objects.requireNonNull(FlagTable.SERVER.find(name), name);
-  }
-
-  private static String called(Flag flag, Source source) {
-    return switch (source) {
-      case FLAG -> "--" + flag.name();
-      case VARIABLE -> flag.variable();
-      case FILE -> flag.yamlKey().isEmpty() ? "the flag --" + flag.name() : flag.yamlKey();
-    };
   }
 }

@@ -16,7 +16,7 @@ final class SuspiciousValues {
   static void warn(ConfigValues values, List<Note> notes) {
     for (Flag flag : FlagTable.SERVER.all()) {
       Given said = values.given(flag.name());
-      if (said == null || !DependentFlags.isOn(flag, values)) {
+      if (said == null || flag.isHidden() || !DependentFlags.isOn(flag, values)) {
         continue;
       }
       String doubt =

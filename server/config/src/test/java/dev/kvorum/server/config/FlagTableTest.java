@@ -10,7 +10,7 @@ class FlagTableTest {
     assertThat(FlagTable.SERVER.all().stream().filter(flag -> !flag.isHidden()).map(Flag::name))
         .hasSize(138)
         .contains("print-config", "audit-log-path", "audit-log-rotation-config-json", "warm-up-timeout");
-    assertThat(FlagTable.SERVER.all().stream().filter(Flag::isHidden)).hasSize(15);
+    assertThat(FlagTable.SERVER.all().stream().filter(Flag::isHidden)).hasSize(15 + RenamedFlags.ALL.size());
   }
 
   @Test
