@@ -74,6 +74,9 @@ final class RevertPlanner {
         options.to() + 1,
         history.lastRevision(),
         entry -> {
+          if (entry instanceof HistoryEntry.Change change && !options.selects(change.keyValue().key())) {
+            return true;
+          }
           found.add(entry);
           return false;
         });
@@ -94,6 +97,9 @@ final class RevertPlanner {
   private void decide(Bytes key, @Nullable KeyValue target, @Nullable KeyValue undone, @Nullable KeyValue current)
       throws ToolException, IOException, InterruptedException {
     history.checkSameCluster(options.to(), target, current);
+    if (!options.selects(key)) {
+      return;
+    }
     // Without --through, each remaining difference is reported, because the mistake may span more revisions.
     boolean isUnaffected = options.through() != RevertOptions.FIRST_CHANGE && KeyValues.haveSameContent(target, undone);
     if (isUnaffected || (onlyCreates && target == null) || KeyValues.haveSameContent(target, current)) {

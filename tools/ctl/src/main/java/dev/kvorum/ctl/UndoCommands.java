@@ -55,6 +55,7 @@ final class UndoCommands {
             Flag.number("to", 0, "the last revision before the mistake").required(),
             Flag.text("through", "", "the last revision to undo, or \"now\"; by default the first change after --to")
                 .offering("now"),
+            Flag.text("match", "", "revert only the keys in which this regular expression occurs"),
             Flag.text("replace-lease", "", "the lease (hexadecimal) for keys whose lease is gone; 0 for no lease"),
             Flag.truth("dry-run", "only show the plan"),
             Flag.truth("yes", "do not ask").withLetter('y'),

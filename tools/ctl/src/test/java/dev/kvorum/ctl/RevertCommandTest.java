@@ -136,6 +136,16 @@ class RevertCommandTest {
   }
 
   @Test
+  void keysThatDoNotMatchAreNeitherRevertedNorTheFirstChange() {
+    run("put a/x/1 old", "put a/y/1 old", "put a/y/2 old", "put a/x/2 new", "del a/ --prefix");
+    assertThat(etcdctl.run("revert a/ --to 4 --match /1$ --yes").out()).endsWith("Reverted 2 keys, skipped 0\n");
+    assertThat(contents()).containsExactly("a/x/1=old", "a/y/1=old");
+    Outcome invalid = etcdctl.run("revert a/ --to 4 --match ( --yes");
+    assertThat(invalid.status()).isNotZero();
+    assertThat(invalid.err()).contains("--match must be a regular expression: Unclosed group");
+  }
+
+  @Test
   void aLargePlanIsWrittenWithinTheServersLimits(@TempDir Path temporary) {
     for (int i = 0; i < 1_200; i++) {
       keys.put("a/" + (1_000 + i), i + "v".repeat(i < 1_150 ? 0 : 100_000));
