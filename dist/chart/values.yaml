@@ -100,7 +100,8 @@ resources:
   limits:
     memory: 1Gi
 
-# The pause between two pods of a rolling update, in which cached DNS records of the old pod expire.
+# The pause between two pods of a rolling update, in which cached DNS records of the old pod expire. Set it to the time
+# for which your DNS caches a record. A voter is not ready until this long after its start, so evictions wait too.
 minReadySeconds: 30
 
 # Each is "preferred" or "required".

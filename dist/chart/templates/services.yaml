@@ -10,6 +10,10 @@ metadata:
   {{- end }}
 spec:
   type: {{ if .IsReadReplica }}ClusterIP{{ else }}{{ .Values.service.type }}{{ end }}
+  {{- if and (not .IsReadReplica) (eq (int .Values.replicas) 1) }}
+  # The only member serves long before its first readiness probe.
+  publishNotReadyAddresses: true
+  {{- end }}
   selector: {{- include "kvorum.selector" . | nindent 4 }}
   ports:
     - {name: client, port: 2379, targetPort: client}

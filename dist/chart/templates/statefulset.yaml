@@ -29,7 +29,9 @@ spec:
   serviceName: {{ include "kvorum.setName" . }}-members
   # No member becomes ready without the others.
   podManagementPolicy: Parallel
+  {{- if .IsReadReplica }}
   minReadySeconds: {{ int .Values.minReadySeconds }}
+  {{- end }}
   selector:
     matchLabels: {{- toYaml $selector | nindent 6 }}
   template:
@@ -140,6 +142,11 @@ spec:
           # /readyz fails on a learner, unless it is a read replica.
           readinessProbe:
             httpGet: {path: /readyz, port: metrics}
+            {{- if not .IsReadReplica }}
+            # Holds back the next restart until all members can resolve this pod's new address.
+            # Before Kubernetes 1.34, a rolling update of parallel pods ignores the field minReadySeconds.
+            initialDelaySeconds: {{ int .Values.minReadySeconds }}
+            {{- end }}
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 3

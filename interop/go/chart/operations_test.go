@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 )
 
 // oddName is as long as Helm allows, and is no valid name of a service.
@@ -45,6 +46,31 @@ func TestInstallLostVolumeRollingUpdateAndScalingToFive(t *testing.T) {
 		w.verify()
 
 		r.scaleUp(updated, 5)
+		w.verify()
+	})
+}
+
+// If all members have new addresses within the time of a DNS cache, no member may reach another.
+func TestARollingUpdateWaitsForDNSCachesOnEveryVersionOfKubernetes(t *testing.T) {
+	withRelease(t, "kvorum", func(r *release) {
+		const pause = 20 * time.Second // longer than a start
+		r.install("replicas=3")
+		r.awaitRollout(3)
+		w := r.startWriter()
+		var previous string
+		r.beforeTermination = func(p *pod) {
+			if previous != "" {
+				if age := time.Since(r.pods[previous].prober.began); age < pause {
+					t.Fatalf("%s stops only %v after the start of %s", p.Metadata.Name, age, previous)
+				}
+			}
+			previous = p.Metadata.Name
+		}
+		succeeded(t, r.upgrade("podLabels.update=1,minReadySeconds="+strconv.Itoa(int(pause.Seconds()))))
+		r.awaitRollout(3)
+		if previous != r.podName(0) {
+			t.Fatalf("the update has ended with %q", previous)
+		}
 		w.verify()
 	})
 }

@@ -68,7 +68,8 @@ func (p *pod) startContainer() {
 
 func (p *pod) report(ready bool) {
 	p.ready = ready
-	condition := object{"type": "Ready", "status": "False", "lastTransitionTime": time.Now().Format(time.RFC3339)}
+	// With an old date, the controller does not wait for minReadySeconds, as before Kubernetes 1.34.
+	condition := object{"type": "Ready", "status": "False", "lastTransitionTime": time.Now().Add(-time.Hour).Format(time.RFC3339)}
 	if ready {
 		condition["status"] = "True"
 	}

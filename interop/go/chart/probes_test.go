@@ -11,12 +11,14 @@ import (
 type probe struct {
 	HTTPGet                                         struct{ Path, Port string }
 	PeriodSeconds, TimeoutSeconds, FailureThreshold int
+	InitialDelaySeconds                             int
 }
 
 // prober runs the probes of one start of a container.
 type prober struct {
 	container container
 	ip        string
+	began     time.Time
 	stop      context.CancelFunc
 
 	ready atomic.Bool
@@ -25,7 +27,7 @@ type prober struct {
 
 func startProber(ctx context.Context, c container, ip string) *prober {
 	ctx, stop := context.WithCancel(ctx)
-	p := &prober{container: c, ip: ip, stop: stop}
+	p := &prober{container: c, ip: ip, began: time.Now(), stop: stop}
 	go func() {
 		starting, started := context.WithCancel(ctx)
 		p.repeat(starting, c.StartupProbe, func(ok bool) {
@@ -40,6 +42,10 @@ func startProber(ctx context.Context, c container, ip string) *prober {
 
 // repeat reports each success, and each failure from the threshold on.
 func (p *prober) repeat(ctx context.Context, probe probe, report func(ok bool)) {
+	select {
+	case <-time.After(time.Until(p.began.Add(time.Duration(probe.InitialDelaySeconds) * time.Second))):
+	case <-ctx.Done():
+	}
 	ticks := time.Tick(time.Duration(probe.PeriodSeconds) * time.Second)
 	for failures := 0; ctx.Err() == nil; {
 		if p.run(probe) == nil {

@@ -50,6 +50,28 @@ func TestAPodRunsOnlyTheServerOfThisVersion(t *testing.T) {
 	}
 }
 
+func TestAVoterIsNotReadyBeforeMinReadySeconds(t *testing.T) {
+	if probe := podTemplate(t, "--set=minReadySeconds=45").Spec.Containers[0].ReadinessProbe; probe.InitialDelaySeconds != 45 {
+		t.Errorf("the readiness probe is %+v", probe)
+	}
+}
+
+func TestOnlyALoneMemberGetsClientsBeforeItIsReady(t *testing.T) {
+	for replicas, want := range map[string]bool{"1": true, "3": false} {
+		var first struct {
+			Spec struct {
+				ClusterIP                string
+				PublishNotReadyAddresses bool
+			}
+		}
+		services := succeeded(t, template(t, "--set=replicas="+replicas, "--show-only=templates/services.yaml"))
+		must(t, yaml.Unmarshal([]byte(services), &first))
+		if first.Spec.ClusterIP == "None" || first.Spec.PublishNotReadyAddresses != want {
+			t.Errorf("with %s replicas, the service is %+v", replicas, first.Spec)
+		}
+	}
+}
+
 func TestOptionalValuesMayBeNull(t *testing.T) {
 	nulls := "readReplicas=null,backup=null,podLabels=null,podAnnotations=null,extraArgs=null,image.tag=null,persistence.storageClass=null,tls.peer.issuerRef=null"
 	if got, want := succeeded(t, template(t, "--set", nulls)), succeeded(t, template(t)); got != want {
