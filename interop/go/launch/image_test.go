@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"kvorum.dev/interop/harness"
+	"kvorum.dev/interop/kube"
 )
 
 const pki = "/etc/kubernetes/pki/etcd"
@@ -67,6 +68,7 @@ func TestTheImageRunsThePodOfKubeadm(t *testing.T) {
 	needsContainers(t)
 	image := filepath.Join(t.TempDir(), "an image.tar")
 	sh(t, `"$@"`, filepath.Join(harness.Root(), "dist", "image"), archive(t), image)
+	sh(t, `tar -xOf "$1" index.json | grep -F "\"$2\""`, image, kube.ImageName(t))
 	bundle := unpackImage(t, image)
 	t.Run("as the image's user", func(t *testing.T) { mustServeIn(t, kubeadmPod(t, 0), bundle) })
 	t.Run("as nobody", func(t *testing.T) { mustServeIn(t, kubeadmPod(t, nobody), bundle) })

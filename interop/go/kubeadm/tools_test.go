@@ -1,0 +1,82 @@
+package kubeadm
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"kvorum.dev/interop/harness"
+	"kvorum.dev/interop/kube"
+)
+
+const patience = 2 * time.Minute
+
+type object = kube.Object
+
+type metadata struct{ Name, UID, ResourceVersion string }
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func succeeded(t *testing.T, o harness.Outcome) string {
+	t.Helper()
+	if o.Status != 0 {
+		t.Fatalf("status %d:\n%s%s", o.Status, o.Stdout, o.Stderr)
+	}
+	return o.Stdout
+}
+
+// isolated runs a test of the long tier in a child process with its own network and process IDs.
+// prepare runs outside, and returns more variables for the child.
+func isolated(t *testing.T, prepare func() []string, test func()) {
+	harness.LongTier(t)
+	if os.Getenv("KVORUM_ISOLATED_TEST") == t.Name() {
+		// A member checks a peer's address against its certificate, and all of kubeadm's name 127.0.0.1.
+		succeeded(t, harness.Run(patience, "", nil, "sh", "-ec", "ip link set lo up; ip route add local 10.0.0.0/24 dev lo src 127.0.0.1"))
+		test()
+		return
+	}
+	harness.NeedsNamespaces(t)
+	harness.Needs(t, "ip")
+	for _, name := range []string{"kubeadm", "kube-apiserver", "kube-controller-manager"} {
+		harness.Installed(t, "kubernetes", name)
+	}
+	child := exec.Command("unshare", "--net", "--pid", "--kill-child", "--mount-proc", os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$", "-test.timeout=20m")
+	child.Env = append(prepare(),
+		"PATH="+harness.ReleaseBin()+":"+os.Getenv("PATH"), "TMPDIR="+t.TempDir(), "KVORUM_TIER=long", "KVORUM_ISOLATED_TEST="+t.Name(),
+		"KVORUM_ETCD="+filepath.Join(harness.ReleaseBin(), "etcd"), "KVORUM_IMAGE_NAME="+kube.ImageName(t))
+	child.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	output, err := child.CombinedOutput()
+	t.Logf("%s", output)
+	must(t, err)
+}
+
+// kvorumImage is the name that dist/image gives to the image.
+func kvorumImage() string { return os.Getenv("KVORUM_IMAGE_NAME") }
+
+// manual returns the one block of code on the page that contains a text, with the version filled in.
+func manual(t *testing.T, text string) string {
+	t.Helper()
+	page, err := os.ReadFile(filepath.Join(harness.Root(), "docs", "operating", "kubernetes-store.md"))
+	must(t, err)
+	var found []string
+	for _, block := range regexp.MustCompile("(?ms)^( *)```\\w+(\n.*?\n) *```").FindAllStringSubmatch(string(page), -1) {
+		if strings.Contains(block[2], text) {
+			found = append(found, strings.ReplaceAll(block[2], "\n"+block[1], "\n"))
+		}
+	}
+	if len(found) != 1 {
+		t.Fatalf("%d blocks of the manual contain %q", len(found), text)
+	}
+	_, version, _ := strings.Cut(kvorumImage(), "-kvorum.")
+	return strings.ReplaceAll(found[0], "VERSION", version)
+}
