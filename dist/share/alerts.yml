@@ -210,6 +210,13 @@ groups:
         labels: {severity: info}
         annotations:
           summary: "{{ $labels.instance }} rebuilt its checksums. They do not show earlier damage."
+      - alert: KvorumCompactedAtQuota
+        expr: >-
+          time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",
+            step="compacted"}[15m]) < 15 * 60
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $labels.job }} was full, and compacted its history."
       - alert: KvorumDefragmented
         expr: >-
           time() - max_over_time(kvorum_healing_last_step_timestamp_seconds{job=~".*etcd.*",

@@ -36,6 +36,8 @@ tests:
         values: 0x118 7140x80
       - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="defragmented"}'
         values: 0x118 7140x80
+      - series: 'kvorum_healing_last_step_timestamp_seconds{job="etcd", instance="a", step="compacted"}'
+        values: 0x118 7140x80
     promql_expr_test:
       - expr: &firing count by (alertname, step) (ALERTS{alertstate="firing"})
         eval_time: 100m
@@ -58,6 +60,7 @@ tests:
           - {labels: '{alertname="KvorumMemberJoined", step="joined"}', value: 1}
           - {labels: '{alertname="KvorumMemberJoined", step="promoted"}', value: 1}
           - {labels: '{alertname="KvorumChecksumsRebuilt", step="checksums_rebuilt"}', value: 1}
+          - {labels: '{alertname="KvorumCompactedAtQuota", step="compacted"}', value: 1}
           - {labels: '{alertname="KvorumDefragmented", step="defragmented"}', value: 1}
       - expr: *firing
         eval_time: 180m

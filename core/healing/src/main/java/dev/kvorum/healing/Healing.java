@@ -57,7 +57,7 @@ public final class Healing implements Extension, ReadReplicas {
     actions.damage().whenFound(withdrawal::quarantine);
     new StatusService(local, health, outline).start();
     new JoinService(local, actions, health).start();
-    if (local.config().healing().autoJoin()) {
+    if (local.config().healing().autoJoin() || local.config().compaction().compactsAtQuota()) {
       health.start();
     }
     if (isAutomatic) {

@@ -4,6 +4,7 @@ import dev.kvorum.backup.ship.BackupOptions;
 import dev.kvorum.env.store.StoreUrl;
 import dev.kvorum.member.config.AutoCompaction;
 import dev.kvorum.member.config.ClusterOptions;
+import dev.kvorum.member.config.CompactionOptions;
 import dev.kvorum.member.config.HealingOptions;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.quota.PrefixQuota;
@@ -88,6 +89,7 @@ public final class MemberSettings {
         .withCompaction(
             compaction ->
                 compaction.withAuto(autoCompaction(config.compaction()))
+                    .withAtQuotaNanos(config.compaction().atQuota() ? CompactionOptions.AT_QUOTA_NANOS : 0)
                     .withBatchRevisions(toInt(config.compaction().batchLimit()))
                     .withPauseNanos(config.compaction().sleepNanos()))
         .withLeases(

@@ -60,6 +60,24 @@ class DiagnosisTest {
   }
 
   @Test
+  void theAdviceAtTheQuotaNamesTheMembersWithoutCompactAtQuota() throws Exception {
+    try (Kvorum cluster =
+        withFewTicks().members(3).quotaBackendBytes(1 << 20).memberFlag("member-1", "compact-at-quota", "true")
+            .start()) {
+      assertThatThrownBy(
+              () -> {
+                for (int i = 0; i < 20; i++) {
+                  cluster.client().keys().put("k", "v".repeat(100_000));
+                  cluster.clock().advance(Duration.ofMillis(200));
+                }
+              })
+          .hasMessageContaining("database space exceeded");
+      assertThat(report(cluster.client()).getFindings(0).getAdvice())
+          .contains("With --compact-at-quota on member-2, member-3,");
+    }
+  }
+
+  @Test
   void aFrozenMemberDelaysTheReportByOneSecond() throws Exception {
     try (Kvorum cluster = Kvorum.builder().members(3).manualClock().start()) {
       cluster.clock().advance(Duration.ofSeconds(20));

@@ -224,6 +224,9 @@ public final class Simulation {
   }
 
   static Judges judges(Cluster cluster, Memory memory) {
+    if (cluster.scenario().compactsAtQuota()) {
+      cluster.logs().compactions().forEach(memory::compactedByMember);
+    }
     return new Judges(
         memory, cluster.scenario().drift(), cluster.logs().history(), cluster.logs().revocations(), cluster::stalledNanos);
   }

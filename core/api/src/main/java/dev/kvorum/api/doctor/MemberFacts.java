@@ -38,7 +38,12 @@ public record MemberFacts(
   /// @param compactRevision 0 before the first compaction
   /// @param uncompactedSeconds since the last compaction, or since the member's start
   public record History(
-      long revision, long compactRevision, long keys, long uncompactedSeconds, boolean hasAutoCompaction) {
+      long revision, long compactRevision, long keys, long uncompactedSeconds, boolean hasAutoCompaction,
+      boolean compactsAtQuota) {
+    public History(long revision, long compactRevision, long keys, long uncompactedSeconds, boolean hasAutoCompaction) {
+      this(revision, compactRevision, keys, uncompactedSeconds, hasAutoCompaction, false);
+    }
+
     long revisions() {
       return revision - Math.max(1, compactRevision);
     }

@@ -106,13 +106,43 @@ final class SpaceRules {
     if (first.freesSpace()) {
       steps.add(cluster.etcdctl("alarm disarm"));
     }
-    return new Remedy(first.advice() + " The alarm stays until it is disarmed.", steps, first.freesSpace());
+    return new Remedy(first.advice() + " " + endOfAlarm(first.freesSpace()), steps, first.freesSpace());
+  }
+
+  private String endOfAlarm(boolean canFreeSpace) {
+    String manual = "The alarm stays until it is disarmed.";
+    if (!canFreeSpace) {
+      boolean isKnown = cluster.historyBytes() != ClusterFacts.UNKNOWN;
+      return manual + (isKnown ? " Current data fills the quota, and --compact-at-quota removes only history." : "");
+    }
+    List<ExaminedMember> answering = cluster.answering();
+    if (answering.stream().allMatch(SpaceRules::runsEtcd)) {
+      return manual;
+    }
+    String effect = "compacts the history that is older than five minutes, and clears the alarm by itself.";
+    if (answering.stream().anyMatch(SpaceRules::runsEtcd)
+        || cluster.members().stream().anyMatch(ExaminedMember::isUnexamined)) {
+      return manual + " Once no member runs etcd, a cluster with --compact-at-quota " + effect;
+    }
+    List<ExaminedMember> lacking = answering.stream().filter(each -> !each.isLearner() && lacksFlag(each)).toList();
+    return lacking.isEmpty()
+        ? "With --compact-at-quota, this cluster " + effect + " The commands do not wait for that."
+        : manual + " With --compact-at-quota on " + ExaminedMember.labels(lacking) + ", the cluster " + effect;
+  }
+
+  private static boolean runsEtcd(ExaminedMember member) {
+    return member.facts().space().countsFreePages();
+  }
+
+  private static boolean lacksFlag(ExaminedMember member) {
+    History history = member.facts().history();
+    return history == null || !history.compactsAtQuota();
   }
 
   private Remedy remedy() {
     List<Step> steps = new ArrayList<>();
     for (ExaminedMember each : cluster.answering()) {
-      if (each.facts().space().countsFreePages() && !each.isLearner()) {
+      if (runsEtcd(each) && !each.isLearner()) {
         steps.add(each.etcdctl(PATIENT + "defrag"));
       }
     }
@@ -124,6 +154,11 @@ final class SpaceRules {
     if (history != null && isWorthCompacting(history)) {
       String advice = gain(history) + compactionWarning(history.revision()) + (steps.isEmpty() ? "" : DEFRAG_WARNING);
       steps.add(0, compact(history.revision()));
+      if (!cluster.noSpaceIds().isEmpty() && mayFreeNoPages(history)) {
+        cluster.answering().stream()
+            .filter(each -> !runsEtcd(each) && !each.isLearner())
+            .forEach(each -> steps.add(each.etcdctl(PATIENT + "defrag")));
+      }
       return new Remedy(advice, steps, true);
     }
     return new Remedy(
@@ -131,6 +166,11 @@ final class SpaceRules {
             + "Find what fills the database, delete the keys that you do not need, and compact the history"
             + (steps.isEmpty() ? "" : " and defragment") + ". Or raise --quota-backend-bytes on all members.",
         List.of(cluster.etcdctl(steps.isEmpty() ? "du" : "get '' --prefix --keys-only --limit=1000")), false);
+  }
+
+  /// History and current values share pages, and a page is merged with another only when it is three quarters empty.
+  private boolean mayFreeNoPages(History history) {
+    return cluster.historyBytes() != ClusterFacts.UNKNOWN && freedBytes(history) < space.inUseBytes() / 4 * 3;
   }
 
   /// Without the bytes, the number of revisions is the only hint.

@@ -29,6 +29,7 @@ class DoctorTest {
   private final List<Draft> all = new ArrayList<>(List.of(leader, follower, new Draft()));
   private Set<Long> noSpace = Set.of();
   private boolean corrupt;
+  private long historyBytes = ClusterFacts.UNKNOWN;
 
   /// A healthy member, until a test changes it.
   private static final class Draft {
@@ -62,7 +63,7 @@ class DoctorTest {
 
   private ClusterFacts cluster() {
     List<ExaminedMember> members = all.stream().map(draft -> draft.build(all.indexOf(draft) + 1)).toList();
-    return new ClusterFacts(members, noSpace, corrupt, ClusterFacts.UNKNOWN, 0);
+    return new ClusterFacts(members, noSpace, corrupt, historyBytes, 0);
   }
 
   private List<Finding> findings() {
@@ -315,6 +316,33 @@ class DoctorTest {
     leader.history = new History(500, 10, 5, 60, false);
     assertThat(command()).endsWith("compaction --physical 500");
     assertThat(findings().get(0).advice()).contains("frees is unknown", "permanently discards");
+  }
+
+  private String adviceAtQuota(long bytesOfHistory) {
+    noSpace = Set.of(1L);
+    historyBytes = bytesOfHistory;
+    leader.space = new Space(100 * MB, 100 * MB, 100 * MB, false, Growth.NONE);
+    return findings().get(0).advice();
+  }
+
+  @Test
+  void theAdviceAtTheQuotaSaysWhatCompactAtQuotaDoes() {
+    assertThat(adviceAtQuota(90 * MB)).contains("With --compact-at-quota on m1, m2, m3, the cluster compacts");
+    leader.history = new History(100, 0, 99, 60, false, true);
+    assertThat(adviceAtQuota(90 * MB)).contains("With --compact-at-quota on m2, m3,");
+    all.forEach(draft -> draft.history = leader.history);
+    assertThat(adviceAtQuota(90 * MB)).contains("this cluster compacts").doesNotContain("until it is disarmed");
+    assertThat(adviceAtQuota(MB)).contains("Current data fills the quota");
+    follower.isEtcd = true;
+    assertThat(adviceAtQuota(90 * MB)).contains("Once no member runs etcd");
+  }
+
+  @Test
+  void historyBetweenCurrentValuesIsAlsoDefragmentedBeforeTheAlarmIsDisarmed() {
+    adviceAtQuota(90 * MB);
+    assertThat(command()).matches(".*compaction --physical 100 && [^&]*alarm disarm");
+    adviceAtQuota(30 * MB);
+    assertThat(command()).matches(".*compaction --physical 100( && [^&]*defrag){3} && [^&]*alarm disarm");
   }
 
   @Test

@@ -39,6 +39,11 @@ final class AlarmClearer {
     return !alarms().isEmpty() && local.raft().leader() && mayAct.getAsBoolean();
   }
 
+  /// See [AlarmPolicy#resetDelay].
+  void resetDelay() {
+    policy.resetDelay();
+  }
+
   /// The cause of the alarm is present or unknown.
   void unresolved() {
     observe(false);

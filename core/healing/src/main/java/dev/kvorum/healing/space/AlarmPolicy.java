@@ -30,7 +30,12 @@ final class AlarmPolicy {
 
   /// @param quotaBytes not positive for no limit
   static boolean hasRoom(long liveBytes, long quotaBytes) {
-    return quotaBytes <= 0 || liveBytes <= quotaBytes / 100 * USED_PERCENT_MAX;
+    return quotaBytes <= 0 || missingBytes(liveBytes, quotaBytes) <= 0;
+  }
+
+  /// What a member must free to have room.
+  static long missingBytes(long liveBytes, long quotaBytes) {
+    return liveBytes - quotaBytes / 100 * USED_PERCENT_MAX;
   }
 
   void observe(long nowNanos, boolean isRaised) {
@@ -42,6 +47,11 @@ final class AlarmPolicy {
       clearings = 0;
     }
     wasRaised = isRaised;
+  }
+
+  /// New room was made, so the earlier clearings say nothing about the next one.
+  void resetDelay() {
+    clearings = 0;
   }
 
   /// @param isResolved whether the cause of the alarm is known to be absent now

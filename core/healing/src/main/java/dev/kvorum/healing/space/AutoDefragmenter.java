@@ -12,6 +12,7 @@ import dev.kvorum.healing.health.HealthMonitor;
 import dev.kvorum.healing.space.DefragmentationPolicy.Attempt;
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
+import dev.kvorum.member.config.HealingOptions;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.peer.PeerMethod;
@@ -47,7 +48,9 @@ final class AutoDefragmenter {
     this.health = health;
     this.clock = local.world().clock();
     MemberConfig config = local.config();
-    this.policy = new DefragmentationPolicy(config.healing(), config.backend().quotaBytes(), local.electionNanos());
+    // Without `--self-heal`, its settings are not checked and have no effect.
+    HealingOptions options = config.healing().selfHeal() ? config.healing() : HealingOptions.DEFAULT;
+    this.policy = new DefragmentationPolicy(options, config.backend().quotaBytes(), local.electionNanos());
     this.lock = new DefragmentationLock(local.memberId(), local.storage()::isDefragmenting);
   }
 
@@ -66,6 +69,11 @@ final class AutoDefragmenter {
   /// Whether a compaction or a defragmentation is running.
   boolean isShrinking() {
     return local.storage().isDefragmenting() || local.storage().isCompacting();
+  }
+
+  /// Whether a defragmentation is due, or may be due when the database has finished shrinking.
+  boolean isPending() {
+    return isShrinking() || due().isPresent();
   }
 
   void check() {

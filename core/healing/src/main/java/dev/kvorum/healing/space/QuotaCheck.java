@@ -9,8 +9,10 @@ import dev.kvorum.member.peer.PeerMethod;
 import dev.kvorum.member.peer.Survey;
 import dev.kvorum.state.alarm.AlarmType;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// While `NOSPACE` is raised, finds out whether all members have room again. Owned by the apply loop.
 ///
@@ -26,6 +28,10 @@ final class QuotaCheck {
   private final MemberView local;
   private final BooleanSupplier isShrinking;
   private final AlarmClearer clearer;
+
+  /// Null without `--compact-at-quota`.
+  private final @Nullable QuotaCompactor compactor;
+
   private boolean isAsking;
   private int blockedChecks;
 
@@ -33,9 +39,13 @@ final class QuotaCheck {
     this.local = local;
     this.isShrinking = isShrinking;
     this.clearer = new AlarmClearer(local, actions, AlarmType.NOSPACE, mayAct);
+    this.compactor = local.config().compaction().compactsAtQuota() ? new QuotaCompactor(local, actions, clearer) : null;
   }
 
-  void answerPeers() {
+  void start() {
+    if (compactor != null) {
+      compactor.start();
+    }
     local.answer(SPACE, (query, reply) -> local.loop().execute(() -> reply.complete(status())));
   }
 
@@ -48,7 +58,14 @@ final class QuotaCheck {
         .build();
   }
 
+  boolean isAlarmRaised() {
+    return !clearer.alarms().isEmpty();
+  }
+
   void check() {
+    if (compactor != null && !isAlarmRaised()) {
+      compactor.alarmEnded();
+    }
     if (!clearer.isResponsible()) {
       blockedChecks = 0;
       clearer.unresolved();
@@ -68,14 +85,19 @@ final class QuotaCheck {
     members.put("this member", status());
     peers.given().forEach(given -> members.put(given.member().describe(), given.value()));
     boolean isAnyShrinking = members.values().stream().anyMatch(SpaceStatus::getIsShrinking);
+    boolean hasEtcd = peers.missing().stream().anyMatch(Survey.Missing::runsEtcd);
+    List<SpaceStatus> all = List.copyOf(members.values());
     members.values().removeIf(status -> AlarmPolicy.hasRoom(status.getLiveBytes(), status.getQuotaBytes()));
-    if (members.isEmpty() && peers.missing().stream().noneMatch(Survey.Missing::runsEtcd)) {
+    if (members.isEmpty() && !hasEtcd) {
       clearer.resolved("no member that answers uses more than " + AlarmPolicy.USED_PERCENT_MAX + "% of its quota");
     } else {
       clearer.unresolved();
     }
     blockedChecks = members.isEmpty() || isAnyShrinking ? 0 : blockedChecks + 1;
-    if (blockedChecks > UNREPORTED_CHECKS_MAX) {
+    boolean isBlocked = blockedChecks > UNREPORTED_CHECKS_MAX;
+    if (compactor != null && !isAnyShrinking && !hasEtcd) {
+      compactor.check(all, isBlocked);
+    } else if (isBlocked) {
       local.healingLog().reportState(
           HealingStep.SPACE_BLOCKED,
           "NOSPACE stays raised, because more than " + AlarmPolicy.USED_PERCENT_MAX + "% of the quota is in use on "

@@ -8,13 +8,22 @@ import dev.kvorum.state.alarm.AlarmType;
 import dev.kvorum.state.membership.MembershipView;
 import java.util.function.BooleanSupplier;
 
-/// Defragments the database and clears alarms. It never compacts the history. Owned by the apply loop.
+/// With `--self-heal`, defragments the database and clears alarms. `--compact-at-quota` does that only for `NOSPACE`,
+/// and only it compacts the history. Owned by the apply loop.
 public final class SpaceRecovery {
+  /// Leaves the leader time to compact first. A defragmentation would copy the history, and delay the compaction.
+  private static final int COMPACTION_CHECKS = 3;
+
   private final MemberView local;
   private final HealthMonitor health;
   private final AutoDefragmenter defragmenter;
   private final QuotaCheck quota;
   private final AlarmClearer corrupt;
+
+  /// From `NOSPACE` until no defragmentation is due. The alarm can end before this member has had its turn.
+  private boolean isRecovering;
+
+  private long alarmChecks;
 
   public SpaceRecovery(MemberView local, MemberActions actions, HealthMonitor health) {
     this.local = local;
@@ -28,17 +37,26 @@ public final class SpaceRecovery {
   /// On the apply loop, whatever the options are.
   public void start() {
     defragmenter.answerPeers();
-    quota.answerPeers();
-    if (local.config().healing().selfHeal()) {
+    quota.start();
+    if (local.config().healing().selfHeal() || local.config().compaction().compactsAtQuota()) {
       local.loop().schedule(local.electionNanos(), this::check);
     }
   }
 
   private void check() {
     local.loop().schedule(local.electionNanos(), this::check);
-    defragmenter.check();
+    boolean selfHeals = local.config().healing().selfHeal();
+    alarmChecks = quota.isAlarmRaised() ? alarmChecks + 1 : 0;
+    isRecovering = alarmChecks > 0 || (isRecovering && defragmenter.isPending());
+    boolean awaitsCompaction =
+        local.config().compaction().compactsAtQuota() && alarmChecks > 0 && alarmChecks <= COMPACTION_CHECKS;
+    if ((selfHeals || isRecovering) && !awaitsCompaction) {
+      defragmenter.check();
+    }
     quota.check();
-    checkCorruptAlarm();
+    if (selfHeals) {
+      checkCorruptAlarm();
+    }
   }
 
   /// An alarm with the ID 0 means that no majority agreed. That ID is never removed, so an operator must decide.

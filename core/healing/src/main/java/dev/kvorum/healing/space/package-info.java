@@ -1,4 +1,4 @@
-/// Defragments the database and clears alarms.
+/// Defragments the database, clears alarms, and compacts at the quota.
 @NullMarked
 package dev.kvorum.healing.space;
 

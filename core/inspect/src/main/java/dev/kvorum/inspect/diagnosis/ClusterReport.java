@@ -145,7 +145,7 @@ record ClusterReport(MemberView local, FactsSurvey.Result survey, boolean isRoot
             new MemberFacts.Growth(told.getGrowthBytesPerHour(), told.getSecondsUntilQuota(), told.getGrowthSeconds())),
         new MemberFacts.History(
             told.getRevision(), told.getCompactRevision(), told.getKeys(), told.getUncompactedSeconds(),
-            told.getHasAutoCompaction()),
+            told.getHasAutoCompaction(), told.getCompactsAtQuota()),
         new MemberFacts.Syncs(
             syncs.count(), syncs.countAbove(MemberFacts.Syncs.SLOW_MILLIS),
             syncs.countAbove(MemberFacts.Syncs.STALLED_MILLIS), syncs.meanNanos(), told.getSyncSeconds()),

@@ -111,6 +111,7 @@ final class LocalFacts {
         .setCompactRevision(now.compactRevision())
         .setKeys(now.keys())
         .setUncompactedSeconds(seconds(now.nanos() - now.compactedAtNanos()))
+        .setCompactsAtQuota(local.config().compaction().compactsAtQuota())
         .setHasAutoCompaction(!(local.config().compaction().auto() instanceof AutoCompaction.Off));
   }
 

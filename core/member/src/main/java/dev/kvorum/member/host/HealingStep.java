@@ -15,6 +15,7 @@ public enum HealingStep {
   DATA_DELETED(Level.ERROR, "the files of this running member were deleted"),
   HASH_MISMATCH(Level.ERROR, "members hold different data"),
   SET_ASIDE(Level.WARN, "set the data of this member aside"),
+  COMPACTED(Level.WARN, "compacted the history at the quota"),
   DEFRAGMENTED(Level.INFO, "defragmented the database automatically"),
   ALARM_CLEARED(Level.INFO, "cleared an alarm automatically"),
   SPACE_BLOCKED(Level.WARN, "cannot recover space"),

@@ -7,7 +7,6 @@ import dev.kvorum.member.config.AutoCompaction;
 import dev.kvorum.member.consensus.Proposals;
 import dev.kvorum.state.request.Request;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +27,6 @@ public final class AutoCompactor {
   private final AutoCompaction rule;
   private final ApplyLoop applyLoop;
   private final Proposals proposals;
-  private final ArrayDeque<Long> samples = new ArrayDeque<>();
   private int samplesSinceCompaction;
   private long lastCompacted;
   private boolean leads;
@@ -46,11 +44,9 @@ public final class AutoCompactor {
       case AutoCompaction.ByCount(long revisions) ->
           every(intervalNanos(), () -> compactTo(revision() - revisions));
       case AutoCompaction.ByAge(long nanos) -> {
-        long interval = intervalNanos();
-        // one more sample than intervals, so that the samples span the whole retention
-        long samplesMax = nanos / interval + 1;
-        applyLoop.loop().execute(() -> samples.addLast(revision()));
-        every(interval, () -> sample(samplesMax));
+        RevisionSamples samples = new RevisionSamples(nanos, intervalNanos());
+        applyLoop.loop().execute(() -> samples.add(revision()));
+        every(intervalNanos(), () -> sample(samples));
       }
     }
   }
@@ -74,14 +70,10 @@ public final class AutoCompactor {
             });
   }
 
-  private void sample(long samplesMax) {
-    samples.addLast(revision());
-    samplesSinceCompaction++;
-    while (samples.size() > samplesMax) {
-      samples.removeFirst();
-    }
-    if (samples.size() >= samplesMax && samplesSinceCompaction >= SAMPLES_PER_PERIOD) {
-      compactTo(samples.getFirst());
+  private void sample(RevisionSamples samples) {
+    samples.add(revision());
+    if (++samplesSinceCompaction >= SAMPLES_PER_PERIOD) {
+      compactTo(samples.oldRevision());
     }
   }
 

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// Methods taking a revision read the latest at or below 0, and refuse with `COMPACTED` or `FUTURE_REV`
 /// ([dev.kvorum.api.EtcdException]) what lies outside history.
 public final class KvView implements AutoCloseable {
+  /// A leaf element of bolt, the revision as its key, and the numbers of a record.
+  private static final long RECORD_OVERHEAD_BYTES = 16 + 17 + 12;
+
   private final KvState state;
   private final AtomicInteger holders = new AtomicInteger(1);
 
@@ -81,6 +84,19 @@ public final class KvView implements AutoCloseable {
   /// The sums of an interval. They come from the index, and take time only for what has changed since the last call.
   public KeySums sums(KeyRange range) {
     return state.index().sums(range, state.forIndex(currentRevision()));
+  }
+
+  /// About the least space in the database of the revisions that a compaction at `revision` removes. It walks the whole
+  /// index: for a worker, not for a loop.
+  public long obsoleteBytes(long revision) {
+    long bytes = 0;
+    for (IndexView.Walk walk = state.index().walk(KeyRange.all()); walk.next(); ) {
+      KeyEntry entry = walk.entry();
+      for (int position = entry.firstKept(revision) - 1; position >= 0; position--) {
+        bytes += RECORD_OVERHEAD_BYTES + walk.keyLength() + entry.valueBytesAt(position);
+      }
+    }
+    return bytes;
   }
 
   /// The length of `key` and its value at `revision`, from the index; 0 if the key is absent then. It refuses no

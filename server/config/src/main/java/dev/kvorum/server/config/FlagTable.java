@@ -188,6 +188,9 @@ final class FlagTable {
     add("quota-backend-bytes", INT64, "0",
             "Size of the database at which writes stop with an alarm; negative for no limit.")
         .unit("bytes").shown("0 (2 GiB)");
+    add("compact-at-quota", BOOL, "false",
+        "When the quota stops writes, compact the history that is older than five minutes, defragment, and clear"
+            + "\nthe alarm. The same on all members.");
     add("quota-file", STRING, "",
         "YAML file with limits of bytes and keys by prefix. It is reloaded when it changes. The same on all members.");
     add("backend-bbolt-freelist-type", STRING, "map",

@@ -265,6 +265,7 @@ final class Resolution {
     return new Compaction(
         byRevision,
         retention(byRevision),
+        values.bool("compact-at-quota"),
         orElse("compaction-batch-limit", 10_000),
         orElse("compaction-sleep-interval", 10_000_000L));
   }

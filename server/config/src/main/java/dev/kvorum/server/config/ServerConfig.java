@@ -132,7 +132,7 @@ public record ServerConfig(
 
   /// @param byRevision true when `retention` counts revisions, false when it is nanoseconds
   /// @param retention 0 turns automatic compaction off
-  public record Compaction(boolean byRevision, long retention, long batchLimit, long sleepNanos) {
+  public record Compaction(boolean byRevision, long retention, boolean atQuota, long batchLimit, long sleepNanos) {
     /// `periodic` or `revision`.
     public String mode() {
       return byRevision ? "revision" : "periodic";

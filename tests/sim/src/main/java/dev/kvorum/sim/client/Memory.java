@@ -11,6 +11,9 @@ import java.util.TreeMap;
 
 /// All responses that the clients of one run have received.
 public final class Memory {
+  /// In place of the number of a client.
+  private static final int MEMBER = 100;
+
   private final List<Operation> operations = new ArrayList<>();
   private final List<Operation> serializable = new ArrayList<>();
   private final List<KeyHash> hashes = new ArrayList<>();
@@ -37,6 +40,14 @@ public final class Memory {
     List<Operation> all = new ArrayList<>(operations);
     all.addAll(underWay.values());
     return all;
+  }
+
+  /// Records a compaction that a member may have proposed, unless a client has been told of its success.
+  public void compactedByMember(long revision, long nowNanos) {
+    if (operations.stream().noneMatch(each -> each.request() instanceof Request.Compact compact
+        && compact.revision() == revision && each.isKnown() && !(each.answer() instanceof Answer.Refused))) {
+      operations.add(Operation.unknown(MEMBER, new Request.Compact(revision, false), nowNanos));
+    }
   }
 
   /// Records a request in flight, and returns the ticket for [#settle].

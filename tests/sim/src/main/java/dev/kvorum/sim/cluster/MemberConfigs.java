@@ -7,6 +7,9 @@ import java.util.Map;
 
 /// The configuration that a [Scenario] gives to a member.
 final class MemberConfigs {
+  /// Short enough for the length of a run.
+  static final long AT_QUOTA_NANOS = 3_000_000_000L;
+
   private MemberConfigs() {}
 
   /// @param listed the value of `--initial-cluster`
@@ -34,7 +37,10 @@ final class MemberConfigs {
                     .withCommitNanos(scenario.backendBatchNanos())
                     .withCommitOperations(scenario.backendBatchOperations())
                     .withIndexFile(scenario.sizes().indexFile()))
-        .withCompaction(compaction -> compaction.withBatchRevisions(scenario.compactionBatchLimit()))
+        .withCompaction(
+            compaction ->
+                compaction.withBatchRevisions(scenario.compactionBatchLimit())
+                    .withAtQuotaNanos(scenario.compactsAtQuota() ? AT_QUOTA_NANOS : 0))
         .withLeases(leases -> leases.withCheckpoint(scenario.extras().leaseCheckpoint()))
         .withRequests(requests -> requests.withProgressNanos(scenario.progressNotifyNanos()))
         .withBatches(scenario.sizes().batches());

@@ -159,6 +159,11 @@ public record Scenario(
     return healing.options().selfHeal();
   }
 
+  /// In half of the self-healing runs with a quota. It draws no number, so that the other runs keep their traces.
+  public boolean compactsAtQuota() {
+    return selfHeals() && extras.hasQuota() && keys % 2 == 1;
+  }
+
   /// No client asks for a longer lease.
   public int leaseSecondsMax() {
     return extras.longLeases() ? 365 : 22;

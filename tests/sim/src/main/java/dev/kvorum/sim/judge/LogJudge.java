@@ -46,6 +46,9 @@ public final class LogJudge {
   /// By lease: when the first member applied its revocation.
   private final Map<Long, Long> revocations = new HashMap<>();
 
+  /// By revision: when the first member applied a compaction to it.
+  private final Map<Long, Long> compactions = new TreeMap<>();
+
   private long newestTerm;
   private long newestRevision;
 
@@ -231,6 +234,8 @@ public final class LogJudge {
     for (Effect effect : outcome.effects()) {
       if (effect instanceof Effect.LeaseRevoked revoked) {
         revocations.putIfAbsent(revoked.id(), nowNanos);
+      } else if (effect instanceof Effect.CompactionScheduled compaction) {
+        compactions.putIfAbsent(compaction.revision(), nowNanos);
       }
     }
     newestRevision = Math.max(newestRevision, outcome.revision());
@@ -317,6 +322,11 @@ public final class LogJudge {
   /// When each lease that was revoked was so, by the first member to apply it: nanoseconds by lease.
   public Map<Long, Long> revocations() {
     return revocations;
+  }
+
+  /// When the first member applied each compaction: nanoseconds by revision.
+  public Map<Long, Long> compactions() {
+    return compactions;
   }
 
   /// What happened, by revision: the history that all answers must be explained by.
