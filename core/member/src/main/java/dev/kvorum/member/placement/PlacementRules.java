@@ -62,11 +62,12 @@ record PlacementRules(
   }
 
   private Optional<Decision> forCutLink() {
-    if (circumstances.contains(Circumstance.NO_PRE_VOTE) && !missedBy(leader).isEmpty()) {
-      return Optional.of(new Stay("it does not reach " + missedBy(leader) + ", but stays because of --pre-vote=false"));
-    }
     return best(voter -> isFit(voter) && compareReach(voter, leader) > 0)
-        .map(target -> new Move(target.member(), Reason.CUT_LINK, "it did not reach " + missedBy(leader)));
+        .map(
+            target ->
+                circumstances.contains(Circumstance.NO_PRE_VOTE)
+                    ? new Stay("it does not reach " + missedBy(leader) + ", but stays because of --pre-vote=false")
+                    : new Move(target.member(), Reason.CUT_LINK, "it did not reach " + missedBy(leader)));
   }
 
   private Optional<Decision> forSlowDisk() {

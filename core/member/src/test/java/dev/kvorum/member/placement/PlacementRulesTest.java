@@ -133,7 +133,8 @@ class PlacementRulesTest {
   void withoutPreVoteACutLinkIsNotMasked() {
     circumstances.add(Circumstance.NO_PRE_VOTE);
     priorities.put(3L, 9L);
-    assertThat(settle(1)).isEqualTo(3);
+    pattern = bit(1, 2) | bit(2, 3);
+    assertThat(settle(1)).as("beside a dead member").isEqualTo(3);
 
     pattern = bit(1, 2);
     assertThat(settle(1)).isEqualTo(1);
