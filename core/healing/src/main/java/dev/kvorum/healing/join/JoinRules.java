@@ -125,7 +125,7 @@ record JoinRules(MemberConfig config, ClusterHealth health, long databaseBytes, 
       if (other.name().equals(request.getName())) {
         return Obstacles.nameTaken(other);
       }
-      if (other.isLearner() && health.kindOf(other) == LearnerKind.JOINING) {
+      if (isJoining(other)) {
         return Obstacles.otherLearner(other);
       }
     }
@@ -134,5 +134,13 @@ record JoinRules(MemberConfig config, ClusterHealth health, long databaseBytes, 
       return limit;
     }
     return request.getFreeBytes() < databaseBytes ? Obstacles.noRoom() : null;
+  }
+
+  /// An entry from an operator does not count if the process at its URL asks to join under another ID. Two such
+  /// processes would wait for each other.
+  private boolean isJoining(ClusterMember member) {
+    MemberStatus status = health.statuses().get(member.id());
+    boolean isUnused = !member.isStarted() && status != null && status.getMemberId() != member.id();
+    return member.isLearner() && health.kindOf(member) == LearnerKind.JOINING && !isUnused;
   }
 }

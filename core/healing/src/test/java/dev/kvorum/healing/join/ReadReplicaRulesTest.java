@@ -88,6 +88,21 @@ class ReadReplicaRulesTest {
     }
   }
 
+  /// Only a limit above 1, as for replicas, lets an operator add two learners.
+  @ParameterizedTest
+  @ValueSource(longs = {2, 77})
+  void anUnstartedLearnerBlocksAJoinOnlyIfItsProcessHasItsId(long answeringId) {
+    List<ClusterMember> members = List.of(voters(1).getFirst(), learner(2).withAttributes("", List.of()));
+    MembershipView membership = new MembershipView(members, List.of(), null, DowngradeInfo.NONE);
+    Map<Long, MemberStatus> statuses = Map.of(2L, running(answeringId, List.of()).build());
+    ClusterHealth health =
+        new ClusterHealth(CLUSTER, 1, true, membership, statuses, Set.of(), Map.of(2L, LearnerKind.JOINING));
+    JoinRequest request = JoinService.request(withLimit(config(CALLER, 1), 3), JoinRequest.Kind.ADD, CALLER, 100);
+
+    assertThat(new JoinRules(withLimit(config(1, 1), 3), health, 100, request).decide())
+        .isInstanceOf(answeringId == 2 ? JoinRules.Decision.Refuse.class : JoinRules.Decision.AddLearner.class);
+  }
+
   private static List<List<Replica>> upToTwoReplicas() {
     List<List<Replica>> all = new ArrayList<>();
     for (int count = 0; count <= 2; count++) {

@@ -1,5 +1,6 @@
 package dev.kvorum.sim.backup;
 
+import dev.kvorum.raft.ConfState;
 import dev.kvorum.sim.Excuse;
 import dev.kvorum.sim.client.Memory;
 import dev.kvorum.sim.cluster.Clone;
@@ -68,7 +69,8 @@ public final class BackupRun {
       cluster.excuse(Excuse.SECOND_HISTORY);
     }
     if (cluster.finding() == null && cluster.leader() != null && random.nextBoolean()) {
-      boolean isAlone = cluster.configurations().newest().voters().size() == 1;
+      ConfState members = cluster.configurations().newest();
+      boolean isAlone = members.voters().size() + members.learners().size() == 1; // a copy waits for replicas, too
       backup.checkClone(isAlone ? Clone.Kind.values()[random.nextInt(Clone.Kind.values().length)] : Clone.Kind.FORCED);
     }
   }
