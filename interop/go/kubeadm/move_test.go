@@ -61,8 +61,8 @@ func TestThreeMembersMoveToKvorumAndLoseTheirLeaderUnderAPIServers(t *testing.T)
 		acknowledged := load.stop()
 		for i, n := range nodes {
 			n.verifyStored(acknowledged)
+			n.verifyWatchCaches() // first, because it says why a watch has ended
 			watches[i].await(acknowledged...)
-			n.verifyWatchCaches()
 		}
 	})
 }
