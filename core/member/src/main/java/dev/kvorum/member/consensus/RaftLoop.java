@@ -371,9 +371,19 @@ public final class RaftLoop implements ApplyLoop.Source {
     loop.execute(() -> node.reportUnreachable(member));
   }
 
-  /// The process of `member` has ended. Any thread.
+  /// The process of `member` has ended. Its last heartbeat can still arrive, and make it the leader again. Any thread.
   public void ended(long member) {
-    loop.execute(() -> fastElection.gone(member));
+    Runnable again =
+        () -> {
+          if (links.activeSinceNanos(member) == PeerLinks.INACTIVE) {
+            fastElection.gone(member);
+          }
+        };
+    loop.execute(
+        () -> {
+          fastElection.gone(member);
+          loop.schedule(config.raft().tickNanos() / 8, again);
+        });
   }
 
   /// How sending a snapshot to `member` ended. Any thread.

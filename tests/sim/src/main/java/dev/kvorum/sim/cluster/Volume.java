@@ -125,6 +125,7 @@ record Volume(Cluster cluster, Node node) {
   boolean holdsChangedCanary() {
     try {
       return cluster.ledger().hasChangedCanary(node.id())
+          && node.disk().copy().exists(node.config().dbFile())
           && Canary.isChangedInDatabase(node.disk().contents(node.config().dbFile()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
