@@ -80,9 +80,11 @@ final class FoundingFaults {
   }
 
   /// A founder that has not entered yet has no data either, so a second wipe could leave a majority without data.
+  /// The wipe of the only founder with data would rightly be followed by another founding.
   private boolean mayWipe(Node node) {
     long intact = cluster.nodes().stream().filter(other -> other != node && other.isIntactVoter()).count();
-    return wiped.stream().allMatch(node::equals) || intact > cluster.nodes().size() / 2;
+    boolean isOnlyCopy = intact == 0 && node.isIntactVoter();
+    return !isOnlyCopy && (wiped.stream().allMatch(node::equals) || intact > cluster.nodes().size() / 2);
   }
 
   private void injectOne(List<Node> minority) {
