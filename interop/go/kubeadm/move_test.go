@@ -63,6 +63,7 @@ func TestThreeMembersMoveToKvorumAndLoseTheirLeaderUnderAPIServers(t *testing.T)
 			n.verifyStored(acknowledged)
 			n.verifyWatchCaches() // first, because it says why a watch has ended
 			watches[i].await(acknowledged...)
+			watches[i].verifyResumptions()
 		}
 	})
 }

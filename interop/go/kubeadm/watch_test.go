@@ -23,31 +23,46 @@ func changeOf(m metadata) change {
 	return change{m.Name, revision}
 }
 
-// watch is one request to an API server, which must last until the test ends.
+// watch must get every change from one API server without a new list.
 type watch struct {
 	node *node
+	path string
+	last change
 
-	mutex  sync.Mutex
-	events map[change]string // the type of each
-	broken error
+	mutex   sync.Mutex
+	events  map[change]string // the type of each
+	resumed int
+	broken  error
 }
 
+// An API server ends a watch that does not keep up with a burst, such as its member sends after a restart. Like
+// Kubernetes' own clients, the watch then resumes at its last revision.
 func (n *node) startWatch(path string) *watch {
 	from := kube.Get[struct{ Metadata metadata }](n.api, path).Metadata
-	stream, err := n.api.Open(n.t.Context(), "GET", path+"?watch=true&timeoutSeconds=3600&resourceVersion="+from.ResourceVersion, nil)
-	must(n.t, err)
-	w := &watch{node: n, events: map[change]string{}}
+	w := &watch{node: n, path: path, last: changeOf(from), events: map[change]string{}}
 	go func() {
-		defer stream.Close()
-		err := w.read(json.NewDecoder(stream), changeOf(from))
-		w.mutex.Lock()
-		defer w.mutex.Unlock()
-		w.broken = err
+		for err := io.EOF; err == io.EOF; {
+			err = w.follow()
+			w.mutex.Lock()
+			if err == io.EOF {
+				w.resumed++
+			} else {
+				w.broken = err
+			}
+			w.mutex.Unlock()
+		}
 	}()
 	return w
 }
 
-func (w *watch) read(stream *json.Decoder, last change) error {
+func (w *watch) follow() error {
+	url := fmt.Sprint(w.path, "?watch=true&timeoutSeconds=3600&resourceVersion=", w.last.revision)
+	body, err := w.node.api.Open(w.node.t.Context(), "GET", url, nil)
+	if err != nil {
+		return err
+	}
+	defer body.Close()
+	stream := json.NewDecoder(body)
 	for {
 		var event struct {
 			Type   string
@@ -60,11 +75,11 @@ func (w *watch) read(stream *json.Decoder, last change) error {
 			return err
 		}
 		next := changeOf(event.Object.Metadata)
-		if event.Type == "ERROR" || next.revision <= last.revision {
-			return fmt.Errorf("%+v follows %v", event, last)
+		if event.Type == "ERROR" || next.revision <= w.last.revision {
+			return fmt.Errorf("%+v follows %v", event, w.last)
 		}
 		w.mutex.Lock()
-		w.events[next], last = event.Type, next
+		w.events[next], w.last = event.Type, next
 		w.mutex.Unlock()
 	}
 }
@@ -87,13 +102,33 @@ func (w *watch) await(changes ...change) (eventType string) {
 	return eventType
 }
 
-// verifyWatchCaches requires that the API server has listed each resource only once.
-func (n *node) verifyWatchCaches() {
+// verifyResumptions requires that the watch has ended only when its API server found it too slow.
+func (w *watch) verifyResumptions() {
+	tooSlow := 0
+	line := regexp.MustCompile(`(?m)^apiserver_terminated_watchers_total\S*"configmaps"\S* (\d+)$`)
+	if match := line.FindSubmatch(w.node.apiMetrics()); match != nil {
+		tooSlow, _ = strconv.Atoi(string(match[1]))
+	}
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	w.node.t.Logf("the watch through %s has resumed %d times", w.node.name, w.resumed)
+	if w.resumed > tooSlow {
+		w.node.t.Errorf("the API server of %s has found only %d watches too slow", w.node.name, tooSlow)
+	}
+}
+
+func (n *node) apiMetrics() []byte {
 	page, err := n.api.Open(n.t.Context(), "GET", "/metrics", nil)
 	must(n.t, err)
 	defer page.Close()
 	metrics, err := io.ReadAll(page)
 	must(n.t, err)
+	return metrics
+}
+
+// verifyWatchCaches requires that the API server has listed each resource only once.
+func (n *node) verifyWatchCaches() {
+	metrics := n.apiMetrics()
 	caches := regexp.MustCompile(`(?m)^apiserver_watch_cache_initializations_total(\S+) (\S+)$`).FindAllSubmatch(metrics, -1)
 	if len(caches) < 30 {
 		n.t.Fatalf("the API server of %s reports only %d watch caches", n.name, len(caches))
