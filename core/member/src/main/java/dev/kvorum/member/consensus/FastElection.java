@@ -3,6 +3,7 @@ package dev.kvorum.member.consensus;
 import dev.kvorum.env.Cancellable;
 import dev.kvorum.env.Loop;
 import dev.kvorum.member.config.RaftOptions;
+import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.RaftState;
 import dev.kvorum.raft.RawNode;
@@ -21,15 +22,17 @@ final class FastElection {
   private final RawNode node;
   private final RaftOptions options;
   private final Loop loop;
+  private final PeerLinks links;
   private final Standby standby;
   private final boolean isReadReplica;
   private Cancellable turn = () -> {};
   private boolean anotherStands;
 
-  FastElection(RawNode node, RaftOptions options, Loop loop, Standby standby, boolean isReadReplica) {
+  FastElection(RawNode node, RaftOptions options, Loop loop, PeerLinks links, Standby standby, boolean isReadReplica) {
     this.node = node;
     this.options = options;
     this.loop = loop;
+    this.links = links;
     this.standby = standby;
     this.isReadReplica = isReadReplica;
   }
@@ -48,8 +51,20 @@ final class FastElection {
     return node.confState().voters().contains(node.id());
   }
 
+  /// The process of `member` has ended. Its last heartbeat can still arrive, and make it the leader again.
+  void ended(long member) {
+    gone(member);
+    loop.schedule(
+        options.tickNanos() / 8,
+        () -> {
+          if (links.activeSinceNanos(member) == PeerLinks.INACTIVE) {
+            gone(member);
+          }
+        });
+  }
+
   /// Reports that `member` is unreachable. Ignored without pre-vote, because a false alarm would then end the term.
-  void gone(long member) {
+  private void gone(long member) {
     if (!options.preVote() || member == 0 || node.lead() != member || node.isLeader()) {
       return;
     }

@@ -167,7 +167,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     // longer than a transfer that fails
     this.forwarded = new ForwardedProposals(node, backlog, context.memory(), 2 * electionTicks);
     this.standby = new Standby(node, links, world.clock());
-    this.fastElection = new FastElection(node, config.raft(), loop, standby, config.cluster().isReadReplica());
+    this.fastElection = new FastElection(node, config.raft(), loop, links, standby, config.cluster().isReadReplica());
     this.readIndex = new ReadIndex(world.clock(), config, this, applyLoop, ids, context.meters());
   }
 
@@ -371,19 +371,9 @@ public final class RaftLoop implements ApplyLoop.Source {
     loop.execute(() -> node.reportUnreachable(member));
   }
 
-  /// The process of `member` has ended. Its last heartbeat can still arrive, and make it the leader again. Any thread.
+  /// The process of `member` has ended. Any thread.
   public void ended(long member) {
-    Runnable again =
-        () -> {
-          if (links.activeSinceNanos(member) == PeerLinks.INACTIVE) {
-            fastElection.gone(member);
-          }
-        };
-    loop.execute(
-        () -> {
-          fastElection.gone(member);
-          loop.schedule(config.raft().tickNanos() / 8, again);
-        });
+    loop.execute(() -> fastElection.ended(member));
   }
 
   /// How sending a snapshot to `member` ended. Any thread.
