@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// What needs Linux's own system calls. The module `env-linux` implements it, and is optional at run time.
 /// Programs reach that module only through [#find], and do without it what the JDK alone allows (ADR 15).
@@ -30,6 +31,13 @@ public interface Linux {
   ///
   /// @throws IOException when the system's limit (`ulimit -l`) does not allow it
   void lockMemory() throws IOException;
+
+  /// Gives threads of this process, and the threads that they start later, a short time slice. When such a thread wakes
+  /// up, it interrupts a thread with the default slice. Its share of the processors stays the same. Does nothing before
+  /// Linux 6.12, or where the call may be forbidden.
+  ///
+  /// @param threadNames gets the first 15 bytes of each name
+  void shortenTimeSlices(Predicate<String> threadNames);
 
   /// Gives a signal its default action. The JVM refuses to change a signal that the parent process has ignored.
   void restoreSignal(int number);

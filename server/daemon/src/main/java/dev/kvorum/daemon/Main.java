@@ -120,6 +120,8 @@ public final class Main {
     }
     Logs.write(notes);
     warnIfPortable();
+    // a request must not wait until a compiler has used up its time slice
+    Linux.find().ifPresent(linux -> linux.shortenTimeSlices(thread -> !thread.contains("CompilerThre")));
     StartupCache.warnIfUnused();
     try {
       Descriptors.requireEnough();

@@ -7,6 +7,7 @@ import dev.kvorum.env.MemoryDisk;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// The implementation that [Linux#find] loads by its name. Creating it makes no native call.
 public final class NativeLinux implements Linux {
@@ -23,6 +24,11 @@ public final class NativeLinux implements Linux {
   @Override
   public void lockMemory() throws IOException {
     Posix.lockMemory();
+  }
+
+  @Override
+  public void shortenTimeSlices(Predicate<String> threadNames) {
+    TimeSlices.shorten(threadNames);
   }
 
   @Override

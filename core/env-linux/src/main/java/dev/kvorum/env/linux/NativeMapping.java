@@ -83,7 +83,7 @@ final class NativeMapping implements DiskFile.Mapping {
       return cache.holds(firstUnseenPage, lastPage);
     }
     // without a file, these are pages of the process's own memory
-    return PageCache.IS_NEEDED || Posix.isInMemory(segment, from, length);
+    return SystemCallFilter.MAY_KILL || Posix.isInMemory(segment, from, length);
   }
 
   @Override

@@ -1,19 +1,11 @@
 package dev.kvorum.env.linux;
 
-import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
 /// Tells which parts of a mapped file are in memory, without `mincore`.
 ///
-/// That call is not in systemd's `@system-service`, so a unit's `SystemCallFilter=` may kill the process for it, and a
-/// process cannot read its filter. The filters of container runtimes allow it.
+/// That call is not in systemd's `@system-service`, so a [SystemCallFilter] may deny it.
 final class PageCache {
-  /// Whether this process is in a systemd unit and has a filter.
-  static final boolean IS_NEEDED = System.getenv("INVOCATION_ID") != null && hasSystemCallFilter();
-
   /// Each page takes a system call, so a longer range counts as not in memory.
   private static final int PAGES_MAX = 16;
 
@@ -29,14 +21,6 @@ final class PageCache {
     try (Arena arena = Arena.ofConfined()) {
       long name = arena.allocateFrom("/proc/self/fd/" + descriptor).address();
       this.descriptor = Posix.call("open", name, O_CLOEXEC | O_NOATIME);
-    }
-  }
-
-  private static boolean hasSystemCallFilter() {
-    try {
-      return Files.readString(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1).contains("\nSeccomp:\t2");
-    } catch (IOException unknown) {
-      return true;
     }
   }
 
