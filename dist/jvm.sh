@@ -226,8 +226,9 @@ buffers="-Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=7 -Dio.g
 # pieces that the C library keeps unless it is told to trim.
 compiler="-XX:FreqInlineSize=100 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=8 -XX:TrimNativeHeapInterval=10000"
 
-# What the start-up cache of the server is tied to: a JVM with others ignores it.
-server_options="$jvm_options -XX:+UseCompactObjectHeaders $compiler
+# What the start-up cache of the server is tied to: a JVM with others ignores it. Without a relocation, half of the
+# cache's pages stay unchanged, so the kernel can share and drop them.
+server_options="$jvm_options -XX:+UseCompactObjectHeaders -XX:ArchiveRelocationMode=0 $compiler
   -Dslf4j.provider=dev.kvorum.daemon.log.LogProvider -Dslf4j.internal.verbosity=ERROR
   -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled $buffers"
 # For the training. G1 and the serial collector share the cache, and set_heap chooses between them.
@@ -349,8 +350,6 @@ set_heap() {
   [ "$code_kib" -le 98304 ] || code_kib=98304
   heap_options="-Xmx${heap_kib}k -XX:MaxDirectMemorySize=${direct_kib}k -XX:ReservedCodeCacheSize=${code_kib}k
     -Dkvorum.memory.limit=$((memory_kib * 1024))"
-  # At its own address, 20 MB of the start-up cache need no change, so the kernel can drop their pages.
-  [ "$memory_kib" -ge 196608 ] || heap_options="$heap_options -XX:ArchiveRelocationMode=0"
   case ${KVORUM_JAVA_OPTS:-} in
     *-XX:+Use*GC*) collector= ;; # the user's own, without our options for it
     *) set_collector ;;

@@ -22,9 +22,6 @@ class MemoryPlanTest {
   /// The JVM's memory outside the heap, direct memory and code cache: classes, stacks and the compilers (ADR 8).
   private static final long NATIVE_BYTES = 48 * MIB;
 
-  /// The pages of the start-up cache that a relocation changes.
-  private static final long RELOCATED_BYTES = 20 * MIB;
-
   /// Prints the options for each size: every MiB up to 1 GiB, then in steps of `$2`.
   private static final String SCRIPT =
       """
@@ -44,10 +41,9 @@ class MemoryPlanTest {
     static Jvm of(String options) {
       long heap = number(options, "-Xmx") << 10;
       long survivor = options.contains("UseSerialGC") ? (number(options, "-Xmn") << 10) / 6 : 0;
-      long relocated = options.contains("ArchiveRelocationMode=0") ? 0 : RELOCATED_BYTES;
       return new Jvm(
           number(options, "kvorum.memory.limit="), heap, heap - survivor, number(options, "MaxDirectMemorySize=") << 10,
-          (number(options, "ReservedCodeCacheSize=") << 10) + NATIVE_BYTES + relocated);
+          (number(options, "ReservedCodeCacheSize=") << 10) + NATIVE_BYTES);
     }
 
     private static long number(String options, String name) {
