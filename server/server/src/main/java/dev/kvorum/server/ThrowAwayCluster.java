@@ -17,9 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
@@ -47,10 +49,13 @@ public final class ThrowAwayCluster implements AutoCloseable {
   }
 
   /// Starts one server if `model` is alone, and otherwise a leader and a follower. They use TLS where `model` does.
-  public static ThrowAwayCluster like(EtcdServer model) throws IOException, InterruptedException {
+  ///
+  /// @throws CancellationException if `wanted` stops holding between two steps of the start
+  public static ThrowAwayCluster like(EtcdServer model, BooleanSupplier wanted)
+      throws IOException, InterruptedException {
     ThrowAwayCluster cluster = new ThrowAwayCluster(model);
     try {
-      cluster.start(Math.min(2, model.member().membership().members().size()));
+      cluster.start(Math.min(2, model.member().membership().members().size()), wanted);
       return cluster;
     } catch (IOException | InterruptedException | RuntimeException e) {
       cluster.close();
@@ -58,18 +63,25 @@ public final class ThrowAwayCluster implements AutoCloseable {
     }
   }
 
-  private void start(int size) throws IOException, InterruptedException {
+  private void start(int size, BooleanSupplier wanted) throws IOException, InterruptedException {
     StringJoiner members = new StringJoiner(",");
     for (int i = 0; i < size; i++) {
       listeners.add(new Listeners(config(i, 0, "").listeners(), shared.connections(), shared.peers()));
       members.add(name(i) + "=" + url(securePeers, peerPort(i)));
     }
     for (int i = 0; i < size; i++) {
+      require(wanted);
       servers.add(startServer(config(i, peerPort(i), members.toString()), listeners.get(i)));
     }
     for (EtcdServer server : servers) {
-      awaitReady(server);
+      awaitReady(server, wanted);
       server.serveClients();
+    }
+  }
+
+  private static void require(BooleanSupplier wanted) {
+    if (!wanted.getAsBoolean()) {
+      throw new CancellationException();
     }
   }
 
@@ -115,8 +127,9 @@ public final class ThrowAwayCluster implements AutoCloseable {
     return new EtcdServer(config, bound, tls, node, environment);
   }
 
-  private void awaitReady(EtcdServer server) throws IOException, InterruptedException {
+  private void awaitReady(EtcdServer server, BooleanSupplier wanted) throws IOException, InterruptedException {
     for (long waited = 0; waited < TIMEOUT_MILLIS; waited += CAMPAIGN_EVERY_MILLIS) {
+      require(wanted);
       servers.getFirst().member().campaignIfLeaderless();
       try {
         server.whenReady().get(CAMPAIGN_EVERY_MILLIS, TimeUnit.MILLISECONDS);

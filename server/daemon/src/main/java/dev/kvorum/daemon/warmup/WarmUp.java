@@ -3,13 +3,16 @@ package dev.kvorum.daemon.warmup;
 import dev.kvorum.member.Member;
 import dev.kvorum.server.EtcdServer;
 import dev.kvorum.server.ThrowAwayCluster;
+import dev.kvorum.server.debug.DebugPages;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
+import javax.management.JMException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +34,9 @@ public final class WarmUp {
 
   /// The throw-away cluster needs about half of this.
   private static final long FREE_HEAP_BYTES_MIN = 64 << 20;
+
+  /// A full collection of such a heap takes some tens of milliseconds.
+  private static final long COLLECTED_HEAP_BYTES_MAX = 96 << 20;
 
   private final EtcdServer server;
   private final Future<?> end;
@@ -64,7 +70,7 @@ public final class WarmUp {
 
   /// Sends a part of the workload on the calling thread, for the training of the start-up cache.
   public static void train(EtcdServer model) throws IOException, InterruptedException {
-    try (ThrowAwayCluster cluster = ThrowAwayCluster.like(model);
+    try (ThrowAwayCluster cluster = ThrowAwayCluster.like(model, () -> true);
         Workload workload = new Workload(cluster)) {
       for (int step = 0; step < TRAINING_STEPS; step++) {
         workload.step();
@@ -82,6 +88,9 @@ public final class WarmUp {
       member.endStandby();
       while (idleness.await(this::isNeeded) && hasMemory()) {
         send("while idle", idleness::continues);
+        if (idleness.continues() && !end.isDone()) {
+          collectGarbage();
+        }
       }
     } catch (ExecutionException e) {
       LOG.atWarn().addKeyValue("error", String.valueOf(e.getCause())).log("failed to warm up");
@@ -105,17 +114,32 @@ public final class WarmUp {
     return heap.maxMemory() - heap.totalMemory() + heap.freeMemory() >= FREE_HEAP_BYTES_MIN;
   }
 
+  /// G1 frees old regions only in collections that allocation causes, so an idle member would keep the garbage of the
+  /// warm-up. `System.gc()` only marks. A class histogram begins with a full collection.
+  private static void collectGarbage() {
+    if (Runtime.getRuntime().totalMemory() <= COLLECTED_HEAP_BYTES_MAX) {
+      try {
+        var _ = DebugPages.ask("gcClassHistogram");
+      } catch (JMException e) {
+        LOG.atDebug().addKeyValue("error", String.valueOf(e)).log("failed to collect the garbage of the warm-up");
+      }
+    }
+  }
+
   /// Starts a throw-away cluster, and sends requests to it for as long as `allowed` holds.
   private void send(String when, BooleanSupplier allowed) throws InterruptedException, ExecutionException {
     long startNanos = System.nanoTime();
+    BooleanSupplier wanted = () -> isNeeded() && allowed.getAsBoolean();
     FutureTask<Void> task =
         new FutureTask<>(
             () -> {
-              try (ThrowAwayCluster cluster = ThrowAwayCluster.like(server);
+              try (ThrowAwayCluster cluster = ThrowAwayCluster.like(server, wanted);
                   Workload workload = new Workload(cluster)) {
-                while (isNeeded() && allowed.getAsBoolean()) {
+                while (wanted.getAsBoolean()) {
                   sent += workload.step();
                 }
+              } catch (CancellationException unwanted) {
+                // logged below, as any interruption
               }
               return null;
             });

@@ -8,7 +8,11 @@ import dev.kvorum.server.TestServer;
 import dev.kvorum.server.ThrowAwayCluster;
 import dev.kvorum.server.tls.TestAuthority;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,7 +25,7 @@ class WorkloadTest {
 
   private void sendWorkloadBeside(String... flags) throws Exception {
     EtcdServer model = TestServer.start(directory, flags);
-    try (ThrowAwayCluster cluster = ThrowAwayCluster.like(model);
+    try (ThrowAwayCluster cluster = ThrowAwayCluster.like(model, () -> true);
         Workload workload = new Workload(cluster)) {
       int sent = 0;
       while (sent < REQUESTS) {
@@ -51,9 +55,37 @@ class WorkloadTest {
   }
 
   @Test
+  void theStartEndsWhenTheClusterIsNoLongerWanted() throws Exception {
+    EtcdServer model = TestServer.start(directory);
+    AtomicInteger looks = new AtomicInteger();
+    try {
+      assertThatThrownBy(() -> ThrowAwayCluster.like(model, () -> looks.incrementAndGet() < 2))
+          .isInstanceOf(CancellationException.class);
+    } finally {
+      model.stop();
+    }
+  }
+
+  @Test
+  void oneRequestEndsTheIdlenessOfAMember() throws Exception {
+    EtcdServer model = TestServer.start(directory);
+    int port = model.clientAddresses().getFirst().getPort();
+    try (GrpcConnection connection = new GrpcConnection(new Socket(InetAddress.getLoopbackAddress(), port))) {
+      Idleness idleness = new Idleness(model.node());
+      assertThat(idleness.await(() -> true)).isTrue();
+      assertThat(idleness.continues()).isTrue();
+      connection.call(Request.get("key", true));
+      connection.awaitResponses();
+      assertThat(idleness.continues()).isFalse();
+    } finally {
+      model.stop();
+    }
+  }
+
+  @Test
   void aRejectedRequestIsAnError() throws Exception {
     EtcdServer model = TestServer.start(directory);
-    try (ThrowAwayCluster cluster = ThrowAwayCluster.like(model);
+    try (ThrowAwayCluster cluster = ThrowAwayCluster.like(model, () -> true);
         GrpcConnection connection = new GrpcConnection(cluster.connect(0))) {
       connection.call(Request.compact(1000));
       assertThatThrownBy(connection::awaitResponses).isInstanceOf(IOException.class).hasMessageContaining("rejected");

@@ -111,7 +111,7 @@ public final class DebugPages implements HttpHandler {
   }
 
   /// As `jcmd` would.
-  private static String ask(String command) throws JMException {
+  public static String ask(String command) throws JMException {
     Object answer =
         ManagementFactory.getPlatformMBeanServer()
             .invoke(
