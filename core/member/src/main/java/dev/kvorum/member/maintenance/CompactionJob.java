@@ -16,6 +16,8 @@ import java.util.function.Consumer;
 /// Carries out accepted compactions, one after another, in steps between which others are served. Owned by the apply
 /// loop.
 public final class CompactionJob {
+  private static final long LONGER_PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final Clock clock;
   private final MemberConfig config;
   private final StateMachine machine;
@@ -131,7 +133,8 @@ public final class CompactionJob {
                 commit,
                 () -> {
                   machine.keys().compacted(compaction, commit);
-                  meters.compactionStepped(clock.nanos() - begun);
+                  long stepNanos = clock.nanos() - begun;
+                  meters.compactionStepped(stepNanos);
                   if (compaction.isFinished()) {
                     phase = Phase.IDLE;
                     tellFinished(compaction, clock.nanos() - begunNanos);
@@ -139,9 +142,14 @@ public final class CompactionJob {
                     listener.run();
                     proceed();
                   } else {
-                    applyLoop.loop().schedule(config.compaction().pauseNanos(), () -> deleteMore(compaction));
+                    applyLoop.loop().schedule(pauseAfter(stepNanos), () -> deleteMore(compaction));
                   }
                 }));
+  }
+
+  /// A slow step shows that processors or the disk are scarce. An equally long pause leaves them to the requests.
+  private long pauseAfter(long stepNanos) {
+    return Math.max(config.compaction().pauseNanos(), Math.min(stepNanos, LONGER_PAUSE_NANOS_MAX));
   }
 
   private void deleteMore(Compaction compaction) {

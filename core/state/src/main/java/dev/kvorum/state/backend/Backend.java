@@ -352,10 +352,10 @@ public final class Backend implements AutoCloseable {
     }
     try (WriteTx tx = bolt.bolt().beginWrite()) {
       failpoints.reachDisk(Failpoint.COMPACT_AFTER_ACQUIRED_BATCH_TX_LOCK);
-      long deletedBefore = sweep.deleted();
-      if (sweep.step(tx, keep, scanMax)) {
+      RevisionSweep.Step step = sweep.step(tx, keep, scanMax);
+      if (step.isFull()) {
         failpoints.reachDisk(Failpoint.COMPACT_BEFORE_COMMIT_BATCH);
-        if (sweep.deleted() > deletedBefore) { // most steps find only live keys
+        if (step.hasDeleted()) { // most steps find only live keys
           tx.commit();
         }
         failpoints.reachDisk(Failpoint.COMPACT_AFTER_COMMIT_BATCH);

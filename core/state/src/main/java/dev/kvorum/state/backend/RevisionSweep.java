@@ -29,8 +29,10 @@ public final class RevisionSweep {
     this.hasher = new RevisionHasher(previousRev, rev);
   }
 
-  /// @return whether the step examined a full batch of `scanMax` revisions, or of its bytes
-  boolean step(WriteTx tx, KeepCheck keep, int scanMax) throws CorruptionException {
+  /// @param isFull whether it examined a full batch of revisions, or of bytes
+  record Step(boolean isFull, boolean hasDeleted) {}
+
+  Step step(WriteTx tx, KeepCheck keep, int scanMax) throws CorruptionException {
     Bucket keys = BatchWriter.bucket(tx, BucketName.KEY);
     keys.fillPercent(BatchWriter.ASCENDING_FILL);
     Cursor cursor = keys.cursor();
@@ -38,7 +40,7 @@ public final class RevisionSweep {
     int scanned = 0;
     long bytes = 0;
     boolean isFull = false;
-    long deletedBefore = deleted;
+    boolean hasDeleted = false;
     for (boolean more = cursor.seek(next); more && !isFull; more = cursor.next()) {
       int length = readKey(cursor, tx);
       long main = RevisionKey.main(key);
@@ -59,12 +61,13 @@ public final class RevisionSweep {
       if (!kept) {
         cursor.delete();
         deleted++;
+        hasDeleted = true;
       }
     }
-    if (!isFull && deleted == deletedBefore) {
+    if (!isFull && !hasDeleted) {
       finish(tx);
     }
-    return isFull;
+    return new Step(isFull, hasDeleted);
   }
 
   private int readKey(Cursor cursor, WriteTx tx) throws CorruptionException {
