@@ -114,7 +114,9 @@ final class KvRequestCodec {
 
   static void write(ProtoWriter out, Request.Put put) {
     out.bytes(Pb.PutRequest.KEY, put.key().array());
-    out.bytes(Pb.PutRequest.VALUE, put.value().array());
+    if (!put.value().isEmpty()) {
+      out.splice(Pb.PutRequest.VALUE, put.value().array());
+    }
     out.number(Pb.PutRequest.LEASE, put.lease());
     out.flag(Pb.PutRequest.PREV_KV, put.prevKv());
     out.flag(Pb.PutRequest.IGNORE_VALUE, put.ignoreValue());

@@ -2,10 +2,6 @@ package dev.kvorum.state;
 
 import static dev.kvorum.api.ProtoReader.LENGTH_DELIMITED;
 import static dev.kvorum.api.ProtoReader.VARINT;
-import static dev.kvorum.api.ProtoWriter.bytesAlwaysSize;
-import static dev.kvorum.api.ProtoWriter.bytesSize;
-import static dev.kvorum.api.ProtoWriter.flagSize;
-import static dev.kvorum.api.ProtoWriter.numberSize;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kvorum.api.Pb;
@@ -13,14 +9,12 @@ import dev.kvorum.api.ProtoReader;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.api.etcdserverpb.InternalRaftRequest;
-import dev.kvorum.env.Bytes;
 import dev.kvorum.state.request.Request;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /// Log entries' data: etcd's `InternalRaftRequest`, both ways. What it writes, etcd applies, and the reverse.
 ///
-/// KV requests go by hand (see [KvRequestCodec]), a [Request.Put] as one exactly sized array; all others through the
+/// KV requests go by hand (see [KvRequestCodec]), which copies a long value only once; all others go through the
 /// generated classes. The output is canonical: fields ascending, defaults left out, no unknown fields. A proposer must
 /// propose what this writes and never a client's own bytes, so that nothing two decoders might read differently ever
 /// enters the log.
@@ -37,7 +31,14 @@ public final class RequestCodec {
   /// The data of a log entry.
   public static byte[] encode(RequestHeader header, Request request) {
     return switch (request) {
-      case Request.Put put -> put(header, put);
+      case Request.Put put -> {
+        int copiedBytes = put.key().size() + Math.min(put.value().size(), ProtoWriter.SPLICE_BYTES_MIN);
+        ProtoWriter out = new ProtoWriter(copiedBytes + PUT_OVERHEAD_BYTES);
+        int mark = out.open(Pb.InternalRaftRequest.PUT);
+        KvRequestCodec.write(out, put);
+        out.close(mark);
+        yield finish(out, header);
+      }
       case Request.Range range -> {
         ProtoWriter out = new ProtoWriter(range.key().size() + range.rangeEnd().size() + PUT_OVERHEAD_BYTES);
         int mark = out.open(Pb.InternalRaftRequest.RANGE);
@@ -187,28 +188,6 @@ public final class RequestCodec {
     out.text(Pb.RequestHeader.USERNAME, header.username());
     out.number(Pb.RequestHeader.AUTH_REVISION, header.authRevision());
     out.close(mark);
-    return out.toByteArray();
-  }
-
-  /// A put, measured first and then written into one array of that size: no growing, moving or copying.
-  private static byte[] put(RequestHeader header, Request.Put put) {
-    byte[] username =
-        header.username().isEmpty() ? Bytes.EMPTY.array() : header.username().getBytes(StandardCharsets.UTF_8);
-    int putSize = bytesSize(Pb.PutRequest.KEY, put.key().size()) + bytesSize(Pb.PutRequest.VALUE, put.value().size())
-        + numberSize(Pb.PutRequest.LEASE, put.lease()) + flagSize(Pb.PutRequest.PREV_KV, put.prevKv())
-        + flagSize(Pb.PutRequest.IGNORE_VALUE, put.ignoreValue())
-        + flagSize(Pb.PutRequest.IGNORE_LEASE, put.ignoreLease());
-    int headerSize = numberSize(Pb.RequestHeader.ID, header.id())
-        + bytesSize(Pb.RequestHeader.USERNAME, username.length)
-        + numberSize(Pb.RequestHeader.AUTH_REVISION, header.authRevision());
-    ProtoWriter out = ProtoWriter.measured(bytesAlwaysSize(Pb.InternalRaftRequest.PUT, putSize)
-        + bytesAlwaysSize(Pb.InternalRaftRequest.HEADER, headerSize));
-    out.head(Pb.InternalRaftRequest.PUT, putSize);
-    KvRequestCodec.write(out, put);
-    out.head(Pb.InternalRaftRequest.HEADER, headerSize);
-    out.number(Pb.RequestHeader.ID, header.id());
-    out.bytes(Pb.RequestHeader.USERNAME, username);
-    out.number(Pb.RequestHeader.AUTH_REVISION, header.authRevision());
     return out.toByteArray();
   }
 }
