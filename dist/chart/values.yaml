@@ -101,7 +101,7 @@ resources:
     memory: 1Gi
 
 # The pause between two pods of a rolling update, in which cached DNS records of the old pod expire. Set it to the time
-# for which your DNS caches a record. A voter is not ready until this long after its start, so evictions wait too.
+# for which your DNS caches a record. Before Kubernetes 1.34, a voter is not ready until this long after its start.
 minReadySeconds: 30
 
 # Each is "preferred" or "required".

@@ -4,6 +4,14 @@
 {{- end -}}
 {{- include "kvorum.statefulSet" . }}
 
+{{- /*
+The next restart must wait until all members can resolve a pod's new address. Before Kubernetes 1.34, a rolling update
+of parallel pods ignores the field minReadySeconds, so there a voter's readiness probe begins that much later.
+*/}}
+{{- define "kvorum.delaysReadiness" -}}
+  {{- if and (not .IsReadReplica) (semverCompare "<1.34.0-0" .Capabilities.KubeVersion.Version) }}true{{ end -}}
+{{- end }}
+
 {{- define "kvorum.statefulSet" -}}
 {{- $name := include "kvorum.name" . -}}
 {{- $selector := include "kvorum.selector" . | fromYaml -}}
@@ -29,7 +37,7 @@ spec:
   serviceName: {{ include "kvorum.setName" . }}-members
   # No member becomes ready without the others.
   podManagementPolicy: Parallel
-  {{- if .IsReadReplica }}
+  {{- if not (include "kvorum.delaysReadiness" .) }}
   minReadySeconds: {{ int .Values.minReadySeconds }}
   {{- end }}
   selector:
@@ -142,9 +150,7 @@ spec:
           # /readyz fails on a learner, unless it is a read replica.
           readinessProbe:
             httpGet: {path: /readyz, port: metrics}
-            {{- if not .IsReadReplica }}
-            # Holds back the next restart until all members can resolve this pod's new address.
-            # Before Kubernetes 1.34, a rolling update of parallel pods ignores the field minReadySeconds.
+            {{- if include "kvorum.delaysReadiness" . }}
             initialDelaySeconds: {{ int .Values.minReadySeconds }}
             {{- end }}
             periodSeconds: 2

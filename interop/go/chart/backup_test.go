@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"kvorum.dev/interop/harness"
 )
 
 const fileBackup = "backup.url=file:///backup/kvorum,backup.claimName=shared"
@@ -20,7 +22,7 @@ func mustContain(t *testing.T, text string, parts ...string) {
 }
 
 func TestTheBackupIsOffByDefault(t *testing.T) {
-	if text := succeeded(t, template(t)); strings.Contains(text, "backup") || strings.Contains(text, "serviceAccountName") {
+	if text := harness.Succeeded(t, template(t)); strings.Contains(text, "backup") || strings.Contains(text, "serviceAccountName") {
 		t.Error(text)
 	}
 }
@@ -35,7 +37,7 @@ func TestABackupToS3GetsItsFlagsCredentialsAndFiles(t *testing.T) {
 	}; !slices.Equal(flags, want) {
 		t.Errorf("got %v, want %v", flags, want)
 	}
-	mustContain(t, succeeded(t, template(t, allValues)),
+	mustContain(t, harness.Succeeded(t, template(t, allValues)),
 		`secretRef: {name: "5"}`,
 		`secretName: "6"`, "mountPath: /etc/etcd/backup-key,",
 		`configMap: {name: "7"`, "mountPath: /etc/etcd/backup-ca,", "AWS_CA_BUNDLE, value: /etc/etcd/backup-ca/ca.crt",
@@ -44,13 +46,13 @@ func TestABackupToS3GetsItsFlagsCredentialsAndFiles(t *testing.T) {
 }
 
 func TestABackupTakesDaysAndWeeks(t *testing.T) {
-	mustContain(t, succeeded(t, template(t, "--set", fileBackup+",backup.retention=1w3d,backup.snapshotInterval=0.5d")),
+	mustContain(t, harness.Succeeded(t, template(t, "--set", fileBackup+",backup.retention=1w3d,backup.snapshotInterval=0.5d")),
 		"--backup-retention=1w3d", "--backup-snapshot-interval=0.5d")
 }
 
 func TestABackupUsesAnExistingClaimOrServiceAccount(t *testing.T) {
-	mustContain(t, succeeded(t, template(t, "--set", fileBackup)), `claimName: "shared"`, "mountPath: /backup}")
-	mustContain(t, succeeded(t, template(t, "--set", "backup.url=s3://bucket,backup.serviceAccountName=own")), `serviceAccountName: "own"`)
+	mustContain(t, harness.Succeeded(t, template(t, "--set", fileBackup)), `claimName: "shared"`, "mountPath: /backup}")
+	mustContain(t, harness.Succeeded(t, template(t, "--set", "backup.url=s3://bucket,backup.serviceAccountName=own")), `serviceAccountName: "own"`)
 }
 
 // The test follows the procedure of docs/operating/kubernetes.md.

@@ -7,6 +7,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"kvorum.dev/interop/harness"
+	"sigs.k8s.io/yaml"
 )
 
 // oddName is as long as Helm allows, and is no valid name of a service.
@@ -38,7 +41,7 @@ func TestInstallLostVolumeRollingUpdateAndScalingToFive(t *testing.T) {
 			}
 			restarts++
 		}
-		succeeded(t, r.upgrade("extraArgs={--snapshot-count=500,--snapshot-catchup-entries=100}"))
+		harness.Succeeded(t, r.upgrade("extraArgs={--snapshot-count=500,--snapshot-catchup-entries=100}"))
 		updated := r.awaitRollout(3)
 		if restarts != 3 || !slices.Equal(updated[:2], healed[:2]) {
 			t.Fatalf("%d restarts; IDs %x, then %x", restarts, healed, updated)
@@ -51,7 +54,22 @@ func TestInstallLostVolumeRollingUpdateAndScalingToFive(t *testing.T) {
 }
 
 // If all members have new addresses within the time of a DNS cache, no member may reach another.
-func TestARollingUpdateWaitsForDNSCachesOnEveryVersionOfKubernetes(t *testing.T) {
+func TestARollingUpdateWaitsForDNSCaches(t *testing.T) {
+	checkPauses(t, func(r *release, values string) { harness.Succeeded(t, r.upgrade(values)) })
+}
+
+func TestARollingUpdateWaitsForDNSCachesBeforeKubernetes134(t *testing.T) {
+	checkPauses(t, func(r *release, values string) {
+		r.backdating = time.Hour
+		var set struct{ Spec object }
+		text := harness.Succeeded(t, helm(t, r.api.Kubeconfig, "template", r.name, chartDir(), "--kube-version=1.33",
+			"--show-only=templates/statefulset.yaml", "--set=clusterDomain="+clusterDomain+","+values))
+		must(t, yaml.Unmarshal([]byte(text), &set))
+		r.api.Patch(inGroup("apps")+"/statefulsets/"+r.statefulSet().Metadata.Name, object{"spec": object{"template": set.Spec["template"]}})
+	})
+}
+
+func checkPauses(t *testing.T, update func(r *release, values string)) {
 	withRelease(t, "kvorum", func(r *release) {
 		const pause = 20 * time.Second // longer than a start
 		r.install("replicas=3")
@@ -66,7 +84,7 @@ func TestARollingUpdateWaitsForDNSCachesOnEveryVersionOfKubernetes(t *testing.T)
 			}
 			previous = p.Metadata.Name
 		}
-		succeeded(t, r.upgrade("podLabels.update=1,minReadySeconds="+strconv.Itoa(int(pause.Seconds()))))
+		update(r, "podLabels.update=1,minReadySeconds="+strconv.Itoa(int(pause.Seconds())))
 		r.awaitRollout(3)
 		if previous != r.podName(0) {
 			t.Fatalf("the update has ended with %q", previous)
@@ -102,7 +120,7 @@ func (r *release) verifyAccess() {
 func (r *release) scaleUp(old []uint64, replicas int) []uint64 {
 	r.step("scaling to " + strconv.Itoa(replicas))
 	r.beforeTermination = func(p *pod) { r.t.Fatalf("scaling restarts %s", p.Metadata.Name) }
-	succeeded(r.t, r.upgrade("replicas="+strconv.Itoa(replicas)))
+	harness.Succeeded(r.t, r.upgrade("replicas="+strconv.Itoa(replicas)))
 	ids := r.awaitRollout(replicas)
 	if !slices.Equal(ids[:len(old)], old) {
 		r.t.Fatalf("scaling has changed the IDs from %x to %x", old, ids)
@@ -140,7 +158,7 @@ func TestScalingFromOneToFiveAndDownToThree(t *testing.T) {
 			r.awaitTrue("the removed member to stay out", func() bool { return !r.pod(ordinal).process.Running() })
 		}
 		refused(t, r.upgrade("replicas=3"), "confirmScaleDownTo=3")
-		succeeded(t, r.upgrade("replicas=3,confirmScaleDownTo=3"))
+		harness.Succeeded(t, r.upgrade("replicas=3,confirmScaleDownTo=3"))
 		r.awaitRollout(3)
 		w.verify()
 

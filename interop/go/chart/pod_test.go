@@ -19,6 +19,8 @@ type pod struct {
 	mounts  []any
 	sandbox *exec.Cmd // holds the network namespace
 
+	backdating time.Duration // see node
+
 	process  *harness.Process
 	prober   *prober
 	ready    bool      // as reported to the API server
@@ -26,9 +28,9 @@ type pod struct {
 	deadline time.Time // the end of the grace period, once the pod terminates
 }
 
-func startPod(api *apiServer, m manifest, ip string, mounts []any) *pod {
+func startPod(api *apiServer, m manifest, ip string, mounts []any, backdating time.Duration) *pod {
 	t := api.t
-	p := &pod{manifest: m, api: api, ip: ip, dir: t.TempDir(), sandbox: exec.Command("sleep", "infinity")}
+	p := &pod{manifest: m, api: api, ip: ip, dir: t.TempDir(), sandbox: exec.Command("sleep", "infinity"), backdating: backdating}
 	p.sandbox.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET}
 	must(t, p.sandbox.Start())
 	sh(t, `ip link add name "pod$1" type veth peer name eth0 netns "$1"; ip link set "pod$1" master pods up
@@ -68,8 +70,7 @@ func (p *pod) startContainer() {
 
 func (p *pod) report(ready bool) {
 	p.ready = ready
-	// With an old date, the controller does not wait for minReadySeconds, as before Kubernetes 1.34.
-	condition := object{"type": "Ready", "status": "False", "lastTransitionTime": time.Now().Add(-time.Hour).Format(time.RFC3339)}
+	condition := object{"type": "Ready", "status": "False", "lastTransitionTime": time.Now().Add(-p.backdating).Format(time.RFC3339)}
 	if ready {
 		condition["status"] = "True"
 	}
@@ -122,5 +123,5 @@ func (p *pod) exec(stdin string, command ...string) harness.Outcome {
 // run is exec for a command that must succeed.
 func (p *pod) run(command ...string) string {
 	p.api.t.Helper()
-	return succeeded(p.api.t, p.exec("", command...))
+	return harness.Succeeded(p.api.t, p.exec("", command...))
 }

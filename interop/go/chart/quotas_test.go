@@ -10,7 +10,7 @@ import (
 )
 
 func TestQuotasAreOffByDefault(t *testing.T) {
-	if text := succeeded(t, template(t)); strings.Contains(text, "quotas") || strings.Contains(text, "quota-file") {
+	if text := harness.Succeeded(t, template(t)); strings.Contains(text, "quotas") || strings.Contains(text, "quota-file") {
 		t.Error(text)
 	}
 }
@@ -21,17 +21,17 @@ func TestChangedQuotasRestartNoPod(t *testing.T) {
 		t.Error("the pod template depends on the quotas")
 	}
 	// The kubelet does not update a file that is mounted with subPath.
-	mustContain(t, succeeded(t, template(t, none)), "quotas: []", "--quota-file=/etc/etcd/quotas/quotas.yaml",
+	mustContain(t, harness.Succeeded(t, template(t, none)), "quotas: []", "--quota-file=/etc/etcd/quotas/quotas.yaml",
 		"{name: quotas, mountPath: /etc/etcd/quotas, readOnly: true}", "configMap: {name: kvorum-quotas}")
 }
 
 func TestTheServerAcceptsTheQuotaFileOfTheChart(t *testing.T) {
-	text := succeeded(t, template(t, allValues, "--show-only=templates/quotas.yaml"))
+	text := harness.Succeeded(t, template(t, allValues, "--show-only=templates/quotas.yaml"))
 	_, content, _ := strings.Cut(text, "quotas.yaml: |\n")
 	content = regexp.MustCompile(`(?m)^    `).ReplaceAllString(content, "")
 	mustContain(t, content, `"keys":10000000`, `"bytes":5000000000`)
 	file := write(t, t.TempDir(), "quotas.yaml", []byte(content))
-	succeeded(t, harness.Run(patience, "", nil, harness.Subject(), "--quota-file="+file, "--print-config"))
+	harness.Succeeded(t, harness.Run(patience, "", nil, harness.Subject(), "--quota-file="+file, "--print-config"))
 }
 
 // A member would keep its old quotas, and then fail at its next start.

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"kvorum.dev/interop/harness"
 	"sigs.k8s.io/yaml"
 )
 
@@ -32,7 +33,7 @@ type rendered struct {
 // renderAll returns the objects by kind and name.
 func renderAll(t *testing.T, flags ...string) map[string]rendered {
 	objects := map[string]rendered{}
-	for text := range strings.SplitSeq(succeeded(t, template(t, flags...)), "\n---\n") {
+	for text := range strings.SplitSeq(harness.Succeeded(t, template(t, flags...)), "\n---\n") {
 		var o rendered
 		must(t, yaml.Unmarshal([]byte(text), &o))
 		objects[o.Kind+"/"+o.Metadata.Name] = o
@@ -41,11 +42,11 @@ func renderAll(t *testing.T, flags ...string) map[string]rendered {
 }
 
 func TestOnlyTheFirstCountOfReadReplicasChangesTheVoters(t *testing.T) {
-	if text := succeeded(t, template(t, allValues)); strings.Contains(text, "-replica") || strings.Contains(text, "learners") {
+	if text := harness.Succeeded(t, template(t, allValues)); strings.Contains(text, "-replica") || strings.Contains(text, "learners") {
 		t.Errorf("without a count, the chart has read replicas:\n%s", text)
 	}
 	voters := func(count string) string {
-		return succeeded(t, template(t, "--set=readReplicas="+count, "--show-only=templates/statefulset.yaml"))
+		return harness.Succeeded(t, template(t, "--set=readReplicas="+count, "--show-only=templates/statefulset.yaml"))
 	}
 	if voters("0") != voters("15") || !strings.Contains(voters("0"), "--max-learners=16") {
 		t.Errorf("with 0:\n%s\nwith 15:\n%s", voters("0"), voters("15"))
@@ -106,7 +107,7 @@ func TestReadReplicasScaleUpAndDown(t *testing.T) {
 		}
 
 		r.step("scaling to 2")
-		succeeded(t, r.upgrade("readReplicas=2"))
+		harness.Succeeded(t, r.upgrade("readReplicas=2"))
 		last := r.awaitReadReplicas(2)["kvorum-replica-1"]
 		if got := r.pods[last.Name].run("etcdctl", "get", "greeting"); got != "greeting\nhello\n" {
 			t.Fatalf("the new replica reads %q", got)
@@ -117,7 +118,7 @@ func TestReadReplicasScaleUpAndDown(t *testing.T) {
 		r.pods[last.Name].mayExit = true
 		r.pod(0).run("etcdctl", "member", "remove", strconv.FormatUint(last.ID, 16))
 		r.awaitTrue("the exit", func() bool { return !r.pods[last.Name].ready })
-		succeeded(t, r.upgrade("readReplicas=1"))
+		harness.Succeeded(t, r.upgrade("readReplicas=1"))
 		r.awaitReadReplicas(1)
 	})
 }

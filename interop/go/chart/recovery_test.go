@@ -3,6 +3,8 @@ package chart
 import (
 	"strings"
 	"testing"
+
+	"kvorum.dev/interop/harness"
 )
 
 // The tests follow the procedures of docs/operating/kubernetes.md.
@@ -56,7 +58,7 @@ func TestASnapshotIsRestoredWithTheToolsOfTheImage(t *testing.T) {
 		r.pod(1).run("etcdctl", "del", "--prefix", "w/")
 
 		r.step("the restore")
-		succeeded(t, r.pod(0).exec(archive, "tar", "-xmf", "-", "-C", "/"))
+		harness.Succeeded(t, r.pod(0).exec(archive, "tar", "-xmf", "-", "-C", "/"))
 		r.restore("replicas=3", "snapshot", "restore", file, "--bump-revision=1000000000", "--mark-compacted")
 		w.verifyStored()
 		r.pod(1).run("rm", "-r", "/var/lib/etcd/data")
@@ -72,7 +74,7 @@ func (r *release) restore(values string, command ...string) {
 	command = append(command, "--data-dir=/var/lib/etcd/restore-1", "--name=kvorum-0",
 		"--initial-advertise-peer-urls="+url, "--initial-cluster=kvorum-0="+url, "--initial-cluster-token=restore-1")
 	r.pod(0).run(append([]string{"etcdutl"}, command...)...)
-	succeeded(r.t, helm(r.t, r.api.Kubeconfig, "uninstall", r.name))
+	harness.Succeeded(r.t, helm(r.t, r.api.Kubeconfig, "uninstall", r.name))
 	r.awaitTrue("the end of all pods", func() bool { return len(r.pods) == 0 })
 	r.install(values + ",persistence.directory=restore-1")
 	r.awaitRollout(3)

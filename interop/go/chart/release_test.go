@@ -39,7 +39,7 @@ func (r *release) step(what string) {
 
 // install also does the work of cert-manager.
 func (r *release) install(values string) {
-	succeeded(r.t, helm(r.t, r.api.Kubeconfig, "install", r.name, chartDir(), "--set", values,
+	harness.Succeeded(r.t, helm(r.t, r.api.Kubeconfig, "install", r.name, chartDir(), "--set", values,
 		"--set", fmt.Sprintf("clusterDomain=%s,minReadySeconds=%.0f", clusterDomain, dnsCacheTime.Seconds())))
 	for _, certificate := range list[struct{ Spec certificateSpec }](r.api, inGroup("cert-manager.io")+"/certificates") {
 		r.createSecret(certificate.Spec)

@@ -3,10 +3,8 @@ package chart
 import (
 	"encoding/json"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -40,15 +38,6 @@ func write(t *testing.T, dir, name string, content []byte) string {
 	return path
 }
 
-// succeeded returns the output of a command that must not have failed.
-func succeeded(t *testing.T, o harness.Outcome) string {
-	t.Helper()
-	if o.Status != 0 {
-		t.Fatalf("status %d:\n%s%s", o.Status, o.Stdout, o.Stderr)
-	}
-	return o.Stdout
-}
-
 func refused(t *testing.T, o harness.Outcome, message string) {
 	t.Helper()
 	if o.Status == 0 || !strings.Contains(o.Stderr, message) {
@@ -58,7 +47,7 @@ func refused(t *testing.T, o harness.Outcome, message string) {
 
 func sh(t *testing.T, script string, arguments ...string) string {
 	t.Helper()
-	return succeeded(t, harness.Run(patience, "", nil, append([]string{"sh", "-euc", script, "sh"}, arguments...)...))
+	return harness.Succeeded(t, harness.Run(patience, "", nil, append([]string{"sh", "-euc", script, "sh"}, arguments...)...))
 }
 
 func chartDir() string { return filepath.Join(harness.Root(), "dist", "chart") }
@@ -70,11 +59,10 @@ func helm(t *testing.T, kubeconfig string, words ...string) harness.Outcome {
 	return harness.Run(patience, "", nil, append(command, words...)...)
 }
 
-// isolated runs a test of the long tier in a child process with its own network
-// and process IDs. All processes of the test end with that child.
+// isolated runs a test of the long tier in a network with a bridge for pods.
 func isolated(t *testing.T, test func()) {
 	harness.LongTier(t)
-	if os.Getenv("KVORUM_ISOLATED_TEST") == t.Name() {
+	if harness.IsIsolated(t) {
 		sh(t, `ip link set lo up; ip link add name pods address 02:00:00:00:00:01 type bridge
 ip address add "$1/24" dev pods; ip link set pods up`, nodeIP)
 		test()
@@ -83,16 +71,7 @@ ip address add "$1/24" dev pods; ip link set pods up`, nodeIP)
 	harness.NeedsNamespaces(t)
 	harness.Needs(t, "ip", "nsenter", "runc", "umoci", harness.Installed(t, "helm", "helm"),
 		harness.Installed(t, "kubernetes", "kube-apiserver"), harness.Installed(t, "kubernetes", "kube-controller-manager"))
-	child := exec.Command("unshare", "--net", "--pid", "--kill-child", "--mount-proc",
-		os.Args[0], "-test.run=^"+t.Name()+"$", "-test.timeout=20m")
-	child.Env = []string{
-		"PATH=" + os.Getenv("PATH"), "TMPDIR=" + t.TempDir(), "KVORUM_TIER=long", "KVORUM_ISOLATED_TEST=" + t.Name(),
-		"KVORUM_ETCD=" + filepath.Join(harness.ReleaseBin(), "etcd"),
-		"KVORUM_IMAGE_DIR=" + unpackImage(t), "KVORUM_CRD_DIR=" + downloadCRDs(t),
-	}
-	child.Stdout, child.Stderr = os.Stdout, os.Stderr
-	child.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	must(t, child.Run())
+	harness.RunIsolated(t, "KVORUM_IMAGE_DIR="+unpackImage(t), "KVORUM_CRD_DIR="+downloadCRDs(t))
 }
 
 // imageDir is shared by the tests, because building the image is slow.

@@ -20,14 +20,14 @@ func template(t *testing.T, flags ...string) harness.Outcome {
 
 func podTemplate(t *testing.T, flags ...string) manifest {
 	var set struct{ Spec struct{ Template manifest } }
-	must(t, yaml.Unmarshal([]byte(succeeded(t, template(t, append(flags, "--show-only=templates/statefulset.yaml")...))), &set))
+	must(t, yaml.Unmarshal([]byte(harness.Succeeded(t, template(t, append(flags, "--show-only=templates/statefulset.yaml")...))), &set))
 	return set.Spec.Template
 }
 
 func TestTheChartPassesLint(t *testing.T) {
-	succeeded(t, helm(t, os.DevNull, "lint", "--strict", chartDir()))
-	succeeded(t, helm(t, os.DevNull, "lint", "--strict", chartDir(), allValues))
-	succeeded(t, helm(t, os.DevNull, "lint", "--strict", chartDir(), allValues, "--set=readReplicas=2"))
+	harness.Succeeded(t, helm(t, os.DevNull, "lint", "--strict", chartDir()))
+	harness.Succeeded(t, helm(t, os.DevNull, "lint", "--strict", chartDir(), allValues))
+	harness.Succeeded(t, helm(t, os.DevNull, "lint", "--strict", chartDir(), allValues, "--set=readReplicas=2"))
 }
 
 func TestAPodRunsOnlyTheServerOfThisVersion(t *testing.T) {
@@ -50,13 +50,16 @@ func TestAPodRunsOnlyTheServerOfThisVersion(t *testing.T) {
 	}
 }
 
-func TestAVoterIsNotReadyBeforeMinReadySeconds(t *testing.T) {
-	if probe := podTemplate(t, "--set=minReadySeconds=45").Spec.Containers[0].ReadinessProbe; probe.InitialDelaySeconds != 45 {
-		t.Errorf("the readiness probe is %+v", probe)
+func TestAVotersReadinessIsDelayedOnlyBeforeKubernetes134(t *testing.T) {
+	for version, want := range map[string]int{"1.25": 45, "1.33.9-eks-1": 45, "1.34.0-gke.1": 0, "1.37": 0} {
+		probe := podTemplate(t, "--set=minReadySeconds=45", "--kube-version="+version).Spec.Containers[0].ReadinessProbe
+		if probe.InitialDelaySeconds != want {
+			t.Errorf("on Kubernetes %s, the readiness probe is %+v", version, probe)
+		}
 	}
 }
 
-func TestOnlyALoneMemberGetsClientsBeforeItIsReady(t *testing.T) {
+func TestOnlyALoneMemberGetsClientsBeforeItsDelayedReadiness(t *testing.T) {
 	for replicas, want := range map[string]bool{"1": true, "3": false} {
 		var first struct {
 			Spec struct {
@@ -64,7 +67,7 @@ func TestOnlyALoneMemberGetsClientsBeforeItIsReady(t *testing.T) {
 				PublishNotReadyAddresses bool
 			}
 		}
-		services := succeeded(t, template(t, "--set=replicas="+replicas, "--show-only=templates/services.yaml"))
+		services := harness.Succeeded(t, template(t, "--set=replicas="+replicas, "--kube-version=1.33", "--show-only=templates/services.yaml"))
 		must(t, yaml.Unmarshal([]byte(services), &first))
 		if first.Spec.ClusterIP == "None" || first.Spec.PublishNotReadyAddresses != want {
 			t.Errorf("with %s replicas, the service is %+v", replicas, first.Spec)
@@ -74,7 +77,7 @@ func TestOnlyALoneMemberGetsClientsBeforeItIsReady(t *testing.T) {
 
 func TestOptionalValuesMayBeNull(t *testing.T) {
 	nulls := "readReplicas=null,backup=null,podLabels=null,podAnnotations=null,extraArgs=null,image.tag=null,persistence.storageClass=null,tls.peer.issuerRef=null"
-	if got, want := succeeded(t, template(t, "--set", nulls)), succeeded(t, template(t)); got != want {
+	if got, want := harness.Succeeded(t, template(t, "--set", nulls)), harness.Succeeded(t, template(t)); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
@@ -135,7 +138,7 @@ func TestKubernetesCreatesPodsForAllValuesAndOddNames(t *testing.T) {
 		api := startAPIServer(t)
 		names := []string{"true", "123", strings.Repeat("x", 45), oddName, oddName[:52] + "y"}
 		for _, name := range names {
-			succeeded(t, helm(t, api.Kubeconfig, "install", name, chartDir(), allValues, "--set=readReplicas=7"))
+			harness.Succeeded(t, helm(t, api.Kubeconfig, "install", name, chartDir(), allValues, "--set=readReplicas=7"))
 		}
 		for _, set := range list[statefulSet](api, inGroup("apps")+"/statefulsets") {
 			harness.Await(t, "the last pod", func() error { return api.Call("GET", core+"/pods/"+set.Metadata.Name+"-6", nil, nil) })

@@ -91,6 +91,15 @@ type Outcome struct {
 	Status         int
 }
 
+// Succeeded returns the output of a command that must not have failed.
+func Succeeded(tb testing.TB, o Outcome) string {
+	tb.Helper()
+	if o.Status != 0 {
+		tb.Fatalf("status %d:\n%s%s", o.Status, o.Stdout, o.Stderr)
+	}
+	return o.Stdout
+}
+
 // Run runs a command to its end, killing it when it takes too long.
 func Run(timeout time.Duration, stdin string, env []string, commandLine ...string) Outcome {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)

@@ -30,7 +30,7 @@ func TestThreeMembersMoveToKvorumAndLoseTheirLeaderUnderAPIServers(t *testing.T)
 		load.awaitWrites("on "+nodes[0].manifest().Image, nodes...)
 
 		for _, n := range nodes {
-			succeeded(t, n.shell("", manual(t, "sed -i")))
+			harness.Succeeded(t, n.shell("", manual(t, "sed -i")))
 			n.restartMember()
 			n.awaitStartupProbe()
 			harness.Await(t, "the health of the cluster", func() error {
@@ -71,7 +71,7 @@ func TestThreeMembersMoveToKvorumAndLoseTheirLeaderUnderAPIServers(t *testing.T)
 // buildEtcd builds the version that kubeadm 1.34 deploys.
 func buildEtcd(t *testing.T) string {
 	etcd := filepath.Join(t.TempDir(), "etcd")
-	succeeded(t, harness.Run(20*time.Minute, "", nil, "go", "build", "-C", "etcd", "-buildvcs=false", "-o", etcd, "go.etcd.io/etcd/server/v3"))
+	harness.Succeeded(t, harness.Run(20*time.Minute, "", nil, "go", "build", "-C", "etcd", "-buildvcs=false", "-o", etcd, "go.etcd.io/etcd/server/v3"))
 	return etcd
 }
 

@@ -28,7 +28,7 @@ func TestADeletedNamespaceComesBackFromTheBackup(t *testing.T) {
 	isolated(t, func() []string { return nil }, func() {
 		n, store := newNodes(t, 1)[0], "file://"+t.TempDir()
 		const key = "/etc/kubernetes/pki/etcd/backup.key"
-		succeeded(t, n.shell("", "umask 077; head -c 32 /dev/urandom | base64 >"+key))
+		harness.Succeeded(t, n.shell("", "umask 077; head -c 32 /dev/urandom | base64 >"+key))
 		n.writeManifest(manual(t, "imageTag") + fmt.Sprintf(
 			"    extraArgs: [{name: backup-url, value: %q}, {name: backup-key-file, value: %s}]", store, key))
 		n.restartMember()
@@ -69,7 +69,7 @@ func TestADeletedNamespaceComesBackFromTheBackup(t *testing.T) {
 		controllers.Signal(syscall.SIGTERM)
 		controllers.AwaitExit(patience)
 		revisions := fmt.Sprintf("first=%s last=%s", strings.Fields(lines[0])[0], strings.Fields(lines[len(lines)-1])[0])
-		t.Log(strings.Join(lines, "\n"), "\n", succeeded(t, n.shell("y\n", names+revisions+manual(t, "etcdctl revert"))))
+		t.Log(strings.Join(lines, "\n"), "\n", harness.Succeeded(t, n.shell("y\n", names+revisions+manual(t, "etcdctl revert"))))
 
 		n.verifyContents("shop", before)
 		n.verifyContents("shop2", neighbour)

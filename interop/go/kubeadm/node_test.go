@@ -41,7 +41,7 @@ func newNodes(t *testing.T, count int) []*node {
 			n.kubeadm("certs", "etcd-ca")
 		} else {
 			must(t, os.MkdirAll(n.pki("etcd"), 0o700))
-			succeeded(t, harness.Run(patience, "", nil, "cp", nodes[0].pki("etcd/ca.crt"), nodes[0].pki("etcd/ca.key"), n.pki("etcd")))
+			harness.Succeeded(t, harness.Run(patience, "", nil, "cp", nodes[0].pki("etcd/ca.crt"), nodes[0].pki("etcd/ca.key"), n.pki("etcd")))
 		}
 		for _, certificate := range []string{"etcd-server", "etcd-peer", "etcd-healthcheck-client", "apiserver-etcd-client"} {
 			n.kubeadm("certs", certificate)
@@ -70,7 +70,7 @@ kubernetesVersion: v1.34.0
 func (n *node) kubeadm(phase ...string) {
 	n.t.Helper()
 	command := []string{"env", "-i", harness.Installed(n.t, "kubernetes", "kubeadm"), "--rootfs=" + n.root, "init", "phase"}
-	succeeded(n.t, harness.Run(patience, "", nil, append(append(command, phase...), "--config=/kubeadm.yaml")...))
+	harness.Succeeded(n.t, harness.Run(patience, "", nil, append(append(command, phase...), "--config=/kubeadm.yaml")...))
 }
 
 func (n *node) writeManifest(keys string) {

@@ -2,11 +2,9 @@ package kubeadm
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -27,21 +25,13 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func succeeded(t *testing.T, o harness.Outcome) string {
-	t.Helper()
-	if o.Status != 0 {
-		t.Fatalf("status %d:\n%s%s", o.Status, o.Stdout, o.Stderr)
-	}
-	return o.Stdout
-}
-
-// isolated runs a test of the long tier in a child process with its own network and process IDs.
+// isolated runs a test of the long tier in a network with the nodes' addresses.
 // prepare runs outside, and returns more variables for the child.
 func isolated(t *testing.T, prepare func() []string, test func()) {
 	harness.LongTier(t)
-	if os.Getenv("KVORUM_ISOLATED_TEST") == t.Name() {
+	if harness.IsIsolated(t) {
 		// A member checks a peer's address against its certificate, and all of kubeadm's name 127.0.0.1.
-		succeeded(t, harness.Run(patience, "", nil, "sh", "-ec", "ip link set lo up; ip route add local 10.0.0.0/24 dev lo src 127.0.0.1"))
+		harness.Succeeded(t, harness.Run(patience, "", nil, "sh", "-ec", "ip link set lo up; ip route add local 10.0.0.0/24 dev lo src 127.0.0.1"))
 		test()
 		return
 	}
@@ -50,14 +40,7 @@ func isolated(t *testing.T, prepare func() []string, test func()) {
 	for _, name := range []string{"kubeadm", "kube-apiserver", "kube-controller-manager"} {
 		harness.Installed(t, "kubernetes", name)
 	}
-	child := exec.Command("unshare", "--net", "--pid", "--kill-child", "--mount-proc", os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$", "-test.timeout=20m")
-	child.Env = append(prepare(),
-		"PATH="+harness.ReleaseBin()+":"+os.Getenv("PATH"), "TMPDIR="+t.TempDir(), "KVORUM_TIER=long", "KVORUM_ISOLATED_TEST="+t.Name(),
-		"KVORUM_ETCD="+filepath.Join(harness.ReleaseBin(), "etcd"), "KVORUM_IMAGE_NAME="+kube.ImageName(t))
-	child.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	output, err := child.CombinedOutput()
-	t.Logf("%s", output)
-	must(t, err)
+	harness.RunIsolated(t, append(prepare(), "KVORUM_IMAGE_NAME="+kube.ImageName(t))...)
 }
 
 // kvorumImage is the name that dist/image gives to the image.
