@@ -13,8 +13,9 @@ import java.util.Set;
 final class KubeLarge {
   static final String COMMAND = "kubernetes-large";
 
-  /// Of the disk space, to the size of the values: three files of 1.4 times that size, and a defragmented copy.
-  private static final double DISK_FACTOR = 5.2;
+  /// Of the disk space, to the size of the values: three files of 1.2 times that size. The defragmented copy
+  /// replaces the leader's file before the follower gets its own.
+  private static final double DISK_FACTOR = 3.6;
 
   private static final Duration WARM_UP = Duration.ofSeconds(10);
   private static final Duration IDLE = Duration.ofSeconds(5);
