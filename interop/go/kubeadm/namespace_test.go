@@ -34,7 +34,8 @@ func TestADeletedNamespaceComesBackFromTheBackup(t *testing.T) {
 		n.restartMember()
 		n.awaitStartupProbe()
 		n.startAPIServer()
-		n.defineCarts()
+		n.define("carts", "Cart", "Namespaced")
+		n.define("shop", "Branch", "Cluster") // its keys end like those of the namespace
 		controllers := n.startControllers()
 		for _, namespace := range []string{"shop", "shop2"} {
 			n.fill(namespace)
@@ -43,6 +44,7 @@ func TestADeletedNamespaceComesBackFromTheBackup(t *testing.T) {
 		watch := n.startWatch("/api/v1/configmaps")
 
 		n.api.Delete(namespaces + "/shop")
+		n.api.Create("/apis/example.com/v1/shop", object{"apiVersion": "example.com/v1", "kind": "Branch", "metadata": object{"name": "meanwhile"}})
 		n.api.Patch(namespaces+"/shop2", object{"metadata": object{"labels": object{"changed": "meanwhile"}}})
 		n.api.Patch(namespaces+"/shop2/configmaps/shop", object{"data": object{"changed": "meanwhile"}})
 		n.api.Delete(namespaces + "/shop2/secrets/shop")
@@ -73,6 +75,7 @@ func TestADeletedNamespaceComesBackFromTheBackup(t *testing.T) {
 
 		n.verifyContents("shop", before)
 		n.verifyContents("shop2", neighbour)
+		must(t, n.api.Call("GET", "/apis/example.com/v1/shop/meanwhile", nil, nil))
 		if event := watch.await(changeOf(kube.Get[struct{ Metadata metadata }](n.api, namespaces+"/shop/configmaps/shop").Metadata)); event != "ADDED" {
 			t.Errorf("the watch has seen the object as %s", event)
 		}
@@ -103,15 +106,15 @@ func (n *node) startControllers() *harness.Process {
 		"--controllers=namespace,garbagecollector,serviceaccount,deployment,replicaset,pvc-protection")
 }
 
-func (n *node) defineCarts() {
+func (n *node) define(plural, kind, scope string) {
 	n.api.Create("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", object{
-		"metadata": object{"name": "carts.example.com"},
+		"metadata": object{"name": plural + ".example.com"},
 		"spec": object{
-			"group": "example.com", "scope": "Namespaced", "names": object{"plural": "carts", "kind": "Cart"},
+			"group": "example.com", "scope": scope, "names": object{"plural": plural, "kind": kind},
 			"versions": []object{{"name": "v1", "served": true, "storage": true, "schema": object{"openAPIV3Schema": object{"type": "object"}}}},
 		},
 	})
-	harness.Await(n.t, "the custom resource", func() error { return n.api.Call("GET", "/apis/example.com/v1/carts", nil, nil) })
+	harness.Await(n.t, "the custom resource", func() error { return n.api.Call("GET", "/apis/example.com/v1/"+plural, nil, nil) })
 }
 
 // fill creates a namespace whose objects are all named shop.
