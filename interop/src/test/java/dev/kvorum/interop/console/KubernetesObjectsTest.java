@@ -153,7 +153,7 @@ class KubernetesObjectsTest {
   }
 
   @Test
-  void aSecretIsHiddenAsJsonAtAnotherKeyAndIfItIsMalformed() {
+  void aSecretIsHiddenAsJsonAtAnotherKeyAsYamlAndIfItIsMalformed() {
     put("/json", "{\"kind\":\"Secret\",\"apiVersion\":\"v1\",\"metadata\":{},\"stringData\":{\"a\":\"hunter1\"}}");
     assertHidden("key=/json", "a: (hidden)");
     assertHidden("key=/json&view=json", "The data is hidden");
@@ -161,6 +161,8 @@ class KubernetesObjectsTest {
     assertHidden("key=/copy", "malformed", "The data is hidden");
     put("/copy", "text");
     assertHidden("key=/copy&tab=history", "The data is hidden");
+    put("/registry/secrets/default/yaml", "apiVersion: v1\ndata:\n  a: hunter1\nkind: Secret\n");
+    assertHidden("key=/registry/secrets/default/yaml", "The data is hidden");
     put("/registry/secrets/default/no-kind", "k8s\0\377hunter1");
     assertHidden("key=/registry/secrets/default/no-kind", "The data is hidden");
     browser.click("Show the data");

@@ -87,10 +87,10 @@ export function isSecretKey(key) {
 }
 
 /**
- * The key identifies a Secret whose kind is malformed.
+ * The key identifies a Secret that is malformed, or stored as YAML or CBOR.
  * @param {Bytes} key
  * @param {Bytes} value
  */
 export function isSecret(key, value) {
-  return kindOf(value) === 'Secret' || (isSecretKey(key) && /^(k8s\0|\{"(kind|apiVersion)")/.test(value));
+  return kindOf(value) === 'Secret' || (isSecretKey(key) && value !== '' && !encryptionOf(value));
 }
