@@ -35,6 +35,7 @@ final class RenamedFlags {
           renamed("distributed-tracing-service-name"),
           renamed("downgrade-check-time"),
           renamed("enable-distributed-tracing"),
+          renamed("max-learners"), // from the guide for the upgrade to 3.6
           renamed("memory-mlock"),
           renamed("peer-skip-client-san-verification"),
           new Renamed(
