@@ -165,7 +165,7 @@ final class RevertPlanner {
 
   void summarize(Output err) {
     if (plan.size() + skipped() == 0) {
-      err.line("Nothing to revert.").flush();
+      err.line(options.match() == null ? "Nothing to revert." : "Nothing to revert among the keys that match.").flush();
       return;
     }
     String end = through == RevertOptions.NOW ? "now" : Long.toString(through);

@@ -140,6 +140,7 @@ class RevertCommandTest {
     run("put a/x/1 old", "put a/y/1 old", "put a/y/2 old", "put a/x/2 new", "del a/ --prefix");
     assertThat(etcdctl.run("revert a/ --to 4 --match /1$ --yes").out()).endsWith("Reverted 2 keys, skipped 0\n");
     assertThat(contents()).containsExactly("a/x/1=old", "a/y/1=old");
+    assertThat(etcdctl.run("revert a/ --to 4 --through now --match none").err()).contains("among the keys that match");
     Outcome invalid = etcdctl.run("revert a/ --to 4 --match ( --yes");
     assertThat(invalid.status()).isNotZero();
     assertThat(invalid.err()).contains("--match must be a regular expression: Unclosed group");

@@ -188,6 +188,9 @@ final class SpaceRules {
     if (cluster.historyBytes() == ClusterFacts.UNKNOWN) {
       return "How much a compaction frees is unknown. ";
     }
+    if (freedBytes(history) == 0) {
+      return "A compaction frees nothing. ";
+    }
     String about = isWorthCompacting(history) ? "about " : "only about ";
     return "A compaction frees " + about + Figures.bytes(freedBytes(history)) + ". ";
   }
