@@ -17,7 +17,6 @@ import dev.kvorum.state.membership.MembershipView;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,9 +29,6 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotSending implements RaftLoop.SnapshotSender {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSending.class);
 
-  /// What a receiver has to take the snapshot in and ask for what follows.
-  private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(30);
-
   private final World world;
   private final StateMachine machine;
   private final ApplyLoop applyLoop;
@@ -42,7 +38,8 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
   private final Damage damage;
   /// By receiver. Raft waits for one snapshot per member, so a new request replaces the one before.
   private final Map<Long, OutgoingSnapshot> underway = new TreeMap<>();
-  private long graceEndsNanos;
+  /// By receiver of a complete snapshot: see [OutgoingSnapshot#graceNanos].
+  private final Map<Long, Long> graceEndsNanos = new TreeMap<>();
 
   public SnapshotSending(
       World world,
@@ -59,7 +56,6 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
     this.commits = commits;
     this.links = links;
     this.damage = damage;
-    this.graceEndsNanos = world.clock().nanos();
     damage.whenFound(finding -> applyLoop.loop().execute(this::abandonAll));
   }
 
@@ -94,6 +90,13 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
 
   private OutgoingSnapshot track(long receiver, Runnable failed) {
     end(receiver);
+    forgetEndedGraces();
+    if (graceEndsNanos.remove(receiver) != null) {
+      LOG.atWarn()
+          .addKeyValue("remote-peer-id", MemberIds.toHex(receiver))
+          .addKeyValue("hint", "the writes during a transfer must fit into memory; raise this member's memory limit")
+          .log("a member that has just received a database snapshot needs another one");
+    }
     Runnable onSilence =
         () -> {
           end(receiver);
@@ -136,16 +139,23 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
         .loop()
         .execute(
             () -> {
-              end(receiver);
-              if (success) {
-                graceEndsNanos = world.clock().nanos() + GRACE_NANOS;
+              OutgoingSnapshot outgoing = underway.get(receiver);
+              if (success && outgoing != null) {
+                graceEndsNanos.put(receiver, world.clock().nanos() + outgoing.graceNanos());
               }
+              end(receiver);
               tellRaft.run();
             });
   }
 
   /// Whether the log, about to be pruned, must keep what it has. On the apply loop.
   public boolean holdsLog() {
-    return !underway.isEmpty() || graceEndsNanos - world.clock().nanos() > 0;
+    forgetEndedGraces();
+    return !underway.isEmpty() || !graceEndsNanos.isEmpty();
+  }
+
+  private void forgetEndedGraces() {
+    long nowNanos = world.clock().nanos();
+    graceEndsNanos.values().removeIf(endNanos -> endNanos - nowNanos <= 0);
   }
 }
