@@ -84,7 +84,7 @@ func checkPauses(t *testing.T, update func(r *release, values string)) {
 			}
 			previous = p.Metadata.Name
 		}
-		update(r, "podLabels.update=1,minReadySeconds="+strconv.Itoa(int(pause.Seconds())))
+		update(r, "podLabels.update=second,minReadySeconds="+strconv.Itoa(int(pause.Seconds())))
 		r.awaitRollout(3)
 		if previous != r.podName(0) {
 			t.Fatalf("the update has ended with %q", previous)
