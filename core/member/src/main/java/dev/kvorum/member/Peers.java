@@ -100,7 +100,7 @@ final class Peers implements PeerService {
 
   @Override
   public void snapshotSent(long id, boolean success) {
-    replica.snapshotSending.ended(id, success, () -> replica.raftLoop.snapshotSent(id, success));
+    replica.snapshotSending.ended(id, () -> replica.raftLoop.snapshotSent(id, success));
   }
 
   // ---- Peer requests ----

@@ -141,10 +141,9 @@ final class Replica {
         new BackendLoop(world, config, machine.backend(), context.meters(), this::halt);
     this.jobs =
         new StorageJobs(
-            world, config, machine, applyLoop, backendLoop, logLoop, boot.snapStore(), new LogInMemory(),
+            world, config, machine, applyLoop, backendLoop, logLoop, boot.snapStore(), this::pruneLog,
             context.memory(), context.meters(), memberId, boot.snapshotIndex());
-    this.snapshotSending =
-        new SnapshotSending(world, machine, applyLoop, backendLoop, jobs.commits(), links, damage);
+    this.snapshotSending = new SnapshotSending(machine, applyLoop, backendLoop, jobs.commits(), links, damage);
     this.raftLoop =
         new RaftLoop(
             context, config, boot.node(), boot.log(), logLoop, applyLoop, snapshotSending, ids, waiters,
@@ -312,17 +311,8 @@ final class Replica {
 
   // ---- Events between the loops ----
 
-  /// Raft's log in memory, as [StorageJobs] sees it.
-  private final class LogInMemory implements StorageJobs.RaftLog {
-    @Override
-    public void prune(long index, long applied, ConfState confState) {
-      raftLoop.compactLog(index, applied, confState);
-    }
-
-    @Override
-    public boolean isHeld() {
-      return snapshotSending.holdsLog();
-    }
+  private void pruneLog(long index, long applied, ConfState confState) {
+    raftLoop.compactLog(index, applied, confState);
   }
 
   /// Passes the effects of applied entries to the rest of the member. On the apply loop.

@@ -29,6 +29,7 @@ import java.util.function.UnaryOperator;
 public final class LiveLinks {
   /// Bytes of entries in the longest message by which a follower has handed on proposals.
   final AtomicLong longestProposal = new AtomicLong();
+  final AtomicLong snapshotsSent = new AtomicLong();
   /// Gets the answer to each call between members.
   public volatile Consumer<Object> answerListener = answer -> {};
   /// Stands between each caller and the member that it asks.
@@ -107,6 +108,7 @@ public final class LiveLinks {
 
     @Override
     public SnapshotTransfer sendSnapshot(Message.InstallSnapshot message, BackendSnapshot database) {
+      snapshotsSent.incrementAndGet();
       Thread.ofVirtual().start(() -> transfer(message, database));
       return SnapshotTransfer.NONE;
     }

@@ -3,6 +3,7 @@ package dev.kvorum.raft;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Invariant;
 import dev.kvorum.env.InvariantViolation;
+import dev.kvorum.raft.tracker.Progress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -137,6 +138,18 @@ public final class RawNode {
   /// leader's commit index.
   public void limitCommit(long index) {
     raft.replication.limitCommit(index);
+  }
+
+  public void useCompactedLog(CompactedLog compactedLog) {
+    raft.replication.useCompactedLog(compactedLog);
+  }
+
+  /// The [CompactedLog] has read the entries for `id`, or has failed to.
+  public void resumeSending(long id) {
+    Progress member = raft.replication.progressOf(id);
+    if (member != null) {
+      raft.replication.sendMissing(id, member);
+    }
   }
 
   /// Sending to `id` failed.

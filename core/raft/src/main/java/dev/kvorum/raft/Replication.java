@@ -18,6 +18,7 @@ final class Replication {
   private final ProgressTracker tracker;
   private final long messageBytesMax;
   private long commitMax = Long.MAX_VALUE;
+  private CompactedLog compactedLog = CompactedLog.EMPTY;
 
   Replication(Raft raft) {
     this.raft = raft;
@@ -58,12 +59,22 @@ final class Replication {
     }
     long prevIndex = member.next() - 1;
     long prevTerm = log.term(prevIndex);
+    boolean isCompacted = prevTerm == EntryLog.NO_TERM;
+    if (isCompacted) {
+      prevTerm = compactedLog.term(to, prevIndex);
+    }
     if (prevTerm == EntryLog.NO_TERM) {
       return maybeSendSnapshot(to, member);
     }
     List<Entry> entries = Entries.NONE;
     // With the pipeline full only empty appends pass: they keep the commit index moving, and find out about losses.
-    if (member.state() != ProgressState.REPLICATE || !member.inflights().isFull()) {
+    boolean hasRoom = member.state() != ProgressState.REPLICATE || !member.inflights().isFull();
+    if (hasRoom && isCompacted) {
+      entries = compactedLog.entries(to, member.next(), log.firstIndex(), messageBytesMax);
+      if (entries.isEmpty()) {
+        return false;
+      }
+    } else if (hasRoom) {
       try {
         entries = log.entriesFrom(member.next(), messageBytesMax);
       } catch (LogStorage.GapException compacted) {
@@ -77,6 +88,17 @@ final class Replication {
     member.sentEntries(entries.size(), EntrySize.payload(entries));
     member.sentCommit(log.committed());
     return true;
+  }
+
+  /// Sends as many appends as flow control allows.
+  void sendMissing(long to, Progress member) {
+    while (maybeSend(to, member, false)) {
+      Invariant.check(raft.isLeader(), "sending the log without leading");
+    }
+  }
+
+  void useCompactedLog(CompactedLog value) {
+    compactedLog = value;
   }
 
   private boolean maybeSendSnapshot(long to, Progress member) {
@@ -216,10 +238,7 @@ final class Replication {
       maybeSend(from, member, true);
     }
     if (from != raft.id) {
-      // Freed flow control may let several messages through.
-      while (maybeSend(from, member, false)) {
-        Invariant.check(raft.isLeader(), "sending the log without leading");
-      }
+      sendMissing(from, member);
     }
     raft.transfers.onCaughtUp(from, member);
   }

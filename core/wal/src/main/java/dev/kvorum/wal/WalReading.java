@@ -144,10 +144,19 @@ public final class WalReading {
   ///
   /// @return the names removed
   public static List<String> purge(Disk disk, Path directory, int walsMax) throws IOException {
+    return purge(disk, directory, walsMax, Long.MAX_VALUE, 0);
+  }
+
+  /// The same, but the segments with the entries from `wantedIndex` on stay while they are at most `wantedWalsMax`.
+  public static List<String> purge(Disk disk, Path directory, int walsMax, long wantedIndex, long wantedWalsMax)
+      throws IOException {
     List<String> removed = new ArrayList<>();
     List<SegmentName> names = SegmentName.list(disk, directory);
     int surplus = walsMax == 0 ? 0 : names.size() - walsMax;
     for (int i = 0; i < surplus; i++) {
+      if (names.get(i + 1).index() > wantedIndex && names.size() - i <= wantedWalsMax) {
+        break;
+      }
       Path path = directory.resolve(names.get(i).file());
       try (DiskFile file = disk.open(path, Disk.OpenMode.WRITE)) {
         if (!file.tryRecordLock()) {

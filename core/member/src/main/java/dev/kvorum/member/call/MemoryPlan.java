@@ -143,13 +143,8 @@ public final class MemoryPlan {
       case CONNECTIONS -> connectionBytes;
       case CONNECTION_BUFFERS -> Math.min(share(part) + fixedBytes(part), clientDirectBytes() / 2);
       case WRITES, PEERS -> Math.min(share(part), 256 * MIB);
-      case APPLIED_LOG -> share(part) + unusedShare(Part.WRITES) + unusedShare(Part.PEERS);
       default -> share(part) + fixedBytes(part);
     };
-  }
-
-  private long unusedShare(Part part) {
-    return share(part) - bytes(part);
   }
 
   private long share(Part part) {

@@ -14,6 +14,7 @@ import dev.kvorum.raft.Snapshot;
 import dev.kvorum.wal.SnapStore;
 import dev.kvorum.wal.SyncedExtent;
 import dev.kvorum.wal.Wal;
+import dev.kvorum.wal.WalCursor;
 import dev.kvorum.wal.WalSnapshot;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +53,7 @@ public final class LogLoop {
   private boolean preparing;
   private boolean closed;
   private volatile SyncTotals syncTotals = SyncTotals.NONE;
+  private volatile long wantedIndex = Long.MAX_VALUE;
 
   public LogLoop(
       World world, MemberConfig config, Wal wal, SnapStore snapStore, long startIndex, Meters meters, Halt halt) {
@@ -189,6 +192,16 @@ public final class LogLoop {
     return wal.syncedExtent();
   }
 
+  /// See [WalCursor]. Any thread.
+  WalCursor openCursor(LongUnaryOperator terms) {
+    return new WalCursor(world.disk(), purge.config().walDir(), wal::syncedExtent, terms);
+  }
+
+  /// Asks the purge to keep the entries from `index` on. `Long.MAX_VALUE` ends that. Any thread.
+  void keepFrom(long index) {
+    wantedIndex = index;
+  }
+
   /// The syncs since the start. Any thread.
   public SyncTotals syncTotals() {
     return syncTotals;
@@ -226,7 +239,7 @@ public final class LogLoop {
           }
           startIndex = snapshot.index();
           if (purge.config().log().purgeAtSnapshot()) {
-            onWorker(() -> purge.run(snapshot.index()));
+            onWorker(() -> purge.run(snapshot.index(), wantedIndex));
           }
           done.run();
         });
@@ -284,7 +297,7 @@ public final class LogLoop {
       return;
     }
     long start = startIndex;
-    onWorker(() -> purge.run(start));
+    onWorker(() -> purge.run(start, wantedIndex));
     loop.schedule(Purge.EVERY_NANOS, this::purge);
   }
 

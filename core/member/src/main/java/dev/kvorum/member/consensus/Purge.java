@@ -36,13 +36,22 @@ record Purge(Disk disk, MemberConfig config, SnapStore snapStore) {
   }
 
   /// @param startIndex of the snapshot that a restart would use
-  void run(long startIndex) {
+  /// @param wantedIndex of the first entry that a follower may need from the WAL
+  void run(long startIndex, long wantedIndex) {
     try {
-      tell(config.walDir(), WalReading.purge(disk, config.walDir(), config.log().walFilesMax()));
+      int walsMax = config.log().walFilesMax();
+      tell(config.walDir(), WalReading.purge(disk, config.walDir(), walsMax, wantedIndex, wantedWalsMax()));
       tell(config.snapDir(), snapStore.purge(config.log().snapshotFilesMax(), startIndex));
     } catch (IOException e) {
       LOG.atWarn().addKeyValue("error", e.toString()).log("failed to purge files; the next pass tries again");
     }
+  }
+
+  /// A follower must not fill the disk. Entries that exceed the quota are also more to send than another snapshot.
+  private long wantedWalsMax() {
+    long quotaBytes = config.backend().quotaBytes();
+    long bytes = Math.min(disk.freeBytes(config.walDir()) / 2, quotaBytes > 0 ? quotaBytes : Long.MAX_VALUE);
+    return bytes / config.log().wal().segmentBytes();
   }
 
   private static void tell(Path directory, List<String> removed) {

@@ -73,6 +73,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final Lifecycle lifecycle;
   private final RaftTap tap;
   private final SnapshotSender snapshots;
+  private final SnapshotReceivers receivers;
   private final Waiters waiters;
   private final ReadIndex readIndex;
   private final TimeoutCause timeoutCause;
@@ -159,6 +160,8 @@ public final class RaftLoop implements ApplyLoop.Source {
             .loop("raft", OFFERED_MAX, this::afterBatch, failure -> halt.because("raft loop", failure));
     int electionTicks = config.raft().electionTicks();
     this.transfers = new LeaderTransfers(node, config, world.clock(), loop, leadershipLog);
+    this.receivers = new SnapshotReceivers(node, logLoop, loop, world.loops().workers(), config.raft().tickNanos());
+    node.useCompactedLog(receivers);
     this.backlog = new WriteBacklog(node, context.memory(), stateMemory);
     this.costly = new CostlyProposals(node, backlog, config, world.clock(), views, loop);
     this.proposals = new ProposalQueue(node, config, backlog, costly, context.memory(), waiters, fairness);
@@ -478,6 +481,7 @@ public final class RaftLoop implements ApplyLoop.Source {
           tick();
           standby.check();
           forwarded.tick();
+          receivers.tick(log.firstIndex());
           availability.tick(observe());
           readIndex.tick(isLogStalled());
           waiters.refuseLate(timeoutCause);
@@ -610,7 +614,10 @@ public final class RaftLoop implements ApplyLoop.Source {
   private void carryOut(Message message) {
     switch (message) {
       case Message.StorageApply apply -> applyLoop.apply(apply, appends.committed(apply.entries()), this);
-      case Message.InstallSnapshot snapshot -> snapshots.send(snapshot, () -> snapshotSent(snapshot.to(), false));
+      case Message.InstallSnapshot snapshot -> {
+        receivers.add(snapshot.to());
+        snapshots.send(snapshot, () -> snapshotSent(snapshot.to(), false));
+      }
       default -> send(message);
     }
   }

@@ -12,7 +12,6 @@ final class LogRetention {
   private final long entriesMax;
   private final long pruneEvery;
   private final LongSupplier bytesMax;
-  private final LongSupplier heldBytesMax;
   private final ArrayDeque<Mark> marks = new ArrayDeque<>();
   private long total;
   private long prunedAt;
@@ -23,9 +22,7 @@ final class LogRetention {
 
   /// @param pruneEvery so many entries applied, or sooner if they are large
   /// @param bytesMax may change
-  /// @param heldBytesMax the limit instead, while a member is being sent a snapshot
-  LogRetention(long entriesMax, long pruneEvery, LongSupplier bytesMax, LongSupplier heldBytesMax, long startIndex) {
-    this.heldBytesMax = heldBytesMax;
+  LogRetention(long entriesMax, long pruneEvery, LongSupplier bytesMax, long startIndex) {
     this.entriesMax = entriesMax;
     this.pruneEvery = pruneEvery;
     this.bytesMax = bytesMax;
@@ -47,13 +44,11 @@ final class LogRetention {
   }
 
   /// The last entry that may be dropped; 0 to keep all.
-  ///
-  /// @param held whether a follower is catching up and needs the new entries, which raises the limits
-  long prune(long index, boolean held) {
+  long prune(long index) {
     prunedAt = index;
     totalAtPrune = total;
-    long to = held ? 0 : Math.max(0, index - entriesMax);
-    long most = held ? heldBytesMax.getAsLong() : bytesMax.getAsLong();
+    long to = Math.max(0, index - entriesMax);
+    long most = bytesMax.getAsLong();
     while (!marks.isEmpty() && total - marks.peek().total() >= most) {
       to = Math.max(to, marks.poll().index());
     }

@@ -28,8 +28,6 @@ final class OutgoingSnapshot {
 
   private static final long SYNC_SECONDS_MAX = 270;
 
-  private static final long GRACE_SECONDS_MIN = 30;
-
   private final Loop loop;
   private final PeerLinks links;
   private final long receiver;
@@ -42,7 +40,6 @@ final class OutgoingSnapshot {
   private long sizeBytes;
   private long sentBytes;
   private long silentSeconds;
-  private long seconds;
 
   /// @param onSilence runs on `loop` when the deadline has passed
   OutgoingSnapshot(Loop loop, PeerLinks links, long receiver, Runnable onSilence) {
@@ -72,14 +69,7 @@ final class OutgoingSnapshot {
     transfer.cancel();
   }
 
-  /// The time that the receiver gets after the transfer to open the database, and to ask for the entries that follow.
-  /// It reads the whole database for that, so it may need as long as the transfer.
-  long graceNanos() {
-    return TimeUnit.SECONDS.toNanos(Math.max(GRACE_SECONDS_MIN, seconds));
-  }
-
   private void check() {
-    seconds++;
     long sentNow = transfer.sentBytes();
     silentSeconds = sentNow == sentBytes ? silentSeconds + 1 : 0;
     sentBytes = sentNow;

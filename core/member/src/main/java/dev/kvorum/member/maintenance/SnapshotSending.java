@@ -1,7 +1,6 @@
 package dev.kvorum.member.maintenance;
 
 import dev.kvorum.env.ByteSize;
-import dev.kvorum.env.World;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.Memberships;
 import dev.kvorum.member.consensus.RaftLoop;
@@ -24,12 +23,10 @@ import org.slf4j.LoggerFactory;
 /// loop.
 ///
 /// Raft asks with a snapshot as old as its log; what goes out is the state as it is when the database can be read, with
-/// the entries up to there and nothing later in it. While one is on its way the log keeps what comes after it: else its
-/// receiver would need the next one at once.
+/// the entries up to there and nothing later in it.
 public final class SnapshotSending implements RaftLoop.SnapshotSender {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSending.class);
 
-  private final World world;
   private final StateMachine machine;
   private final ApplyLoop applyLoop;
   private final BackendLoop backendLoop;
@@ -38,18 +35,14 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
   private final Damage damage;
   /// By receiver. Raft waits for one snapshot per member, so a new request replaces the one before.
   private final Map<Long, OutgoingSnapshot> underway = new TreeMap<>();
-  /// By receiver of a complete snapshot: see [OutgoingSnapshot#graceNanos].
-  private final Map<Long, Long> graceEndsNanos = new TreeMap<>();
 
   public SnapshotSending(
-      World world,
       StateMachine machine,
       ApplyLoop applyLoop,
       BackendLoop backendLoop,
       BackendCommits commits,
       PeerLinks links,
       Damage damage) {
-    this.world = world;
     this.machine = machine;
     this.applyLoop = applyLoop;
     this.backendLoop = backendLoop;
@@ -90,13 +83,6 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
 
   private OutgoingSnapshot track(long receiver, Runnable failed) {
     end(receiver);
-    forgetEndedGraces();
-    if (graceEndsNanos.remove(receiver) != null) {
-      LOG.atWarn()
-          .addKeyValue("remote-peer-id", MemberIds.toHex(receiver))
-          .addKeyValue("hint", "the writes during a transfer must fit into memory; raise this member's memory limit")
-          .log("a member that has just received a database snapshot needs another one");
-    }
     Runnable onSilence =
         () -> {
           end(receiver);
@@ -134,28 +120,13 @@ public final class SnapshotSending implements RaftLoop.SnapshotSender {
   /// The snapshot for `receiver` has arrived, or failed. Any thread.
   ///
   /// @param tellRaft runs once the snapshot is no longer tracked, so that Raft never waits for an untracked snapshot
-  public void ended(long receiver, boolean success, Runnable tellRaft) {
+  public void ended(long receiver, Runnable tellRaft) {
     applyLoop
         .loop()
         .execute(
             () -> {
-              OutgoingSnapshot outgoing = underway.get(receiver);
-              if (success && outgoing != null) {
-                graceEndsNanos.put(receiver, world.clock().nanos() + outgoing.graceNanos());
-              }
               end(receiver);
               tellRaft.run();
             });
-  }
-
-  /// Whether the log, about to be pruned, must keep what it has. On the apply loop.
-  public boolean holdsLog() {
-    forgetEndedGraces();
-    return !underway.isEmpty() || !graceEndsNanos.isEmpty();
-  }
-
-  private void forgetEndedGraces() {
-    long nowNanos = world.clock().nanos();
-    graceEndsNanos.values().removeIf(endNanos -> endNanos - nowNanos <= 0);
   }
 }

@@ -19,16 +19,12 @@ import dev.kvorum.wal.SnapStore;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Schedules the storage jobs that follow from applied entries: backend commits, compactions, defragmentations, Raft
 /// snapshots, and pruning of the log in memory.
 ///
 /// Owned by the apply loop. The disk work runs on [BackendLoop] and [LogLoop].
 public final class StorageJobs {
-  private static final Logger LOG = LoggerFactory.getLogger(StorageJobs.class);
-
   /// The limit for applied entries in Raft's log in memory. The memory plan may lower it.
   private static final long LOG_BYTES_MAX = 64L << 20;
 
@@ -45,19 +41,16 @@ public final class StorageJobs {
   private final SnapshotJob snapshots;
   private final IndexFileJob indexFile;
   private final LogRetention logRoom;
-  private boolean wasLogHeld;
   /// The state from a leader's snapshot, on its way from the backend loop.
   private volatile @Nullable StateMachine arriving;
 
-  /// The operations that these jobs need on Raft's log in memory.
+  /// Raft's log in memory.
+  @FunctionalInterface
   public interface RaftLog {
     /// Drops the entries up to `index` from memory.
     ///
     /// @param applied the applied index, at which `confState` is in force
     void prune(long index, long applied, ConfState confState);
-
-    /// Whether a follower is catching up and needs the entries after its snapshot.
-    boolean isHeld();
   }
 
   /// @param snapshotIndex of the last snapshot in the WAL
@@ -99,7 +92,6 @@ public final class StorageJobs {
             // etcd prunes with each snapshot, and does not skip one because the one before is still being saved
             Math.min(config.batches().prunedEntries() - 1, config.log().snapshotEntries()) + 1,
             () -> Math.min(LOG_BYTES_MAX, budget.share(Part.APPLIED_LOG)),
-            () -> budget.share(Part.APPLIED_LOG), // a db of many gigabytes takes minutes to send
             snapshotIndex);
   }
 
@@ -161,12 +153,7 @@ public final class StorageJobs {
   }
 
   private void pruneLog(long applied) {
-    boolean isHeld = raftLog.isHeld();
-    if (isHeld && !wasLogHeld) { // log it only once, because this runs every few entries
-      LOG.info("skip compaction since there is an inflight snapshot");
-    }
-    wasLogHeld = isHeld;
-    long to = logRoom.prune(applied, isHeld);
+    long to = logRoom.prune(applied);
     if (to > 0) {
       // a restart reads the log from the WAL, where it goes back to the disk snapshot
       raftLog.prune(to, applied, Memberships.confState(machine.membership().view()));

@@ -139,12 +139,6 @@ class MemoryPlanTest {
   }
 
   @Test
-  void theEntriesForAFollowerGetWhatWritesAndPeersCannotUse() {
-    assertThat(MemoryPlan.ofProcess(2_048 * MIB, 512 * MIB).bytes(Part.APPLIED_LOG) / MIB).isBetween(400L, 450L);
-    assertThat(MemoryPlan.ofProcess(8_192 * MIB, 2_048 * MIB).bytes(Part.APPLIED_LOG) / MIB).isGreaterThan(2_800L);
-  }
-
-  @Test
   void requestsHaveTheMemoryThatKeysDoNotNeedYet() {
     MemoryBudget memory = new MemoryBudget(MemoryPlan.ofProcess(256 * MIB, 64 * MIB).withBackup());
     memory.join();

@@ -8,7 +8,6 @@ import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.SnapshotTransfer;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
@@ -69,17 +68,6 @@ class OutgoingSnapshotTest {
       assertThat(isGivenUpAfter(29)).isFalse();
     }
     assertThat(isGivenUpAfter(2)).isTrue();
-  }
-
-  @Test
-  void aReceiverHasAsLongToOpenTheDatabaseAsItsTransferTook() {
-    snapshot.begun(transfer, GIB);
-    assertThat(Duration.ofNanos(snapshot.graceNanos())).hasSeconds(30);
-    for (int i = 0; i < 70; i++) {
-      transfer.sentBytes++;
-      assertThat(isGivenUpAfter(10)).isFalse();
-    }
-    assertThat(Duration.ofNanos(snapshot.graceNanos())).hasSeconds(700);
   }
 
   @Test

@@ -46,6 +46,24 @@ class RestartedMemberTest {
   }
 
   @Test
+  void onlySoonAfterADatabaseDoMissedWritesComeFromTheWal() {
+    missWritesAndReturn();
+    missWritesAndReturn();
+    assertThat(installedDatabase).hasSize(1);
+
+    stage.pass(40 * SECOND);
+    missWritesAndReturn();
+
+    assertThat(installedDatabase).hasSize(2);
+  }
+
+  private void missWritesAndReturn() {
+    missWrites(120);
+    follower.start();
+    assertThat(stage.within(20 * SECOND, follower::isReady)).isTrue();
+  }
+
+  @Test
   void aDatabaseThatVanishesWithoutAReportIsSentAgain() {
     missWrites(120);
     cluster.network().silenceNextDatabase(follower.id());
