@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 
 /// Compares the stored keys of one resource with the acknowledged writes. It leaves out slots whose state is unknown.
 final class KubeComparison implements Consumer<KeyValue> {
-  private static final int PAGE_KEYS = 2_000;
+  private static final int PAGE_KEYS = 500;
 
   private final KubeObjects objects;
   private final BitSet found = new BitSet();

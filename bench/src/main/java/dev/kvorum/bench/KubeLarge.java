@@ -7,6 +7,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /// `bench/run kubernetes-large`: a [LimitedCluster] with many pods under a [KubeLoad]. It fails unless every member
 /// has exactly the acknowledged writes in the end, and has stayed within its memory.
@@ -106,15 +110,29 @@ final class KubeLarge {
     }
   }
 
-  private void compareMembers(long revision) throws IOException {
+  private record Content(long differences, int hash) {}
+
+  private void compareMembers(long revision) throws IOException, InterruptedException {
+    long begun = System.nanoTime();
     long differences = 0;
     Set<Integer> hashes = new HashSet<>();
-    for (ServerProcess member : cluster.members()) {
-      differences += KubeComparison.differences(store, member);
-      hashes.add(new Maintenance(member).hash(revision));
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      List<Future<Content>> contents =
+          cluster.members().stream().map(member -> threads.submit(() -> read(member, revision))).toList();
+      for (Future<Content> content : contents) {
+        differences += content.get().differences();
+        hashes.add(content.get().hash());
+      }
+    } catch (ExecutionException e) {
+      throw new IOException("failed to read a member: " + e.getCause(), e);
     }
+    figures.add("the comparison", "s", (System.nanoTime() - begun) / 1e9);
     requireNone("keys that are lost or wrong", differences);
     requireNone("hashes that differ", hashes.size() - 1);
+  }
+
+  private Content read(ServerProcess member, long revision) throws IOException {
+    return new Content(KubeComparison.differences(store, member), new Maintenance(member).hash(revision));
   }
 
   private void requireNone(String what, long count) {
