@@ -80,6 +80,14 @@ final class RecordReader {
     }
   }
 
+  /// Continues behind the segment's head, where another reader had this [#validOffset] and this [#crc].
+  void skipTo(long offset, int crcThere) {
+    validOffset = offset;
+    validCrc = crcThere;
+    crc.seed(crcThere);
+    recordsInSegment = HEAD_RECORDS;
+  }
+
   int type() {
     return type;
   }

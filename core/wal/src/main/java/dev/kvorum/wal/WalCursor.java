@@ -9,27 +9,29 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads synced entries in order from a log that is being written. It holds no file open between two calls. Used by
-/// one thread at a time, and not again after a failure.
+/// one thread at a time.
 public final class WalCursor {
+  private static final int POSITIONS_MAX = 1_024;
+
   private final Disk disk;
   private final Path directory;
   private final Supplier<SyncedExtent> synced;
   private final LongUnaryOperator terms;
-  private SegmentName segment = new SegmentName(0, 0);
-  private @Nullable RecordReader reader;
-  private long offset;
 
-  /// The entry that a call can begin with, without a search; 0 before the first call.
-  private long nextIndex;
+  /// Where the recent calls ended, by the index of the next entry. A call that repeats entries begins at one of these,
+  /// and not at the start of a segment.
+  private final NavigableMap<Long, Position> positions = new TreeMap<>();
 
-  /// That entry, if the last call has read it and had no room for it.
-  private @Nullable Entry surplus;
+  /// @param crc the running checksum at `offset`
+  private record Position(long sequence, long offset, int crc) {}
 
   /// @param synced [Wal#syncedExtent]
   /// @param terms the term of each index, which tells an entry from one that was overwritten
@@ -45,70 +47,68 @@ public final class WalCursor {
   ///
   /// @throws IOException if the first entry is purged, or a record is damaged
   public List<Entry> read(long low, long high, long bytesMax) throws IOException {
-    if (low != nextIndex) {
-      moveTo(findLast(name -> name.index() <= low, low));
-      reader = null;
-      surplus = null;
-      nextIndex = low;
-    }
     SyncedExtent end = synced.get();
-    while (true) {
-      boolean isLast = segment.sequence() >= end.lastSequence();
-      try (DiskFile file = disk.open(directory.resolve(segment.file()), Disk.OpenMode.READ)) {
-        RecordReader records = reader == null ? new RecordReader(List.of(file)) : reader;
-        reader = records;
-        records.resume(file, offset, isLast ? Math.min(end.lastBytes(), file.size()) : file.size());
-        List<Entry> entries = readSegment(records, high, bytesMax);
+    List<SegmentName> segments = SegmentName.list(disk, directory);
+    Position start = findStart(segments, low);
+    for (SegmentName name : segments) {
+      if (name.sequence() < start.sequence() || name.sequence() > end.lastSequence()) {
+        continue;
+      }
+      try (DiskFile file = disk.open(directory.resolve(name.file()), Disk.OpenMode.READ)) {
+        long size = name.sequence() == end.lastSequence() ? Math.min(end.lastBytes(), file.size()) : file.size();
+        RecordReader records = new RecordReader(List.of(file));
+        records.resume(file, 0, size);
+        if (name.sequence() == start.sequence() && start.offset() > 0) {
+          records.skipTo(start.offset(), start.crc());
+        }
+        List<Entry> entries = readSegment(records, name, low, high, bytesMax);
         if (!entries.isEmpty()) {
           return entries;
         }
       }
-      if (isLast) {
-        throw missing(low);
-      }
-      long following = segment.sequence() + 1;
-      moveTo(findLast(name -> name.sequence() == following, low));
     }
+    throw missing(low);
   }
 
-  private SegmentName findLast(Predicate<SegmentName> test, long index) throws IOException {
-    return SegmentName.list(disk, directory).reversed().stream()
-        .filter(test)
-        .findFirst()
-        .orElseThrow(() -> missing(index));
+  /// The last known position before entry `index`.
+  private Position findStart(List<SegmentName> segments, long index) throws WalException {
+    SegmentName first =
+        segments.reversed().stream().filter(one -> one.index() <= index).findFirst().orElseThrow(() -> missing(index));
+    Map.Entry<Long, Position> known = positions.floorEntry(index);
+    if (known != null && known.getValue().sequence() >= first.sequence()) {
+      return known.getValue();
+    }
+    return new Position(first.sequence(), 0, 0);
   }
 
-  private void moveTo(SegmentName name) {
-    segment = name;
-    offset = 0;
-  }
-
-  /// @return no entry if the segment has ended
-  private List<Entry> readSegment(RecordReader records, long high, long bytesMax) throws IOException {
+  /// @return no entry if the rest of the segment lacks entry `low`
+  private List<Entry> readSegment(RecordReader records, SegmentName name, long low, long high, long bytesMax)
+      throws IOException {
     List<Entry> entries = new ArrayList<>();
+    Position end = null;
     long bytes = 0;
-    while (nextIndex < high) {
-      Entry entry = surplus == null ? findNext(records) : surplus;
-      surplus = null;
-      if (entry == null) {
-        break;
-      }
-      bytes += EntrySize.encoded(entry);
-      if (bytes > bytesMax && !entries.isEmpty()) {
-        surplus = entry;
+    for (long index = low; index < high; index++) {
+      Entry entry = find(records, index);
+      bytes += entry == null ? 0 : EntrySize.encoded(entry);
+      if (entry == null || (bytes > bytesMax && index > low)) {
         break;
       }
       entries.add(entry);
-      nextIndex++;
+      end = new Position(name.sequence(), records.validOffset(), records.crc());
     }
-    offset = records.validOffset();
+    if (end != null) {
+      positions.put(low + entries.size(), end);
+    }
+    if (positions.size() > POSITIONS_MAX) {
+      positions.pollFirstEntry();
+    }
     return entries;
   }
 
-  private @Nullable Entry findNext(RecordReader records) throws IOException {
+  private @Nullable Entry find(RecordReader records, long index) throws IOException {
     while (records.next() == RecordReader.Outcome.RECORD) {
       Entry entry = records.type() == RecordType.ENTRY ? decode(records) : null;
-      if (entry != null && entry.index() == nextIndex && entry.term() == terms.applyAsLong(nextIndex)) {
+      if (entry != null && entry.index() == index && entry.term() == terms.applyAsLong(index)) {
         return entry;
       }
     }

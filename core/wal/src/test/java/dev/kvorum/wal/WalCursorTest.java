@@ -92,13 +92,28 @@ class WalCursorTest {
     assertThatThrownBy(() -> cursor.read(10, 11, 0)).hasMessage("wal: entry 10 not found");
   }
 
-  @Test
-  void aDamagedEntryIsNotReturned() throws IOException {
-    append(10, 1_000);
+  private void damageFirstEntry() throws IOException {
     Path first = DIRECTORY.resolve(SegmentName.list(disk, DIRECTORY).getFirst().file());
     try (DiskFile file = disk.open(first, Disk.OpenMode.WRITE)) {
       file.write(ByteBuffer.wrap(new byte[] {'y'}), 500);
     }
+  }
+
+  @Test
+  void repeatedEntriesAreNotSearchedFromTheStartOfTheirSegment() throws IOException {
+    append(10, 1_000);
+    for (int index = 1; index <= 6; index++) {
+      assertThat(cursor.read(index, 11, 0)).containsExactly(log.get(index - 1));
+    }
+    damageFirstEntry();
+
+    assertThat(cursor.read(2, 11, 0)).containsExactly(log.get(1));
+  }
+
+  @Test
+  void aDamagedEntryIsNotReturned() throws IOException {
+    append(10, 1_000);
+    damageFirstEntry();
 
     assertThatThrownBy(() -> cursor.read(1, 11, 0)).isInstanceOf(CorruptionException.class);
   }

@@ -412,9 +412,10 @@ public final class RaftLoop implements ApplyLoop.Source {
     return heartbeats.answeredNanos();
   }
 
-  /// On this loop.
+  /// The entries that follow a snapshot count too, while they come from the WAL. On this loop.
   public boolean isSendingSnapshot() {
-    return node.status().progress().values().stream().anyMatch(member -> member.state() == ProgressState.SNAPSHOT);
+    return receivers.isAnyCatchingUp()
+        || node.status().progress().values().stream().anyMatch(member -> member.state() == ProgressState.SNAPSHOT);
   }
 
   /// What a leader knows of the others; asked for on this loop, and told there.

@@ -111,6 +111,12 @@ final class SnapshotReceivers implements CompactedLog {
     return receiver.leaderTerm == node.term() && !receiver.entries.hasFailed();
   }
 
+  /// Whether a member depends on this leader's WAL. Another leader would have to send it a snapshot again.
+  boolean isAnyCatchingUp() {
+    // Raft's mark of an active member is missing for a tick in each election timeout.
+    return receivers.values().stream().anyMatch(one -> one.idleNanos <= 2 * tickNanos);
+  }
+
   /// @param firstIndex of the log in memory
   void tick(long firstIndex) {
     if (receivers.isEmpty()) {

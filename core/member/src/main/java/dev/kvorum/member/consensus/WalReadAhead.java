@@ -68,15 +68,17 @@ final class WalReadAhead {
 
   /// On a worker.
   private void read(long low, long high, long bytesMax) {
+    List<Entry> entries = List.of();
     try {
-      List<Entry> entries = cursor.read(low, high, bytesMax);
-      loop.execute(() -> finish(entries));
+      entries = cursor.read(low, high, bytesMax);
     } catch (IOException e) {
       LOG.atWarn()
           .addKeyValue("remote-peer-id", MemberIds.toHex(member))
           .addKeyValue("error", e.toString())
           .log("failed to read the entries after a snapshot from the WAL; the member needs another snapshot");
-      loop.execute(() -> finish(List.of()));
+    } finally {
+      List<Entry> result = entries;
+      loop.execute(() -> finish(result));
     }
   }
 
