@@ -75,11 +75,17 @@ record SegmentName(long sequence, long index) {
     }
   }
 
-  private static int firstFor(List<SegmentName> all, long index) throws WalException {
-    int first = all.size() - 1;
-    while (first >= 0 && Long.compareUnsigned(all.get(first).index, index) > 0) {
-      first--;
+  /// The position in `all` of the last segment that begins at or before `index`, or -1.
+  static int lastBeginningBy(List<SegmentName> all, long index) {
+    int last = all.size() - 1;
+    while (last >= 0 && Long.compareUnsigned(all.get(last).index, index) > 0) {
+      last--;
     }
+    return last;
+  }
+
+  private static int firstFor(List<SegmentName> all, long index) throws WalException {
+    int first = lastBeginningBy(all, index);
     if (first < 0) {
       throw new WalException(
           WalException.Reason.FILE_NOT_FOUND,

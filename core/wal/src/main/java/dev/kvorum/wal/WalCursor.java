@@ -72,13 +72,16 @@ public final class WalCursor {
 
   /// The last known position before entry `index`.
   private Position findStart(List<SegmentName> segments, long index) throws WalException {
-    SegmentName first =
-        segments.reversed().stream().filter(one -> one.index() <= index).findFirst().orElseThrow(() -> missing(index));
+    int first = SegmentName.lastBeginningBy(segments, index);
+    if (first < 0) {
+      throw missing(index);
+    }
+    long sequence = segments.get(first).sequence();
     Map.Entry<Long, Position> known = positions.floorEntry(index);
-    if (known != null && known.getValue().sequence() >= first.sequence()) {
+    if (known != null && known.getValue().sequence() >= sequence) {
       return known.getValue();
     }
-    return new Position(first.sequence(), 0, 0);
+    return new Position(sequence, 0, 0);
   }
 
   /// @return no entry if the rest of the segment lacks entry `low`
