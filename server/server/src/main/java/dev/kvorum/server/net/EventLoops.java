@@ -2,6 +2,8 @@ package dev.kvorum.server.net;
 
 import dev.kvorum.env.Borrower;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -127,6 +129,25 @@ public final class EventLoops extends MultiThreadIoEventLoopGroup {
         if (!group().ended) {
           throw e;
         }
+      }
+    }
+
+    /// At its end, Netty closes the registered channels once, and then still runs tasks. A connection that is accepted
+    /// or dialled at that time would stay open.
+    @Override
+    public ChannelFuture register(Channel channel) {
+      ChannelFuture registered = super.register(channel);
+      try {
+        super.execute(() -> closeIfEnding(channel));
+      } catch (RejectedExecutionException e) {
+        closeIfEnding(channel);
+      }
+      return registered;
+    }
+
+    private void closeIfEnding(Channel channel) {
+      if (isShuttingDown()) {
+        channel.unsafe().closeForcibly();
       }
     }
 
