@@ -8,7 +8,7 @@ public final class InvalidValueException extends RecipeException {
 
   private final String key;
 
-  InvalidValueException(String key, String reason, @Nullable Throwable cause) {
+  public InvalidValueException(String key, String reason, @Nullable Throwable cause) {
     super("invalid value at \"" + key + "\": " + reason, cause);
     this.key = key;
   }

@@ -2,14 +2,17 @@ package dev.kvorum.recipes;
 
 import dev.kvorum.client.Election;
 import dev.kvorum.client.Etcd;
+import dev.kvorum.client.Get;
 import dev.kvorum.client.KeyValue;
 import dev.kvorum.client.Lease;
 import dev.kvorum.client.LockRequest;
 import dev.kvorum.client.rpc.Backoff;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A candidate in an election, which campaigns again after each loss until it is closed. At each revision, the
@@ -30,22 +33,27 @@ import org.jspecify.annotations.Nullable;
 /// It works together with Go's `concurrency.Election` and `etcdctl elect`.
 public final class LeaderSelector extends BackgroundRecipe {
   private final Election election;
+  private final Get queue;
   private final DistributedLock lock;
   private final Duration ttl;
   private final LeaderTask task;
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+  private final Listeners<Optional<HeldLock>> listeners = stateListeners();
 
-  /// Held for each interrupt and each change of the next two fields, so that no interrupt reaches later work.
+  /// Held for each interrupt and each change of the next three fields, so that no interrupt reaches later work.
   private final Object interrupts = new Object();
   private @Nullable Thread thread;
   private volatile @Nullable HeldLock leadership;
+  private Optional<HeldLock> announced = Optional.empty();
 
   private LeaderSelector(Etcd etcd, String name, String value, Duration ttl, LeaderTask task) {
     super(etcd, "election", name);
     this.lock = new DistributedLock(etcd, log, LockRequest.exclusive(name).withValue(value), ttl);
     this.election = etcd.election(name);
+    this.queue = Get.prefix(name + "/").orderedBy(Get.Order.CREATE_REVISION);
     this.ttl = ttl;
     this.task = Objects.requireNonNull(task, "task");
+    listeners.setCurrent(announced);
   }
 
   /// A candidate without a task, for a program that asks [#leadership]. The TTL is ten seconds.
@@ -88,6 +96,25 @@ public final class LeaderSelector extends BackgroundRecipe {
   /// Reads the value of the present leader from the cluster.
   public Optional<String> leader() {
     return election.leader().filter(first -> first.lease() != 0).map(KeyValue::text);
+  }
+
+  /// Reads the values of all candidates from the cluster, in the order in which they lead. The first is the leader's.
+  public List<String> participants() {
+    return etcd.keys().run(queue).keyValues().stream().filter(key -> key.lease() != 0).map(KeyValue::text).toList();
+  }
+
+  /// Calls `listener` with the present [#leadership], and after each win and each end. A slow listener skips to the
+  /// newest state. The next leader does not wait for a listener, so work that must end first belongs in a [LeaderTask].
+  public ListenerRegistration addListener(Consumer<? super Optional<HeldLock>> listener) {
+    return listeners.add(listener);
+  }
+
+  private void announce() {
+    Optional<HeldLock> present = leadership();
+    if (!present.equals(announced)) {
+      announced = present;
+      listeners.publish(present);
+    }
   }
 
   private void run() {
@@ -182,6 +209,7 @@ public final class LeaderSelector extends BackgroundRecipe {
   private void setLeadership(@Nullable HeldLock next) {
     synchronized (interrupts) {
       leadership = next;
+      announce();
       Thread.interrupted();
     }
   }
@@ -189,6 +217,7 @@ public final class LeaderSelector extends BackgroundRecipe {
   private void interruptTerm(HeldLock held) {
     synchronized (interrupts) {
       if (leadership == held && thread != null) {
+        announce();
         thread.interrupt();
         etcd.scheduler().after(ttl.toNanos(), () -> releaseIfRunning(held));
       }

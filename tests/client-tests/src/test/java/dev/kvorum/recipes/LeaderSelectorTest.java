@@ -56,6 +56,32 @@ class LeaderSelectorTest extends RecipeFixture {
     assertThat(leases()).hasSize(1);
   }
 
+  @Test
+  void aListenerIsToldOfEachWinAndEachEnd() {
+    LeaderSelector first = candidate("a");
+    LeaderSelector second = candidate("b");
+    second.addListener(leadership -> events.add(leadership.isPresent() ? "leads" : "follows"));
+    settle();
+    first.close();
+    settle();
+    revokeAllLeases();
+    advance(1);
+    second.close();
+    settle();
+    assertThat(events).containsExactly("follows", "leads", "follows", "leads", "follows");
+  }
+
+  @Test
+  void theParticipantsAreInTheOrderInWhichTheyLead() {
+    LeaderSelector first = candidate("c");
+    candidate("a");
+    candidate("b");
+    keys.put("election/note", "not a candidate");
+    assertThat(first.participants()).containsExactly("c", "a", "b");
+    first.close();
+    assertThat(first.participants()).containsExactly("a", "b");
+  }
+
   enum Closing {
     SELECTOR,
     SELECTOR_FROM_AN_INTERRUPTED_THREAD,
