@@ -4,13 +4,14 @@ import dev.kvorum.client.Etcd;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The running cluster of a test. Safe for use by several threads.
 ///
 /// The extension closes the cluster, and all clients that came from it, after the test. Any later use throws an
 /// [IllegalStateException].
-public final class EtcdCluster {
+public final class EtcdCluster implements AutoCloseable {
   private final Backend backend;
   private final boolean hasManualClock;
   private final List<EtcdMember> members;
@@ -22,6 +23,15 @@ public final class EtcdCluster {
     this.backend = backend;
     this.hasManualClock = hasManualClock;
     this.members = backend.memberNames().stream().map(name -> new EtcdMember(this, name)).toList();
+  }
+
+  /// Starts a cluster without the extension, for one that outlives a test class. The caller closes it. The settings of
+  /// [EtcdTest] that choose the server are read from the system properties.
+  ///
+  /// @param flags etcd's flags for every member, each as `--name=value`
+  public static EtcdCluster start(int members, String... flags) {
+    ServerChoice server = ServerChoice.by(name -> Optional.ofNullable(System.getProperty(name)));
+    return new EtcdCluster(server.start(ClusterSpec.of(members, List.of(flags), false)), false);
   }
 
   /// The shared client of all members. A parameter of the type [Etcd] receives the same client.
@@ -99,8 +109,10 @@ public final class EtcdCluster {
     }
   }
 
-  /// A test that has timed out may have left its thread interrupted, or may still be using the cluster.
-  void close() {
+  /// Closes the clients and the members, also if a test that has timed out still uses them or has left its thread
+  /// interrupted.
+  @Override
+  public void close() {
     synchronized (this) {
       if (isClosed) {
         return;

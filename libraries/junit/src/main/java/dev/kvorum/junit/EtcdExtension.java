@@ -1,8 +1,10 @@
 package dev.kvorum.junit;
 
 import dev.kvorum.client.Etcd;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -23,6 +25,10 @@ import org.opentest4j.TestAbortedException;
 final class EtcdExtension
     implements ParameterResolver, TestInstancePreConstructCallback, BeforeAllCallback, BeforeEachCallback {
   private static final Set<Class<?>> TYPES = Set.of(Etcd.class, EtcdCluster.class, EtcdMember.class, EtcdClock.class);
+  private static final Set<String> SPRING_INJECTION =
+      Set.of(
+          "org.springframework.beans.factory.annotation.Autowired",
+          "org.springframework.beans.factory.annotation.Qualifier", "jakarta.inject.Inject");
 
   @Override
   public ExtensionContextScope getTestInstantiationExtensionContextScope(ExtensionContext root) {
@@ -69,7 +75,16 @@ final class EtcdExtension
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    return TYPES.contains(parameter.getParameter().getType());
+    return TYPES.contains(parameter.getParameter().getType())
+        && !isForSpring(parameter.getParameter())
+        && !isForSpring(parameter.getDeclaringExecutable());
+  }
+
+  /// JUnit fails a test if two extensions resolve one parameter. Spring's annotations can be on other annotations.
+  private static boolean isForSpring(AnnotatedElement element) {
+    return Stream.of(element.getAnnotations())
+        .flatMap(direct -> Stream.concat(Stream.of(direct), Stream.of(direct.annotationType().getAnnotations())))
+        .anyMatch(annotation -> SPRING_INJECTION.contains(annotation.annotationType().getName()));
   }
 
   @Override

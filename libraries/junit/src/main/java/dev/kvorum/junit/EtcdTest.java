@@ -18,6 +18,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /// - [EtcdMember]: the member of a cluster that has only one;
 /// - [EtcdClock]: a manual clock. A test that does not ask for the clock runs in real time.
 ///
+/// A parameter with Spring's `@Autowired` is left to Spring.
+///
 /// On a class, the annotation also applies to subclasses and `@Nested` classes. The annotation nearest to the test
 /// applies alone: attributes are not merged. A method still needs `@Test`, `@ParameterizedTest` or the like.
 ///

@@ -1,6 +1,7 @@
 package dev.kvorum.junit;
 
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -23,19 +24,23 @@ record ServerChoice(String server, @Nullable String java) {
 
   /// @throws ExtensionConfigurationException if this JVM is too old for the choice
   static ServerChoice of(ExtensionContext context) {
+    return by(context::getConfigurationParameter);
+  }
+
+  static ServerChoice by(Function<String, Optional<String>> parameters) {
     int version = Runtime.version().feature();
-    String server = parameter(context, SERVER).orElse(version >= EMBED_JAVA ? EMBEDDED : CHILD);
+    String server = parameter(parameters, SERVER).orElse(version >= EMBED_JAVA ? EMBEDDED : CHILD);
     if (server.equals(EMBEDDED) && version < EMBED_JAVA) {
       throw new ExtensionConfigurationException(
           SERVER + "=embedded needs Java 21 or newer, and the tests run on Java " + version + ": remove the setting to"
               + " run the members in a child JVM");
     }
-    return new ServerChoice(server, parameter(context, JAVA).orElse(null));
+    return new ServerChoice(server, parameter(parameters, JAVA).orElse(null));
   }
 
   /// A build tool may pass an unset property as an empty one.
-  private static Optional<String> parameter(ExtensionContext context, String name) {
-    return context.getConfigurationParameter(name).map(String::strip).filter(value -> !value.isEmpty());
+  private static Optional<String> parameter(Function<String, Optional<String>> parameters, String name) {
+    return parameters.apply(name).map(String::strip).filter(value -> !value.isEmpty());
   }
 
   boolean hasManualClock() {
