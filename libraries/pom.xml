@@ -12,6 +12,12 @@
   <packaging>pom</packaging>
   <description>How the published jars are built. Their published poms are flattened, and do not name this parent.</description>
 
+  <properties>
+    <!-- Spring's BOMs are not imported, because they would change the libraries of the server in the tests. -->
+    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-cloud.version>5.1.0</spring-cloud.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- annotations that no class needs at run time -->

@@ -10,12 +10,10 @@
   </parent>
   <artifactId>spring-boot-starter</artifactId>
   <name>Kvorum Spring Boot starter</name>
-  <description>An etcd client, configuration from etcd, a health indicator and locks for Spring Boot.</description>
+  <description>An etcd client, configuration from etcd, a health indicator, locks and leaders for Spring Boot.</description>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
-    <!-- Spring Boot's BOM is not imported, because it would change the libraries of the server in the tests. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
   </properties>
   <dependencies>
     <dependency>
@@ -44,6 +42,30 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-context</artifactId>
+      <version>${spring-cloud.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <version>1.18.0</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <!-- for @EmbeddedEtcd, as the next one -->
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <version>${spring-boot.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>dev.kvorum</groupId>
+      <artifactId>junit</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- only to compile against the HealthIndicator of Spring Boot 3 -->
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-actuator</artifactId>
@@ -64,9 +86,16 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>dev.kvorum</groupId>
-      <artifactId>junit</artifactId>
+      <groupId>com.github.ulisesbocchio</groupId>
+      <artifactId>jasypt-spring-boot</artifactId>
+      <version>3.0.5</version>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>

@@ -1,36 +1,42 @@
 package dev.kvorum.spring;
 
-import dev.kvorum.client.Etcd;
-import java.util.HashMap;
-import java.util.HashSet;
+import dev.kvorum.recipes.InvalidValueException;
+import java.lang.System.Logger.Level;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.env.EnumerablePropertySource;
-import org.springframework.core.env.MutablePropertySources;
+import org.springframework.util.ClassUtils;
 
 /// Applies changes in etcd to the environment and to all [LiveProperties] while the context runs. Changes and bindings
 /// hold this object's monitor, so a binding never sees a part of a change.
 final class EnvironmentUpdater implements SmartLifecycle, AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(EnvironmentUpdater.class.getName());
+  private static final boolean HAS_SPRING_CLOUD =
+      ClassUtils.isPresent(
+          "org.springframework.cloud.context.refresh.ContextRefresher", EnvironmentUpdater.class.getClassLoader());
+
   private final ConfigurableApplicationContext context;
+  private final @Nullable Imports imports;
   private final Map<Class<?>, LiveProperties<?>> liveProperties = new LinkedHashMap<>();
-  private final List<ImportWatch> watches = new CopyOnWriteArrayList<>();
-  private final Map<ClientFactory, Etcd> clients = new HashMap<>();
   private final ChangePublisher publisher;
-  private boolean isRunning;
+  private ImportedProperties.Values applied;
+  private volatile @Nullable ImportWatch watch;
+  private volatile boolean isRunning;
 
   /// Counts the stops, so that a late call from a closed watch is ignored.
   private int generation;
 
-  EnvironmentUpdater(ConfigurableApplicationContext context) {
+  /// @param imports null if there is nothing to follow
+  EnvironmentUpdater(ConfigurableApplicationContext context, @Nullable Imports imports) {
     this.context = context;
+    this.imports = imports;
     this.publisher = new ChangePublisher(context);
+    this.applied = imports == null ? ImportedProperties.Values.NONE : imports.values();
   }
 
   synchronized LiveProperties<?> liveProperties(Class<?> type) {
@@ -45,28 +51,24 @@ final class EnvironmentUpdater implements SmartLifecycle, AutoCloseable {
   @Override
   public synchronized void start() {
     isRunning = true;
-    int started = generation;
-    for (ImportedProperties source : ImportedProperties.in(context.getEnvironment())) {
-      Etcd etcd = clients.computeIfAbsent(source.clients(), ClientFactory::connect);
-      watches.add(
-          new ImportWatch(
-              etcd, source.location(), context.getEnvironment(), properties -> apply(started, source, properties)));
+    Imports followed = imports;
+    if (followed != null) {
+      int started = generation;
+      watch = new ImportWatch(followed, reading -> announce(apply(started, followed, reading)));
+      watch.start();
     }
-    watches.forEach(ImportWatch::start);
   }
 
   @Override
   public synchronized void stop() {
     isRunning = false;
     generation++;
-    watches.forEach(ImportWatch::close);
-    watches.clear();
-    clients.values().forEach(Etcd::close);
-    clients.clear();
+    Optional.ofNullable(watch).ifPresent(ImportWatch::close);
+    watch = null;
   }
 
   @Override
-  public synchronized boolean isRunning() {
+  public boolean isRunning() {
     return isRunning;
   }
 
@@ -77,20 +79,35 @@ final class EnvironmentUpdater implements SmartLifecycle, AutoCloseable {
   }
 
   private Optional<Exception> failure() {
-    return watches.stream().flatMap(watch -> watch.failure().stream()).findFirst();
+    return Optional.ofNullable(watch)
+        .flatMap(ImportWatch::failure)
+        .or(() -> imports == null ? Optional.empty() : imports.invalid().stream().findFirst());
   }
 
-  private synchronized void apply(int started, ImportedProperties source, Map<String, Object> properties) {
-    MutablePropertySources sources = context.getEnvironment().getPropertySources();
-    if (started != generation || !(sources.get(source.getName()) instanceof EnumerablePropertySource<?> previous)) {
-      return;
+  /// @return the names of the changed properties
+  private synchronized Set<String> apply(int started, Imports followed, Imports.Reading reading) {
+    if (started != generation) {
+      return Set.of();
     }
-    Set<String> changed = new HashSet<>(properties.keySet());
-    changed.addAll(List.of(previous.getPropertyNames()));
-    changed.removeIf(name -> Objects.deepEquals(previous.getProperty(name), properties.get(name)));
+    List<InvalidValueException> known = followed.invalid();
+    followed.apply(reading, context.getEnvironment());
+    followed.invalid().stream()
+        .filter(invalid -> !known.contains(invalid))
+        .forEach(invalid -> LOG.log(Level.WARNING, "Keeping the last valid properties: " + invalid.getMessage()));
+    Set<String> changed = followed.values().changesSince(applied);
+    applied = followed.values();
     if (!changed.isEmpty()) {
-      sources.replace(source.getName(), new ImportedProperties(source.location(), source.clients(), properties));
       liveProperties.values().forEach(LiveProperties::rebind);
+    }
+    return changed;
+  }
+
+  /// Without the monitor, because a refresh waits for threads that create beans.
+  private void announce(Set<String> changed) {
+    if (!changed.isEmpty()) {
+      if (HAS_SPRING_CLOUD) {
+        CloudRefresh.run(context, changed);
+      }
       publisher.publish(changed);
     }
   }

@@ -19,10 +19,12 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 
 /// Provides the health indicator `etcd` if the application has Spring Boot's actuator.
 @AutoConfiguration(after = EtcdAutoConfiguration.class)
+@Conditional(EtcdEnabled.class)
 @ConditionalOnSingleCandidate(Etcd.class)
 @ConditionalOnMissingBean(name = {"etcdHealthIndicator", "etcdHealthContributor"})
 @EnableConfigurationProperties(EtcdProperties.class)

@@ -11,6 +11,7 @@ import dev.kvorum.recipes.Mutex;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +102,11 @@ public final class EtcdLock implements Lock {
     return "EtcdLock[" + name + "]";
   }
 
+  /// Present while a thread of this process holds the lock or waits for it.
+  Optional<LocalLocks.Entry> inUse() {
+    return localLocks.find(name);
+  }
+
   private boolean acquireUninterruptibly(long timeoutNanos) {
     boolean wasInterrupted = false;
     try {
@@ -130,6 +136,7 @@ public final class EtcdLock implements Lock {
       }
       if (local.lock.getHoldCount() == 1) {
         local.held = acquireInEtcd(timeoutNanos, System.nanoTime() - startNanos);
+        local.holder = local.held == null ? null : Thread.currentThread();
       } else if (!held().isHeld()) {
         // LockRegistryLeaderInitiator reenters as its heartbeat. It unlocks after an exception, but not after false.
         throw loss();

@@ -1,6 +1,8 @@
 package dev.kvorum.spring;
 
 import dev.kvorum.client.Etcd;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -8,15 +10,25 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClas
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /// Provides an [EtcdLockRegistry] if the application has Spring Integration and no other [LockRegistry].
 @AutoConfiguration(after = EtcdAutoConfiguration.class)
+@Conditional(EtcdEnabled.class)
 @ConditionalOnClass(LockRegistry.class)
 @ConditionalOnSingleCandidate(Etcd.class)
 @EnableConfigurationProperties(EtcdProperties.class)
 public final class EtcdLockAutoConfiguration {
   private static final String NEW_IN_INTEGRATION_7 = "org.springframework.integration.support.locks.DistributedLock";
+
+  @SuppressWarnings("rawtypes")
+  record Plain(Function<Object, EtcdLock> locks) implements LockRegistry {
+    @Override
+    public Lock obtain(Object key) {
+      return locks.apply(key);
+    }
+  }
 
   EtcdLockAutoConfiguration() {}
 
@@ -34,6 +46,6 @@ public final class EtcdLockAutoConfiguration {
   @ConditionalOnMissingBean(LockRegistry.class)
   @SuppressWarnings("rawtypes")
   LockRegistry etcdPlainLockRegistry(Etcd etcd, EtcdProperties properties) {
-    return etcdLockRegistry(etcd, properties)::obtain;
+    return new Plain(etcdLockRegistry(etcd, properties)::obtain);
   }
 }

@@ -1,14 +1,15 @@
 package dev.kvorum.spring;
 
 import dev.kvorum.client.rpc.SettingText;
-import java.io.File;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.env.Environment;
 
 /// The `etcd.*` properties.
 ///
@@ -26,18 +27,41 @@ record EtcdProperties(
     @Nullable String namespace,
     @DefaultValue Ssl ssl,
     @DefaultValue KeepAlive keepAlive,
+    @DefaultValue Config config,
     @DefaultValue HealthCheck health,
-    @DefaultValue Locks locks) {
+    @DefaultValue Locks locks,
+    @DefaultValue Leader leader) {
   /// @param bundle Name of an SSL bundle, instead of the PEM files.
-  /// @param caCertificate PEM file of the trusted certificate authorities.
-  /// @param certificate PEM file of the client certificate.
-  /// @param privateKey PEM file of the key of the client certificate.
+  /// @param caCertificate PEM file or classpath: resource of the trusted certificate authorities.
+  /// @param certificate PEM file or classpath: resource of the client certificate.
+  /// @param privateKey PEM file or classpath: resource of the key of the client certificate.
   record Ssl(
-      @Nullable String bundle, @Nullable File caCertificate, @Nullable File certificate, @Nullable File privateKey) {}
+      @Nullable String bundle,
+      @Nullable String caCertificate,
+      @Nullable String certificate,
+      @Nullable String privateKey) {}
 
   /// @param time Idle time after which the client pings a member. At least 10 seconds are used. Zero for no pings.
   /// @param timeout Time without a response to a ping after which the client closes the connection.
   record KeepAlive(@DefaultValue("10s") String time, @DefaultValue("6s") String timeout) {}
+
+  /// @param profileSeparator Text between an imported location and the name of a profile.
+  /// @param format What an imported prefix holds: a key for each property, or one document in the data key.
+  /// @param dataKey Name of the key with the document, if the format is yaml or properties.
+  record Config(
+      @DefaultValue("-") String profileSeparator,
+      @DefaultValue("key-value") Format format,
+      @DefaultValue("data") String dataKey,
+      @DefaultValue Watch watch) {}
+
+  enum Format {
+    KEY_VALUE,
+    YAML,
+    PROPERTIES
+  }
+
+  /// @param enabled Whether imported properties follow the changes in etcd.
+  record Watch(@DefaultValue("true") boolean enabled) {}
 
   /// @param timeout Time limit of the health check.
   record HealthCheck(@DefaultValue("2s") String timeout) {}
@@ -45,6 +69,20 @@ record EtcdProperties(
   /// @param prefix Prefix of the keys of the lock registry.
   /// @param ttl Time after which etcd releases the lock of a process that has stopped.
   record Locks(@DefaultValue("locks/") String prefix, @DefaultValue("10s") String ttl) {}
+
+  /// @param role Name of the election. If it is set, the application campaigns and publishes leader events.
+  /// @param id What other participants see of this instance. The default is the process ID and the host name.
+  /// @param prefix Prefix of the keys of the election.
+  /// @param ttl Time after which another instance replaces a leader that has stopped.
+  record Leader(
+      @Nullable String role,
+      @Nullable String id,
+      @DefaultValue("leaders/") String prefix,
+      @DefaultValue("10s") String ttl) {}
+
+  static EtcdProperties of(Environment environment) {
+    return Binder.get(environment).bindOrCreate("etcd", EtcdProperties.class);
+  }
 
   /// Checks run after the binding, because Spring Boot reports a failed constructor with the value that it bound last.
   /// That value can be the password.

@@ -1,16 +1,12 @@
 package dev.kvorum.spring;
 
-import dev.kvorum.client.Etcd;
-import dev.kvorum.recipes.LiveConfig;
-import java.util.Map;
+import dev.kvorum.spring.EtcdProperties.Format;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataResource;
-import org.springframework.core.env.Environment;
 
 /// A prefix or a document key that `spring.config.import` names, or its variant for a profile.
 final class ImportLocation extends ConfigDataResource {
@@ -21,10 +17,11 @@ final class ImportLocation extends ConfigDataResource {
 
   private final ConfigDataLocation declared;
   private final @Nullable String profile;
-  private final String key;
+  private final String stem;
 
-  /// A file extension, or a slash for a prefix.
-  private final String format;
+  /// A file extension, a slash for a prefix, or nothing.
+  private final String suffix;
+  private final boolean isProperties;
 
   /// @param profile null for the declared location itself
   ImportLocation(ConfigDataLocation declared, @Nullable String profile) {
@@ -34,11 +31,11 @@ final class ImportLocation extends ConfigDataResource {
           "cannot import '" + declared + "': name a prefix (etcd:config/app/) or a document (etcd:config/app.yaml,"
               + " etcd:config/app.properties, etcd:config/app[.yaml]). Hosts belong in etcd.endpoints.");
     }
-    String suffix = Objects.requireNonNullElse(parts.group("suffix"), "");
     this.declared = declared;
     this.profile = profile;
-    this.key = parts.group("stem") + (profile == null ? "" : "-" + profile) + suffix;
-    this.format = suffix.isEmpty() ? parts.group("hint") : suffix;
+    this.stem = parts.group("stem");
+    this.suffix = Objects.requireNonNullElse(parts.group("suffix"), "");
+    this.isProperties = (suffix.isEmpty() ? parts.group("hint") : suffix).equals(".properties");
   }
 
   ConfigDataLocation declared() {
@@ -49,32 +46,30 @@ final class ImportLocation extends ConfigDataResource {
     return profile;
   }
 
-  /// Reads and watches the properties. The value is empty while the location has no key.
-  LiveConfig<Optional<Map<String, Object>>> open(Etcd etcd, Environment environment) {
-    PropertyParser parser = new PropertyParser(toString(), environment);
-    if (format.equals("/")) {
-      return LiveConfig.open(
-          etcd, key, values -> Optional.of(values.asMap()).filter(keys -> !keys.isEmpty()).map(parser::parseKeys));
+  Import resolve(EtcdProperties.Config config) {
+    String key = key(config.profileSeparator());
+    if (suffix.equals("/")) {
+      return new Import(this, config.format() == Format.KEY_VALUE ? key : key + config.dataKey(), config.format());
     }
-    return LiveConfig.ofKey(
-        etcd,
-        key,
-        text -> Optional.of(format.equals(".properties") ? parser.parseProperties(text) : parser.parseYaml(text)),
-        Optional.empty());
+    return new Import(this, key, isProperties ? Format.PROPERTIES : Format.YAML);
+  }
+
+  private String key(String profileSeparator) {
+    return stem + (profile == null ? "" : profileSeparator + profile) + suffix;
   }
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof ImportLocation location && key.equals(location.key);
+    return other instanceof ImportLocation location && toString().equals(location.toString());
   }
 
   @Override
   public int hashCode() {
-    return key.hashCode();
+    return toString().hashCode();
   }
 
   @Override
   public String toString() {
-    return SCHEME + key;
+    return SCHEME + key("-");
   }
 }

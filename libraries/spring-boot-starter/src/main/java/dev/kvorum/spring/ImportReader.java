@@ -3,21 +3,25 @@ package dev.kvorum.spring;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.RequestException;
-import dev.kvorum.recipes.LiveConfig;
-import java.util.Map;
-import java.util.Optional;
+import java.util.List;
+import java.util.function.Consumer;
 import org.springframework.boot.context.config.ConfigDataLocationNotFoundException;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
 import org.springframework.boot.logging.DeferredLog;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.Environment;
 
 /// Reads the imports at the start: after the configuration files, and before Spring Boot configures the logging. The
 /// client is closed at once, so a failed start leaves nothing open.
 final class ImportReader implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
+  /// Set by [EmbeddedEtcd], whose server starts later, and which then reads the imports.
+  static final String DEFERRED = "dev.kvorum.spring.imports-deferred";
+
+  private static final String BEAN = "etcdImports";
+
   @Override
   public int getOrder() {
     return LoggingApplicationListener.DEFAULT_ORDER - 5;
@@ -25,56 +29,60 @@ final class ImportReader implements ApplicationListener<ApplicationEnvironmentPr
 
   @Override
   public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
-    if (ImportedProperties.in(event.getEnvironment()).isEmpty()) {
-      return;
-    }
-    DeferredLog log = new DeferredLog();
-    event.getSpringApplication().addInitializers(context -> log.replayTo(ImportReader.class));
-    ClientFactory clients = ClientFactory.of(event.getEnvironment());
-    try (Etcd etcd = clients.connect()) {
-      readAll(etcd, clients, event.getEnvironment(), log);
+    ConfigurableEnvironment environment = event.getEnvironment();
+    if (hasImports(environment) && !environment.containsProperty(DEFERRED)) {
+      DeferredLog log = new DeferredLog();
+      Imports imports = read(environment, ClientFactory.of(environment), log::warn);
+      event.getSpringApplication().addInitializers(context -> {
+        log.replayTo(ImportReader.class);
+        context.getBeanFactory().registerSingleton(BEAN, imports);
+      });
     }
   }
 
-  private static void readAll(Etcd etcd, ClientFactory clients, ConfigurableEnvironment environment, DeferredLog log) {
+  static void readDeferred(ConfigurableApplicationContext context, EtcdConnectionDetails details) {
+    ConfigurableEnvironment environment = context.getEnvironment();
+    if (hasImports(environment)) {
+      DeferredLog log = new DeferredLog();
+      Imports imports = read(environment, ClientFactory.of(EtcdProperties.of(environment), details), log::warn);
+      log.replayTo(ImportReader.class);
+      context.getBeanFactory().registerSingleton(BEAN, imports);
+    }
+  }
+
+  static boolean hasImports(ConfigurableEnvironment environment) {
+    return !ImportMarker.locationsIn(environment).isEmpty() && EtcdEnabled.in(environment);
+  }
+
+  private static Imports read(ConfigurableEnvironment environment, ClientFactory clients, Consumer<String> warnings) {
+    EtcdProperties.Config config = EtcdProperties.of(environment).config();
+    List<Import> all = ImportMarker.locationsIn(environment).stream().map(each -> each.resolve(config)).toList();
     boolean areAllOptional = "ignore".equalsIgnoreCase(environment.getProperty("spring.config.on-not-found"));
-    boolean isUnreachable = false;
-    for (ImportedProperties source : ImportedProperties.in(environment)) {
-      ImportLocation location = source.location();
-      boolean isOptional = areAllOptional || location.declared().isOptional();
-      Map<String, Object> properties = Map.of();
-      try {
-        if (!(isUnreachable && isOptional)) {
-          properties = read(etcd, location, environment, isOptional);
+    List<Import> required =
+        all.stream()
+            .filter(each -> !areAllOptional && !each.location().declared().isOptional())
+            .filter(each -> each.location().profile() == null)
+            .toList();
+    Imports imports = new Imports(clients, all, environment);
+    try (Etcd etcd = imports.connect()) {
+      Imports.Reading reading = imports.read(etcd, warnings);
+      for (Import imported : required) {
+        if (reading.keys().getOrDefault(imported, List.of()).isEmpty()) {
+          throw new ConfigDataLocationNotFoundException(imported.location().declared());
         }
-      } catch (RequestException e) {
-        if (location.profile() != null && e.code() == GrpcCode.PERMISSION_DENIED) {
-          if (!"default".equals(location.profile())) {
-            log.warn("Skipping " + location + ", because the user may not read it");
-          }
-          environment.getPropertySources().remove(source.getName());
-          continue;
-        }
-        isUnreachable = e.code() == GrpcCode.UNAVAILABLE || e.code() == GrpcCode.DEADLINE_EXCEEDED;
-        String message =
-            "Cannot import " + location.declared() + " from " + clients.settings().endpoints() + ": " + e.getMessage();
-        if (!(isUnreachable && isOptional)) {
-          throw new IllegalStateException(message, e);
-        }
-        log.warn(message + ". The application starts without these properties.");
       }
-      environment.getPropertySources().replace(source.getName(), new ImportedProperties(location, clients, properties));
-    }
-  }
-
-  private static Map<String, Object> read(
-      Etcd etcd, ImportLocation location, Environment environment, boolean isOptional) {
-    try (LiveConfig<Optional<Map<String, Object>>> config = location.open(etcd, environment)) {
-      Optional<Map<String, Object>> properties = config.get();
-      if (properties.isEmpty() && !isOptional && location.profile() == null) {
-        throw new ConfigDataLocationNotFoundException(location.declared());
+      imports.apply(reading, environment);
+    } catch (RequestException e) {
+      String message = imports.failureText((required.isEmpty() ? all : required).get(0), e);
+      boolean isUnreachable = e.code() == GrpcCode.UNAVAILABLE || e.code() == GrpcCode.DEADLINE_EXCEEDED;
+      if (!isUnreachable || !required.isEmpty()) {
+        throw new IllegalStateException(message, e);
       }
-      return properties.orElse(Map.of());
+      warnings.accept(message + ". The application starts without the properties from etcd.");
     }
+    if (!imports.invalid().isEmpty()) {
+      throw imports.invalid().get(0);
+    }
+    return imports;
   }
 }

@@ -1,7 +1,6 @@
 package dev.kvorum.spring;
 
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigData;
@@ -12,9 +11,8 @@ import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.config.Profiles;
 
-/// Gives each `etcd:` import an empty property source at its place in the order of precedence. [ImportReader] fills the
-/// sources later. At this point, Spring Boot has not yet loaded `application-PROFILE.yaml` or the other imports, which
-/// can contain the endpoints and the password.
+/// Gives each `etcd:` import an [ImportMarker]. [ImportReader] reads etcd later. At this point, Spring Boot has not yet
+/// loaded `application-PROFILE.yaml` or the other imports, which can contain the endpoints and the password.
 final class ImportResolver implements ConfigDataLocationResolver<ImportLocation>, ConfigDataLoader<ImportLocation> {
   @Override
   public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
@@ -34,10 +32,10 @@ final class ImportResolver implements ConfigDataLocationResolver<ImportLocation>
 
   @Override
   public ConfigData load(ConfigDataLoaderContext context, ImportLocation location) {
-    List<ImportedProperties> empty = List.of(new ImportedProperties(location, null, Map.of()));
+    List<ImportMarker> marker = List.of(new ImportMarker(location));
     return location.profile() == null
-        ? new ConfigData(empty)
-        : new ConfigData(empty, ConfigData.Option.PROFILE_SPECIFIC);
+        ? new ConfigData(marker)
+        : new ConfigData(marker, ConfigData.Option.PROFILE_SPECIFIC);
   }
 
   private static Stream<ImportLocation> variants(ConfigDataLocation group, @Nullable String profile) {

@@ -3,6 +3,8 @@ package dev.kvorum.spring;
 import dev.kvorum.recipes.HeldLock;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +16,16 @@ final class LocalLocks {
     /// Guarded by `lock`.
     @Nullable HeldLock held;
 
+    /// The thread that has acquired the lock in etcd last.
+    volatile @Nullable Thread holder;
+
+    private final CompletableFuture<Void> unused = new CompletableFuture<>();
     private int references;
+
+    /// Done when no thread holds the lock or waits for it, and its key in etcd is released.
+    CompletableFuture<Void> unused() {
+      return unused;
+    }
   }
 
   private final Map<String, Entry> entries = new HashMap<>();
@@ -26,7 +37,15 @@ final class LocalLocks {
   }
 
   synchronized void release(String name) {
-    entries.computeIfPresent(name, (unused, entry) -> --entry.references == 0 ? null : entry);
+    Entry entry = entries.get(name);
+    if (entry != null && --entry.references == 0) {
+      entries.remove(name);
+      entry.unused.complete(null);
+    }
+  }
+
+  synchronized Optional<Entry> find(String name) {
+    return Optional.ofNullable(entries.get(name));
   }
 
   synchronized Entry ofCurrentThread(String name) {

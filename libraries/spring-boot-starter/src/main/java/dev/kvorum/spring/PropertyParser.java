@@ -1,5 +1,7 @@
 package dev.kvorum.spring;
 
+import dev.kvorum.client.Bytes;
+import dev.kvorum.client.KeyValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -9,13 +11,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.PropertySourceLoader;
@@ -29,43 +28,59 @@ import org.springframework.util.Assert;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 
-/// Converts the content of one imported location to properties.
+/// Converts the keys of one import to properties.
 final class PropertyParser {
-  private static final Pattern FROM_FIRST_ELEMENT = Pattern.compile("\\[0].*");
-  private static final Pattern FROM_ANY_ELEMENT = Pattern.compile("\\[\\d+].*");
-
   /// Spring Boot has evaluated these properties before etcd is read.
   private static final Pattern UNSUPPORTED =
       Pattern.compile("spring\\.(config\\.import|profiles(\\.(active|default|include|group\\..*))?)(\\[\\d+])?");
 
-  private final String location;
+  /// What editors and `echo` add to a value.
+  private static final Pattern PADDING = Pattern.compile("^\\uFEFF|(?<![\\r\\n])[\\r\\n]++\\z");
+
+  /// An escaped backslash, or a character outside ASCII, which may have a backslash that means nothing.
+  private static final Pattern NOT_ASCII = Pattern.compile("\\\\\\\\|\\\\?(\\P{ASCII})");
+
+  private final Import imported;
   private final Environment environment;
 
-  PropertyParser(String location, Environment environment) {
-    this.location = location;
+  PropertyParser(Import imported, Environment environment) {
+    this.imported = imported;
     this.environment = environment;
   }
 
-  /// @param values by key, without the prefix
-  Map<String, Object> parseKeys(Map<String, String> values) {
+  /// Returns the active documents, in rising precedence.
+  List<Map<String, Object>> parse(List<KeyValue> keys) {
+    if (keys.isEmpty()) {
+      return List.of();
+    }
+    List<PropertySource<?>> documents =
+        switch (imported.format()) {
+          case KEY_VALUE -> List.of(parseKeys(keys));
+          case YAML -> parseYaml(keys.get(0).value());
+          case PROPERTIES -> load(new PropertiesPropertySourceLoader(), escapeUtf8(keys.get(0).value()));
+        };
+    return documents.stream().filter(this::isActive).map(this::properties).toList();
+  }
+
+  private PropertySource<?> parseKeys(List<KeyValue> keys) {
     Map<String, Object> properties = new LinkedHashMap<>();
-    for (Map.Entry<String, String> entry : values.entrySet()) {
-      String key = entry.getKey();
+    for (KeyValue entry : keys) {
+      String key = entry.key().text().substring(imported.key().length());
       // Some editors for etcd store a key for each folder.
       if (!key.isEmpty() && !key.endsWith("/")) {
         // A slash in brackets is part of a map key.
         String name = key.replaceAll("/(?![^\\[]*])", ".");
-        Assert.isNull(properties.put(name, entry.getValue()), () -> "two keys define the property " + name);
+        String value = PADDING.matcher(entry.text()).replaceAll("");
+        Assert.isNull(properties.put(name, value), () -> "two keys define the property " + name);
       }
     }
-    return merge(List.of(new MapPropertySource(location, properties)));
+    return new MapPropertySource(imported.toString(), properties);
   }
 
-  Map<String, Object> parseYaml(String text) {
-    Map<String, Object> properties;
+  private List<PropertySource<?>> parseYaml(Bytes value) {
+    List<PropertySource<?>> documents;
     try {
-      // LiveConfig has removed the final line break, which is part of a block scalar.
-      properties = parse(new YamlPropertySourceLoader(), text + "\n");
+      documents = load(new YamlPropertySourceLoader(), value.toByteArray());
     } catch (MarkedYAMLException e) {
       // Without the cause, which quotes the line: that line can hold a password.
       Mark mark = e.getProblemMark();
@@ -74,50 +89,47 @@ final class PropertyParser {
     }
     // Spring gives this name to a document that is a scalar or a list.
     boolean isMapping =
-        !(properties.containsKey("document") || properties.containsKey("document[0]"))
-            || Pattern.compile("document[\"']?\\s*:").matcher(text).find();
+        documents.stream().noneMatch(each -> each.containsProperty("document") || each.containsProperty("document[0]"))
+            || Pattern.compile("document[\"']?\\s*:").matcher(value.text().replace("\0", "")).find();
     Assert.isTrue(isMapping, "the YAML document is not a mapping");
-    return properties;
+    return documents;
   }
 
-  Map<String, Object> parseProperties(String text) {
-    // The loader reads ISO 8859-1, but text in etcd is UTF-8.
-    StringBuilder ascii = new StringBuilder();
-    for (char c : text.toCharArray()) {
-      ascii.append(c < 128 ? String.valueOf(c) : "\\u" + HexFormat.of().toHexDigits(c));
+  /// The loader reads ISO 8859-1, but text in etcd is usually UTF-8.
+  private static byte[] escapeUtf8(Bytes value) {
+    String text = value.text();
+    if (!Bytes.of(text).equals(value)) {
+      return value.toByteArray();
     }
-    return parse(new PropertiesPropertySourceLoader(), ascii.toString());
+    return NOT_ASCII
+        .matcher(text.replaceFirst("^\\uFEFF", ""))
+        .replaceAll(found -> found.group(1) == null ? "$0" : unicodeEscapes(found.group(1)))
+        .getBytes(StandardCharsets.US_ASCII);
   }
 
-  private Map<String, Object> parse(PropertySourceLoader loader, String text) {
+  /// As a replacement of a regular expression, which needs two backslashes for one.
+  private static String unicodeEscapes(String text) {
+    StringBuilder escapes = new StringBuilder();
+    text.chars().forEach(unit -> escapes.append("\\\\u").append(HexFormat.of().toHexDigits((char) unit)));
+    return escapes.toString();
+  }
+
+  private List<PropertySource<?>> load(PropertySourceLoader loader, byte[] bytes) {
     try {
-      return merge(loader.load(location, new ByteArrayResource(text.getBytes(StandardCharsets.UTF_8), location)));
+      return loader.load(imported.toString(), new ByteArrayResource(bytes, imported.toString()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /// As in Spring Boot's files, a later document overrides a property in any spelling, and replaces a list as a whole.
-  private Map<String, Object> merge(List<PropertySource<?>> documents) {
-    Map<String, Object> merged = new LinkedHashMap<>();
-    for (PropertySource<?> document : documents) {
-      if (!isActive(document)) {
-        continue;
-      }
-      List<String> names = List.of(((EnumerablePropertySource<?>) document).getPropertyNames());
-      Set<ConfigurationPropertyName> overridden =
-          names.stream().map(name -> without(FROM_FIRST_ELEMENT, name)).collect(Collectors.toSet());
-      merged.keySet().removeIf(name -> overridden.contains(without(FROM_ANY_ELEMENT, name)));
-      for (String name : names) {
-        Assert.isTrue(!UNSUPPORTED.matcher(name).matches(), () -> name + " cannot be set in etcd");
-        merged.put(name, Objects.requireNonNullElse(document.getProperty(name), ""));
-      }
+  private Map<String, Object> properties(PropertySource<?> document) {
+    Map<String, Object> properties = new LinkedHashMap<>();
+    for (String name : ((EnumerablePropertySource<?>) document).getPropertyNames()) {
+      Assert.isTrue(!UNSUPPORTED.matcher(name).matches(), () -> name + " cannot be set in etcd");
+      Object value = document.getProperty(name);
+      properties.put(name, value == null ? null : CipherValues.decrypt(environment, name, value));
     }
-    return Collections.unmodifiableMap(merged);
-  }
-
-  private static ConfigurationPropertyName without(Pattern end, String name) {
-    return ConfigurationPropertyName.adapt(end.matcher(name).replaceFirst(""), '.');
+    return Collections.unmodifiableMap(properties);
   }
 
   private boolean isActive(PropertySource<?> document) {

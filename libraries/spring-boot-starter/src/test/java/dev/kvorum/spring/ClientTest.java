@@ -1,27 +1,28 @@
 package dev.kvorum.spring;
 
+import static dev.kvorum.spring.TestApplication.awaitUntil;
 import static dev.kvorum.spring.TestApplication.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.client.ClientListener;
 import dev.kvorum.client.Etcd;
+import dev.kvorum.client.RequestException;
 import dev.kvorum.client.Settings;
-import dev.kvorum.embed.Kvorum;
 import dev.kvorum.junit.EtcdCluster;
 import dev.kvorum.junit.EtcdMember;
 import dev.kvorum.junit.EtcdTest;
-import dev.kvorum.testing.Ports;
-import dev.kvorum.testing.Repository;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.search.Search;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.URI;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,8 +38,6 @@ import org.springframework.integration.support.locks.LockRegistry;
 @EtcdTest
 @Timeout(60)
 class ClientTest {
-  private static final Path TLS = Repository.module("client-tests").resolve("src/test/resources/tls");
-
   @Test
   void theClientHasTheSettingsAndTheListenerAndEndsWithTheContext(EtcdMember member, Etcd etcd) throws Exception {
     CountDownLatch notified = new CountDownLatch(1);
@@ -141,33 +140,38 @@ class ClientTest {
         .hasMessageNotContaining("s3cret");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {
-    "etcd.ssl.ca-certificate=DIR/ca.pem etcd.ssl.certificate=DIR/client.pem etcd.ssl.private-key=DIR/client-key.pem",
-    "etcd.ssl.bundle=b spring.ssl.bundle.pem.b.truststore.certificate=DIR/ca.pem"
-        + " spring.ssl.bundle.pem.b.keystore.certificate=DIR/client.pem"
-        + " spring.ssl.bundle.pem.b.keystore.private-key=DIR/client-key.pem"
-  })
-  void theImportAndTheBeanUseMutualTls(String settings) throws Exception {
-    String url = "https://127.0.0.1:" + Ports.reserve();
-    String[] properties =
-        Stream.of((settings + " spring.config.import=etcd:app/").split(" "))
-            .map(setting -> setting.replace("DIR", TLS.toString()))
-            .toArray(String[]::new);
-    try (Kvorum server =
-        Kvorum.builder()
-            .listenClientUrls(url)
-            .advertiseClientUrls(url)
-            .flag("cert-file", TLS + "/server.pem")
-            .flag("key-file", TLS + "/server-key.pem")
-            .flag("trusted-ca-file", TLS + "/ca.pem")
-            .flag("client-cert-auth", "true")
-            .start()) {
-      server.client().keys().put("app/a", "1");
-      try (var app = start(URI.create(url), context -> {}, properties)) {
-        assertThat(app.property("a")).isEqualTo("1");
-        assertThat(app.bean(Etcd.class).keys().get("app/a")).isPresent();
-      }
+  @Test
+  void connectionDetailsReplaceTheProperties(EtcdMember member) {
+    EtcdConnectionDetails details = () -> List.of(member.endpoint().toString());
+    Consumer<GenericApplicationContext> beans =
+        context -> context.registerBean(EtcdConnectionDetails.class, () -> details);
+    try (var app = start(URI.create("http://127.0.0.1:1"), beans, "etcd.user=a", "etcd.ssl.bundle=missing")) {
+      app.bean(Etcd.class).keys().put("a", "1");
+      assertThat(member.client().keys().get("a")).isPresent();
+    }
+  }
+
+  @Test
+  void onePropertyTurnsTheStarterOff(EtcdCluster cluster) {
+    try (var app = start(cluster, "etcd.enabled=false", "spring.config.import=etcd:missing/", "etcd.leader.role=a")) {
+      assertThat(app.context().getBeanDefinitionNames()).noneMatch(name -> name.matches("etcd.*|.*\\.Etcd.*"));
+    }
+  }
+
+  @Test
+  void requestsAndConnectionsAreMeasured(EtcdCluster cluster, EtcdMember member) {
+    SimpleMeterRegistry meters = new SimpleMeterRegistry();
+    try (var app = start(cluster)) {
+      app.bean(MeterBinder.class).bindTo(meters);
+      app.bean(Etcd.class).keys().put("a", "1");
+      Search puts = meters.find("etcd.client.requests").tags("method", "etcdserverpb.KV/Put", "outcome", "done");
+      awaitUntil(() -> puts.timers().stream().anyMatch(timer -> timer.count() == 1));
+      assertThat(meters.get("etcd.client.connections").gauge().value()).isEqualTo(1);
+      member.kill();
+      assertThatThrownBy(() -> app.bean(Etcd.class).withTimeout(Duration.ofMillis(200)).keys().get("a"))
+          .isInstanceOf(RequestException.class);
+      awaitUntil(() -> meters.find("etcd.client.connect.failures").counter() != null);
+      awaitUntil(() -> meters.get("etcd.client.connections").gauge().value() == 0);
     }
   }
 }

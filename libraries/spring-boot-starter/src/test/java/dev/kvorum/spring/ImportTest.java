@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
 
 @EtcdTest(flags = "--bcrypt-cost=4")
@@ -99,10 +100,60 @@ class ImportTest {
         """);
     try (var app =
         start(cluster, "spring.config.import=etcd:app.yaml,etcd:plain[.properties]", "spring.profiles.active=prod")) {
-      assertThat(Stream.of("city", "zone", "hosts[0]", "hosts[1]", "max-size").map(app::property))
-          .containsExactly("Tromsø", "7\n", "c", null, "2");
+      assertThat(Stream.of("city", "zone", "max-size").map(app::property)).containsExactly("Tromsø", "7\n", "2");
+      assertThat(Binder.get(app.context().getEnvironment()).bind("hosts", String[].class).get()).containsExactly("c");
       etcd.keys().delete("plain");
       assertThat(app.nextChange()).containsExactly("city");
+    }
+  }
+
+  @Test
+  void documentsCanBeAddedAndRemoved(EtcdCluster cluster, Etcd etcd) throws Exception {
+    etcd.keys().put("app.yaml", "a: 1");
+    try (var app = start(cluster, "spring.config.import=etcd:app.yaml")) {
+      etcd.keys().put("app.yaml", "a: 1\n---\na: 2\n---\na: 3");
+      app.nextChange();
+      assertThat(app.property("a")).isEqualTo("3");
+      etcd.keys().put("app.yaml", "a: 1");
+      assertThat(app.nextChange()).containsExactly("a");
+      assertThat(app.property("a")).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void theLayoutOfConsulIsReadAsItIs(EtcdCluster cluster, Etcd etcd) {
+    etcd.keys().put("config/app/data", "a: general\nb: general");
+    etcd.keys().put("config/app,prod/data", "b: prod");
+    try (var app =
+        start(
+            cluster, "spring.config.import=etcd:config/app/", "spring.profiles.active=prod", "etcd.config.format=YAML",
+            "etcd.config.profile-separator=,")) {
+      assertThat(Stream.of("a", "b").map(app::property)).containsExactly("general", "prod");
+    }
+  }
+
+  @Test
+  void anInvalidDocumentDoesNotHoldUpTheOtherImports(EtcdCluster cluster, Etcd etcd) throws Exception {
+    etcd.keys().put("shared.yaml", "b: 1");
+    etcd.keys().put("app/a", "1");
+    try (var app = start(cluster, IMPORT + ",etcd:shared.yaml")) {
+      etcd.keys().run(Txn.of(Put.of("shared.yaml", "b: ["), Put.of("app/a", "2")));
+      assertThat(app.nextChange()).containsExactly("a");
+      assertThat(app.property("b")).isEqualTo("1");
+    }
+  }
+
+  @Test
+  void changesArriveAfterARestartOfEtcd(EtcdCluster cluster, EtcdMember member, Etcd etcd) throws Exception {
+    etcd.keys().put("app/a", "1");
+    try (var app = start(cluster, IMPORT)) {
+      etcd.keys().put("app/a", "2");
+      app.nextChange();
+      member.kill();
+      assertThat(app.property("a")).isEqualTo("2");
+      member.restart();
+      member.client().keys().repeating().put("app/b", "1");
+      assertThat(app.nextChange()).containsExactly("b");
     }
   }
 

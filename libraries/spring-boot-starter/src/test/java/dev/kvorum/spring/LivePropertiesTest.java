@@ -1,5 +1,6 @@
 package dev.kvorum.spring;
 
+import static dev.kvorum.spring.TestApplication.awaitUntil;
 import static dev.kvorum.spring.TestApplication.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,11 +9,14 @@ import dev.kvorum.client.Etcd;
 import dev.kvorum.junit.EtcdMember;
 import dev.kvorum.junit.EtcdTest;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.context.annotation.Bean;
 import org.springframework.util.Assert;
 
 @EtcdTest
@@ -37,6 +41,24 @@ class LivePropertiesTest {
   record Service(LiveProperties<Pool> pool, LiveProperties<PoolBean> poolBean) {}
 
   record Misuse(LiveProperties<String> text) {}
+
+  record Suppliers(
+      Supplier<Pool> pool,
+      ObjectProvider<LiveProperties<Pool>> provider,
+      Optional<Supplier<String>> unrelated,
+      List<Supplier<?>> all) {}
+
+  static class OwnSupplier {
+    @Bean
+    Supplier<Pool> fixedPool() {
+      return () -> new Pool(7);
+    }
+
+    @Bean
+    Integer size(Supplier<Pool> supplier) {
+      return supplier.get().size();
+    }
+  }
 
   private static TestApplication startWith(EtcdMember member, Class<?> bean) {
     member.client().keys().put("app.yaml", "pool.size: 1");
@@ -97,16 +119,27 @@ class LivePropertiesTest {
   }
 
   @Test
+  void itIsInjectedAsASupplierButIsNoSupplierBean(EtcdMember member) {
+    try (var app = startWith(member, Suppliers.class)) {
+      Suppliers suppliers = app.bean(Suppliers.class);
+      assertThat(suppliers.pool().get().size()).isEqualTo(1);
+      assertThat(suppliers.provider().getObject()).isSameAs(suppliers.pool());
+      assertThat(suppliers.unrelated()).isEmpty();
+      assertThat(suppliers.all()).isEmpty();
+      assertThat(app.context().getBeanNamesForType(Supplier.class)).isEmpty();
+    }
+  }
+
+  @Test
+  void aSupplierOfTheApplicationIsPreferred(EtcdMember member) {
+    try (var app = startWith(member, OwnSupplier.class)) {
+      assertThat(app.bean(Integer.class)).isEqualTo(7);
+    }
+  }
+
+  @Test
   void aTypeWithoutTheAnnotationIsRefused(EtcdMember member) {
     assertThatThrownBy(() -> startWith(member, Misuse.class))
         .hasMessageContaining("@ConfigurationProperties, but has java.lang.String");
-  }
-
-  /// These states have no event. The test's timeout is the deadline.
-  private static void awaitUntil(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      assertThat(Thread.interrupted()).as("timed out").isFalse();
-      Thread.yield();
-    }
   }
 }

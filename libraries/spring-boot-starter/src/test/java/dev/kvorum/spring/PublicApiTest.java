@@ -19,6 +19,7 @@ class PublicApiTest {
             Repository.module("spring-boot-starter")
                 .resolve("target/classes/META-INF/spring-configuration-metadata.json"))
         .content()
-        .contains("\"etcd.ssl.ca-certificate\"", "\"Password of the user.\"", "\"locks", "management.health.etcd");
+        .contains("\"etcd.ssl.ca-certificate\"", "\"Password of the user.\"", "\"locks", "management.health.etcd")
+        .contains("\"etcd.enabled\"", "\"etcd.leader.role\"", "\"etcd.config.format\"");
   }
 }

@@ -1,5 +1,7 @@
 package dev.kvorum.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.Permission;
@@ -13,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +33,9 @@ record TestApplication(ConfigurableApplicationContext context, BlockingQueue<Set
     SslAutoConfiguration.class,
     EtcdAutoConfiguration.class,
     EtcdHealthAutoConfiguration.class,
-    EtcdLockAutoConfiguration.class
+    EtcdLockAutoConfiguration.class,
+    EtcdLeaderAutoConfiguration.class,
+    EtcdMetricsAutoConfiguration.class
   })
   static class Starter {}
 
@@ -66,6 +71,14 @@ record TestApplication(ConfigurableApplicationContext context, BlockingQueue<Set
     }
     users.grant("app", new Permission(Permission.Access.READ, KeyRange.prefix(prefix)));
     users.enableAuth();
+  }
+
+  /// For states that have no event. The test's timeout is the deadline.
+  static void awaitUntil(BooleanSupplier condition) {
+    while (!condition.getAsBoolean()) {
+      assertThat(Thread.interrupted()).as("timed out").isFalse();
+      Thread.yield();
+    }
   }
 
   <T> T bean(Class<T> type) {
