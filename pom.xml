@@ -46,6 +46,7 @@
     <module>libraries/embed</module>
     <module>libraries/junit</module>
     <module>libraries/spring-boot-starter</module>
+    <module>libraries/spring-cloud-discovery</module>
     <module>libraries/grpc-resolver</module>
     <module>tests/client-tests</module>
     <module>tests/recipe-faults</module>
@@ -251,6 +252,11 @@
       <dependency>
         <groupId>dev.kvorum</groupId>
         <artifactId>spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>spring-cloud-discovery</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

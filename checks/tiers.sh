@@ -39,7 +39,7 @@ interop_java_tests() {
 # Installs the published artifacts that are already built into the local Maven repository.
 install_artifacts() {
   local artifact pom name files
-  for artifact in bom client embed junit recipes grpc-resolver spring-boot-starter; do
+  for artifact in bom client embed junit recipes grpc-resolver spring-boot-starter spring-cloud-discovery; do
     pom=libraries/$artifact/target/published-pom.xml
     name=libraries/$artifact/target/$artifact-$(sed -n 's|^  <version>\(.*\)</version>|\1|p' "$pom")
     files=("-Dfile=$name.jar" "-Dsources=$name-sources.jar" "-Djavadoc=$name-javadoc.jar")

@@ -46,6 +46,11 @@
         <artifactId>spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>dev.kvorum</groupId>
+        <artifactId>spring-cloud-discovery</artifactId>
+        <version>${project.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -24,7 +24,7 @@
     </dependency>
     <dependency>
       <groupId>dev.kvorum</groupId>
-      <artifactId>spring-boot-starter</artifactId>
+      <artifactId>spring-cloud-discovery</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

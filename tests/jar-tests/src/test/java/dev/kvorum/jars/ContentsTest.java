@@ -31,7 +31,8 @@ class ContentsTest {
     "junit, dev/kvorum/junit/.*",
     "recipes, dev/kvorum/recipes/.*",
     "grpc-resolver, dev/kvorum/grpc/.*",
-    "spring-boot-starter, dev/kvorum/spring/.*|META-INF/.*spring.*"
+    "spring-boot-starter, dev/kvorum/spring/.*|META-INF/.*spring.*",
+    "spring-cloud-discovery, dev/kvorum/discovery/.*|META-INF/.*spring.*"
   })
   void aJarHasNothingOutsideItsOwnPackages(String artifact, String own) throws IOException {
     List<String> files = Jars.files(Jars.of(artifact));
@@ -42,7 +43,10 @@ class ContentsTest {
 
   /// Maven does not compile a module again when only its Java version has changed. Run `mvn clean` in that case.
   @ParameterizedTest
-  @CsvSource({"client, 17", "embed, 21", "junit, 17", "recipes, 17", "grpc-resolver, 17", "spring-boot-starter, 17"})
+  @CsvSource({
+    "client, 17", "embed, 21", "junit, 17", "recipes, 17", "grpc-resolver, 17", "spring-boot-starter, 17",
+    "spring-cloud-discovery, 17"
+  })
   void theClassesLoadOnTheOldestSupportedJava(String artifact, int java) throws IOException {
     Set<String> tooNew = new TreeSet<>();
     try (ZipFile jar = new ZipFile(Jars.of(artifact).toFile())) {
@@ -96,7 +100,8 @@ class ContentsTest {
   @CsvSource({
     "client, ''", "embed, client", "junit, embed client", "recipes, client", "grpc-resolver, recipes grpc-api",
     "spring-boot-starter, client recipes spring-boot-starter",
-    "bom, client embed junit recipes grpc-resolver spring-boot-starter"
+    "spring-cloud-discovery, spring-boot-starter spring-cloud-starter-loadbalancer",
+    "bom, client embed junit recipes grpc-resolver spring-boot-starter spring-cloud-discovery"
   })
   void aPomStandsAloneAndBringsOnlyWhatItNeeds(String artifact, String expected) throws IOException {
     String pom = Files.readString(Jars.pom(artifact));

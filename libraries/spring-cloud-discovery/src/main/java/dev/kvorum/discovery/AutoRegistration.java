@@ -1,0 +1,133 @@
+package dev.kvorum.discovery;
+
+import dev.kvorum.client.Scheduler;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.CompletableFuture;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
+import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
+import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.SmartApplicationListener;
+
+/// Keeps the application registered while it is ready for traffic. At the shutdown, it deregisters before anything
+/// else stops, and then gives the callers time to learn of that.
+final class AutoRegistration implements AutoServiceRegistration, SmartApplicationListener, SmartLifecycle {
+  private static final System.Logger LOG = System.getLogger(AutoRegistration.class.getName());
+
+  private final ApplicationContext context;
+  private final Scheduler scheduler;
+  private final EtcdServiceRegistry registry;
+  private final ApplicationRegistration registration;
+  private final DiscoveryProperties properties;
+  private volatile boolean isReady;
+  private volatile boolean isRunning;
+  private volatile boolean wasRegistered;
+
+  AutoRegistration(
+      ApplicationContext context,
+      Scheduler scheduler,
+      EtcdServiceRegistry registry,
+      ApplicationRegistration registration,
+      DiscoveryProperties properties) {
+    this.context = context;
+    this.scheduler = scheduler;
+    this.registry = registry;
+    this.registration = registration;
+    this.properties = properties;
+  }
+
+  @Override
+  public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
+    return AvailabilityChangeEvent.class.isAssignableFrom(type) || ContextClosedEvent.class.isAssignableFrom(type);
+  }
+
+  @Override
+  public void onApplicationEvent(ApplicationEvent event) {
+    if (event.getSource() instanceof ApplicationContext source && source != context) {
+      return; // such as the context of the management server
+    }
+    if (event instanceof ContextClosedEvent) {
+      stop();
+    } else if (event instanceof AvailabilityChangeEvent<?> change && change.getState() instanceof ReadinessState) {
+      isReady = change.getState() == ReadinessState.ACCEPTING_TRAFFIC;
+      if (isReady && !wasRegistered && properties.failFast()) {
+        update();
+      } else {
+        scheduler.run(this::updateOrWarn);
+      }
+    }
+  }
+
+  @Override
+  public void start() {
+    isRunning = true;
+    if (isReady) {
+      scheduler.run(this::updateOrWarn);
+    }
+  }
+
+  @Override
+  public void stop() {
+    boolean wasRunning = isRunning;
+    isRunning = false;
+    if (wasRunning && wasRegistered) {
+      updateOrWarn();
+      try {
+        scheduler.pause(properties.shutdownDelay().toNanos(), new CompletableFuture<>());
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  @Override
+  public boolean isRunning() {
+    return isRunning;
+  }
+
+  @Override
+  public boolean supportsAsyncExecution() {
+    return false;
+  }
+
+  /// Before the starter ends the leaders.
+  @Override
+  public int getOrder() {
+    return HIGHEST_PRECEDENCE;
+  }
+
+  private void updateOrWarn() {
+    try {
+      update();
+    } catch (RuntimeException e) {
+      LOG.log(Level.WARNING, e.getMessage());
+    }
+  }
+
+  private synchronized void update() {
+    if (registration.getPort() <= 0) {
+      return; // no web server
+    }
+    if (!isReady || !isRunning) {
+      registry.deregister(registration);
+      return;
+    }
+    boolean isFirst = !wasRegistered;
+    if (isFirst) {
+      context.publishEvent(new InstancePreRegisteredEvent(this, registration));
+    }
+    wasRegistered = true;
+    try {
+      registry.register(registration);
+    } finally {
+      if (isFirst) { // also after a failure, because the registry tries again
+        context.publishEvent(new InstanceRegisteredEvent<>(this, properties));
+      }
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package dev.kvorum.discovery;
+
+import dev.kvorum.client.Etcd;
+import dev.kvorum.client.RequestException;
+import dev.kvorum.client.rpc.Backoff;
+import dev.kvorum.recipes.ServiceInstance;
+import dev.kvorum.recipes.ServiceRegistration;
+import java.lang.System.Logger.Level;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
+import org.springframework.util.Assert;
+
+/// Keeps each instance in etcd that is registered and not out of service. If etcd does not take an instance, the call
+/// throws, and the registry tries again until the instance is deregistered.
+final class EtcdServiceRegistry implements ServiceRegistry<Registration>, AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(EtcdServiceRegistry.class.getName());
+
+  private record Key(String service, String id) {
+    static Key of(Registration registration) {
+      String service = registration.getServiceId();
+      Assert.isTrue(service.matches("[^/]+"), () -> "a service needs a name without a slash, not '" + service + "'");
+      return new Key(service, InstanceRecords.toRecord(registration).id());
+    }
+
+    @Override
+    public String toString() {
+      return service + "/" + id;
+    }
+  }
+
+  private final Etcd etcd;
+  private final DiscoveryProperties properties;
+  private final Map<Key, ServiceInstance> registered = new HashMap<>();
+  private final Set<Key> outOfService = new HashSet<>();
+  private final Map<Key, ServiceRegistration> stored = new HashMap<>();
+  private final Set<Key> retrying = new HashSet<>();
+
+  EtcdServiceRegistry(Etcd etcd, DiscoveryProperties properties) {
+    this.etcd = etcd;
+    this.properties = properties;
+  }
+
+  @Override
+  public synchronized void register(@Nullable Registration registration) {
+    Key key = Key.of(Objects.requireNonNull(registration, "registration"));
+    ServiceInstance instance = InstanceRecords.toRecord(registration);
+    if (!instance.equals(registered.put(key, instance))) {
+      remove(key);
+    }
+    update(key);
+  }
+
+  @Override
+  public synchronized void deregister(@Nullable Registration registration) {
+    Key key = Key.of(Objects.requireNonNull(registration, "registration"));
+    registered.remove(key);
+    remove(key);
+  }
+
+  /// @param status `UP`, or `OUT_OF_SERVICE` or `DOWN` to take the instance out of etcd until it is set `UP` again
+  @Override
+  public synchronized void setStatus(Registration registration, String status) {
+    Key key = Key.of(registration);
+    switch (status.toUpperCase(Locale.ROOT)) {
+      case "UP" -> outOfService.remove(key);
+      case "OUT_OF_SERVICE", "DOWN" -> outOfService.add(key);
+      default -> throw new IllegalArgumentException("the status must be UP, OUT_OF_SERVICE or DOWN, not " + status);
+    }
+    update(key);
+  }
+
+  @Override
+  @SuppressWarnings("unchecked")
+  public synchronized <T> T getStatus(Registration registration) {
+    Key key = Key.of(registration);
+    ServiceRegistration kept = stored.get(key);
+    if (outOfService.contains(key)) {
+      return (T) "OUT_OF_SERVICE";
+    }
+    return (T) (kept != null && kept.isRegistered() ? "UP" : "DOWN");
+  }
+
+  @Override
+  public synchronized void close() {
+    registered.clear();
+    List.copyOf(stored.keySet()).forEach(this::remove);
+  }
+
+  private void update(Key key) {
+    ServiceInstance instance = registered.get(key);
+    if (instance == null || outOfService.contains(key)) {
+      remove(key);
+    } else if (!stored.containsKey(key)) {
+      try {
+        String service = properties.prefix() + key.service();
+        stored.put(key, ServiceRegistration.register(etcd, service, instance, properties.ttl()));
+        LOG.log(Level.INFO, "Registered " + properties.prefix() + key + " in etcd, at " + instance.address());
+      } catch (RequestException e) {
+        if (retrying.add(key)) {
+          etcd.scheduler().after(Backoff.NANOS_MAX, () -> retry(key));
+        }
+        throw new IllegalStateException("Cannot register " + properties.prefix() + key + ": " + e.getMessage(), e);
+      }
+    }
+  }
+
+  private synchronized void retry(Key key) {
+    retrying.remove(key);
+    try {
+      update(key);
+    } catch (IllegalStateException e) {
+      LOG.log(Level.DEBUG, e.getMessage());
+    }
+  }
+
+  private void remove(Key key) {
+    ServiceRegistration kept = stored.remove(key);
+    if (kept != null) {
+      kept.close();
+      LOG.log(Level.INFO, "Deregistered " + properties.prefix() + key);
+    }
+  }
+}
