@@ -15,7 +15,7 @@ var (
 )
 
 // ownCommands are those that etcd's etcdctl does not have.
-var ownCommands = []string{"diff", "doctor", "du", "history", "revert", "top"}
+var ownCommands = []string{"diff", "doctor", "du", "export", "history", "import", "revert", "top"}
 
 // essence is what the outcomes of two different tools must share: their logs
 // and the sentences of their help are their own. Of help there remain the

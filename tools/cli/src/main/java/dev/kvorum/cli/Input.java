@@ -55,6 +55,27 @@ public final class Input {
     return all.toByteArray();
   }
 
+  /// The rest of the input, for a reader that cannot hold all of it.
+  public InputStream stream() {
+    return new InputStream() {
+      @Override
+      public int read() throws IOException {
+        return position < limit || fill() ? buffer[position++] & 0xFF : -1;
+      }
+
+      @Override
+      public int read(byte[] to, int offset, int length) throws IOException {
+        if (length > 0 && position == limit && !fill()) {
+          return -1;
+        }
+        int count = Math.min(length, limit - position);
+        System.arraycopy(buffer, position, to, offset, count);
+        position += count;
+        return count;
+      }
+    };
+  }
+
   private boolean fill() throws IOException {
     position = 0;
     limit = Math.max(0, read());

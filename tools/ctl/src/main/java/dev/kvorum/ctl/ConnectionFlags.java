@@ -22,7 +22,7 @@ final class ConnectionFlags {
 
   private ConnectionFlags() {}
 
-  static ClusterSettings settings(Invocation call) throws ToolException {
+  static ClusterSettings settings(Invocation call, int receiveBytesMax) throws ToolException {
     if (call.truth("debug")) {
       tellFlags(call);
     }
@@ -36,7 +36,7 @@ final class ConnectionFlags {
         .withKeepAlive(call.flags().duration("keepalive-time"), call.flags().duration("keepalive-timeout"))
         .withMessageLimits(
             limit(call.number("max-request-bytes"), SEND_BYTES_MAX),
-            limit(call.number("max-recv-bytes"), Integer.MAX_VALUE));
+            limit(call.number("max-recv-bytes"), receiveBytesMax));
   }
 
   /// Where `make-mirror` copies to: by flags of the same names behind `dest-`, and in all else as `source`.

@@ -69,7 +69,7 @@ final class KeyHistory {
     }
   }
 
-  private static KeyRange range(Invocation call) throws ToolException {
+  static KeyRange range(Invocation call) throws ToolException {
     Bytes key = Bytes.of(NativeText.encode(call.words().getFirst()));
     if (call.truth("prefix")) {
       return key.isEmpty() ? KeyRange.all() : KeyRange.prefix(key);

@@ -26,6 +26,7 @@ public final class Main {
             GlobalFlags.all(),
             KeyCommands.group(),
             UndoCommands.group(),
+            TransferCommands.group(),
             InspectionCommands.group(),
             MaintenanceCommands.group(),
             ConcurrencyCommands.group(),
@@ -57,6 +58,8 @@ public final class Main {
       case "history" -> HistoryCommand.run(call);
       case "diff" -> DiffCommand.run(call);
       case "revert" -> RevertCommand.run(call);
+      case "export" -> ExportCommand.run(call);
+      case "import" -> ImportCommand.run(call);
       case "doctor" -> DoctorCommand.run(call);
       case "du" -> DuCommand.run(call);
       case "top" -> TopCommand.run(call);

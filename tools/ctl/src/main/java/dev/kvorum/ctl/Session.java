@@ -62,8 +62,13 @@ final class Session implements AutoCloseable {
   ///
   /// @throws ToolException when the global flags make no sense
   static Session open(Invocation call) throws ToolException {
+    return open(call, Integer.MAX_VALUE);
+  }
+
+  /// The same with another default for `--max-recv-bytes`.
+  static Session open(Invocation call, int receiveBytesMax) throws ToolException {
     GlobalFlags.readVariables(call);
-    ClusterSettings settings = ConnectionFlags.settings(call);
+    ClusterSettings settings = ConnectionFlags.settings(call, receiveBytesMax);
     Duration timeout = call.flags().duration("command-timeout");
     long connectNanos = Math.max(timeout.toNanos(), call.flags().duration("dial-timeout").toNanos());
     Duration connectTimeout = Duration.ofNanos(Math.max(CONNECT_NANOS_MIN, connectNanos));

@@ -21,7 +21,7 @@ final class UndoCommands {
       Flag.text("backup-history", "", "which backup at the URL: its name in `etcdutl backup list`");
   private static final Flag VALUE_BYTES =
       Flag.size("value-bytes", 256, "how much of each value to show; 0 for all (for -w simple)");
-  private static final Flag PREFIX = Flag.trueUnlessDenied("prefix", "with --prefix=false, <prefix> is a single key");
+  static final Flag PREFIX = Flag.trueUnlessDenied("prefix", "with --prefix=false, <prefix> is a single key");
 
   private UndoCommands() {}
 
