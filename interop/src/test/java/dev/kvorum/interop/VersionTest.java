@@ -46,6 +46,7 @@ class VersionTest {
     "dist/chart/Chart.yaml, ^(?:v|appV)ersion: (.*)",
     "examples/pom.xml, <kvorum.version>(.*)<",
     "examples/spring-boot/pom.xml, <kvorum.version>(.*)<",
+    "examples/spring-cloud/pom.xml, <kvorum.version>(.*)<",
     "interop/dependent/pom.xml, ^  <version>(.*)<"
   })
   void aQuotationIsUpToDate(String file, String regex) throws IOException {
