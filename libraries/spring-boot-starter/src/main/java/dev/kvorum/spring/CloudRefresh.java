@@ -1,14 +1,25 @@
 package dev.kvorum.spring;
 
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 
-/// Does for a change in etcd what Spring Cloud's `ContextRefresher` does, without reading the other sources again.
+/// Does for a change in etcd what Spring Cloud's [ContextRefresher] does, but reads no other source again, and rebinds
+/// only the beans that the change can affect. A rebinding destroys and initializes a bean, and there are dozens.
 final class CloudRefresh {
   private static final System.Logger LOG = System.getLogger(CloudRefresh.class.getName());
 
@@ -20,7 +31,9 @@ final class CloudRefresh {
       RefreshScope scope = context.getBeanProvider(RefreshScope.class).getIfUnique();
       if (refresher != null && scope != null) {
         synchronized (refresher) { // as its own refresh does
-          context.publishEvent(new EnvironmentChangeEvent(context, changed));
+          context.getBeanProvider(ConfigurationPropertiesRebinder.class).ifUnique(all -> rebind(context, all, changed));
+          // With the context as the source, the event would rebind all beans.
+          context.publishEvent(new EnvironmentChangeEvent(context.getEnvironment(), changed));
           scope.refreshAll();
           // A bean that a later call created could see a part of the next change.
           scope.start(new ContextRefreshedEvent(context));
@@ -29,5 +42,33 @@ final class CloudRefresh {
     } catch (RuntimeException e) {
       LOG.log(Level.WARNING, "Cannot refresh the beans after a change of " + changed + " in etcd", e);
     }
+  }
+
+  private static void rebind(ApplicationContext context, ConfigurationPropertiesRebinder beans, Set<String> changed) {
+    List<ConfigurationPropertyName> affected = withPlaceholders(context);
+    changed.forEach(name -> affected.add(ConfigurationPropertyName.adapt(name, '.')));
+    for (String bean : beans.getBeanNames()) {
+      ConfigurationProperties annotation =
+          context.containsLocalBean(bean) ? context.findAnnotationOnBean(bean, ConfigurationProperties.class) : null;
+      ConfigurationPropertyName prefix = ConfigurationPropertyName.of(annotation == null ? "" : annotation.prefix());
+      if (affected.stream().anyMatch(name -> prefix.equals(name) || prefix.isAncestorOf(name))) {
+        beans.rebind(bean);
+      }
+    }
+  }
+
+  /// Any of these properties can refer to a changed one.
+  private static List<ConfigurationPropertyName> withPlaceholders(ApplicationContext context) {
+    List<ConfigurationPropertyName> names = new ArrayList<>();
+    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(context.getEnvironment())) {
+      if (source instanceof IterableConfigurationPropertySource listed) {
+        listed.stream().filter(name -> hasPlaceholder(source.getConfigurationProperty(name))).forEach(names::add);
+      }
+    }
+    return names;
+  }
+
+  private static boolean hasPlaceholder(@Nullable ConfigurationProperty property) {
+    return property != null && property.getValue() instanceof CharSequence text && text.toString().contains("${");
   }
 }

@@ -3,7 +3,6 @@ package dev.kvorum.spring;
 import dev.kvorum.client.Etcd;
 import dev.kvorum.recipes.HeldLock;
 import dev.kvorum.recipes.LeaderSelector;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationEventPublisherAware;
@@ -26,7 +27,7 @@ import org.springframework.util.Assert;
 ///
 /// A leader that is paused or cut off can be replaced while its work still runs. So guard writes with the [HeldLock].
 public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEventPublisherAware {
-  private static final System.Logger LOG = System.getLogger(EtcdLeaderInitiator.class.getName());
+  private static final Log LOG = LogFactory.getLog(EtcdLeaderInitiator.class);
   private static final long STOP_WAIT_SECONDS = 30;
 
   private final Etcd etcd;
@@ -146,7 +147,7 @@ public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEve
     try {
       event.run();
     } catch (RuntimeException e) {
-      LOG.log(Level.WARNING, "A listener of the election for the role " + candidate.getRole() + " has failed", e);
+      LOG.warn("A listener of the election for the role " + candidate.getRole() + " has failed", e);
     }
   }
 

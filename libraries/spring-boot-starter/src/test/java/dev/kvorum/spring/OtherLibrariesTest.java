@@ -10,6 +10,7 @@ import dev.kvorum.client.Put;
 import dev.kvorum.client.Txn;
 import dev.kvorum.junit.EtcdCluster;
 import dev.kvorum.junit.EtcdTest;
+import jakarta.annotation.PostConstruct;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,9 +42,15 @@ class OtherLibrariesTest {
   @ConfigurationProperties("pool")
   static class Pool {
     volatile int size;
+    int bindings;
 
     public void setSize(int size) {
       this.size = size;
+    }
+
+    @PostConstruct
+    void count() {
+      bindings++;
     }
   }
 
@@ -100,6 +107,22 @@ class OtherLibrariesTest {
       etcd.keys().put("app/pool/size", "3");
       app.nextChange();
       assertThat(app.bean(Pool.class).size).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void aBeanIsReboundOnlyIfItsPropertiesCanHaveChanged(EtcdCluster cluster, Etcd etcd) throws Exception {
+    etcd.keys().put("app/poolside", "2");
+    try (var app = start(cluster, CLOUD, IMPORT, "pool.size=${poolside}")) {
+      etcd.keys().put("app/poolside", "3");
+      app.nextChange();
+      assertThat(app.bean(Pool.class).size).isEqualTo(3);
+    }
+    etcd.keys().put("app/pool/size", "1");
+    try (var app = start(cluster, CLOUD, IMPORT)) {
+      etcd.keys().put("app/poolside", "4");
+      app.nextChange();
+      assertThat(app.bean(Pool.class).bindings).isOne();
     }
   }
 

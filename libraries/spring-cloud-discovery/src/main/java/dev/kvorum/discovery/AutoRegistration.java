@@ -1,8 +1,9 @@
 package dev.kvorum.discovery;
 
 import dev.kvorum.client.Scheduler;
-import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
@@ -17,7 +18,7 @@ import org.springframework.context.event.SmartApplicationListener;
 /// Keeps the application registered while it is ready for traffic. At the shutdown, it deregisters before anything
 /// else stops, and then gives the callers time to learn of that.
 final class AutoRegistration implements AutoServiceRegistration, SmartApplicationListener, SmartLifecycle {
-  private static final System.Logger LOG = System.getLogger(AutoRegistration.class.getName());
+  private static final Log LOG = LogFactory.getLog(AutoRegistration.class);
 
   private final ApplicationContext context;
   private final Scheduler scheduler;
@@ -105,7 +106,7 @@ final class AutoRegistration implements AutoServiceRegistration, SmartApplicatio
     try {
       update();
     } catch (RuntimeException e) {
-      LOG.log(Level.WARNING, e.getMessage());
+      LOG.warn(e.getMessage());
     }
   }
 

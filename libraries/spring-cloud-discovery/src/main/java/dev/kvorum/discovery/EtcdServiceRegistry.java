@@ -5,7 +5,6 @@ import dev.kvorum.client.RequestException;
 import dev.kvorum.client.rpc.Backoff;
 import dev.kvorum.recipes.ServiceInstance;
 import dev.kvorum.recipes.ServiceRegistration;
-import java.lang.System.Logger.Level;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
@@ -21,7 +22,8 @@ import org.springframework.util.Assert;
 /// Keeps each instance in etcd that is registered and not out of service. If etcd does not take an instance, the call
 /// throws, and the registry tries again until the instance is deregistered.
 final class EtcdServiceRegistry implements ServiceRegistry<Registration>, AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(EtcdServiceRegistry.class.getName());
+  /// Not `System.Logger`, whose lines are lost during the shutdown of the JVM.
+  private static final Log LOG = LogFactory.getLog(EtcdServiceRegistry.class);
 
   private record Key(String service, String id) {
     static Key of(Registration registration) {
@@ -102,7 +104,7 @@ final class EtcdServiceRegistry implements ServiceRegistry<Registration>, AutoCl
       try {
         String service = properties.prefix() + key.service();
         stored.put(key, ServiceRegistration.register(etcd, service, instance, properties.ttl()));
-        LOG.log(Level.INFO, "Registered " + properties.prefix() + key + " in etcd, at " + instance.address());
+        LOG.info("Registered " + properties.prefix() + key + " in etcd, at " + instance.address());
       } catch (RequestException e) {
         if (retrying.add(key)) {
           etcd.scheduler().after(Backoff.NANOS_MAX, () -> retry(key));
@@ -117,7 +119,7 @@ final class EtcdServiceRegistry implements ServiceRegistry<Registration>, AutoCl
     try {
       update(key);
     } catch (IllegalStateException e) {
-      LOG.log(Level.DEBUG, e.getMessage());
+      LOG.debug(e.getMessage());
     }
   }
 
@@ -125,7 +127,7 @@ final class EtcdServiceRegistry implements ServiceRegistry<Registration>, AutoCl
     ServiceRegistration kept = stored.remove(key);
     if (kept != null) {
       kept.close();
-      LOG.log(Level.INFO, "Deregistered " + properties.prefix() + key);
+      LOG.info("Deregistered " + properties.prefix() + key);
     }
   }
 }

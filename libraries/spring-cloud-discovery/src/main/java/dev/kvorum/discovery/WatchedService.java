@@ -2,17 +2,18 @@ package dev.kvorum.discovery;
 
 import dev.kvorum.client.Etcd;
 import dev.kvorum.recipes.ServiceDiscovery;
-import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.cloud.client.ServiceInstance;
 
 /// The instances of one service, in memory.
 final class WatchedService implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(WatchedService.class.getName());
+  private static final Log LOG = LogFactory.getLog(WatchedService.class);
 
   private record Converted(
       List<dev.kvorum.recipes.ServiceInstance> records,
@@ -56,7 +57,7 @@ final class WatchedService implements AutoCloseable {
     Optional<ServiceInstance> instance = InstanceRecords.fromRecord(name, stored);
     if (instance.isEmpty()) {
       String id = stored.id().replaceAll("\\p{Cntrl}", "?");
-      LOG.log(Level.WARNING, "Skipping the instance " + id + " of " + name + ", because its address is not host:port");
+      LOG.warn("Skipping the instance " + id + " of " + name + ", because its address is not host:port");
     }
     return instance;
   }
