@@ -25,7 +25,8 @@ final class CloudRefresh {
 
   private CloudRefresh() {}
 
-  static void run(ApplicationContext context, Set<String> changed) {
+  /// @return false after a failure, which can have left any of the changes unapplied
+  static boolean run(ApplicationContext context, Set<String> changed) {
     try {
       ContextRefresher refresher = context.getBeanProvider(ContextRefresher.class).getIfUnique();
       RefreshScope scope = context.getBeanProvider(RefreshScope.class).getIfUnique();
@@ -39,12 +40,18 @@ final class CloudRefresh {
           scope.start(new ContextRefreshedEvent(context));
         }
       }
+      return true;
     } catch (RuntimeException e) {
       LOG.log(Level.WARNING, "Cannot refresh the beans after a change of " + changed + " in etcd", e);
+      return false;
     }
   }
 
   private static void rebind(ApplicationContext context, ConfigurationPropertiesRebinder beans, Set<String> changed) {
+    if (!beans.getErrors().isEmpty()) {
+      beans.rebind(); // only this call clears the errors, which the health indicator `refreshScope` reports
+      return;
+    }
     List<ConfigurationPropertyName> affected = withPlaceholders(context);
     changed.forEach(name -> affected.add(ConfigurationPropertyName.adapt(name, '.')));
     for (String bean : beans.getBeanNames()) {

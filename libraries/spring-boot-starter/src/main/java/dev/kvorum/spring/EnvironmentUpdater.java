@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -24,6 +25,9 @@ final class EnvironmentUpdater implements SmartLifecycle, AutoCloseable {
   private final @Nullable Imports imports;
   private final Map<Class<?>, LiveProperties<?>> liveProperties = new LinkedHashMap<>();
   private final ChangePublisher publisher;
+
+  /// The changes since the last refresh that has succeeded.
+  private final Set<String> unrefreshed = ConcurrentHashMap.newKeySet();
   private ImportedProperties.Values applied;
   private volatile @Nullable ImportWatch watch;
   private volatile boolean isRunning;
@@ -105,8 +109,9 @@ final class EnvironmentUpdater implements SmartLifecycle, AutoCloseable {
   /// Without the monitor, because a refresh waits for threads that create beans.
   private void announce(Set<String> changed) {
     if (!changed.isEmpty()) {
-      if (HAS_SPRING_CLOUD) {
-        CloudRefresh.run(context, changed);
+      unrefreshed.addAll(changed);
+      if (!HAS_SPRING_CLOUD || CloudRefresh.run(context, Set.copyOf(unrefreshed))) {
+        unrefreshed.clear();
       }
       publisher.publish(changed);
     }

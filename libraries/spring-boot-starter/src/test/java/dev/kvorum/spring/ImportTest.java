@@ -121,14 +121,18 @@ class ImportTest {
   }
 
   @Test
-  void theLayoutOfConsulIsReadAsItIs(EtcdCluster cluster, Etcd etcd) {
-    etcd.keys().put("config/app/data", "a: general\nb: general");
-    etcd.keys().put("config/app,prod/data", "b: prod");
+  void theLayoutAndThePrecedenceOfConsulAreKept(EtcdCluster cluster, Etcd etcd, @TempDir Path dir) throws Exception {
+    String imports = "spring.config.import=etcd:config/application/,etcd:config/app/";
+    Files.writeString(dir.resolve("application.properties"), imports);
+    etcd.keys().put("config/application/data", "{a: 1, b: 1, c: 1, d: 1}");
+    etcd.keys().put("config/app/data", "{b: 2, c: 2, d: 2}");
+    etcd.keys().put("config/application,prod/data", "{c: 3, d: 3}");
+    etcd.keys().put("config/app,prod/data", "{d: 4}");
     try (var app =
         start(
-            cluster, "spring.config.import=etcd:config/app/", "spring.profiles.active=prod", "etcd.config.format=YAML",
+            cluster, "spring.config.location=" + dir + "/", "spring.profiles.active=prod", "etcd.config.format=YAML",
             "etcd.config.profile-separator=,")) {
-      assertThat(Stream.of("a", "b").map(app::property)).containsExactly("general", "prod");
+      assertThat(Stream.of("a", "b", "c", "d").map(app::property)).containsExactly("1", "2", "3", "4");
     }
   }
 

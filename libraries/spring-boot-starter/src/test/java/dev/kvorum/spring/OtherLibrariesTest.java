@@ -29,6 +29,8 @@ import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAu
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.encrypt.EncryptorFactory;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.annotation.Bean;
 
@@ -101,12 +103,28 @@ class OtherLibrariesTest {
       app.nextChange();
       assertThat(app.bean(Pool.class).size).isEqualTo(2);
       assertThat(app.bean(Limits.class).values()).containsExactly(0, 9);
+    }
+  }
 
-      etcd.keys().put("app/pool/size", "many");
+  @Test
+  void aCorrectionClearsTheErrorAndAnnouncesTheChangesOfTheFailedRefresh(EtcdCluster cluster, Etcd etcd)
+      throws Exception {
+    etcd.keys().put("app/pool/size", "1");
+    Queue<String> announced = new ConcurrentLinkedQueue<>();
+    try (var app = start(cluster, CLOUD, IMPORT)) {
+      app.context().addApplicationListener(event -> {
+        if (event instanceof EnvironmentChangeEvent change) {
+          announced.addAll(change.getKeys());
+        }
+      });
+      etcd.keys().run(Txn.of(Put.of("app/pool/size", "many"), Put.of("app/high", "9")));
       app.nextChange();
+      assertThat(app.bean(Limits.class).values()).containsExactly(0, 0);
       etcd.keys().put("app/pool/size", "3");
       app.nextChange();
       assertThat(app.bean(Pool.class).size).isEqualTo(3);
+      assertThat(announced).containsExactlyInAnyOrder("pool.size", "high");
+      assertThat(app.bean(ConfigurationPropertiesRebinder.class).getErrors()).isEmpty();
     }
   }
 

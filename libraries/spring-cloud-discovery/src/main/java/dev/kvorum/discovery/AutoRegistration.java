@@ -77,9 +77,9 @@ final class AutoRegistration implements AutoServiceRegistration, SmartApplicatio
     boolean wasRunning = isRunning;
     isRunning = false;
     if (wasRunning && wasRegistered) {
-      updateOrWarn();
+      registry.deregister(registration);
       try {
-        scheduler.pause(properties.shutdownDelay().toNanos(), new CompletableFuture<>());
+        scheduler.pause(registry.hasStored() ? properties.shutdownDelay().toNanos() : 0, new CompletableFuture<>());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
@@ -126,6 +126,9 @@ final class AutoRegistration implements AutoServiceRegistration, SmartApplicatio
     try {
       registry.register(registration);
     } finally {
+      if (!isRunning) { // a stop does not wait for this attempt
+        registry.deregister(registration);
+      }
       if (isFirst) { // also after a failure, because the registry tries again
         context.publishEvent(new InstanceRegisteredEvent<>(this, properties));
       }

@@ -17,19 +17,16 @@ import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
-import org.springframework.util.Assert;
 
-/// Keeps each instance in etcd that is registered and not out of service. If etcd does not take an instance, the call
-/// throws, and the registry tries again until the instance is deregistered.
+/// Keeps each instance in etcd that is registered and not out of service. If etcd does not take an instance, the first
+/// call throws, and the registry tries again until the instance is deregistered.
 final class EtcdServiceRegistry implements ServiceRegistry<Registration>, AutoCloseable {
   /// Not `System.Logger`, whose lines are lost during the shutdown of the JVM.
   private static final Log LOG = LogFactory.getLog(EtcdServiceRegistry.class);
 
   private record Key(String service, String id) {
     static Key of(Registration registration) {
-      String service = registration.getServiceId();
-      Assert.isTrue(service.matches("[^/]+"), () -> "a service needs a name without a slash, not '" + service + "'");
-      return new Key(service, InstanceRecords.toRecord(registration).id());
+      return new Key(registration.getServiceId(), InstanceRecords.idOf(registration));
     }
 
     @Override
@@ -43,19 +40,29 @@ final class EtcdServiceRegistry implements ServiceRegistry<Registration>, AutoCl
   private final Map<Key, ServiceInstance> registered = new HashMap<>();
   private final Set<Key> outOfService = new HashSet<>();
   private final Map<Key, ServiceRegistration> stored = new HashMap<>();
-  private final Set<Key> retrying = new HashSet<>();
+
+  /// The instances with an attempt that runs or is scheduled. An attempt does not hold this object's monitor.
+  private final Set<Key> pending = new HashSet<>();
+  private volatile boolean hasStored;
 
   EtcdServiceRegistry(Etcd etcd, DiscoveryProperties properties) {
     this.etcd = etcd;
     this.properties = properties;
   }
 
+  /// Whether an instance has ever been in etcd.
+  boolean hasStored() {
+    return hasStored;
+  }
+
   @Override
-  public synchronized void register(@Nullable Registration registration) {
+  public void register(@Nullable Registration registration) {
     Key key = Key.of(Objects.requireNonNull(registration, "registration"));
     ServiceInstance instance = InstanceRecords.toRecord(registration);
-    if (!instance.equals(registered.put(key, instance))) {
-      remove(key);
+    synchronized (this) {
+      if (!instance.equals(registered.put(key, instance))) {
+        remove(key);
+      }
     }
     update(key);
   }
@@ -69,12 +76,14 @@ final class EtcdServiceRegistry implements ServiceRegistry<Registration>, AutoCl
 
   /// @param status `UP`, or `OUT_OF_SERVICE` or `DOWN` to take the instance out of etcd until it is set `UP` again
   @Override
-  public synchronized void setStatus(Registration registration, String status) {
+  public void setStatus(Registration registration, String status) {
     Key key = Key.of(registration);
-    switch (status.toUpperCase(Locale.ROOT)) {
-      case "UP" -> outOfService.remove(key);
-      case "OUT_OF_SERVICE", "DOWN" -> outOfService.add(key);
-      default -> throw new IllegalArgumentException("the status must be UP, OUT_OF_SERVICE or DOWN, not " + status);
+    synchronized (this) {
+      switch (status.toUpperCase(Locale.ROOT)) {
+        case "UP" -> outOfService.remove(key);
+        case "OUT_OF_SERVICE", "DOWN" -> outOfService.add(key);
+        default -> throw new IllegalArgumentException("the status must be UP, OUT_OF_SERVICE or DOWN, not " + status);
+      }
     }
     update(key);
   }
@@ -97,25 +106,44 @@ final class EtcdServiceRegistry implements ServiceRegistry<Registration>, AutoCl
   }
 
   private void update(Key key) {
-    ServiceInstance instance = registered.get(key);
-    if (instance == null || outOfService.contains(key)) {
+    ServiceInstance instance = beginAttempt(key);
+    if (instance == null) {
+      return;
+    }
+    try {
+      String service = properties.prefix() + key.service();
+      endAttempt(key, instance, ServiceRegistration.register(etcd, service, instance, properties.ttl()));
+    } catch (RequestException e) {
+      etcd.scheduler().after(Backoff.NANOS_MAX, () -> retry(key));
+      throw new IllegalStateException("Cannot register " + properties.prefix() + key + ": " + e.getMessage(), e);
+    }
+    update(key); // the instance can have changed meanwhile
+  }
+
+  /// @return the instance to store, or null if there is nothing to do
+  private synchronized @Nullable ServiceInstance beginAttempt(Key key) {
+    if (outOfService.contains(key)) {
       remove(key);
-    } else if (!stored.containsKey(key)) {
-      try {
-        String service = properties.prefix() + key.service();
-        stored.put(key, ServiceRegistration.register(etcd, service, instance, properties.ttl()));
-        LOG.info("Registered " + properties.prefix() + key + " in etcd, at " + instance.address());
-      } catch (RequestException e) {
-        if (retrying.add(key)) {
-          etcd.scheduler().after(Backoff.NANOS_MAX, () -> retry(key));
-        }
-        throw new IllegalStateException("Cannot register " + properties.prefix() + key + ": " + e.getMessage(), e);
-      }
+      return null;
+    }
+    ServiceInstance instance = registered.get(key);
+    return instance != null && !stored.containsKey(key) && pending.add(key) ? instance : null;
+  }
+
+  private synchronized void endAttempt(Key key, ServiceInstance instance, ServiceRegistration made) {
+    pending.remove(key);
+    stored.put(key, made);
+    hasStored = true;
+    LOG.info("Registered " + properties.prefix() + key + " in etcd, at " + instance.address());
+    if (!instance.equals(registered.get(key))) {
+      remove(key);
     }
   }
 
-  private synchronized void retry(Key key) {
-    retrying.remove(key);
+  private void retry(Key key) {
+    synchronized (this) {
+      pending.remove(key);
+    }
     try {
       update(key);
     } catch (IllegalStateException e) {
@@ -126,8 +154,8 @@ final class EtcdServiceRegistry implements ServiceRegistry<Registration>, AutoCl
   private void remove(Key key) {
     ServiceRegistration kept = stored.remove(key);
     if (kept != null) {
+      LOG.info("Deregistering " + properties.prefix() + key);
       kept.close();
-      LOG.info("Deregistered " + properties.prefix() + key);
     }
   }
 }

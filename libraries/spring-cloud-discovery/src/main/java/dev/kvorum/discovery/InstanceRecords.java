@@ -31,17 +31,28 @@ final class InstanceRecords {
   }
 
   /// Without an ID of its own, the instance has its address as the ID.
-  static dev.kvorum.recipes.ServiceInstance toRecord(ServiceInstance instance) {
+  static String idOf(ServiceInstance instance) {
+    String id = instance.getInstanceId();
+    return id == null || id.isEmpty() ? addressOf(instance) : id;
+  }
+
+  private static String addressOf(ServiceInstance instance) {
     String host = instance.getHost();
-    String address = (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + instance.getPort();
+    return (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + instance.getPort();
+  }
+
+  /// @throws IllegalArgumentException if callers could not find or use the record
+  static dev.kvorum.recipes.ServiceInstance toRecord(ServiceInstance instance) {
+    String service = instance.getServiceId();
+    Assert.isTrue(service.matches("[^/]+"), () -> "a service needs a name without a slash, not '" + service + "'");
+    String address = addressOf(instance);
     Matcher parts = ADDRESS.matcher(address);
     Assert.isTrue(parts.matches() && parts.group("scheme") == null, () -> "cannot register the address " + address);
     Map<String, String> metadata = new HashMap<>(instance.getMetadata() == null ? Map.of() : instance.getMetadata());
     if (instance.isSecure()) {
       metadata.put(SECURE, "true");
     }
-    String id = instance.getInstanceId();
-    return new dev.kvorum.recipes.ServiceInstance(id == null || id.isEmpty() ? address : id, address, metadata);
+    return new dev.kvorum.recipes.ServiceInstance(idOf(instance), address, metadata);
   }
 
   /// Returns nothing if the address has no host and port.

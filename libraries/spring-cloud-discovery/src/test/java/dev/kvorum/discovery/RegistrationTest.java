@@ -7,10 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.client.KeyRange;
+import dev.kvorum.client.RequestException;
 import dev.kvorum.junit.EtcdMember;
 import dev.kvorum.junit.EtcdTest;
+import dev.kvorum.recipes.ServiceRegistration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.context.event.ContextClosedEvent;
 
@@ -81,7 +85,8 @@ class RegistrationTest {
       AvailabilityChangeEvent.publish(app, ReadinessState.REFUSING_TRAFFIC);
       awaitUntil(() -> records().isEmpty());
       AvailabilityChangeEvent.publish(app, ReadinessState.ACCEPTING_TRAFFIC);
-      awaitUntil(() -> records().size() == 1);
+      awaitUntil(() -> registry.getStatus(own).equals("UP"));
+      assertThat(records()).hasSize(1);
 
       registry.setStatus(own, "out_of_service");
       registry.register(own);
@@ -116,11 +121,28 @@ class RegistrationTest {
     assertThatThrownBy(() -> start(member, WEB_SERVER, "etcd.timeout=100ms"))
         .hasMessageContaining("Cannot register services/orders/127.0.0.1:8080");
     try (var app = start(member, WEB_SERVER, "etcd.timeout=300ms", "etcd.discovery.fail-fast=false")) {
-      assertThatThrownBy(() -> app.getBean(EtcdServiceRegistry.class).register(app.getBean(Registration.class)))
-          .hasMessageContaining("Cannot register");
+      assertThatThrownBy(() -> app.getBean(DiscoveryClient.class).getServices()).isInstanceOf(RequestException.class);
       member.restart();
       awaitUntil(() -> records().size() == 1);
     }
+  }
+
+  /// The test's timeout is shorter than both waits.
+  @Test
+  void anAttemptInAnOutageHoldsUpNeitherTheStatusNorTheShutdown() {
+    member.pause();
+    try (var app =
+        start(
+            member, WEB_SERVER, "etcd.timeout=1h", "etcd.discovery.shutdown-delay=1h",
+            "etcd.discovery.fail-fast=false")) {
+      awaitUntil(() -> Thread.getAllStackTraces().values().stream().anyMatch(RegistrationTest::isRegistering));
+      assertThat(app.getBean(EtcdServiceRegistry.class).<String>getStatus(app.getBean(Registration.class)))
+          .isEqualTo("DOWN");
+    }
+  }
+
+  private static boolean isRegistering(StackTraceElement[] stack) {
+    return Stream.of(stack).anyMatch(frame -> frame.getClassName().equals(ServiceRegistration.class.getName()));
   }
 
   @ParameterizedTest
