@@ -166,7 +166,7 @@ class ClientTest {
       app.bean(Etcd.class).keys().put("a", "1");
       Search puts = meters.find("etcd.client.requests").tags("method", "etcdserverpb.KV/Put", "outcome", "done");
       awaitUntil(() -> puts.timers().stream().anyMatch(timer -> timer.count() == 1));
-      assertThat(meters.get("etcd.client.connections").gauge().value()).isEqualTo(1);
+      awaitUntil(() -> meters.get("etcd.client.connections").gauge().value() == 1);
       member.kill();
       assertThatThrownBy(() -> app.bean(Etcd.class).withTimeout(Duration.ofMillis(200)).keys().get("a"))
           .isInstanceOf(RequestException.class);

@@ -11,6 +11,7 @@ import dev.kvorum.recipes.LeaderSelector;
 import dev.kvorum.recipes.ServiceRegistration;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
@@ -63,7 +64,6 @@ class ShutdownTest {
 
     @EventListener
     void revoked(OnRevokedEvent event) {
-      Thread.interrupted(); // by Spring's initiator
       steps.add(event.getRole() + " ends with " + count("services/") + " registrations");
     }
 
@@ -83,8 +83,9 @@ class ShutdownTest {
       return isRunning;
     }
 
+    /// On another thread, because Spring's initiator interrupts its own.
     private long count(String prefix) {
-      return etcd.keys().get(KeyRange.prefix(prefix)).count();
+      return CompletableFuture.supplyAsync(() -> etcd.keys().get(KeyRange.prefix(prefix)).count()).join();
     }
   }
 

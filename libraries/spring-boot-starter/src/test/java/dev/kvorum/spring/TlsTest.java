@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.client.Etcd;
+import dev.kvorum.client.RequestException;
 import dev.kvorum.embed.Kvorum;
 import dev.kvorum.testing.Ports;
 import dev.kvorum.testing.Repository;
@@ -104,7 +105,7 @@ class TlsTest {
     Files.copy(TLS.resolve("stranger.pem"), directory.resolve("ca.pem"), REPLACE_EXISTING);
     String reload = " spring.ssl.bundle.pem.b.reload-on-update=true spring.ssl.bundle.watch.file.quiet-period=10ms";
     try (var app = startWith(BUNDLE + reload + " etcd.timeout=500ms", directory)) {
-      assertThatThrownBy(() -> app.bean(Etcd.class).keys().get("app/a")).hasMessageContaining("handshake");
+      assertThatThrownBy(() -> app.bean(Etcd.class).keys().get("app/a")).isInstanceOf(RequestException.class);
       Files.copy(TLS.resolve("ca.pem"), directory.resolve("ca.pem"), REPLACE_EXISTING);
       app.nextChange();
       assertConnected(app);

@@ -4,6 +4,7 @@ import static dev.kvorum.discovery.Applications.awaitUntil;
 import static dev.kvorum.discovery.Applications.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.kvorum.client.Etcd;
 import dev.kvorum.client.RequestException;
@@ -94,15 +95,16 @@ class DiscoveryTest {
   void theLastKnownInstancesRemainWhileEtcdIsAway(EtcdMember member, Etcd etcd) {
     put(etcd, "prices/1", "10.0.0.1:80", "null");
     put(etcd, "stock/1", "10.0.0.2:80", "null");
-    try (var app = start(member, "etcd.timeout=2s")) {
+    try (var app = start(member, "etcd.timeout=500ms")) {
       DiscoveryClient client = app.getBean(DiscoveryClient.class);
-      client.getInstances("prices");
-      client.getServices();
+      awaitUntil(() -> catchThrowable(() -> client.getInstances("prices")) == null);
+      awaitUntil(() -> catchThrowable(client::getServices) == null);
       member.kill();
       assertThatThrownBy(() -> client.getInstances("stock")).isInstanceOf(RequestException.class);
       assertThat(client.getInstances("prices")).hasSize(1);
       assertThat(client.getServices()).containsExactly("prices", "stock");
       member.restart();
+      awaitUntil(() -> catchThrowable(() -> client.getInstances("stock")) == null);
       assertThat(client.getInstances("stock")).hasSize(1);
     }
   }
