@@ -23,6 +23,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.ResourceLoader;
 import org.springframework.util.StringUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /// Applies the `etcd.ssl.*` properties to the settings of a client.
 final class ClientTls {
@@ -64,8 +65,7 @@ final class ClientTls {
   }
 
   private static Supplier<SslBundle> readOnceUnless(boolean reloads, Supplier<SslBundle> reader) {
-    SslBundle first = reader.get();
-    return reloads ? reader : () -> first;
+    return reloads ? reader : SingletonSupplier.of(reader);
   }
 
   private static Settings withPem(Settings settings, EtcdProperties.Ssl ssl) {

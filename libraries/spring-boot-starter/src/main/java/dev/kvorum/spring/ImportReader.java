@@ -5,6 +5,7 @@ import dev.kvorum.client.Etcd;
 import dev.kvorum.client.RequestException;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.boot.context.config.ConfigDataLocationNotFoundException;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
@@ -43,9 +44,8 @@ final class ImportReader implements ApplicationListener<ApplicationEnvironmentPr
   static void readDeferred(ConfigurableApplicationContext context, EtcdConnectionDetails details) {
     ConfigurableEnvironment environment = context.getEnvironment();
     if (hasImports(environment)) {
-      DeferredLog log = new DeferredLog();
-      Imports imports = read(environment, ClientFactory.of(EtcdProperties.of(environment), details), log::warn);
-      log.replayTo(ImportReader.class);
+      ClientFactory clients = ClientFactory.of(EtcdProperties.of(environment), details);
+      Imports imports = read(environment, clients, LogFactory.getLog(ImportReader.class)::warn);
       context.getBeanFactory().registerSingleton(BEAN, imports);
     }
   }

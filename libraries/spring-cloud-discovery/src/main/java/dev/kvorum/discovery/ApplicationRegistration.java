@@ -83,7 +83,7 @@ final class ApplicationRegistration implements Registration {
       return name.orElseGet(() -> network.findFirstNonLoopbackHostInfo().getHostname());
     }
     String address = text(properties.ipAddress()).orElseGet(() -> findAddress(network).getHostAddress());
-    return address.contains(":") && !address.startsWith("[") ? "[" + address + "]" : address;
+    return InstanceRecords.uriHost(address);
   }
 
   private InetAddress findAddress(InetUtils network) {

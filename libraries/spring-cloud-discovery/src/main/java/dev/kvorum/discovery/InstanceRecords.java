@@ -36,9 +36,13 @@ final class InstanceRecords {
     return id == null || id.isEmpty() ? addressOf(instance) : id;
   }
 
+  /// Puts an IPv6 address in brackets.
+  static String uriHost(String host) {
+    return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+  }
+
   private static String addressOf(ServiceInstance instance) {
-    String host = instance.getHost();
-    return (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + instance.getPort();
+    return uriHost(instance.getHost()) + ":" + instance.getPort();
   }
 
   /// @throws IllegalArgumentException if callers could not find or use the record
