@@ -60,6 +60,10 @@ public final class PeerClient implements AutoCloseable {
   /// As many as the lease renewals that a follower has in flight to an etcd leader.
   private static final int IDLE_MAX = 512;
 
+  /// The handshakes that may go on after their calls were canceled. A peer that is slower than the calls' timeouts
+  /// would otherwise get one handshake after another, which makes it slower still.
+  private static final int SPARE_HANDSHAKES_MAX = 16;
+
   private static final int HEAD_BYTES_MAX = 64 << 10;
 
   private static final HttpDecoderConfig DECODING =
@@ -75,6 +79,7 @@ public final class PeerClient implements AutoCloseable {
   private final HostNames names;
   private final Set<Channel> open = new HashSet<>();
   private final Map<String, Deque<PeerConnection>> idle = new HashMap<>();
+  private final Set<Call> spareHandshakes = new HashSet<>();
   private boolean closed;
 
   /// The timeouts of a request. Progress restarts them.
@@ -354,8 +359,13 @@ public final class PeerClient implements AutoCloseable {
         return;
       }
       dialled();
-      connection = to;
-      to.exchange(request, deadlines, reader, () -> keep(request.member(), to));
+      if (spareHandshakes.remove(this)) {
+        to.beginIdle();
+        keep(request.member(), to);
+      } else {
+        connection = to;
+        to.exchange(request, deadlines, reader, () -> keep(request.member(), to));
+      }
     }
 
     private void dialled() {
@@ -371,12 +381,23 @@ public final class PeerClient implements AutoCloseable {
 
     private void fail(IOException why) {
       if (!over) {
-        cancel();
-        reader.broken(why);
+        end();
+        if (!spareHandshakes.remove(this)) {
+          reader.broken(why);
+        }
       }
     }
 
     void cancel() {
+      boolean isInHandshake = !over && connection != null;
+      if (isInHandshake && spareHandshakes.size() < SPARE_HANDSHAKES_MAX) {
+        spareHandshakes.add(this);
+      } else if (!spareHandshakes.contains(this)) {
+        end();
+      }
+    }
+
+    private void end() {
       boolean wasDialling = !over;
       dialled();
       if (connection != null && wasDialling) {

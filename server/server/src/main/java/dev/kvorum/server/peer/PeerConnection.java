@@ -315,6 +315,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements HttpS
     ahead.clear();
   }
 
+  /// For a connection that has had no request.
+  void beginIdle() {
+    heardNanos = System.nanoTime();
+  }
+
   /// Whether it is open and was last used no longer ago than that.
   boolean isIdleNoLongerThan(long nanos) {
     return reader == null && channel.isActive() && System.nanoTime() - heardNanos <= nanos;
