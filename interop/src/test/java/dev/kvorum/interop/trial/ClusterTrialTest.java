@@ -1,13 +1,18 @@
 package dev.kvorum.interop.trial;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
 import dev.kvorum.interop.RealPrograms;
 import dev.kvorum.interop.trial.Options.Kind;
 import dev.kvorum.rig.Conditions;
 import dev.kvorum.rig.Program;
+import dev.kvorum.sim.Finding;
 import dev.kvorum.testing.CiTier;
 import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,12 +40,15 @@ class ClusterTrialTest {
 
   /// @param etcd the real program that a trial of mixed clusters uses
   private void passes(Kind kind, int members, int times, String etcd) {
-    Program other = new Program(etcd, TOOLS.resolve(etcd));
-    Trial.Stage stage =
-        new Trial.Stage(
-            directory, seed, new SplittableRandom(seed), members, times, Conditions.NONE, SERVER, other, TOOLS);
+    Trial.Stage stage = stage(members, times, etcd);
     System.out.println(kind.word() + ": logs and data in " + directory + ", kept if the trial fails");
     System.out.println(kind.word() + ": " + kind.trial.run(stage));
+  }
+
+  private Trial.Stage stage(int members, int times, String etcd) {
+    Program other = new Program(etcd, TOOLS.resolve(etcd));
+    return new Trial.Stage(
+        directory, seed, new SplittableRandom(seed), members, times, Conditions.NONE, SERVER, other, TOOLS);
   }
 
   @CiTier
@@ -138,5 +146,19 @@ class ClusterTrialTest {
   @SeededTest
   void usersOfTheJavaClientAreToldTheTruthInNetworkPartitions() {
     passes(Kind.CUTS);
+  }
+
+  @LongTier
+  @SeededTest
+  void aShortEnduranceRunFindsPlantedLeaks() throws IOException {
+    Endurance leaking = new Endurance(false, "-javaagent:" + PlantedLeak.pack(directory));
+
+    assertThatExceptionOfType(Finding.Found.class)
+        .isThrownBy(() -> leaking.run(stage(3, 15, "etcd")))
+        .satisfies(found -> System.out.println(found.getMessage()))
+        .satisfies(
+            found ->
+                assertThat(found.getMessage().lines().findFirst().orElseThrow())
+                    .contains("no figure grows", Figure.HEAP.title, Figure.DESCRIPTORS.title));
   }
 }

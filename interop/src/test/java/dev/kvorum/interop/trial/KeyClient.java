@@ -22,6 +22,7 @@ final class KeyClient {
   private static final int KEYS = 12;
 
   private final int number;
+  private final String prefix;
   private final Cluster cluster;
   private final History history;
   private final SplittableRandom random;
@@ -29,8 +30,9 @@ final class KeyClient {
   private final Map<ByteString, Long> seen = new HashMap<>();
   private @Nullable Node favourite;
 
-  KeyClient(int number, Cluster cluster, History history, SplittableRandom random) {
+  KeyClient(int number, String prefix, Cluster cluster, History history, SplittableRandom random) {
     this.number = number;
+    this.prefix = prefix;
     this.cluster = cluster;
     this.history = history;
     this.random = random;
@@ -55,7 +57,7 @@ final class KeyClient {
   }
 
   private @Nullable Answer ask(Node node) {
-    ByteString key = ByteString.copyFromUtf8("k%02d".formatted(random.nextInt(KEYS)));
+    ByteString key = ByteString.copyFromUtf8("%sk%02d".formatted(prefix, random.nextInt(KEYS)));
     long timeoutMillis = 500L << random.nextInt(4);
     return switch (random.nextInt(10)) {
       case 0, 1, 2 -> history.put(number, node, put(key), timeoutMillis);

@@ -59,13 +59,13 @@ final class Load implements AutoCloseable {
   static Load begin(Cluster cluster, SplittableRandom random, int ttlSeconds) {
     Load load = new Load(cluster);
     for (int i = 0; i < KEY_CLIENTS; i++) {
-      load.begin(new KeyClient(i, cluster, load.history, random.split()), random.split());
+      load.begin(new KeyClient(i, "", cluster, load.history, random.split()), random.split());
     }
     for (int i = 0; i < LEASES; i++) {
       load.begin(new LeaseHolder(FIRST_LEASE + i, ttlSeconds, cluster, load.history, random.split()));
     }
     for (int i = 0; i < WATCHERS; i++) {
-      load.begin(new Watcher("watcher" + i, cluster, random.split()));
+      load.begin(new Watcher("watcher" + i, "", 1, cluster, random.split()));
     }
     Await.until(
         "each lease holds its key", Await.LONG, () -> load.leases.stream().allMatch(LeaseHolder::isHolding));

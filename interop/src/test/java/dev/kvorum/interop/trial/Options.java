@@ -45,7 +45,9 @@ record Options(
     PRESSURE(new Pressure(), 3, 20, "small members meet stalled clients, large values, a slow follower, a slow store"),
     PARTITIONS(new Partitions(), 3, 21, "the leader's network fails, both ways, one way, or again and again"),
     CLIENTS(new Clients(false), 3, 20, "members are killed and stand still while our Java client is in use"),
-    CUTS(new Clients(true), 3, 30, "the same, and they are cut off from each other, too");
+    CUTS(new Clients(true), 3, 30, "the same, and they are cut off from each other, too"),
+    ENDURANCE(new Endurance(false, ""), 3, 90, "all features, clients and faults at once, and no figure may grow"),
+    HEALTHY(new Endurance(true, ""), 3, 60, "the same without faults and noisy clients, and no warning may be logged");
 
     final Trial trial;
     final int members;
@@ -78,9 +80,9 @@ record Options(
         + """
 
           --members N         members of the cluster, where that is free
-          --times N           how often the harm is done, or the number of restored revisions or of seeds
+          --times N           how often the harm is done, or the number of restored revisions, seeds or minutes
           --seed N            draws what the clients ask and when harm is done
-          --rtt N             milliseconds of a round trip between members (not for partitions and cuts)
+          --rtt N             milliseconds of a round trip between members (not in network namespaces)
           --client-rtt N      the same between clients and members
           --memory N          MiB for each member
           --server PATH       the server on trial (bin/etcd)
@@ -120,7 +122,8 @@ record Options(
     @Nullable Path server = path(given, "--server");
     @Nullable Path directory = path(given, "--directory");
     Conditions conditions = Conditions.parse((option, min, max) -> number(given, option, 0, min, max));
-    if ((kind == Kind.PARTITIONS || kind == Kind.CUTS) && conditions.rttMillis() + conditions.clientRttMillis() > 0) {
+    boolean hasNetwork = kind == Kind.PARTITIONS || kind == Kind.CUTS || kind.trial instanceof Endurance;
+    if (hasNetwork && conditions.rttMillis() + conditions.clientRttMillis() > 0) {
       throw new IllegalArgumentException(kind.word() + " has its own network, and takes no --rtt or --client-rtt");
     }
     return new Options(
@@ -166,7 +169,11 @@ record Options(
   /// The programs to test, in order.
   List<Program> sides() {
     List<Program> sides = new ArrayList<>(List.of(server));
-    boolean needsKvorum = kind == Kind.HEALING || kind == Kind.PRESSURE || kind.trial instanceof Backups;
+    boolean needsKvorum =
+        kind == Kind.HEALING
+            || kind == Kind.PRESSURE
+            || kind.trial instanceof Backups
+            || kind.trial instanceof Endurance;
     if (etcd != null && !kind.isMixed() && !needsKvorum) {
       sides.add(etcd);
     }

@@ -189,7 +189,7 @@ final class PressureRun implements AutoCloseable {
     Node slow = roles.slow();
     return switch (fault) {
       case Stalled(Stall stall, int count, boolean hasWideWindows, boolean isAtLeader) -> {
-        StalledClients clients = new StalledClients(port(roles.target(isAtLeader)), stall, count, hasWideWindows);
+        StalledClients clients = new StalledClients(port(roles.target(isAtLeader)), "", stall, count, hasWideWindows);
         yield () -> {
           try (clients) {
             // a slow machine makes the phase longer, and not weaker

@@ -1,6 +1,7 @@
 package dev.kvorum.interop.trial;
 
 import dev.kvorum.embed.Kvorum;
+import dev.kvorum.rig.ClientPort;
 import dev.kvorum.rig.Commands;
 import dev.kvorum.rig.Conditions;
 import dev.kvorum.rig.Host;
@@ -8,7 +9,6 @@ import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
 import dev.kvorum.sim.Finding;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -26,7 +26,7 @@ record RestoreChecks(Trial.Stage stage, BackupTool tool) {
     Duration electionTimeout = Duration.ofSeconds(ServedState.SHORT_TTL_SECONDS * 2 / 3);
     try (Kvorum member = Kvorum.builder().dataDir(data).electionTimeout(electionTimeout).start()) {
       URI url = member.listen().getFirst();
-      ManagedChannel channel = NettyChannelBuilder.forAddress(url.getHost(), url.getPort()).usePlaintext().build();
+      ManagedChannel channel = new ClientPort(url.getHost(), url.getPort(), false).connect();
       try {
         expected.requireEqual(ServedState.read(Logins.logIn(channel, "root")), data.toString());
       } finally {

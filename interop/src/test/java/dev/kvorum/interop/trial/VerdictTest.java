@@ -41,6 +41,11 @@ class VerdictTest {
 
   /// A watcher that saw these values of the key, from revision 2 on.
   private static List<Watching> told(String... values) {
+    return told(2, 1, values);
+  }
+
+  /// The same at every `step`th revision from `first` on.
+  private static List<Watching> told(long first, long step, String... values) {
     Watching watching = new Watching("w", ALL, ALL, false, false, false, false, 2);
     Watching.Stream stream = new Watching.Stream("m", 2);
     watching.streams().add(stream);
@@ -50,15 +55,15 @@ class VerdictTest {
           KeyValue.newBuilder()
               .setKey(ByteString.copyFrom(KEY.array()))
               .setValue(ByteString.copyFromUtf8(values[i]))
-              .setCreateRevision(2)
-              .setModRevision(i + 2)
+              .setCreateRevision(first)
+              .setModRevision(first + i * step)
               .setVersion(i + 1)
               .build();
       stream
           .responses()
           .add(
               WatchResponse.newBuilder()
-                  .setHeader(ResponseHeader.newBuilder().setRevision(i + 2))
+                  .setHeader(ResponseHeader.newBuilder().setRevision(kv.getModRevision()))
                   .addEvents(Event.newBuilder().setKv(kv))
                   .build());
     }
@@ -118,5 +123,36 @@ class VerdictTest {
     assertThatThrownBy(() -> Verdict.of(List.of(put("a", 10, 2)), told("a"), hashes, 2))
         .isInstanceOf(Finding.Found.class)
         .hasMessageStartingWith("hash of keys");
+  }
+
+  private static Operation readOfPrefix(long asked, long revision, String value, long version) {
+    return read(asked, revision, new Kv(KEY, Bytes.utf8(value), 100, 100 * version, version, 0));
+  }
+
+  @Test
+  void theHistoryOfAPrefixIsJudgedBetweenTheRevisionsOfOtherKeys() {
+    List<Operation> operations =
+        List.of(put("a", 10, 100), readOfPrefix(20, 150, "a", 1), put("b", 30, 200), put("late", 40, 0));
+
+    assertThat(PrefixRevisions.judge(operations, told(100, 100, "a", "b", "late"), 200))
+        .isEqualTo(new Verdict(3, 1, 3));
+  }
+
+  @Test
+  void aStaleReadOfAPrefixIsFound() {
+    List<Operation> operations = List.of(put("a", 10, 100), put("b", 20, 200), readOfPrefix(30, 150, "a", 1));
+
+    assertThatThrownBy(() -> PrefixRevisions.judge(operations, told(100, 100, "a", "b"), 200))
+        .isInstanceOf(Finding.Found.class)
+        .hasMessageStartingWith("linearizable");
+  }
+
+  @Test
+  void aWriteToAPrefixWithoutAnEventIsFound() {
+    List<Operation> operations = List.of(put("a", 10, 100), put("lost", 20, 150), put("b", 30, 200));
+
+    assertThatThrownBy(() -> PrefixRevisions.judge(operations, told(100, 100, "a", "b"), 200))
+        .isInstanceOf(Finding.Found.class)
+        .hasMessageContaining("no event of revision 150");
   }
 }

@@ -22,10 +22,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A client that watches all keys from the first revision on, by one member after another as they come and go: its
-/// events are the whole history.
+/// A client that watches a prefix through one member after another, as they come and go. Its events are the whole
+/// history of the prefix.
 final class Watcher {
-  private static final Bytes ALL = Bytes.wrap(new byte[] {0});
+  private static final ByteString ALL = ByteString.copyFrom(new byte[] {0});
   private static final Metadata HAS_LEADER = new Metadata();
 
   static {
@@ -36,12 +36,22 @@ final class Watcher {
   private final Cluster cluster;
   private final SplittableRandom random;
   private final Watching watching;
-  private volatile long seen = 1;
+  private volatile long seen;
 
-  Watcher(String name, Cluster cluster, SplittableRandom random) {
+  /// @param prefix empty for all keys
+  /// @param revision the last one before the watch
+  Watcher(String name, String prefix, long revision, Cluster cluster, SplittableRandom random) {
     this.cluster = cluster;
     this.random = random;
-    this.watching = new Watching(name, ALL, ALL, false, false, false, false, 2);
+    this.seen = revision;
+    Bytes key = Bytes.wrap((prefix.isEmpty() ? ALL : ByteString.copyFromUtf8(prefix)).toByteArray());
+    Bytes end = Bytes.wrap(endOf(prefix).toByteArray());
+    this.watching = new Watching(name, key, end, false, false, false, false, revision + 1);
+  }
+
+  /// @param prefix ends with a slash, or is empty
+  static ByteString endOf(String prefix) {
+    return prefix.isEmpty() ? ALL : ByteString.copyFromUtf8(prefix.replaceFirst("/$", "0"));
   }
 
   /// The newest revision it was told of.
@@ -71,8 +81,8 @@ final class Watcher {
     try {
       WatchCreateRequest create =
           WatchCreateRequest.newBuilder()
-              .setKey(ByteString.copyFrom(ALL.array()))
-              .setRangeEnd(ByteString.copyFrom(ALL.array()))
+              .setKey(ByteString.copyFrom(watching.key().array()))
+              .setRangeEnd(ByteString.copyFrom(watching.end().array()))
               .setStartRevision(stream.from())
               .build();
       call.write(WatchRequest.newBuilder().setCreateRequest(create).build());
@@ -95,7 +105,7 @@ final class Watcher {
     } catch (TimeoutException e) {
       return true;
     }
-    if (response == null) {
+    if (response == null || response.getCancelReason().contains("auth")) { // a restarted member has lost its tokens
       return false;
     }
     stream.responses().add(Padding.abbreviate(response));

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -219,6 +220,11 @@ public final class Node extends ChildProcess {
     Metadata headers = new Metadata();
     headers.put(TOKEN, token);
     credentials = headers;
+  }
+
+  /// The token of [#logIn], or an empty text.
+  public String token() {
+    return Objects.requireNonNullElse(credentials.get(TOKEN), "");
   }
 
   /// The member ID in the last [#status], or 0.

@@ -31,6 +31,7 @@ final class RawHttp2 {
   private final DataInputStream in;
   private final OutputStream out;
   private final String scheme;
+  private final String token;
   /// For each open stream: the window updates minus the bytes sent.
   private final Map<Integer, Long> streamCredits = new HashMap<>();
   private long connectionWindow = DEFAULT_WINDOW;
@@ -41,7 +42,8 @@ final class RawHttp2 {
   /// Exchanges the settings.
   ///
   /// @param hasWideWindows whether the server may send 2 GiB, or only the default of 64 KiB
-  RawHttp2(Socket socket, boolean hasTls, boolean hasWideWindows) throws IOException {
+  RawHttp2(Socket socket, boolean hasTls, String token, boolean hasWideWindows) throws IOException {
+    this.token = token;
     in = new DataInputStream(socket.getInputStream());
     out = socket.getOutputStream();
     scheme = hasTls ? "https" : "http";
@@ -87,6 +89,9 @@ final class RawHttp2 {
     addHeader(block, ":authority", "127.0.0.1");
     addHeader(block, "content-type", "application/grpc");
     addHeader(block, "te", "trailers");
+    if (!token.isEmpty()) {
+      addHeader(block, "token", token);
+    }
     return block;
   }
 

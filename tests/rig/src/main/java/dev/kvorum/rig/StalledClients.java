@@ -51,10 +51,12 @@ public final class StalledClients implements AutoCloseable {
       ("POST /v3/kv/range HTTP/1.1\r\nHost: 127.0.0.1\r\n"
               + ("Note: " + "x".repeat(8_184) + "\r\n").repeat(HEADER_BYTES >> 13))
           .getBytes(US_ASCII);
-  private static final byte[] GATEWAY_PUT =
-      post("/v3/kv/put", "{\"key\":\"" + base64(FIRST_KEY) + "\",\"value\":\"" + "A".repeat(VALUE_BYTES) + "\"}");
+  private static final String GATEWAY_PUT =
+      "{\"key\":\"" + base64(FIRST_KEY) + "\",\"value\":\"" + "A".repeat(VALUE_BYTES) + "\"}";
 
   private final ClientPort port;
+  private final String token;
+  private final byte[] gatewayPut;
   private final Stall stall;
   private final boolean hasWideWindows;
   private final List<Socket> sockets = new ArrayList<>();
@@ -66,8 +68,12 @@ public final class StalledClients implements AutoCloseable {
   private volatile boolean closed;
 
   /// Opens the connections in the background, about 300 in a second.
-  public StalledClients(ClientPort port, Stall stall, int count, boolean hasWideWindows) {
+  ///
+  /// @param token empty without authentication
+  public StalledClients(ClientPort port, String token, Stall stall, int count, boolean hasWideWindows) {
     this.port = port;
+    this.token = token;
+    this.gatewayPut = post("/v3/kv/put", GATEWAY_PUT);
     this.stall = stall;
     this.hasWideWindows = hasWideWindows;
     this.opener = Thread.ofPlatform().daemon().name("stalled clients").start(() -> open(count));
@@ -133,16 +139,16 @@ public final class StalledClients implements AutoCloseable {
       case SNAPSHOT -> call(socket, "Maintenance/Snapshot", new byte[0], 1, true);
       case GATEWAY_WATCH -> send(socket, post("/v3/watch", "{\"create_request\":" + keys + "}"), 0);
       case GATEWAY_RANGE -> send(socket, post("/v3/kv/range", keys), 0);
-      case HEADERS -> new RawHttp2(socket, port.hasTls(), false).openUnfinished("KV/Range", HEADER_BYTES);
+      case HEADERS -> new RawHttp2(socket, port.hasTls(), token, false).openUnfinished("KV/Range", HEADER_BYTES);
       case MESSAGE -> {
-        RawHttp2 connection = new RawHttp2(socket, port.hasTls(), false);
+        RawHttp2 connection = new RawHttp2(socket, port.hasTls(), token, false);
         for (int i = 0; i < 2; i++) {
           connection.send(connection.open("KV/Put"), PUT, WITHHELD_BYTES, false);
         }
         connection.readForever();
       }
       case GATEWAY_HEADERS -> send(socket, UNFINISHED_HEADERS, 0);
-      case GATEWAY_BODY -> send(socket, GATEWAY_PUT, WITHHELD_BYTES);
+      case GATEWAY_BODY -> send(socket, gatewayPut, WITHHELD_BYTES);
     }
   }
 
@@ -161,7 +167,7 @@ public final class StalledClients implements AutoCloseable {
   }
 
   private void call(Socket socket, String method, byte[] request, int calls, boolean isUnary) throws IOException {
-    RawHttp2 connection = new RawHttp2(socket, port.hasTls(), hasWideWindows);
+    RawHttp2 connection = new RawHttp2(socket, port.hasTls(), token, hasWideWindows);
     for (int i = 0; i < calls; i++) {
       connection.send(connection.open(method), request, 0, isUnary);
     }
@@ -175,8 +181,10 @@ public final class StalledClients implements AutoCloseable {
     return WatchRequest.newBuilder().setCreateRequest(create).build().toByteArray();
   }
 
-  private static byte[] post(String path, String json) {
-    String head = "POST " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: " + json.length() + "\r\n\r\n";
+  private byte[] post(String path, String json) {
+    String head =
+        "POST %s HTTP/1.1\r\nHost: 127.0.0.1\r\n%sContent-Length: %d\r\n\r\n"
+            .formatted(path, token.isEmpty() ? "" : "Authorization: " + token + "\r\n", json.length());
     return (head + json).getBytes(US_ASCII);
   }
 
