@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// because each side writes first and reads second. A sender adds its task and then reads `asleep`. The loop's thread
 /// sets `asleep` and then reads the inbox. A borrower clears `owner` and then reads the inbox and `wanted`.
 final class ThreadLoop implements Loop, Runnable {
+  private static final int PURGE_SIZE_MIN = 256;
+
   private final ConcurrentLinkedQueue<Runnable> inbox = new ConcurrentLinkedQueue<>();
   private final AtomicInteger waiting = new AtomicInteger();
   private final AtomicReference<@Nullable Thread> owner = new AtomicReference<>();
@@ -38,6 +40,8 @@ final class ThreadLoop implements Loop, Runnable {
   /// What a borrowed turn threw. Guarded by `owner`.
   private @Nullable Throwable borrowedFailure;
   private long timersMade;
+  /// Canceled timers leave the heap whenever it has doubled.
+  private int purgeAtSize = PURGE_SIZE_MIN;
 
   @SuppressWarnings("NullAway") // the thread is set by start, before any task can be seen
   ThreadLoop(int inboxMax, boolean borrowable, Runnable afterBatch, Consumer<Throwable> onFailure) {
@@ -112,6 +116,10 @@ final class ThreadLoop implements Loop, Runnable {
   private void enter(Timer timer) {
     timer.order = timersMade++;
     timers.add(timer);
+    if (timers.size() >= purgeAtSize) {
+      timers.removeIf(each -> each.task == null);
+      purgeAtSize = Math.max(PURGE_SIZE_MIN, 2 * timers.size());
+    }
   }
 
   @Override
@@ -210,8 +218,9 @@ final class ThreadLoop implements Loop, Runnable {
     long now = System.nanoTime();
     for (Timer timer = timers.peek(); timer != null && timer.dueNanos - now <= 0; timer = timers.peek()) {
       timers.poll();
-      if (!timer.cancelled) {
-        timer.task.run();
+      Runnable task = timer.task;
+      if (task != null) {
+        task.run();
       }
     }
   }
@@ -241,9 +250,9 @@ final class ThreadLoop implements Loop, Runnable {
 
   private static final class Timer implements Cancellable, Comparable<Timer> {
     final long dueNanos;
-    final Runnable task;
+    /// Null once the timer is canceled, so that it keeps nothing alive.
+    volatile @Nullable Runnable task;
     long order;
-    volatile boolean cancelled;
 
     Timer(long dueNanos, Runnable task) {
       this.dueNanos = dueNanos;
@@ -252,7 +261,7 @@ final class ThreadLoop implements Loop, Runnable {
 
     @Override
     public void cancel() {
-      cancelled = true;
+      task = null;
     }
 
     @Override

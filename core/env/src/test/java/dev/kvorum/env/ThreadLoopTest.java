@@ -2,6 +2,7 @@ package dev.kvorum.env;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -45,6 +46,29 @@ class ThreadLoopTest {
       over.set(true);
       loop.stop();
     }
+  }
+
+  @Test
+  void canceledTimersDoNotPileUp() throws Exception {
+    Loop loop = loops.loop("t", 10, () -> {}, failure -> {});
+    CountDownLatch ran = new CountDownLatch(1);
+    WeakReference<Cancellable> first = canceledTimer(loop);
+    for (int i = 0; i < 10_000; i++) {
+      var _ = canceledTimer(loop);
+    }
+    loop.schedule(0, ran::countDown);
+    await(ran);
+
+    System.gc();
+
+    assertThat(first.get()).isNull();
+    loop.stop();
+  }
+
+  private static WeakReference<Cancellable> canceledTimer(Loop loop) {
+    Cancellable timer = loop.schedule(TimeUnit.HOURS.toNanos(1), () -> {});
+    timer.cancel();
+    return new WeakReference<>(timer);
   }
 
   private static void tick(Loop loop, CountDownLatch ticks, AtomicBoolean over) {

@@ -43,6 +43,23 @@ class WatchOutboxTest {
     }
   }
 
+  /// The stream keeps its connection, and the next progress notification is ten minutes away.
+  @Test
+  void aClosedStreamIsNotKeptUntilItsNextProgressNotification() throws Exception {
+    try (LiveMember live = LiveMember.start(directory)) {
+      WeakReference<WatchSession> session = closedSession(live.member.watches());
+      awaitThat("it is collected", () -> isCollected(session));
+    }
+  }
+
+  private static WeakReference<WatchSession> closedSession(WatchHub hub) {
+    WatchSession session = hub.open(() -> {});
+    session.create(WatchCreateRequest.newBuilder().setKey(LiveMember.bytes("k")).setProgressNotify(true).build());
+    awaitThat("it is created", () -> session.poll() != null);
+    session.close();
+    return new WeakReference<>(session);
+  }
+
   private static WatchSession watching(WatchHub hub) {
     WatchSession session = hub.open(() -> {});
     session.create(WatchCreateRequest.newBuilder().setKey(LiveMember.bytes("k")).build());

@@ -483,8 +483,7 @@ public final class WatchHub {
     long now = newestRevision();
     Watcher watcher = watcher(session, login, request, id, key, end, now);
     session.watchers.put(id, watcher);
-    if (watcher.progressNotify && !session.notifiesProgress) {
-      session.notifiesProgress = true;
+    if (watcher.progressNotify && session.nextProgress == null) {
       scheduleProgress(session);
     }
     prevKvWatchers += watcher.prevKv ? 1 : 0;
@@ -627,6 +626,9 @@ public final class WatchHub {
       return;
     }
     session.closed = true;
+    if (session.nextProgress != null) {
+      session.nextProgress.cancel();
+    }
     sessions.remove(session);
     shown.remove(session);
     streams.decrementAndGet();
@@ -649,25 +651,22 @@ public final class WatchHub {
   /// Every now and then, tells the watchers of a stream that asked for it how far they are, if nothing else does.
   private void scheduleProgress(WatchSession session) {
     long delay = progressNotifyNanos + random.nextLong(progressNotifyNanos / 10 + 1);
-    loop.schedule(
-        delay,
-        () -> {
-          if (session.closed) {
-            return;
-          }
-          long begun = clock.nanos();
-          for (Watcher watcher : session.watchers.values()) {
-            if (watcher == null || !watcher.progressNotify) {
-              continue;
-            }
-            if (watcher.isAt(revision) && !watcher.heardFrom) {
-              reportProgress(watcher);
-            }
-            watcher.heardFrom = false;
-          }
-          metrics.progressTold(clock.nanos() - begun);
-          scheduleProgress(session);
-        });
+    session.nextProgress = loop.schedule(delay, () -> notifyProgress(session));
+  }
+
+  private void notifyProgress(WatchSession session) {
+    long begun = clock.nanos();
+    for (Watcher watcher : session.watchers.values()) {
+      if (watcher == null || !watcher.progressNotify) {
+        continue;
+      }
+      if (watcher.isAt(revision) && !watcher.heardFrom) {
+        reportProgress(watcher);
+      }
+      watcher.heardFrom = false;
+    }
+    metrics.progressTold(clock.nanos() - begun);
+    scheduleProgress(session);
   }
 
   private void afterBatch() {

@@ -5,6 +5,7 @@ import dev.kvorum.api.EncodedFields;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
+import dev.kvorum.env.Cancellable;
 import dev.kvorum.member.call.ClientId;
 import dev.kvorum.member.call.Login;
 import dev.kvorum.member.fair.MemoryShares;
@@ -58,7 +59,8 @@ public final class WatchSession {
   MemoryShares.@Nullable Share memoryShare;
   long nextId;
   boolean closed;
-  boolean notifiesProgress;
+  /// Null until a watcher has asked for progress notifications.
+  @Nullable Cancellable nextProgress;
 
   /// @param firstRevision of the events; 0 for a response without events
   private record Queued(Encoded response, long watchId, long firstRevision) {}
