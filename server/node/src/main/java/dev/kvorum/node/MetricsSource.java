@@ -7,14 +7,18 @@ import dev.kvorum.member.metrics.Gauge;
 import dev.kvorum.member.metrics.MetricFamily;
 import dev.kvorum.node.metrics.MetricsPage;
 import dev.kvorum.state.alarm.AlarmMember;
+import dev.kvorum.state.membership.MemberIds;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Answers scrapes: brings up to date what shows as labels instead of values, then renders the page. Any thread;
 /// scrapes are rare, so they take turns.
 final class MetricsSource {
+  private static final List<String> PEER_LABELS = List.of("To", "From", "Remote");
+
   private final EtcdMetrics metrics;
   private final Member member;
   private final MetricsPage page;
@@ -44,6 +48,7 @@ final class MetricsSource {
     try {
       showAlarms();
       placement.refresh();
+      dropRemovedPeers();
       if (quotas != null) {
         quotas.refresh();
       }
@@ -52,6 +57,14 @@ final class MetricsSource {
     } finally {
       inFlight.decrement();
       answered.increment();
+    }
+  }
+
+  /// etcd keeps their series. Here they would add up, because self-healing gives each replaced member a new ID.
+  private void dropRemovedPeers() {
+    Set<String> removed = member.membership().removedIds().stream().map(MemberIds::toHex).collect(Collectors.toSet());
+    for (MetricFamily<?> family : metrics.registry().families()) {
+      PEER_LABELS.forEach(label -> family.remove(label, removed));
     }
   }
 

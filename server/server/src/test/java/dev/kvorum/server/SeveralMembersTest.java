@@ -37,7 +37,11 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -261,6 +265,29 @@ class SeveralMembersTest {
     TestServer.await("another leads", () -> server("m0").member().isLeader() || server("m1").member().isLeader());
     put(server("m1"), "without it");
     mustHave(server("m0"), "without it");
+  }
+
+  /// Self-healing gives each replaced member a new ID, so their series would add up.
+  @Test
+  void theMetricsOfARemovedMemberDisappear() throws Exception {
+    found(3, "--strict-reconfig-check=false");
+    long removed = server("m2").member().memberId();
+    String label = "\"" + Long.toHexString(removed) + "\"";
+    assertThat(metrics(server("m0"))).contains(label);
+
+    cluster(server("m0")).memberRemove(MemberRemoveRequest.newBuilder().setID(removed).build());
+
+    TestServer.await("m0 has applied the removal", () -> server("m0").member().membership().isRemoved(removed));
+    assertThat(metrics(server("m0")))
+        .doesNotContain(label)
+        .contains("Remote=\"" + Long.toHexString(server("m1").member().memberId()) + "\"");
+  }
+
+  private static String metrics(EtcdServer server) throws IOException {
+    InetSocketAddress address = (InetSocketAddress) server.clientAddresses().getFirst();
+    try (InputStream page = URI.create("http://127.0.0.1:" + address.getPort() + "/metrics").toURL().openStream()) {
+      return new String(page.readAllBytes(), StandardCharsets.UTF_8);
+    }
   }
 
   private EtcdServer any(Predicate<EtcdServer> wanted) {

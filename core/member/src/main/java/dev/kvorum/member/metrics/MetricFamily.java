@@ -3,6 +3,7 @@ package dev.kvorum.member.metrics;
 import dev.kvorum.env.Invariant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -61,6 +62,14 @@ public final class MetricFamily<M extends Metric> {
   /// Removes all series.
   public void clear() {
     series.clear();
+  }
+
+  /// Removes the series in which the label has one of these values. The family need not have the label.
+  public void remove(String labelName, Set<String> values) {
+    int index = labelNames.indexOf(labelName);
+    if (index >= 0) {
+      series.keySet().removeIf(key -> values.contains(key.get(index)));
+    }
   }
 
   public boolean isEmpty() {
