@@ -22,7 +22,8 @@ enum Figure {
   THREADS("threads", 2),
   DESCRIPTORS("descriptors", 5),
   MAPPINGS("mappings", 20),
-  SERIES("metric series", 5),
+  /// Some series appear at their first use, such as those of a snapshot for each peer.
+  SERIES("metric series", 60),
   /// The WAL comes and goes in segments of 64 MB.
   DATA("data directory, MB", 70),
   /// The store of the whole cluster. A snapshot has about 20 MB.
@@ -44,7 +45,7 @@ enum Figure {
     this.tolerance = tolerance;
   }
 
-  /// Also saves the member's class histogram beside its log, which names the objects of a leak.
+  /// Also saves the member's class histogram and metrics beside its log. They show what has grown.
   static Map<Figure, Double> measure(EnduranceCluster members, Node node, int round) throws IOException {
     Path process = Path.of("/proc/" + node.pid());
     URI heap = URI.create(node.clientUrl() + "/debug/pprof/heap");
@@ -63,6 +64,7 @@ enum Figure {
     values.put(DESCRIPTORS, entries(process.resolve("fd")));
     values.put(MAPPINGS, (double) mappings.size());
     String metrics = members.diagnostics(node, "/metrics");
+    Files.writeString(node.log().resolveSibling("metrics-" + round), metrics);
     values.put(SERIES, (double) metrics.lines().filter(line -> !line.startsWith("#")).count());
     values.put(DATA, bytes(node.data().toFile()) / 1e6);
     values.put(BACKUP, bytes(members.store().root().toFile()) / 1e6);

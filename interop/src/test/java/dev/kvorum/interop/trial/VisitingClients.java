@@ -45,8 +45,7 @@ final class VisitingClients {
   /// Leaves its token, its lease and its watch behind. Each visit has another key and another prefix.
   private static void visit(EnduranceCluster members, SplittableRandom random) throws InterruptedException {
     String key = RecipeClients.PREFIX + "visitors/" + random.nextLong(Long.MAX_VALUE) + "/here";
-    try (Etcd client = members.connect(RecipeClients.USER, List.of(draw(members, random)))) {
-      Etcd etcd = client.withTimeout(Duration.ofSeconds(2));
+    try (Etcd etcd = members.connect(RecipeClients.USER, List.of(draw(members, random)))) {
       long lease = etcd.leases().grant(Duration.ofSeconds(5)).id();
       long revision = etcd.keys().run(Put.of(key, "").lease(lease)).revision();
       var _ = etcd.watch(WatchRequest.of(key).fromRevision(revision)).next(Duration.ofSeconds(2));
