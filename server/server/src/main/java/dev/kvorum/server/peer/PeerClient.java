@@ -79,6 +79,7 @@ public final class PeerClient implements AutoCloseable {
   private final HostNames names;
   private final Set<Channel> open = new HashSet<>();
   private final Map<String, Deque<PeerConnection>> idle = new HashMap<>();
+  private final Map<String, HandshakeTurns> handshakeTurns = new HashMap<>();
   private final Set<Call> spareHandshakes = new HashSet<>();
   private boolean closed;
 
@@ -211,6 +212,9 @@ public final class PeerClient implements AutoCloseable {
     private final AnswerReader reader;
     private @Nullable Future<?> dialDeadline;
     private @Nullable PeerConnection connection;
+    /// What waits in the [HandshakeTurns].
+    private Runnable handshake = () -> {};
+    private boolean hasBegunHandshake;
     /// Dialling, one way or another.
     private boolean over;
 
@@ -328,10 +332,7 @@ public final class PeerClient implements AutoCloseable {
         return;
       }
       connection = connected;
-      stopDialDeadline();
-      long handshakeNanos = Math.min(HANDSHAKE_NANOS_MAX, deadlines.handshakeNanos());
-      Runnable late = () -> fail(new IOException("net/http: TLS handshake timeout"));
-      dialDeadline = loop.schedule(late, handshakeNanos, TimeUnit.NANOSECONDS);
+      restartHandshakeDeadline();
       // A handshake that has not begun does not notice the end. One that has begun reports first, and knows the cause.
       Runnable lost = () -> fail(TlsFailure.of(new ClosedChannelException()));
       channel
@@ -342,10 +343,31 @@ public final class PeerClient implements AutoCloseable {
                   loop.execute(lost);
                 }
               });
+      handshake = () -> beginHandshake(tls, channel, connected);
+      turns().add(handshake);
+    }
+
+    private HandshakeTurns turns() {
+      return handshakeTurns.computeIfAbsent(request.member().text(), none -> new HandshakeTurns(loop));
+    }
+
+    /// The wait for a turn and the handshake itself may each take the whole time.
+    private void restartHandshakeDeadline() {
+      stopDialDeadline();
+      long handshakeNanos = Math.min(HANDSHAKE_NANOS_MAX, deadlines.handshakeNanos());
+      Runnable late = () -> fail(new IOException("net/http: TLS handshake timeout"));
+      dialDeadline = loop.schedule(late, handshakeNanos, TimeUnit.NANOSECONDS);
+    }
+
+    private void beginHandshake(ClientTls tls, Channel channel, PeerConnection connected) {
+      hasBegunHandshake = true;
+      restartHandshakeDeadline();
+      long begunNanos = System.nanoTime();
       tls.secure(channel, request.member().host())
           .addListener(
               shaken -> {
                 if (shaken.isSuccess()) {
+                  turns().succeeded(handshake, System.nanoTime() - begunNanos);
                   send(connected);
                 } else {
                   fail(TlsFailure.of(shaken.cause()));
@@ -382,6 +404,7 @@ public final class PeerClient implements AutoCloseable {
     private void fail(IOException why) {
       if (!over) {
         end();
+        turns().failed(handshake);
         if (!spareHandshakes.remove(this)) {
           reader.broken(why);
         }
@@ -389,11 +412,11 @@ public final class PeerClient implements AutoCloseable {
     }
 
     void cancel() {
-      boolean isInHandshake = !over && connection != null;
-      if (isInHandshake && spareHandshakes.size() < SPARE_HANDSHAKES_MAX) {
+      if (!over && hasBegunHandshake && spareHandshakes.size() < SPARE_HANDSHAKES_MAX) {
         spareHandshakes.add(this);
       } else if (!spareHandshakes.contains(this)) {
         end();
+        turns().remove(handshake);
       }
     }
 

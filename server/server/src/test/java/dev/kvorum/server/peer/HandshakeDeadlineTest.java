@@ -105,4 +105,19 @@ class HandshakeDeadlineTest {
       assertThat(new String(secure.getInputStream().readNBytes(11), US_ASCII)).isEqualTo("GET /second");
     }
   }
+
+  @Test
+  void whileAHandshakeIsSilentTheNextCallBeginsNone() throws Exception {
+    var _ = ask("/first", NEVER);
+    try (Socket first = relay.accept()) {
+      assertThat(first.getInputStream().read()).as("the beginning of a handshake").isPositive();
+      CompletableFuture<PeerAnswer> answer = ask("/second", TimeUnit.MILLISECONDS.toNanos(200));
+      try (Socket second = relay.accept()) {
+        assertThat(second.getInputStream().readAllBytes()).isEmpty();
+      }
+      assertThatExceptionOfType(ExecutionException.class)
+          .isThrownBy(() -> answer.get(20, TimeUnit.SECONDS))
+          .withMessageContaining("TLS handshake timeout");
+    }
+  }
 }
