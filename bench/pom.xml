@@ -10,7 +10,7 @@
   </parent>
   <artifactId>bench</artifactId>
   <properties>
-    <exempt>ListStormRun|Main</exempt>
+    <exempt>Main</exempt>
   </properties>
   <dependencies>
     <dependency>

@@ -19,19 +19,13 @@ final class Ceiling implements AutoCloseable {
   private static final long REMOVE_PAUSE_NANOS = 50_000_000;
 
   private enum Kind {
-    V2("memory.max", "memory.current", "memory.peak", "memory.events"),
-    V1("memory.limit_in_bytes", "memory.usage_in_bytes", "memory.max_usage_in_bytes", "memory.oom_control");
+    V2("memory.max"),
+    V1("memory.limit_in_bytes");
 
     private final String limit;
-    private final String usage;
-    private final String peak;
-    private final String kills;
 
-    Kind(String limit, String usage, String peak, String kills) {
+    Kind(String limit) {
       this.limit = limit;
-      this.usage = usage;
-      this.peak = peak;
-      this.kills = kills;
     }
   }
 
@@ -116,53 +110,6 @@ final class Ceiling implements AutoCloseable {
     return group == null
         ? "NO ceiling of the kernel's (" + refusal + "), only KVORUM_MEMORY and GOMEMLIMIT"
         : "control group " + group + " (" + kind + "), no swap; page cache counts, too";
-  }
-
-  /// What the group uses, page cache included; 0 when unknown.
-  long usageBytes() {
-    return number(kind.usage);
-  }
-
-  /// What of it is no page cache; 0 when unknown.
-  long anonymousBytes() {
-    return labelled("memory.stat", kind == Kind.V2 ? "anon " : "rss ");
-  }
-
-  /// The most it has used; 0 when unknown.
-  long peakBytes() {
-    return number(kind.peak);
-  }
-
-  /// How often the kernel has killed a process of the group for want of memory.
-  long kills() {
-    return labelled(kind.kills, "oom_kill ");
-  }
-
-  private long labelled(String file, String label) {
-    if (group == null) {
-      return 0;
-    }
-    try {
-      for (String line : Files.readAllLines(group.resolve(file))) {
-        if (line.startsWith(label)) {
-          return Long.parseLong(line.substring(label.length()).strip());
-        }
-      }
-    } catch (IOException | NumberFormatException e) {
-      // As where there is no such line.
-    }
-    return 0;
-  }
-
-  private long number(String file) {
-    if (group == null) {
-      return 0;
-    }
-    try {
-      return Long.parseLong(Files.readString(group.resolve(file)).strip());
-    } catch (IOException | NumberFormatException e) {
-      return 0;
-    }
   }
 
   /// Removes the group; its processes must have ended. Twice is harmless.

@@ -21,12 +21,6 @@ final class Cold {
   ///
   /// @param seconds under load after the second start
   record Options(int valueBytes, int keys, int seconds, int rounds, Sides sides) {
-    /// For the row of `all`.
-    static Options of(dev.kvorum.bench.Options all) {
-      Sides sides = new Sides(all.ours(), all.other(), all.site());
-      return new Options(all.valueBytes(), all.keys(), SECONDS, Math.max(ROUNDS, all.rounds()), sides);
-    }
-
     static Options parse(Path root, String[] args) {
       Arguments arguments = new Arguments(args);
       Options options =
@@ -44,8 +38,6 @@ final class Cold {
   private final Options options;
   private final List<Figures> ourFigures = new ArrayList<>();
   private final List<Figures> otherFigures = new ArrayList<>();
-  private final List<Sample> ourSamples = new ArrayList<>();
-  private final List<Sample> otherSamples = new ArrayList<>();
   private boolean troubled;
 
   Cold(Options options) {
@@ -54,35 +46,16 @@ final class Cold {
 
   /// The exit status.
   int run() throws InterruptedException {
-    measure();
-    System.out.println();
-    System.out.print(figures());
-    return troubled ? 1 : 0;
-  }
-
-  void measure() throws InterruptedException {
     Sides sides = options.sides();
     warmUp(sides.ours());
     warmUp(sides.other());
     sides.takeTurns(
         options.rounds(),
-        (round, label, binary) -> measure(round, label, binary, ourFigures, ourSamples),
-        (round, label, binary) -> measure(round, label, binary, otherFigures, otherSamples));
-  }
-
-  /// The first seconds under load, as a line among the other rows'.
-  Report.Line line() {
-    return new Report.Line("put 100x10, first " + ColdRound.FIRST_SECONDS + " s", ourSamples, otherSamples);
-  }
-
-  /// Everything, as a table of its own.
-  String figures() {
-    return Figures.tables(ourFigures, otherFigures);
-  }
-
-  /// Whether a server could not be measured or answered with errors.
-  boolean isTroubled() {
-    return troubled;
+        (round, label, binary) -> measure(round, label, binary, ourFigures),
+        (round, label, binary) -> measure(round, label, binary, otherFigures));
+    System.out.println();
+    System.out.print(Figures.tables(ourFigures, otherFigures));
+    return troubled ? 1 : 0;
   }
 
   private void warmUp(@Nullable Path binary) throws InterruptedException {
@@ -97,15 +70,12 @@ final class Cold {
     }
   }
 
-  private void measure(
-      int round, String label, Path binary, List<Figures> allFigures, List<Sample> samples)
-      throws InterruptedException {
+  private void measure(int round, String label, Path binary, List<Figures> allFigures) throws InterruptedException {
     System.out.printf("%n  %s, round %d%n", label, round);
     Figures figures = new Figures();
     try (ServerProcess server = new ServerProcess(label, binary, options.sides().site())) {
       Sample sample = new ColdRound(options, server, figures).run();
       allFigures.add(figures);
-      samples.add(sample);
       troubled |= sample.errors() > 0;
     } catch (IOException e) {
       trouble(label, e);

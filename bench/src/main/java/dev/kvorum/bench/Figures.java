@@ -45,11 +45,6 @@ final class Figures {
             : String.format("  refused %s, unanswered %d: %s", tally.refusedByStatus(), tally.unanswered(), tally.firstError()));
   }
 
-  /// Puts that were refused or not answered, during all pieces of work.
-  long failedPuts() {
-    return during.values().stream().mapToLong(work -> work.puts().refused() + work.puts().unanswered()).sum();
-  }
-
   /// Both tables in Markdown, with a [Cell] for each figure.
   static String tables(List<Figures> ours, List<Figures> other) {
     StringBuilder out = new StringBuilder(HEAD);

@@ -10,7 +10,6 @@ import dev.kvorum.api.etcdserverpb.RequestOp;
 import dev.kvorum.api.etcdserverpb.TxnRequest;
 import java.io.IOException;
 import java.util.Random;
-import java.util.concurrent.locks.LockSupport;
 
 /// The requests that fill the store of a [Large] row. They all go to one member.
 final class LargeStore {
@@ -55,20 +54,13 @@ final class LargeStore {
   /// Puts the keys number 0, `stride`, 2 × `stride` and so on, `count` in all, many in each transaction.
   void put(int count, int stride) throws IOException {
     int each = Math.clamp(TXN_BYTES_MAX / options.valueBytes(), 1, TXN_PUTS_MAX);
-    int rate = options.loadMegabytesPerSecond();
-    long nanosEach = rate == 0 ? 0 : 1_000L * each * options.valueBytes() / rate;
-    long[] dueNanos = {System.nanoTime()};
     Batch.run(
         server.endpoint(),
         4,
         2,
         Math.ceilDiv(count, each),
         WORK_SECONDS_MAX,
-        index -> {
-          dueNanos[0] = Math.max(dueNanos[0] + nanosEach, System.nanoTime()); // no burst after a stall
-          LockSupport.parkNanos(dueNanos[0] - System.nanoTime());
-          return txn(index * each, Math.min(count, (index + 1) * each), stride);
-        });
+        index -> txn(index * each, Math.min(count, (index + 1) * each), stride));
   }
 
   private Template txn(int from, int to, int stride) {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntUnaryOperator;
 
-/// The puts of the [Healing], [Backup] and [Inspect] benchmarks. They go to the leader.
+/// The puts of the [Healing] and [Backup] benchmarks. They go to the leader.
 final class LeaderPuts {
   static final int BURST_PUTS = 30_000;
 

@@ -13,10 +13,9 @@ final class LimitedCluster implements AutoCloseable {
   private final Cluster cluster;
   private final Figures figures;
   private final List<AnonymousPeak> peaks = new ArrayList<>();
-  private final boolean hasSpare;
   private final long firstTerm;
 
-  /// Starts the members, and stops a follower if the others are a quorum.
+  /// Starts the members, and stops a follower.
   LimitedCluster(Cluster cluster, int memoryMegabytes, Figures figures) throws IOException, InterruptedException {
     this.cluster = cluster;
     this.figures = figures;
@@ -27,10 +26,7 @@ final class LimitedCluster implements AutoCloseable {
       System.out.println("    " + ceiling.description());
     }
     cluster.start();
-    hasSpare = cluster.members().size() >= 3;
-    if (hasSpare) {
-      cluster.follower().stop();
-    }
+    cluster.follower().stop();
     firstTerm = leader().term();
     for (ServerProcess member : running()) {
       peaks.add(new AnonymousPeak(member.pid()));
@@ -49,15 +45,11 @@ final class LimitedCluster implements AutoCloseable {
   ///
   /// @param revision of the compaction
   /// @param idle the p99 of the writes without such work
-  /// @return the highest p99 of the writes, in milliseconds
-  double maintain(long revision, TimedWrites writes, double idle) throws IOException, InterruptedException {
+  void maintain(long revision, TimedWrites writes, double idle) throws IOException, InterruptedException {
     figures.add("the leader's file", "MB", cluster.leader().dbBytes() / 1e6);
-    double slowest = writes.during(figures, cluster, "a compaction", idle, () -> leader().compact(revision));
-    slowest = Math.max(slowest, writes.during(figures, cluster, "a defragmentation", idle, leader()::defragment));
-    if (hasSpare) {
-      slowest = Math.max(slowest, writes.during(figures, cluster, "a follower's return", idle, this::bringBack));
-    }
-    return slowest;
+    writes.during(figures, cluster, "a compaction", idle, () -> leader().compact(revision));
+    writes.during(figures, cluster, "a defragmentation", idle, leader()::defragment);
+    writes.during(figures, cluster, "a follower's return", idle, this::bringBack);
   }
 
   private void bringBack() throws IOException, InterruptedException {

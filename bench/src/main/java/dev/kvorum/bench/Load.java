@@ -9,7 +9,6 @@ import java.util.function.Supplier;
 
 /// Sets the clients of a row going on a loop, and writes the keys they will read.
 final class Load {
-  private static final int KEYS_OF_RANGE_MANY = 1_000;
   private static final int PUTS_IN_FLIGHT_OF_WATCH = 64;
   private static final long LEASE_TTL_SECONDS = 3_600;
   private static final long POPULATE_SECONDS_MAX = 300;
@@ -33,7 +32,7 @@ final class Load {
         endpoint,
         10,
         10,
-        Math.max(keys, KEYS_OF_RANGE_MANY),
+        keys,
         POPULATE_SECONDS_MAX,
         index -> {
           put.setKey(index);
@@ -79,34 +78,16 @@ final class Load {
   }
 
   private Supplier<Template> requests(Row row) {
-    Template put = Template.put(valueBytes);
-    Template txn = Template.txn(valueBytes);
-    Template range = Template.range(row.isSerializable());
     return switch (row.kind()) {
-      case PUT -> atRandomKey(put);
-      case TXN -> atRandomKey(txn);
-      case RANGE -> atRandomKey(range);
-      case RANGE_MANY -> {
-        Template many = Template.rangeMany(KEYS_OF_RANGE_MANY, row.isSerializable());
-        yield () -> many;
-      }
-      case MIXED -> mix(range, put, txn);
+      case PUT -> atRandomKey(Template.put(valueBytes));
+      case TXN -> atRandomKey(Template.txn(valueBytes));
+      case RANGE -> atRandomKey(Template.range(row.isSerializable()));
       case WATCH, LEASE_KEEPALIVE -> throw new IllegalArgumentException(row.kind() + " is not made of plain calls");
     };
   }
 
   private Supplier<Template> atRandomKey(Template template) {
     return () -> {
-      template.setKey(random.nextInt(keys));
-      return template;
-    };
-  }
-
-  /// Six reads, three puts and a txn of every ten.
-  private Supplier<Template> mix(Template range, Template put, Template txn) {
-    return () -> {
-      int die = random.nextInt(10);
-      Template template = die < 6 ? range : die < 9 ? put : txn;
       template.setKey(random.nextInt(keys));
       return template;
     };

@@ -42,12 +42,9 @@ public final class Main {
             case Neighbours.COMMAND -> new Neighbours(root, Neighbours.Options.parse(root, words)).run();
             case Kubernetes.COMMAND -> Kubernetes.run(Kubernetes.Options.parse(root, words));
             case KubeLarge.COMMAND -> KubeLarge.run(KubeLarge.Options.parse(root, words));
-            case Laggard.COMMAND -> new Laggard(Laggard.Options.parse(root, words)).run();
             case Healing.COMMAND -> new Healing(Healing.Options.parse(root, words)).run();
-            case Inspect.COMMAND -> new Inspect(Inspect.Options.parse(root, words)).run();
             case Backup.COMMAND -> new Backup(Backup.Options.parse(root, words)).run();
-            case Large.PAUSES, Large.RESTART, Large.VALUES -> new Large(Large.Options.parse(root, words)).run();
-            case ListStorm.COMMAND -> new ListStorm(ListStorm.Options.parse(root, words)).run();
+            case Large.PAUSES, Large.RESTART -> new Large(Large.Options.parse(root, words)).run();
             case ReplicaWatchers.COMMAND -> new ReplicaWatchers(root, words).run();
             case Failover.COMMAND -> Failover.run(root, words);
             case EtcdctlCalls.COMMAND -> EtcdctlCalls.run(root, words);
@@ -66,22 +63,9 @@ public final class Main {
     for (Row row : Row.of(options)) {
       main.measure(row);
     }
-    if (options.command().equals(Options.ALL)) {
-      return main.measureCold();
-    }
     System.out.println();
     System.out.print(main.report.table());
     return main.troubled ? 1 : 0;
-  }
-
-  /// The last row, with a table of its own behind all rows'.
-  private int measureCold() throws InterruptedException {
-    Cold cold = new Cold(Cold.Options.of(options));
-    cold.measure();
-    report.add(cold.line());
-    System.out.println("\n" + report.table());
-    System.out.print(cold.figures());
-    return troubled || cold.isTroubled() ? 1 : 0;
   }
 
   private void measure(Row row) throws InterruptedException {

@@ -37,12 +37,11 @@ record Options(
 
   static final String USAGE =
       """
-      usage: bench/run ROW[,ROW...]|steady|crowd|neighbours|cold|million|kubernetes|laggard|list-storm [options]
-             bench/run pauses|restart|large-values|healing|backup|inspect|failover|replica|etcdctl [options]
-             bench/run kubernetes-large [options]
+      usage: bench/run ROW[,ROW...]|steady|crowd|neighbours|cold|million|kubernetes|kubernetes-large [options]
+             bench/run pauses|restart|healing|backup|failover|replica|etcdctl [options]
              bench/run page --against PATH
 
-      rows: put, txn, range, range-many, watch, lease-keepalive, mixed; all
+      rows: put, txn, range, watch, lease-keepalive; all
 
         --clients N        N closed-loop clients, on up to 100 connections
         --conns N          connections (default: the row's usual shape)
@@ -129,14 +128,6 @@ record Options(
         --seconds N        of each measurement (default 10)
         --rounds N         pairs of measurements, after one for the warm-up (default 3)
 
-      laggard: one of three members comes back after a large database grew without it; puts beside that
-
-        --keys N           number of keys (default 32000)
-        --value-size N     bytes per value (default 65536)
-        --rate N           puts per second meanwhile (default 500)
-        --seconds N        for which they are timed before, when nothing happens (default 15)
-        --rounds N         runs per cluster, in turns (default 1)
-
       failover: the time without service after the leader of three members is killed
 
         --rounds N         runs per cluster, in turns (default 5)
@@ -156,13 +147,6 @@ record Options(
         --turns N          of each cluster in a round, for each load (default 8)
         --members N        of the clusters for the cost (default 1)
 
-      inspect: levels of the tree and searches; with --against an older Kvorum, the CPU cost of the bookkeeping
-
-        --keys N           in the store (default 1000000)
-        --rate N           steady puts per second (default 1000)
-        --rounds N         pairs of new servers for the cost (default 4)
-        --turns N          of each query, and of each server in a round (default 10)
-
       backup: the writes lost with all members, the cost of a put, and a large restore (Kvorum only)
 
         --parts LIST       of loss,cost,restore (default all)
@@ -179,17 +163,6 @@ record Options(
         --entries N        restore: log entries after the snapshot (default 1000000)
         --keep DIR         restore: keeps the backup there, and reuses it
 
-      list-storm: clients that list everything in one answer from a server below a memory ceiling
-
-        --memory N         megabytes for the server (default 512)
-        --keys N           number of keys (default 300000)
-        --value-size N     bytes per value (default 256)
-        --clients N        listing clients (default 100)
-        --putters N        connections that put (default 10)
-        --rate N           puts per second, all putters together (default 500)
-        --seconds N        duration per server (default 600)
-        --backoff N        milliseconds a refused client waits (default 100)
-
       pauses: a cluster with many keys under puts and compactions; fails at an election or a long GC pause
 
         --keys N           number of keys (default 10000000)
@@ -204,15 +177,6 @@ record Options(
 
         --idle N           seconds between the load and the first stop (default 150)
         --keys N, --value-size N, --leases N, --rounds N    as for pauses
-
-      large-values: puts during a load, a compaction, a defragmentation and a follower's return, in little memory
-
-        --keys N           number of keys (default 3000000)
-        --value-size N     bytes per value (default 10000)
-        --memory N         megabytes for each member (default 4096)
-        --load-rate N      megabytes of values per second during the load (default 20)
-        --rate N           small puts per second (default 500)
-        --members N, --rounds N    as for pauses
 
       all of them:
 

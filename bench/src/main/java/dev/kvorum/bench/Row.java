@@ -12,10 +12,8 @@ record Row(Kind kind, int conns, int inflight, boolean isSerializable, boolean i
     PUT("put"),
     TXN("txn"),
     RANGE("range"),
-    RANGE_MANY("range-many"),
     WATCH("watch"),
-    LEASE_KEEPALIVE("lease-keepalive"),
-    MIXED("mixed");
+    LEASE_KEEPALIVE("lease-keepalive");
 
     private final String word;
 
@@ -29,13 +27,13 @@ record Row(Kind kind, int conns, int inflight, boolean isSerializable, boolean i
     }
 
     boolean readsKeys() {
-      return this == RANGE || this == RANGE_MANY || this == MIXED || this == TXN;
+      return this == RANGE || this == TXN;
     }
   }
 
   String name() {
     StringBuilder name = new StringBuilder(kind.word()).append(' ').append(conns).append('x').append(inflight);
-    if (kind == Kind.RANGE || kind == Kind.RANGE_MANY) {
+    if (kind == Kind.RANGE) {
       name.append(isSerializable ? " serializable" : " linearizable").append(isFresh ? ", fresh" : ", after puts");
     }
     return name.toString();
@@ -56,21 +54,18 @@ record Row(Kind kind, int conns, int inflight, boolean isSerializable, boolean i
     int[][] shapes =
         switch (kind) {
           case PUT -> new int[][] {{1, 1}, {100, 10}};
-          case TXN, RANGE, MIXED -> new int[][] {{100, 10}};
-          case RANGE_MANY -> new int[][] {{1, 1}, {10, 10}};
+          case TXN, RANGE -> new int[][] {{100, 10}};
           case WATCH, LEASE_KEEPALIVE -> new int[][] {{100, 1}};
         };
     if (options.conns() > 0) {
       shapes = new int[][] {{options.conns(), options.inflight()}};
     }
     for (int[] shape : shapes) {
-      switch (kind) {
-        case RANGE -> {
-          addStates(rows, kind, shape, false);
-          addStates(rows, kind, shape, true);
-        }
-        case RANGE_MANY -> rows.add(new Row(kind, shape[0], shape[1], false, true));
-        default -> rows.add(new Row(kind, shape[0], shape[1], false, false));
+      if (kind == Kind.RANGE) {
+        addStates(rows, kind, shape, false);
+        addStates(rows, kind, shape, true);
+      } else {
+        rows.add(new Row(kind, shape[0], shape[1], false, false));
       }
     }
   }

@@ -28,9 +28,7 @@ final class SteadyPuts implements TimedWrites, AutoCloseable {
   private final Thread thread = new Thread(this::run, "puts");
   private volatile Tally tally = new Tally();
   private volatile boolean stopping;
-  private volatile long longestGapNanos;
   private volatile String failure = "";
-  private volatile long lastAnsweredNanos = System.nanoTime();
   private long reconnectAtNanos;
   private int nextConnection;
 
@@ -62,11 +60,6 @@ final class SteadyPuts implements TimedWrites, AutoCloseable {
     Tally fresh = new Tally();
     tally = fresh;
     return fresh;
-  }
-
-  /// The longest time in which no put was answered, up to now; in milliseconds.
-  double longestGapMillis() {
-    return Math.max(longestGapNanos, System.nanoTime() - lastAnsweredNanos) / 1e6;
   }
 
   @Override
@@ -148,8 +141,6 @@ final class SteadyPuts implements TimedWrites, AutoCloseable {
       if (status == 0) {
         current.answered(now - due);
         answered.accept(key);
-        longestGapNanos = Math.max(longestGapNanos, now - lastAnsweredNanos);
-        lastAnsweredNanos = now;
       } else {
         current.refused(status, text);
       }

@@ -100,13 +100,6 @@ final class Template {
         RANGE, Keys.PLAIN, RangeRequest.newBuilder().setKey(key(0)).setSerializable(serializable).build());
   }
 
-  /// The first `count` keys in one answer.
-  static Template rangeMany(int count, boolean serializable) {
-    RangeRequest request =
-        RangeRequest.newBuilder().setKey(key(0)).setRangeEnd(key(count)).setSerializable(serializable).build();
-    return new Template(RANGE, Keys.PLAIN, request);
-  }
-
   /// The keys between two, which [#setSpan] chooses.
   static Template span(Keys keys) {
     return new Template(

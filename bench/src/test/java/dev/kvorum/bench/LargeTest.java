@@ -45,16 +45,16 @@ class LargeTest {
   @Test
   void aRowRefusesTheOptionsOfAnother() {
     assertThat(Large.Options.parse(directory, new String[] {"pauses"}).leases()).isEqualTo(100_000);
-    assertThatThrownBy(() -> Large.Options.parse(directory, new String[] {"restart", "--load-rate", "5"}))
-        .hasMessage("not understood: --load-rate 5");
+    assertThatThrownBy(() -> Large.Options.parse(directory, new String[] {"restart", "--rate", "5"}))
+        .hasMessage("not understood: --rate 5");
   }
 
   @Test
   void memoryIsAConditionOfTheRigUnlessTheRowHasItsOwnCeiling() {
     Large.Options restart = Large.Options.parse(directory, new String[] {"restart", "--memory", "512", "--rtt", "40"});
     assertThat(restart.sides().site().conditions()).isEqualTo(Conditions.NONE.withMemory(512).withRtt(40));
-    Large.Options values = Large.Options.parse(directory, new String[] {"large-values", "--memory", "512"});
-    assertThat(values.memoryMegabytes()).isEqualTo(512);
-    assertThat(values.sides().site().conditions()).isEqualTo(Conditions.NONE);
+    KubeLarge.Options large = KubeLarge.Options.parse(directory, new String[] {"kubernetes-large", "--memory", "512"});
+    assertThat(large.memoryMegabytes()).isEqualTo(512);
+    assertThat(large.sides().site().conditions()).isEqualTo(Conditions.NONE);
   }
 }

@@ -49,11 +49,8 @@ class OptionsTest {
             "range 100x10 linearizable, after puts",
             "range 100x10 serializable, fresh",
             "range 100x10 serializable, after puts",
-            "range-many 1x1 linearizable, fresh",
-            "range-many 10x10 linearizable, fresh",
             "watch 100x1",
-            "lease-keepalive 100x1",
-            "mixed 100x10");
+            "lease-keepalive 100x1");
   }
 
   @Test
@@ -66,17 +63,6 @@ class OptionsTest {
 
   private static Million.Options million(String line) {
     return Million.Options.parse(Path.of("/repo"), line.split(" "));
-  }
-
-  @Test
-  void theStormIsTheOneOfTheAcceptanceUnlessToldOtherwise() {
-    ListStorm.Options options = ListStorm.Options.parse(Path.of("/repo"), new String[] {"list-storm"});
-    assertThat(options.memoryBytes()).isEqualTo(512L << 20);
-    assertThat(options.keys()).isEqualTo(300_000);
-    assertThat(options.clients()).isEqualTo(100);
-    assertThat(options.seconds()).isEqualTo(600);
-    assertThatThrownBy(() -> ListStorm.Options.parse(Path.of("/repo"), new String[] {"list-storm", "--seconds", "0"}))
-        .isInstanceOf(IllegalArgumentException.class);
   }
 
   @ParameterizedTest

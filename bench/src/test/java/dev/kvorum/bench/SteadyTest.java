@@ -64,9 +64,9 @@ class SteadyTest {
 
   @Test
   void severalWorkloadsRunInOneCommand() {
-    assertThat(Row.of(Options.parse(Path.of("/repo"), "put,txn,mixed".split(" "))))
+    assertThat(Row.of(Options.parse(Path.of("/repo"), "put,txn,watch".split(" "))))
         .extracting(Row::name)
-        .containsExactly("put 1x1", "put 100x10", "txn 100x10", "mixed 100x10");
+        .containsExactly("put 1x1", "put 100x10", "txn 100x10", "watch 100x1");
     assertThatThrownBy(() -> Options.parse(Path.of("/repo"), "put,ranges".split(" ")))
         .hasMessage("no row is called ranges");
   }

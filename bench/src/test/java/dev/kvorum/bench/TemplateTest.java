@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.kvorum.api.etcdserverpb.PutRequest;
-import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.TxnRequest;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
@@ -33,14 +32,6 @@ class TemplateTest {
     assertThat(txn.getCompare(0).getKey()).isEqualTo(Template.key(999_999));
     assertThat(txn.getSuccess(0).getRequestPut().getKey()).isEqualTo(Template.key(999_999));
     assertThat(txn.getFailure(0).getRequestRange().getKey()).isEqualTo(Template.key(999_999));
-  }
-
-  @Test
-  void aLongRangeEndsBehindItsLastKey() throws InvalidProtocolBufferException {
-    RangeRequest range = RangeRequest.parseFrom(body(Template.rangeMany(1_000, true)));
-    assertThat(range.getKey()).isEqualTo(Template.key(0));
-    assertThat(range.getRangeEnd()).isEqualTo(Template.key(1_000));
-    assertThat(range.getSerializable()).isTrue();
   }
 
   @Test
