@@ -35,11 +35,7 @@ func ours(t *testing.T, input string, arguments ...string) string {
 // theirs runs the real bbolt, which must succeed.
 func theirs(t *testing.T, arguments ...string) string {
 	t.Helper()
-	o := harness.Run(patience, "", nil, append([]string{harness.Tool("bbolt")}, arguments...)...)
-	if o.Status != 0 {
-		t.Fatalf("bbolt %s: status %d\n%s%s", strings.Join(arguments, " "), o.Status, o.Stdout, o.Stderr)
-	}
-	return o.Stdout
+	return harness.MustRun(t, append([]string{harness.Tool("bbolt")}, arguments...)...)
 }
 
 // open opens a file with bbolt.

@@ -55,9 +55,7 @@ func unpack(t *testing.T, archive string, from origin) *harness.Member {
 	if err := os.MkdirAll(m.Dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if o := harness.Run(time.Minute, "", nil, "tar", "-xJf", archive, "-C", m.Dir); o.Status != 0 {
-		t.Fatal(o.Stderr)
-	}
+	harness.MustRun(t, "tar", "-xJf", archive, "-C", m.Dir)
 	return m
 }
 

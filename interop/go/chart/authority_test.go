@@ -10,6 +10,8 @@ import (
 	"encoding/pem"
 	"testing"
 	"time"
+
+	"kvorum.dev/interop/harness"
 )
 
 // certificateSpec is the part of cert-manager's Certificate that authority follows.
@@ -28,18 +30,18 @@ type authority struct {
 
 func newAuthority(t *testing.T) *authority {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	must(t, err)
+	harness.Must(t, err)
 	template := &x509.Certificate{Subject: pkix.Name{CommonName: "ca"}, IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign}
 	a := &authority{t, template, key}
 	a.certificate, err = x509.ParseCertificate(a.sign(template, key))
-	must(t, err)
+	harness.Must(t, err)
 	return a
 }
 
 func (a *authority) sign(template *x509.Certificate, key *ecdsa.PrivateKey) []byte {
 	template.NotBefore, template.NotAfter = time.Now().Add(-time.Hour), time.Now().Add(time.Hour)
 	der, err := x509.CreateCertificate(rand.Reader, template, a.certificate, &key.PublicKey, a.key)
-	must(a.t, err)
+	harness.Must(a.t, err)
 	return der
 }
 
@@ -57,9 +59,9 @@ func (a *authority) issue(spec certificateSpec) map[string][]byte {
 		}
 	}
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	must(a.t, err)
+	harness.Must(a.t, err)
 	keyDER, err := x509.MarshalECPrivateKey(key)
-	must(a.t, err)
+	harness.Must(a.t, err)
 	return map[string][]byte{
 		"ca.crt":  pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: a.certificate.Raw}),
 		"tls.crt": pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: a.sign(template, key)}),
@@ -73,7 +75,7 @@ func (a *authority) clientConfig(names ...string) *tls.Config {
 	spec.Subject.Organizations = []string{"application"}
 	files := a.issue(spec)
 	pair, err := tls.X509KeyPair(files["tls.crt"], files["tls.key"])
-	must(a.t, err)
+	harness.Must(a.t, err)
 	roots := x509.NewCertPool()
 	roots.AddCert(a.certificate)
 	return &tls.Config{RootCAs: roots, Certificates: []tls.Certificate{pair}}

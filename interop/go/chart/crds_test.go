@@ -27,11 +27,11 @@ func downloadCRDs(t *testing.T) string {
 	dir := t.TempDir()
 	for _, crd := range crds {
 		var module struct{ Dir, Sum string }
-		must(t, json.Unmarshal([]byte(sh(t, `go -C "$1" mod download -json "$2"`, dir, crd.module)), &module))
+		harness.Must(t, json.Unmarshal([]byte(sh(t, `go -C "$1" mod download -json "$2"`, dir, crd.module)), &module))
 		if module.Sum != crd.sum {
 			t.Fatalf("%s has the checksum %s, want %s", crd.module, module.Sum, crd.sum)
 		}
-		must(t, os.Symlink(filepath.Join(module.Dir, crd.file), filepath.Join(dir, crd.plural)))
+		harness.Must(t, os.Symlink(filepath.Join(module.Dir, crd.file), filepath.Join(dir, crd.plural)))
 	}
 	return dir
 }
@@ -39,9 +39,9 @@ func downloadCRDs(t *testing.T) string {
 func (a *apiServer) installCRDs() {
 	for _, crd := range crds {
 		text, err := os.ReadFile(filepath.Join(os.Getenv("KVORUM_CRD_DIR"), crd.plural))
-		must(a.t, err)
+		harness.Must(a.t, err)
 		var definition object
-		must(a.t, yaml.Unmarshal(text, &definition))
+		harness.Must(a.t, yaml.Unmarshal(text, &definition))
 		definition["metadata"] = object{"name": crd.plural + "." + crd.group} // cert-manager's labels are templates
 		a.Create("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition)
 		harness.Await(a.t, crd.plural, func() error { return a.Call("GET", "/apis/"+crd.group+"/v1/"+crd.plural, nil, nil) })

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"kvorum.dev/interop/harness"
 )
 
 // Pod 0 still runs with the member list of the installation, which names no other member.
@@ -39,17 +41,17 @@ func TestADamagedMemberHealsWithinItsContainerAfterScaling(t *testing.T) {
 // overwrite changes each occurrence of a text in place.
 func overwrite(t *testing.T, path, old, changed string) {
 	content, err := os.ReadFile(path)
-	must(t, err)
+	harness.Must(t, err)
 	if !bytes.Contains(content, []byte(old)) {
 		t.Fatalf("%s does not contain %q", path, old)
 	}
 	file, err := os.OpenFile(path, os.O_WRONLY, 0)
-	must(t, err)
+	harness.Must(t, err)
 	defer file.Close()
 	for offset := range content {
 		if bytes.HasPrefix(content[offset:], []byte(old)) {
 			_, err := file.WriteAt([]byte(changed), int64(offset))
-			must(t, err)
+			harness.Must(t, err)
 		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+
+	"kvorum.dev/interop/harness"
 )
 
 // manifest is the part of a Pod that the node follows.
@@ -82,20 +84,20 @@ func (m manifest) commandLine(api *apiServer) (command, env []string) {
 func (m manifest) runtimeConfig(api *apiServer, networkPath string, mounts []any) []byte {
 	t, c, ids, image := api.t, m.Spec.Containers[0], m.Spec.SecurityContext, os.Getenv("KVORUM_IMAGE_DIR")
 	index, err := os.ReadFile(filepath.Join(image, "layout", "index.json"))
-	must(t, err)
+	harness.Must(t, err)
 	if !strings.Contains(string(index), strconv.Quote(c.Image)) {
 		t.Fatalf("the image is not named %s: %s", c.Image, index)
 	}
 	text, err := os.ReadFile(filepath.Join(image, "bundle", "config.json"))
-	must(t, err)
+	harness.Must(t, err)
 	var config object
-	must(t, json.Unmarshal(text, &config))
+	harness.Must(t, json.Unmarshal(text, &config))
 	config["hostname"] = m.Spec.Hostname
 	config["root"] = object{"path": filepath.Join(image, "bundle", "rootfs"), "readonly": c.SecurityContext.ReadOnlyRootFilesystem}
 	config["mounts"] = append(config["mounts"].([]any), mounts...)
 
 	gibibytes, err := strconv.Atoi(strings.TrimSuffix(c.Resources.Limits.Memory, "Gi"))
-	must(t, err)
+	harness.Must(t, err)
 	linux := config["linux"].(object)
 	linux["resources"] = object{"memory": object{"limit": gibibytes << 30}}
 	for _, entry := range linux["namespaces"].([]any) {

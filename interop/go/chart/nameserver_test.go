@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"golang.org/x/net/dns/dnsmessage"
+
+	"kvorum.dev/interop/harness"
 )
 
 const (
@@ -28,7 +30,7 @@ type nameServer struct {
 // startNameServer also makes this process use the server.
 func startNameServer(t *testing.T) *nameServer {
 	socket, err := net.ListenPacket("udp", nodeIP+":53")
-	must(t, err)
+	harness.Must(t, err)
 	t.Cleanup(func() { socket.Close() })
 	net.DefaultResolver.PreferGo = true
 	net.DefaultResolver.Dial = func(context.Context, string, string) (net.Conn, error) { return net.Dial("udp", nodeIP+":53") }

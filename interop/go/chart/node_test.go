@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"kvorum.dev/interop/harness"
 )
 
 const (
@@ -93,13 +95,13 @@ func (n *node) prepare(v volume, group int) string {
 			return ""
 		}
 		dir = filepath.Join(n.claims, claim.Metadata.UID)
-		must(t, os.MkdirAll(filepath.Join(dir, "lost+found"), 0o700))
+		harness.Must(t, os.MkdirAll(filepath.Join(dir, "lost+found"), 0o700))
 	}
-	must(t, os.Chown(dir, 0, group))
-	must(t, os.Chmod(dir, 0o775|os.ModeSetgid))
+	harness.Must(t, os.Chown(dir, 0, group))
+	harness.Must(t, os.Chmod(dir, 0o775|os.ModeSetgid))
 	if v.Secret != nil {
 		for name, content := range get[struct{ Data map[string][]byte }](n.api, core+"/secrets/"+v.Secret.SecretName).Data {
-			must(t, os.WriteFile(filepath.Join(dir, name), content, v.Secret.DefaultMode))
+			harness.Must(t, os.WriteFile(filepath.Join(dir, name), content, v.Secret.DefaultMode))
 		}
 	}
 	return dir

@@ -64,7 +64,7 @@ func TestARollingUpdateWaitsForDNSCachesBeforeKubernetes134(t *testing.T) {
 		var set struct{ Spec object }
 		text := harness.Succeeded(t, helm(t, r.api.Kubeconfig, "template", r.name, chartDir(), "--kube-version=1.33",
 			"--show-only=templates/statefulset.yaml", "--set=clusterDomain="+clusterDomain+","+values))
-		must(t, yaml.Unmarshal([]byte(text), &set))
+		harness.Must(t, yaml.Unmarshal([]byte(text), &set))
 		r.api.Patch(inGroup("apps")+"/statefulsets/"+r.statefulSet().Metadata.Name, object{"spec": object{"template": set.Spec["template"]}})
 	})
 }

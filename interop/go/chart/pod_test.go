@@ -32,7 +32,7 @@ func startPod(api *apiServer, m manifest, ip string, mounts []any, backdating ti
 	t := api.t
 	p := &pod{manifest: m, api: api, ip: ip, dir: t.TempDir(), sandbox: exec.Command("sleep", "infinity"), backdating: backdating}
 	p.sandbox.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET}
-	must(t, p.sandbox.Start())
+	harness.Must(t, p.sandbox.Start())
 	sh(t, `ip link add name "pod$1" type veth peer name eth0 netns "$1"; ip link set "pod$1" master pods up
 nsenter --net --target "$1" sh -ec "ip link set lo up; ip address add $2/24 dev eth0; ip link set eth0 up"`,
 		strconv.Itoa(p.sandbox.Process.Pid), ip)

@@ -31,7 +31,7 @@ func TestTheServerAcceptsTheQuotaFileOfTheChart(t *testing.T) {
 	content = regexp.MustCompile(`(?m)^    `).ReplaceAllString(content, "")
 	mustContain(t, content, `"keys":10000000`, `"bytes":5000000000`)
 	file := write(t, t.TempDir(), "quotas.yaml", []byte(content))
-	harness.Succeeded(t, harness.Run(patience, "", nil, harness.Subject(), "--quota-file="+file, "--print-config"))
+	harness.MustRun(t, harness.Subject(), "--quota-file="+file, "--print-config")
 }
 
 // A member would keep its old quotas, and then fail at its next start.

@@ -35,7 +35,7 @@ func renderAll(t *testing.T, flags ...string) map[string]rendered {
 	objects := map[string]rendered{}
 	for text := range strings.SplitSeq(harness.Succeeded(t, template(t, flags...)), "\n---\n") {
 		var o rendered
-		must(t, yaml.Unmarshal([]byte(text), &o))
+		harness.Must(t, yaml.Unmarshal([]byte(text), &o))
 		objects[o.Kind+"/"+o.Metadata.Name] = o
 	}
 	return objects
@@ -139,7 +139,7 @@ func (r *release) awaitReadReplicas(count int) map[string]*pb.Member {
 	client := r.connect("kvorum-replica." + serviceDomain)
 	defer client.Close()
 	response, err := client.MemberList(r.context())
-	must(r.t, err)
+	harness.Must(r.t, err)
 	learners := map[string]*pb.Member{}
 	for _, member := range response.Members {
 		if member.IsLearner {

@@ -26,8 +26,8 @@ func TestAfterTwoLostVolumesThePodsWaitForTheOperator(t *testing.T) {
 		}
 		r.awaitTrue("waiting members", func() bool { return waits(r.pod(0)) && waits(r.pod(1)) && !survivor.ready })
 		for name, p := range r.pods {
-			must(t, p.prober.run(p.prober.container.StartupProbe))
-			must(t, p.prober.run(p.prober.container.LivenessProbe))
+			harness.Must(t, p.prober.run(p.prober.container.StartupProbe))
+			harness.Must(t, p.prober.run(p.prober.container.LivenessProbe))
 			if p.ready {
 				t.Fatalf("%s is ready without a quorum", name)
 			}

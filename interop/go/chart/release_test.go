@@ -124,7 +124,7 @@ func (r *release) voters(replicas int) []uint64 {
 	client := r.connect(r.pod(0).host())
 	defer client.Close()
 	response, err := client.MemberList(r.context())
-	must(r.t, err)
+	harness.Must(r.t, err)
 	byName := map[string]uint64{}
 	for _, member := range response.Members {
 		if !member.IsLearner {
@@ -153,6 +153,6 @@ func (r *release) clientConfig(host string) clientv3.Config {
 
 func (r *release) connect(host string) *clientv3.Client {
 	client, err := clientv3.New(r.clientConfig(host))
-	must(r.t, err)
+	harness.Must(r.t, err)
 	return client
 }

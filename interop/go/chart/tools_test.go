@@ -16,17 +16,10 @@ const patience = 2 * time.Minute
 // object is a piece of JSON.
 type object = map[string]any
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func toJSON(t *testing.T, value any) []byte {
 	t.Helper()
 	text, err := json.Marshal(value)
-	must(t, err)
+	harness.Must(t, err)
 	return text
 }
 
@@ -34,7 +27,7 @@ func toJSON(t *testing.T, value any) []byte {
 func write(t *testing.T, dir, name string, content []byte) string {
 	t.Helper()
 	path := filepath.Join(dir, name)
-	must(t, os.WriteFile(path, content, 0o644))
+	harness.Must(t, os.WriteFile(path, content, 0o644))
 	return path
 }
 
@@ -47,7 +40,7 @@ func refused(t *testing.T, o harness.Outcome, message string) {
 
 func sh(t *testing.T, script string, arguments ...string) string {
 	t.Helper()
-	return harness.Succeeded(t, harness.Run(patience, "", nil, append([]string{"sh", "-euc", script, "sh"}, arguments...)...))
+	return harness.MustRun(t, append([]string{"sh", "-euc", script, "sh"}, arguments...)...)
 }
 
 func chartDir() string { return filepath.Join(harness.Root(), "dist", "chart") }
@@ -93,7 +86,7 @@ func unpackImage(t *testing.T) string {
 mkdir "$2/layout"; tar -xf "$image" -C "$2/layout"; cd "$2"
 umoci unpack --image "layout:$(umoci ls --layout layout)" bundle`, harness.Root(), dir)
 	shared, err := os.MkdirTemp("", "kvorum-image")
-	must(t, err)
+	harness.Must(t, err)
 	sh(t, `mv "$1/layout" "$1/bundle" "$2"`, dir, shared)
 	imageDir = shared
 	return imageDir

@@ -20,7 +20,7 @@ func template(t *testing.T, flags ...string) harness.Outcome {
 
 func podTemplate(t *testing.T, flags ...string) manifest {
 	var set struct{ Spec struct{ Template manifest } }
-	must(t, yaml.Unmarshal([]byte(harness.Succeeded(t, template(t, append(flags, "--show-only=templates/statefulset.yaml")...))), &set))
+	harness.Must(t, yaml.Unmarshal([]byte(harness.Succeeded(t, template(t, append(flags, "--show-only=templates/statefulset.yaml")...))), &set))
 	return set.Spec.Template
 }
 
@@ -32,11 +32,11 @@ func TestTheChartPassesLint(t *testing.T) {
 
 func TestAPodRunsOnlyTheServerOfThisVersion(t *testing.T) {
 	pom, err := os.ReadFile(filepath.Join(harness.Root(), "pom.xml"))
-	must(t, err)
+	harness.Must(t, err)
 	var project struct {
 		Version string `xml:"properties>revision"`
 	}
-	must(t, xml.Unmarshal(pom, &project))
+	harness.Must(t, xml.Unmarshal(pom, &project))
 	spec := podTemplate(t).Spec
 	c := spec.Containers[0]
 	if !strings.HasSuffix(c.Image, ":"+project.Version) {
@@ -68,7 +68,7 @@ func TestOnlyALoneMemberGetsClientsBeforeItsDelayedReadiness(t *testing.T) {
 			}
 		}
 		services := harness.Succeeded(t, template(t, "--set=replicas="+replicas, "--kube-version=1.33", "--show-only=templates/services.yaml"))
-		must(t, yaml.Unmarshal([]byte(services), &first))
+		harness.Must(t, yaml.Unmarshal([]byte(services), &first))
 		if first.Spec.ClusterIP == "None" || first.Spec.PublishNotReadyAddresses != want {
 			t.Errorf("with %s replicas, the service is %+v", replicas, first.Spec)
 		}

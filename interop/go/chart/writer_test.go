@@ -8,6 +8,8 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"kvorum.dev/interop/harness"
 )
 
 // writer puts the keys w/0, w/1, … through the client service. It repeats a put until that is acknowledged.
@@ -66,7 +68,7 @@ func (w *writer) verifyStored() {
 		client := r.connect(p.host())
 		defer client.Close()
 		response, err := client.Get(r.context(), "w/", clientv3.WithPrefix())
-		must(r.t, err)
+		harness.Must(r.t, err)
 		stored := map[string]string{}
 		for _, kv := range response.Kvs {
 			stored[string(kv.Key)] = string(kv.Value)
@@ -80,7 +82,7 @@ func (w *writer) verifyStored() {
 			revision = response.Header.Revision
 		}
 		hash, err := client.HashKV(r.context(), client.Endpoints()[0], revision)
-		must(r.t, err)
+		harness.Must(r.t, err)
 		states[fmt.Sprintf("cluster %x, hash %d", hash.Header.ClusterId, hash.Hash)] = name
 	}
 	if len(states) != 1 {

@@ -3,7 +3,6 @@ package cluster
 import (
 	"fmt"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"kvorum.dev/interop/harness"
@@ -58,9 +57,7 @@ func restore(t *testing.T, saved, etcdutl string, served, flags []string) {
 	for _, m := range members {
 		line := append([]string{etcdutl, "snapshot", "restore", file, "--name=" + m.Name, "--data-dir=" + m.Dir,
 			"--initial-advertise-peer-urls=" + peerURL(m), initialCluster(members)}, flags...)
-		if o := harness.Run(patience, "", nil, line...); o.Status != 0 {
-			t.Fatalf("%s\n%s", strings.Join(line, " "), o.Stderr)
-		}
+		harness.MustRun(t, line...)
 	}
 	startAll(t, members)
 	if got := etcdctl(t, members[0], "get", "", "--from-key"); got != held {

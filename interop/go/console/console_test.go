@@ -24,17 +24,10 @@ import (
 
 const patience = 2 * time.Minute
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func read(t *testing.T, path string) []byte {
 	t.Helper()
 	content, err := os.ReadFile(path)
-	must(t, err)
+	harness.Must(t, err)
 	return content
 }
 
@@ -45,17 +38,17 @@ func output(t *testing.T, result any, stdin []byte, commandLine ...string) {
 	if o.Status != 0 {
 		t.Fatalf("%s: status %d:\n%s%s", commandLine[0], o.Status, o.Stdout, o.Stderr)
 	}
-	must(t, json.Unmarshal([]byte(o.Stdout), result))
+	harness.Must(t, json.Unmarshal([]byte(o.Stdout), result))
 }
 
 // parse reads YAML or JSON as kubectl does, and keeps all digits of a number.
 func parse(t *testing.T, text []byte) (object kube.Object) {
 	t.Helper()
 	text, err := yaml.YAMLToJSON(text)
-	must(t, err)
+	harness.Must(t, err)
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.UseNumber()
-	must(t, decoder.Decode(&object))
+	harness.Must(t, decoder.Decode(&object))
 	return object
 }
 
@@ -63,7 +56,7 @@ func parse(t *testing.T, text []byte) (object kube.Object) {
 func shown(t *testing.T, member *harness.Member, values [][]byte) (objects []kube.Object) {
 	t.Helper()
 	input, err := json.Marshal(values)
-	must(t, err)
+	harness.Must(t, err)
 	var texts []string
 	output(t, &texts, input, "node", "--experimental-vm-modules", "testdata/yaml.mjs", "http://"+member.Endpoint()+"/ui/")
 	for _, text := range texts {
@@ -159,7 +152,7 @@ func TestEachStoredObjectReadsAsTheAPIServerReturnsIt(t *testing.T) {
 	}
 
 	stored, err := member.Client(t).Get(t.Context(), "/registry/", clientv3.WithPrefix())
-	must(t, err)
+	harness.Must(t, err)
 	var values [][]byte
 	for _, kv := range stored.Kvs {
 		values = append(values, kv.Value)
@@ -189,7 +182,7 @@ func TestEachStoredObjectReadsAsTheAPIServerReturnsIt(t *testing.T) {
 func served(t *testing.T, api *kube.APIServer, object kube.Object, revision int64) kube.Object {
 	t.Helper()
 	path, err := collection(api, object)
-	must(t, err)
+	harness.Must(t, err)
 	query := fmt.Sprintf("?resourceVersionMatch=Exact&resourceVersion=%d", revision)
 	for _, item := range kube.List[json.RawMessage](api, path+query) {
 		if found := parse(t, item); metadata(found)["uid"] == metadata(object)["uid"] {

@@ -64,7 +64,7 @@ func TestTheIndexFileSurvivesRunsOfEtcd(t *testing.T) {
 		}
 	}
 	terminate := func() { m.Terminate(t) }
-	ctl := func(arguments ...string) { mustSucceed(t, harness.Etcdctl(m.Endpoint(), arguments...)...) }
+	ctl := func(arguments ...string) { harness.MustRun(t, harness.Etcdctl(m.Endpoint(), arguments...)...) }
 
 	m.Start(t)
 	m.AwaitStorageVersion(t)

@@ -43,9 +43,9 @@ func logs(t *testing.T, arguments ...string) string {
 	if _, err := os.Stat(lib); err != nil {
 		harness.Run(time.Minute*10, "", nil, harness.Subject(), "--version") // builds it
 	}
-	java := jdk(t)
+	java := harness.Java()
 	if _, err := os.Stat(filepath.Join(classes, "Logs.class")); err != nil {
-		mustSucceed(t, java+"c", "-proc:none", "-cp", lib+"/*", "-d", classes, filepath.Join("testdata", "Logs.java"))
+		harness.MustRun(t, java+"c", "-proc:none", "-cp", lib+"/*", "-d", classes, filepath.Join("testdata", "Logs.java"))
 	}
 	commandLine := []string{java, "-Xmx512m", "--enable-native-access=ALL-UNNAMED", "-cp", lib + "/*:" + classes, "Logs"}
 	o := harness.Run(10*time.Minute, "", nil, append(commandLine, arguments...)...)
@@ -53,16 +53,6 @@ func logs(t *testing.T, arguments ...string) string {
 		t.Fatalf("Logs %v: status %d\n%s", arguments, o.Status, o.Stderr)
 	}
 	return o.Stdout
-}
-
-// jdk is the java of a JDK 25.
-func jdk(t *testing.T) string {
-	t.Helper()
-	home, err := exec.Command(filepath.Join(harness.Root(), "bin", "find-jdk")).Output()
-	if err != nil {
-		t.Fatal("no JDK 25 found; set KVORUM_JAVA_HOME")
-	}
-	return filepath.Join(strings.TrimSpace(string(home)), "bin", "java")
 }
 
 // goReads shows a log as etcd's own package reads it, in the words of Logs.java.
@@ -164,7 +154,7 @@ func mustDump(t *testing.T, data, written string) {
 	if err := os.MkdirAll(filepath.Join(data, "member", "snap"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	raw, entries := mustSucceed(t, program, "-raw", data), 0
+	raw, entries := harness.MustRun(t, program, "-raw", data), 0
 	for _, line := range strings.Split(written, "\n") {
 		var kind string
 		var entryType, term, index uint64
@@ -176,7 +166,7 @@ func mustDump(t *testing.T, data, written string) {
 			t.Fatalf("entry %d of term %d is not in what etcd-dump-logs shows:\n%.2000s", index, term, raw)
 		}
 	}
-	if dumped := mustSucceed(t, program, data); !strings.Contains(dumped, fmt.Sprintf("lastIndex=%d\n", entries)) {
+	if dumped := harness.MustRun(t, program, data); !strings.Contains(dumped, fmt.Sprintf("lastIndex=%d\n", entries)) {
 		t.Errorf("%d entries were written, etcd-dump-logs says:\n%.300s", entries, dumped)
 	}
 }

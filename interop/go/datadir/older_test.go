@@ -16,7 +16,7 @@ func TestTheWayBackToEtcd36(t *testing.T) {
 	m := harness.NewMember(t, "ours", harness.Subject())
 	ctl := func(arguments ...string) string {
 		t.Helper()
-		return mustSucceed(t, harness.Etcdctl(m.Endpoint(), arguments...)...)
+		return harness.MustRun(t, harness.Etcdctl(m.Endpoint(), arguments...)...)
 	}
 	stops := []func(){func() { m.Terminate(t) }}
 	if !harness.SubjectIsReal() { // which says so a moment before its file is

@@ -134,7 +134,7 @@ func (s *swapping) copyFor(t *testing.T, owner int) *harness.Member {
 	other := harness.NewMember(t, "", "", flags...)
 	changeOwner(other, owner)
 	other.Dir = filepath.Join(t.TempDir(), "copy")
-	mustSucceed(t, "cp", "-a", s.member.Dir, other.Dir)
+	harness.MustRun(t, "cp", "-a", s.member.Dir, other.Dir)
 	return other
 }
 

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"kvorum.dev/interop/harness"
@@ -16,13 +15,13 @@ func audit(t *testing.T, m *harness.Member, hash uint32, revision int64) {
 	t.Helper()
 	db := filepath.Join(t.TempDir(), "db")
 	copyFile(t, filepath.Join(m.Dir, "member", "snap", "db"), db)
-	mustSucceed(t, harness.Tool("bbolt"), "check", db)
+	harness.MustRun(t, harness.Tool("bbolt"), "check", db)
 	if hash != 0 { // a killed server may have written less than it answered for
 		var found struct {
 			Hash     uint32 `json:"hash"`
 			Revision int64  `json:"hashRevision"`
 		}
-		decode(t, mustSucceed(t, harness.Tool("etcdutl"), "hashkv", "-w", "json", db), &found)
+		decode(t, harness.MustRun(t, harness.Tool("etcdutl"), "hashkv", "-w", "json", db), &found)
 		if found.Hash != hash || found.Revision != revision {
 			t.Errorf("etcdutl hashkv of %s finds %d at %d, the server said %d at %d",
 				m.Name, found.Hash, found.Revision, hash, revision)
@@ -33,7 +32,7 @@ func audit(t *testing.T, m *harness.Member, hash uint32, revision int64) {
 		Version  string `json:"version"`
 		Keys     int64  `json:"totalKey"`
 	}
-	decode(t, mustSucceed(t, harness.Tool("etcdutl"), "snapshot", "status", "-w", "json", db), &status)
+	decode(t, harness.MustRun(t, harness.Tool("etcdutl"), "snapshot", "status", "-w", "json", db), &status)
 	if status.Version != "3.7.0" || hash != 0 && status.Revision != revision {
 		t.Errorf("etcdutl snapshot status of %s: %+v, expected revision %d", m.Name, status, revision)
 	}
@@ -45,22 +44,13 @@ func snapshotAndRestore(t *testing.T, m *harness.Member) string {
 	t.Helper()
 	dir := t.TempDir()
 	file, restored := filepath.Join(dir, "s.db"), filepath.Join(dir, "restored")
-	mustSucceed(t, harness.Etcdctl(m.Endpoint(), "snapshot", "save", file)...)
-	mustSucceed(t, harness.Tool("etcdutl"), "snapshot", "restore", file, "--data-dir="+restored,
+	harness.MustRun(t, harness.Etcdctl(m.Endpoint(), "snapshot", "save", file)...)
+	harness.MustRun(t, harness.Tool("etcdutl"), "snapshot", "restore", file, "--data-dir="+restored,
 		"--name=m0", "--initial-cluster=m0=http://127.0.0.1:2380", "--initial-cluster-token=interop",
 		"--initial-advertise-peer-urls=http://127.0.0.1:2380")
-	mustSucceed(t, harness.Tool("etcdutl"), "snapshot", "status", file)
-	mustSucceed(t, harness.Tool("bbolt"), "check", filepath.Join(restored, "member", "snap", "db"))
+	harness.MustRun(t, harness.Tool("etcdutl"), "snapshot", "status", file)
+	harness.MustRun(t, harness.Tool("bbolt"), "check", filepath.Join(restored, "member", "snap", "db"))
 	return restored
-}
-
-func mustSucceed(t *testing.T, commandLine ...string) string {
-	t.Helper()
-	o := harness.Run(patience, "", nil, commandLine...)
-	if o.Status != 0 {
-		t.Fatalf("%s: status %d\n%s%s", strings.Join(commandLine, " "), o.Status, o.Stdout, o.Stderr)
-	}
-	return o.Stdout
 }
 
 func decode(t *testing.T, text string, into any) {

@@ -2,9 +2,7 @@ package differential
 
 import (
 	"fmt"
-	"io"
 	"maps"
-	"net/http"
 	"regexp"
 	"slices"
 	"strconv"
@@ -24,24 +22,10 @@ type page struct {
 	values map[string]float64
 }
 
-func fetch(t *testing.T, m *harness.Member, path string) string {
-	t.Helper()
-	answer, err := http.Get("http://" + m.Endpoint() + path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer answer.Body.Close()
-	text, err := io.ReadAll(answer.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
-}
-
 func scrape(t *testing.T, m *harness.Member) page {
 	t.Helper()
 	p := page{map[string]string{}, map[string]float64{}}
-	for line := range strings.Lines(fetch(t, m, "/metrics")) {
+	for line := range strings.Lines(harness.Page(t, m.Endpoint(), "/metrics")) {
 		words := strings.Fields(line)
 		switch at := strings.LastIndex(line, " "); {
 		case strings.HasPrefix(line, "# TYPE "):

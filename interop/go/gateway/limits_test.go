@@ -36,9 +36,9 @@ type server struct {
 
 func startWithLimits(t *testing.T) (real, ours server) {
 	files, err := certs.Write(t.TempDir())
-	must(t, err)
+	harness.Must(t, err)
 	config, err := files.ClientConfig()
-	must(t, err)
+	harness.Must(t, err)
 	prepare := func(name, binary string) server {
 		s := server{harness.NewMember(t, name, binary), harness.ReserveAddress(t), config}
 		s.Flags = []string{
@@ -51,13 +51,6 @@ func startWithLimits(t *testing.T) (real, ours server) {
 	real, ours = prepare("real", harness.Reference()), prepare("ours", harness.Subject())
 	harness.StartAll(t, real.Member, ours.Member)
 	return real, ours
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 // style is a way in which clients send a request.
@@ -254,11 +247,11 @@ func compareWebSockets(t *testing.T, real, ours server) {
 	for i, s := range []server{real, ours} {
 		dialer := websocket.Dialer{HandshakeTimeout: patience, WriteBufferSize: 2 * messageMax}
 		socket, _, err := dialer.Dial("ws://"+s.Endpoint()+"/v3/watch", nil)
-		must(t, err)
+		harness.Must(t, err)
 		defer socket.Close()
 		_ = socket.SetReadDeadline(time.Now().Add(patience))
 		for _, size := range []int{messageMax - 100, messageMax} {
-			must(t, socket.WriteMessage(websocket.TextMessage, []byte(`{"create_request":{"key":"`+zeros(size)+`"}}`)))
+			harness.Must(t, socket.WriteMessage(websocket.TextMessage, []byte(`{"create_request":{"key":"`+zeros(size)+`"}}`)))
 			_, message, err := socket.ReadMessage()
 			if err != nil {
 				t.Fatalf("%s: after %d bytes: %v", s.Name, size, err)

@@ -22,6 +22,8 @@ import (
 	"google.golang.org/grpc/encoding/gzip"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/status"
+
+	"kvorum.dev/interop/harness"
 )
 
 // requestLimit is the default of --max-request-bytes. gRPC itself accepts 512 KiB more.
@@ -38,7 +40,7 @@ func newGoClient(t *testing.T, server target) goClient {
 	security := insecure.NewCredentials()
 	if server.files != nil {
 		config, err := server.files.ClientConfig()
-		must(t, err)
+		harness.Must(t, err)
 		security = credentials.NewTLS(config)
 	}
 	conn, err := grpc.NewClient("passthrough:///"+server.endpoint,
@@ -48,7 +50,7 @@ func newGoClient(t *testing.T, server target) goClient {
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{
 			Time: 10 * time.Second, Timeout: time.Duration(server.pingTimeoutSeconds) * time.Second,
 		}))
-	must(t, err)
+	harness.Must(t, err)
 	t.Cleanup(func() { conn.Close() })
 	return goClient{server, conn, pb.NewKVClient(conn)}
 }
@@ -76,9 +78,9 @@ func (c goClient) checkAll(t *testing.T) {
 
 func (c goClient) putAndRead(t *testing.T, ctx context.Context, key string, value []byte, options ...grpc.CallOption) {
 	_, err := c.kv.Put(ctx, &pb.PutRequest{Key: []byte(key), Value: value}, options...)
-	must(t, err)
+	harness.Must(t, err)
 	read, err := c.kv.Range(ctx, &pb.RangeRequest{Key: []byte(key)}, options...)
-	must(t, err)
+	harness.Must(t, err)
 	if len(read.Kvs) != 1 || !bytes.Equal(read.Kvs[0].Value, value) {
 		t.Errorf("%s does not have the value that was put", key)
 	}
@@ -102,7 +104,7 @@ func (c goClient) sizes(t *testing.T, ctx context.Context) {
 	c.putAndRead(t, ctx, "go/large", value)
 	read := &pb.RequestOp{Request: &pb.RequestOp_RequestRange{RequestRange: &pb.RangeRequest{Key: []byte("go/large")}}}
 	large, err := c.kv.Txn(ctx, &pb.TxnRequest{Success: []*pb.RequestOp{read, read, read, read, read, read, read, read}})
-	must(t, err)
+	harness.Must(t, err)
 	for i := range 8 {
 		if !bytes.Equal(large.Responses[i].GetResponseRange().Kvs[0].Value, value) {
 			t.Errorf("value %d of the large response differs", i)
@@ -114,7 +116,7 @@ func (c goClient) sizes(t *testing.T, ctx context.Context) {
 func (c goClient) deadlineAndCancellation(t *testing.T, ctx context.Context) {
 	locks, request := v3lockpb.NewLockClient(c.conn), &v3lockpb.LockRequest{Name: []byte("go/lock")}
 	_, err := locks.Lock(ctx, request)
-	must(t, err)
+	harness.Must(t, err)
 	watch := c.watch(t, ctx, "go/lock")
 	waiting, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -137,16 +139,16 @@ func (c goClient) deadlineAndCancellation(t *testing.T, ctx context.Context) {
 func (c goClient) leaseKeepAlive(t *testing.T, ctx context.Context) {
 	leases := pb.NewLeaseClient(c.conn)
 	lease, err := leases.LeaseGrant(ctx, &pb.LeaseGrantRequest{TTL: 600})
-	must(t, err)
+	harness.Must(t, err)
 	stream, err := leases.LeaseKeepAlive(ctx)
-	must(t, err)
+	harness.Must(t, err)
 	for range 3 {
-		must(t, stream.Send(&pb.LeaseKeepAliveRequest{ID: lease.ID}))
+		harness.Must(t, stream.Send(&pb.LeaseKeepAliveRequest{ID: lease.ID}))
 		if renewed, err := stream.Recv(); renewed.GetID() != lease.ID || renewed.GetTTL() != 600 {
 			t.Fatalf("renewal %v, error %v", renewed, err)
 		}
 	}
-	must(t, stream.CloseSend())
+	harness.Must(t, stream.CloseSend())
 	if _, err := stream.Recv(); err != io.EOF {
 		t.Errorf("the stream ended with %v", err)
 	}
@@ -155,10 +157,10 @@ func (c goClient) leaseKeepAlive(t *testing.T, ctx context.Context) {
 // A snapshot ends with the SHA-256 of the bytes before it.
 func (c goClient) snapshot(t *testing.T, ctx context.Context) {
 	stream, err := pb.NewMaintenanceClient(c.conn).Snapshot(ctx, &pb.SnapshotRequest{})
-	must(t, err)
+	harness.Must(t, err)
 	var all []byte
 	for part, err := stream.Recv(); err != io.EOF; part, err = stream.Recv() {
-		must(t, err)
+		harness.Must(t, err)
 		all = append(all, part.Blob...)
 	}
 	size := len(all) - sha256.Size
@@ -185,7 +187,7 @@ func (c goClient) concurrentCalls(t *testing.T, ctx context.Context) {
 	watched := map[string]int64{}
 	for len(watched) < calls && !t.Failed() {
 		response, err := watch.Recv()
-		must(t, err)
+		harness.Must(t, err)
 		for _, event := range response.Events {
 			watched[string(event.Kv.Key)] = event.Kv.ModRevision
 		}
@@ -216,9 +218,9 @@ func (c goClient) checkStopped(t *testing.T, watch pb.Watch_WatchClient) {
 // watch returns a stream with a watcher of all keys under prefix + "/".
 func (c goClient) watch(t *testing.T, ctx context.Context, prefix string) pb.Watch_WatchClient {
 	stream, err := pb.NewWatchClient(c.conn).Watch(ctx)
-	must(t, err)
+	harness.Must(t, err)
 	create := &pb.WatchCreateRequest{Key: []byte(prefix + "/"), RangeEnd: []byte(prefix + "0")}
-	must(t, stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: create}}))
+	harness.Must(t, stream.Send(&pb.WatchRequest{RequestUnion: &pb.WatchRequest_CreateRequest{CreateRequest: create}}))
 	if response, err := stream.Recv(); !response.GetCreated() {
 		t.Fatalf("response %v, error %v", response, err)
 	}
@@ -236,12 +238,5 @@ func expectStatus(t *testing.T, err error, code codes.Code, text string) {
 	t.Helper()
 	if status.Code(err) != code || !strings.Contains(status.Convert(err).Message(), text) {
 		t.Errorf("expected %v with %q, got %v", code, text, err)
-	}
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
 	}
 }

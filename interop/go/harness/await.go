@@ -10,6 +10,14 @@ import (
 // awaitTimeout only ends a test that has failed: no machine is this slow.
 const awaitTimeout = 4 * time.Minute
 
+// Must ends the test at an error.
+func Must(tb testing.TB, err error) {
+	tb.Helper()
+	if err != nil {
+		tb.Fatal(err)
+	}
+}
+
 // Await asks a condition until it has no objection; the last one fails the test.
 func Await(tb testing.TB, what string, objection func() error) {
 	tb.Helper()

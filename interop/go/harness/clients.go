@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"strings"
 	"testing"
 	"time"
 
@@ -96,6 +97,16 @@ func Succeeded(tb testing.TB, o Outcome) string {
 	tb.Helper()
 	if o.Status != 0 {
 		tb.Fatalf("status %d:\n%s%s", o.Status, o.Stdout, o.Stderr)
+	}
+	return o.Stdout
+}
+
+// MustRun is the output of a program that must succeed.
+func MustRun(tb testing.TB, commandLine ...string) string {
+	tb.Helper()
+	o := Run(5*time.Minute, "", nil, commandLine...)
+	if o.Status != 0 {
+		tb.Fatalf("%s: status %d\n%s%s", strings.Join(commandLine, " "), o.Status, o.Stdout, o.Stderr)
 	}
 	return o.Stdout
 }

@@ -109,7 +109,7 @@ func leader(t *testing.T, nodes []*node) (found *node) {
 func (n *node) verifyStored(changes []change) {
 	const prefix = "/registry/configmaps/default/"
 	response, err := n.connect().Get(n.t.Context(), prefix, clientv3.WithPrefix(), clientv3.WithKeysOnly())
-	must(n.t, err)
+	harness.Must(n.t, err)
 	stored := map[string]int64{}
 	for _, kv := range response.Kvs {
 		stored[string(kv.Key)] = kv.ModRevision

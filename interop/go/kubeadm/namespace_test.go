@@ -75,7 +75,7 @@ func TestADeletedNamespaceComesBackFromTheBackup(t *testing.T) {
 
 		n.verifyContents("shop", before)
 		n.verifyContents("shop2", neighbour)
-		must(t, n.api.Call("GET", "/apis/example.com/v1/shop/meanwhile", nil, nil))
+		harness.Must(t, n.api.Call("GET", "/apis/example.com/v1/shop/meanwhile", nil, nil))
 		if event := watch.await(changeOf(kube.Get[struct{ Metadata metadata }](n.api, namespaces+"/shop/configmaps/shop").Metadata)); event != "ADDED" {
 			t.Errorf("the watch has seen the object as %s", event)
 		}
@@ -178,7 +178,7 @@ func (n *node) verifyContents(namespace string, want map[string]object) {
 func (n *node) compact() {
 	client := n.connect()
 	response, err := client.Get(n.t.Context(), "/")
-	must(n.t, err)
+	harness.Must(n.t, err)
 	_, err = client.Compact(n.t.Context(), response.Header.Revision, clientv3.WithCompactPhysical())
-	must(n.t, err)
+	harness.Must(n.t, err)
 }

@@ -40,8 +40,8 @@ func newNodes(t *testing.T, count int) []*node {
 		if i == 1 {
 			n.kubeadm("certs", "etcd-ca")
 		} else {
-			must(t, os.MkdirAll(n.pki("etcd"), 0o700))
-			harness.Succeeded(t, harness.Run(patience, "", nil, "cp", nodes[0].pki("etcd/ca.crt"), nodes[0].pki("etcd/ca.key"), n.pki("etcd")))
+			harness.Must(t, os.MkdirAll(n.pki("etcd"), 0o700))
+			harness.MustRun(t, "cp", nodes[0].pki("etcd/ca.crt"), nodes[0].pki("etcd/ca.key"), n.pki("etcd"))
 		}
 		for _, certificate := range []string{"etcd-server", "etcd-peer", "etcd-healthcheck-client", "apiserver-etcd-client"} {
 			n.kubeadm("certs", certificate)
@@ -55,7 +55,7 @@ func (n *node) pki(file string) string { return n.local.Replace("/etc/kubernetes
 
 // configure names all that kubeadm would otherwise look up, and adds keys to the ClusterConfiguration.
 func (n *node) configure(keys string) {
-	must(n.t, os.WriteFile(filepath.Join(n.root, "kubeadm.yaml"), fmt.Appendf(nil, `apiVersion: kubeadm.k8s.io/v1beta4
+	harness.Must(n.t, os.WriteFile(filepath.Join(n.root, "kubeadm.yaml"), fmt.Appendf(nil, `apiVersion: kubeadm.k8s.io/v1beta4
 kind: InitConfiguration
 nodeRegistration: {name: %s, criSocket: "unix:///none"}
 localAPIEndpoint: {advertiseAddress: %s}
@@ -87,11 +87,11 @@ type container struct {
 
 func (n *node) manifest() container {
 	text, err := os.ReadFile(n.local.Replace("/etc/kubernetes/manifests/etcd.yaml"))
-	must(n.t, err)
+	harness.Must(n.t, err)
 	var pod struct {
 		Spec struct{ Containers []container }
 	}
-	must(n.t, yaml.Unmarshal(text, &pod))
+	harness.Must(n.t, yaml.Unmarshal(text, &pod))
 	return pod.Spec.Containers[0]
 }
 
@@ -161,9 +161,9 @@ func (n *node) startAPIServer() {
 
 func (n *node) connect() *clientv3.Client {
 	config, err := n.clientFiles().ClientConfig()
-	must(n.t, err)
+	harness.Must(n.t, err)
 	client, err := clientv3.New(clientv3.Config{Endpoints: []string{n.endpoint()}, TLS: config, Logger: zap.NewNop()})
-	must(n.t, err)
+	harness.Must(n.t, err)
 	n.t.Cleanup(func() { client.Close() })
 	return client
 }

@@ -18,20 +18,13 @@ type object = kube.Object
 
 type metadata struct{ Name, UID, ResourceVersion string }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // isolated runs a test of the long tier in a network with the nodes' addresses.
 // prepare runs outside, and returns more variables for the child.
 func isolated(t *testing.T, prepare func() []string, test func()) {
 	harness.LongTier(t)
 	if harness.IsIsolated(t) {
 		// A member checks a peer's address against its certificate, and all of kubeadm's name 127.0.0.1.
-		harness.Succeeded(t, harness.Run(patience, "", nil, "sh", "-ec", "ip link set lo up; ip route add local 10.0.0.0/24 dev lo src 127.0.0.1"))
+		harness.MustRun(t, "sh", "-ec", "ip link set lo up; ip route add local 10.0.0.0/24 dev lo src 127.0.0.1")
 		test()
 		return
 	}
@@ -50,7 +43,7 @@ func kvorumImage() string { return os.Getenv("KVORUM_IMAGE_NAME") }
 func manual(t *testing.T, text string) string {
 	t.Helper()
 	page, err := os.ReadFile(filepath.Join(harness.Root(), "docs", "operating", "kubernetes-store.md"))
-	must(t, err)
+	harness.Must(t, err)
 	var found []string
 	for _, block := range regexp.MustCompile("(?ms)^( *)```\\w+(\n.*?\n) *```").FindAllStringSubmatch(string(page), -1) {
 		if strings.Contains(block[2], text) {

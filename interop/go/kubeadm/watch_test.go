@@ -119,10 +119,10 @@ func (w *watch) verifyResumptions() {
 
 func (n *node) apiMetrics() []byte {
 	page, err := n.api.Open(n.t.Context(), "GET", "/metrics", nil)
-	must(n.t, err)
+	harness.Must(n.t, err)
 	defer page.Close()
 	metrics, err := io.ReadAll(page)
-	must(n.t, err)
+	harness.Must(n.t, err)
 	return metrics
 }
 

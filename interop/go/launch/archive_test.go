@@ -31,15 +31,8 @@ func openDir(t *testing.T) string {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { os.RemoveAll(dir) })
-	must(t, os.Chmod(dir, 0o755))
+	harness.Must(t, os.Chmod(dir, 0o755))
 	return dir
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 // sh runs a script, which must succeed, and returns what it printed.
@@ -56,7 +49,7 @@ func sh(t *testing.T, script string, arguments ...string) string {
 func archive(t *testing.T) string {
 	t.Helper()
 	archives, err := filepath.Glob(filepath.Join(harness.Root(), "dist", "target", "kvorum-*.tar.gz"))
-	must(t, err)
+	harness.Must(t, err)
 	if len(archives) != 1 {
 		t.Skipf("needs the one archive that mvn package leaves in dist/target; there are %d", len(archives))
 	}
@@ -70,7 +63,7 @@ func unpacked(t *testing.T) string {
 	dir := openDir(t)
 	sh(t, `tar -xzf "$1" -C "$2"`, archive(t), dir)
 	homes, err := filepath.Glob(filepath.Join(dir, "*"))
-	must(t, err)
+	harness.Must(t, err)
 	if len(homes) != 1 {
 		t.Fatalf("the archive holds %q instead of one directory", homes)
 	}
@@ -84,7 +77,7 @@ func bare(t *testing.T, program, writable string, env ...string) string {
 	if os.Getuid() != 0 || exec.Command("unshare", "--mount", "true").Run() != nil {
 		t.Skip("needs root and unshare, to take a program's rights away")
 	}
-	must(t, os.Chown(writable, nobody, nobody))
+	harness.Must(t, os.Chown(writable, nobody, nobody))
 	script := fmt.Sprintf(`#!/bin/sh
 exec unshare --mount sh -euc '
   mount --bind "$0" "$0"
@@ -96,7 +89,7 @@ exec unshare --mount sh -euc '
 ' '%s' '%s' "$@"
 `, nobody, strings.Join(env, " "), writable, program)
 	path := filepath.Join(t.TempDir(), "bare")
-	must(t, os.WriteFile(path, []byte(script), 0o755))
+	harness.Must(t, os.WriteFile(path, []byte(script), 0o755))
 	return path
 }
 
@@ -120,12 +113,12 @@ func TestTheArchiveServesOnAMachineThatHasNothingAndCannotBeWrittenTo(t *testing
 
 	process := fmt.Sprintf("/proc/%d/", m.Process().Pid())
 	java, err := os.Readlink(process + "exe")
-	must(t, err)
+	harness.Must(t, err)
 	if !strings.HasPrefix(java, home) {
 		t.Errorf("it runs on %s", java)
 	}
 	maps, err := os.ReadFile(process + "maps")
-	must(t, err)
+	harness.Must(t, err)
 	if !strings.Contains(string(maps), filepath.Join(home, "lib", "etcd.aot")) {
 		t.Error("its start-up cache is not mapped")
 	}
@@ -152,7 +145,7 @@ func TestTheCacheServesEverySurrounding(t *testing.T) {
 	program := filepath.Join(harness.Root(), "dist", "target", "kvorum", "bin", "etcd")
 	usual := harness.Run(patience, "", nil, program, "--help")
 	dir := t.TempDir()
-	must(t, os.WriteFile(filepath.Join(dir, ".hotspotrc"), []byte("-XX:+UseG1GC\n"), 0o644))
+	harness.Must(t, os.WriteFile(filepath.Join(dir, ".hotspotrc"), []byte("-XX:+UseG1GC\n"), 0o644))
 	for _, c := range []string{
 		"TZ=Asia/Tokyo", "LC_ALL=POSIX", "LANG=de_DE.ISO-8859-1", "JAVA_TOOL_OPTIONS=-Dno=matter", "JDK_JAVA_OPTIONS=-Dno=matter",
 		"_JAVA_OPTIONS=-Dno=matter", "CLASSPATH=/nowhere", "JAVA_HOME=/nowhere", "TMPDIR=/nowhere",
@@ -190,10 +183,10 @@ func TestACopyThatLostItsTimesHasThemBackAtTheFirstStart(t *testing.T) {
 		t.Errorf("status %d\n%s", o.Status, o.Stderr)
 	}
 	jars, err := filepath.Glob(filepath.Join(home, "lib", "*.jar"))
-	must(t, err)
+	harness.Must(t, err)
 	for _, jar := range jars {
 		info, err := os.Stat(jar)
-		must(t, err)
+		harness.Must(t, err)
 		if trained := time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC); !info.ModTime().Equal(trained) {
 			t.Errorf("%s is of %v", jar, info.ModTime())
 		}

@@ -17,6 +17,8 @@ import (
 	"path/filepath"
 	"testing"
 	"time"
+
+	"kvorum.dev/interop/harness"
 )
 
 // identity is a key and its certificate, in memory and as PEM files.
@@ -41,7 +43,7 @@ func newKey(t *testing.T, kind string) (key crypto.Signer) {
 	default:
 		t.Fatalf("unknown kind of key: %s", kind)
 	}
-	must(t, err)
+	harness.Must(t, err)
 	return key
 }
 
@@ -65,13 +67,13 @@ func newIdentity(t *testing.T, kind string, issuer *identity, changes ...func(*x
 		change(template)
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, issuer.cert, made.key.Public(), issuer.key)
-	must(t, err)
+	harness.Must(t, err)
 	made.cert, err = x509.ParseCertificate(der)
-	must(t, err)
+	harness.Must(t, err)
 	secret, err := x509.MarshalPKCS8PrivateKey(made.key)
-	must(t, err)
-	must(t, os.WriteFile(made.certFile, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), 0o600))
-	must(t, os.WriteFile(made.keyFile, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret}), 0o600))
+	harness.Must(t, err)
+	harness.Must(t, os.WriteFile(made.certFile, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), 0o600))
+	harness.Must(t, os.WriteFile(made.keyFile, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret}), 0o600))
 	return made
 }
 

@@ -43,7 +43,7 @@ func newCheckout(t *testing.T) checkout {
 	t.Helper()
 	dir := filepath.Join(openDir(t), "a checkout")
 	built, err := filepath.EvalSymlinks(filepath.Join(harness.Root(), "dist", "target", "kvorum"))
-	must(t, err)
+	harness.Must(t, err)
 	sh(t, `
 mkdir -p "$2/core/env/src/main" "$2/tools"
 cd "$1"
@@ -51,7 +51,7 @@ cp -R pom.xml bin "$2"
 find dist -name target -prune -o -type f -print | xargs cp --parents -t "$2"
 cp --parents core/env/pom.xml libraries/pom.xml "$2"
 echo first >"$2/core/env/src/main/Source.java"`, harness.Root(), dir)
-	must(t, os.WriteFile(filepath.Join(dir, "tools", "mvn"), fmt.Appendf(nil, maven, built), 0o755))
+	harness.Must(t, os.WriteFile(filepath.Join(dir, "tools", "mvn"), fmt.Appendf(nil, maven, built), 0o755))
 	return checkout{t, dir, []string{"PATH=" + filepath.Join(dir, "tools") + ":" + os.Getenv("PATH")}}
 }
 
@@ -74,7 +74,7 @@ func (c checkout) path(name string) string { return filepath.Join(c.dir, name) }
 
 func (c checkout) write(name, text string) {
 	c.t.Helper()
-	must(c.t, os.WriteFile(c.path(name), []byte(text), 0o644))
+	harness.Must(c.t, os.WriteFile(c.path(name), []byte(text), 0o644))
 }
 
 // run runs one of the programs, which must succeed.
@@ -97,7 +97,7 @@ func (c checkout) processes() []int {
 	var pids []int
 	for _, word := range strings.Fields(string(text)) {
 		pid, err := strconv.Atoi(word)
-		must(c.t, err)
+		harness.Must(c.t, err)
 		pids = append(pids, pid)
 	}
 	return pids
@@ -145,7 +145,7 @@ func isBuiltOnceAndAfterChanges(t *testing.T, c checkout) {
 
 	c.write(source, "second\n")
 	old := time.Now().Add(-time.Hour)
-	must(t, os.Chtimes(c.path(source), old, old))
+	harness.Must(t, os.Chtimes(c.path(source), old, old))
 	if o := c.run("bin/bolt", "--help"); !strings.Contains(o.Stderr, "the sources have changed since this was built") {
 		t.Errorf("bolt does not say that it is outdated: %s", o.Stderr)
 	}
@@ -155,7 +155,7 @@ func isBuiltOnceAndAfterChanges(t *testing.T, c checkout) {
 	}
 	c.mustHaveBuilt(2, "an edit that kept the time of the file")
 
-	must(t, os.Remove(c.path(source)))
+	harness.Must(t, os.Remove(c.path(source)))
 	c.run("bin/etcd", "--version")
 	c.mustHaveBuilt(3, "a file was removed")
 
@@ -187,7 +187,7 @@ func nothingOutlivesItsStart(t *testing.T, c checkout) {
 		before := len(c.processes())
 		start := harness.Launch(t, []string{c.path("bin/etcd"), "--version"}, append(os.Environ(), c.env...), c.path("log"))
 		await(t, "Maven runs", func() bool { return len(c.processes()) == before+2 })
-		must(t, start.AwaitLog("building 1/2: env", patience))
+		harness.Must(t, start.AwaitLog("building 1/2: env", patience))
 		start.Signal(signal)
 		if !start.AwaitExit(patience) {
 			t.Fatalf("the start goes on after %v", signal)
@@ -205,7 +205,7 @@ func nothingOutlivesItsStart(t *testing.T, c checkout) {
 			return true
 		})
 	}
-	must(t, os.Remove(c.path("hang")))
+	harness.Must(t, os.Remove(c.path("hang")))
 	c.run("bin/etcd", "--version")
 }
 
@@ -216,14 +216,14 @@ func TestAMemberServesOnWhileItsBuildIsReplaced(t *testing.T) {
 	m.Start(t)
 	runsFrom := func() string {
 		java, err := os.Readlink(fmt.Sprintf("/proc/%d/exe", m.Process().Pid()))
-		must(t, err)
+		harness.Must(t, err)
 		return filepath.Dir(filepath.Dir(filepath.Dir(java)))
 	}
 	first := runsFrom()
 
 	c.write("core/env/src/main/Source.java", "second\n")
 	c.run("bin/etcd", "--version")
-	must(t, os.RemoveAll(c.path("dist/target"))) // as mvn clean does
+	harness.Must(t, os.RemoveAll(c.path("dist/target"))) // as mvn clean does
 	if o := c.run("bin/bolt", "--help"); o.Stderr != "" {
 		t.Errorf("bolt says %s", o.Stderr)
 	}
@@ -262,7 +262,7 @@ func TestWithoutMavenTheWrapperBuilds(t *testing.T) {
 		t.Skip("needs root and the directory /usr/share/maven, to hide it")
 	}
 	c := newCheckout(t)
-	must(t, os.Rename(c.path("tools/mvn"), c.path("mvnw")))
+	harness.Must(t, os.Rename(c.path("tools/mvn"), c.path("mvnw")))
 	o := harness.Run(patience, "", nil, "unshare", "--mount", "sh", "-c",
 		`mount -t tmpfs none /usr/share/maven && exec env -i "$1" --version`, "sh", c.path("bin/etcd"))
 	if o.Status != 0 {
@@ -281,7 +281,7 @@ func TestAMachineThatCannotBuildSaysWhatIsMissing(t *testing.T) {
 				t.Skipf("needs root and the directory %s, to hide it", hidden)
 			}
 			c := newCheckout(t)
-			must(t, os.RemoveAll(c.path("tools")))
+			harness.Must(t, os.RemoveAll(c.path("tools")))
 			o := harness.Run(patience, "", nil, "unshare", "--mount", "sh", "-c",
 				`mount -t tmpfs none "$1" && exec env -i "$2"`, "sh", hidden, c.path("bin/etcd"))
 			if o.Status != 1 || !strings.Contains(o.Stderr, text) || strings.Count(o.Stderr, "\n") > 3 {

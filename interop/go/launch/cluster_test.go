@@ -28,7 +28,7 @@ func newPlayground(t *testing.T) playground {
 	home := openDir(t)
 	holder := harness.Launch(t, []string{"unshare", "--net", "sh", "-c", "ip link set lo up && echo ready && exec sleep infinity"},
 		nil, filepath.Join(t.TempDir(), "log"))
-	must(t, holder.AwaitLog("ready", patience))
+	harness.Must(t, holder.AwaitLog("ready", patience))
 	sh(t, `
 mkdir "$2/bin"
 cp "$1/bin/cluster" "$2/bin"
@@ -51,7 +51,7 @@ func (p playground) start() (cluster *harness.Process, endpoints string) {
 		cluster.Signal(syscall.SIGINT)
 		cluster.AwaitExit(patience)
 	})
-	must(p.t, cluster.AwaitLog("leads, as process", patience))
+	harness.Must(p.t, cluster.AwaitLog("leads, as process", patience))
 	return cluster, p.find(cluster, `ETCDCTL_ENDPOINTS=(.*)`)
 }
 
@@ -99,9 +99,9 @@ func TestAClusterToPlayWith(t *testing.T) {
 	}
 
 	leader, err := strconv.Atoi(p.find(cluster, `leads, as process (\d+)`))
-	must(t, err)
-	must(t, syscall.Kill(leader, syscall.SIGKILL))
-	must(t, cluster.AwaitLog("is back as process", patience))
+	harness.Must(t, err)
+	harness.Must(t, syscall.Kill(leader, syscall.SIGKILL))
+	harness.Must(t, cluster.AwaitLog("is back as process", patience))
 	await(t, "somebody else leads", func() bool {
 		return p.find(cluster, `leads, as process (\d+)`) != strconv.Itoa(leader)
 	})
@@ -124,7 +124,7 @@ func TestAClusterToPlayWith(t *testing.T) {
 func TestAClusterSaysWhyItCannotStart(t *testing.T) {
 	p := newPlayground(t)
 	file := filepath.Join(p.home, "file")
-	must(t, os.WriteFile(file, nil, 0o644))
+	harness.Must(t, os.WriteFile(file, nil, 0o644))
 	for _, c := range []struct{ words, text string }{
 		{"start", "not understood: start"},
 		{"--data-dir", "--data-dir takes a directory"},
@@ -153,7 +153,7 @@ func TestAClusterGoesOnWithoutARemovedMember(t *testing.T) {
 		}
 		return nil
 	})
-	must(t, cluster.AwaitLog("m3 was removed from the cluster", patience))
+	harness.Must(t, cluster.AwaitLog("m3 was removed from the cluster", patience))
 	p.mustEnd(cluster)
 
 	cluster, again := p.start()

@@ -56,9 +56,9 @@ func unpackImage(t *testing.T, image string) string {
 func (p pod) configuration(t *testing.T, bundle string) []byte {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(bundle, "config.json"))
-	must(t, err)
+	harness.Must(t, err)
 	var spec object
-	must(t, json.Unmarshal(text, &spec))
+	harness.Must(t, json.Unmarshal(text, &spec))
 	spec["root"] = object{"path": filepath.Join(bundle, "rootfs"), "readonly": true}
 	spec["linux"].(object)["resources"] = object{"memory": object{"limit": p.memoryBytes}}
 	process := spec["process"].(object)
@@ -71,14 +71,14 @@ func (p pod) configuration(t *testing.T, bundle string) []byte {
 		spec["mounts"] = append(spec["mounts"].([]any), object{"destination": inside, "source": outside, "options": []string{"bind"}})
 	}
 	text, err = json.Marshal(spec)
-	must(t, err)
+	harness.Must(t, err)
 	return text
 }
 
 func (p pod) run(t *testing.T, bundle string) container {
 	t.Helper()
 	c := container{id: fmt.Sprintf("kvorum-%x", rand.Uint64()), bundle: t.TempDir()}
-	must(t, os.WriteFile(c.path("config.json"), p.configuration(t, bundle), 0o644))
+	harness.Must(t, os.WriteFile(c.path("config.json"), p.configuration(t, bundle), 0o644))
 	c.Process = harness.Launch(t, c.runc("run", "--bundle", c.bundle, "--pid-file", c.path("pid"), c.id), nil, c.path("log"))
 	t.Cleanup(func() {
 		harness.Run(patience, "", nil, c.runc("delete", "--force", c.id)...)

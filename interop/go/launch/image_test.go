@@ -75,11 +75,11 @@ func TestTheImageRunsThePodOfKubeadm(t *testing.T) {
 	for volume, member := range map[string]string{"/var/lib/etcd": "default.etcd/member", "/default.etcd": "member"} {
 		t.Run("without --data-dir, the data is on a volume at "+volume, func(t *testing.T) {
 			data := t.TempDir()
-			must(t, os.Chown(data, nobody, nobody))
+			harness.Must(t, os.Chown(data, nobody, nobody))
 			c := pod{[]string{"etcd"}, nobody, map[string]string{volume: data}, 512 << 20}.run(t, bundle)
 			c.awaitProbe(t, "http://127.0.0.1:2379/readyz")
 			_, err := os.Stat(filepath.Join(data, member, "wal"))
-			must(t, err)
+			harness.Must(t, err)
 			if path := c.exec(t, "etcdctl", "lock", "job", "--", "sh", "-c", "echo $PATH $LC_ALL"); path != "/usr/local/bin:/bin\n" {
 				t.Errorf("the environment of a command under a lock has %q", path)
 			}

@@ -34,7 +34,7 @@ func (l pageLine) isCommand() bool { return l.text != "" && !strings.HasPrefix(l
 func pageLines(t *testing.T, name string) (lines []pageLine) {
 	t.Helper()
 	page, err := os.ReadFile(filepath.Join(harness.Root(), name))
-	must(t, err)
+	harness.Must(t, err)
 	inBlock, forShell, continued, command := false, false, false, -1
 	for _, text := range strings.Split(string(page), "\n") {
 		if strings.HasPrefix(strings.TrimSpace(text), "```") {
@@ -125,16 +125,16 @@ func (term terminal) paste(t *testing.T, lines []pageLine) transcript {
 	for _, line := range lines {
 		text.WriteString(line.text + "\n")
 	}
-	must(t, os.WriteFile(filepath.Join(work, "pasted"), []byte(text.String()), 0o644))
+	harness.Must(t, os.WriteFile(filepath.Join(work, "pasted"), []byte(text.String()), 0o644))
 	timeout, maven := pasteTimeout, "cat >/dev/null" // like any program, Maven may read its standard input
 	if term.realMaven {
 		program, err := exec.LookPath("mvn")
-		must(t, err)
+		harness.Must(t, err)
 		timeout, maven = pasteWithMavenTimeout, fmt.Sprintf(`exec '%s' --offline "$@"`, program)
 	}
 	calls := filepath.Join(work, "maven-calls")
-	must(t, os.WriteFile(calls, nil, 0o644))
-	must(t, os.WriteFile(filepath.Join(work, "mvn"), fmt.Appendf(nil, "#!/bin/sh\necho \"$*\" >>'%s'\n%s\n", calls, maven), 0o755))
+	harness.Must(t, os.WriteFile(calls, nil, 0o644))
+	harness.Must(t, os.WriteFile(filepath.Join(work, "mvn"), fmt.Appendf(nil, "#!/bin/sh\necho \"$*\" >>'%s'\n%s\n", calls, maven), 0o755))
 
 	o := harness.Run(timeout, "", nil, "unshare", "--net", "--pid", "--fork", "--mount-proc", "--kill-child",
 		"bash", "-c", fmt.Sprintf(pasteScript, term.before, term.after), "paste", term.dir, work)
@@ -147,7 +147,7 @@ func (term terminal) paste(t *testing.T, lines []pageLine) transcript {
 		t.Fatalf("the shell ran %d of %d lines; did a command read the others?\n%s", len(results), len(lines), output)
 	}
 	recorded, err := os.ReadFile(calls)
-	must(t, err)
+	harness.Must(t, err)
 	return transcript{results, strings.Split(string(recorded), "\n"), o.Stdout}
 }
 
@@ -201,7 +201,7 @@ func builtCheckout(t *testing.T) string {
 func freshClone(t *testing.T) string {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "clone") // a short path, since the tests create Unix sockets below it
-	must(t, err)
+	harness.Must(t, err)
 	t.Cleanup(func() { os.RemoveAll(dir) })
 	sh(t, `
 cd "$1"

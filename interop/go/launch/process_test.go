@@ -99,12 +99,12 @@ func mustDieOf(t *testing.T, command *exec.Cmd, signal syscall.Signal) {
 func TestABrokenPipeKillsATool(t *testing.T) {
 	for _, tool := range append(harness.Both("etcdctl"), harness.Both("etcdutl")...) {
 		reader, writer, err := os.Pipe()
-		must(t, err)
-		must(t, reader.Close())
+		harness.Must(t, err)
+		harness.Must(t, reader.Close())
 		command := exec.Command(tool, "version")
 		command.Stdout = writer
-		must(t, command.Start())
-		must(t, writer.Close())
+		harness.Must(t, command.Start())
+		harness.Must(t, writer.Close())
 		mustDieOf(t, command, syscall.SIGPIPE)
 	}
 }
@@ -115,17 +115,17 @@ func TestSignalsKillATool(t *testing.T) {
 		for _, signal := range []syscall.Signal{syscall.SIGHUP, syscall.SIGINT} {
 			// The tool blocks: etcdctl on its stdin after it has read a byte, etcdutl on its full stdout.
 			in, input, err := os.Pipe()
-			must(t, err)
+			harness.Must(t, err)
 			output, out := smallPipe(t, 0)
 			_, err = input.WriteString("v")
-			must(t, err)
+			harness.Must(t, err)
 			_, err = out.Write(make([]byte, os.Getpagesize()))
-			must(t, err)
+			harness.Must(t, err)
 			command := exec.Command(harness.SubjectTool(name), words...)
 			command.Stdin, command.Stdout = in, out
-			must(t, command.Start())
+			harness.Must(t, command.Start())
 			await(t, name+" blocks", func() bool { return unread(t, in) == 0 || writesToPipe(command.Process.Pid) })
-			must(t, command.Process.Signal(signal))
+			harness.Must(t, command.Process.Signal(signal))
 			mustDieOf(t, command, signal)
 			for _, file := range []*os.File{in, input, output, out} {
 				file.Close()
@@ -138,7 +138,7 @@ func TestSignalsKillATool(t *testing.T) {
 func smallPipe(t *testing.T, flags int) (reader, writer *os.File) {
 	t.Helper()
 	var fds [2]int
-	must(t, syscall.Pipe2(fds[:], syscall.O_CLOEXEC))
+	harness.Must(t, syscall.Pipe2(fds[:], syscall.O_CLOEXEC))
 	reader, writer = os.NewFile(uintptr(fds[0]), "reader"), os.NewFile(uintptr(fds[1]), "writer")
 	for command, value := range map[int]int{syscall.F_SETPIPE_SZ: os.Getpagesize(), syscall.F_SETFL: flags} {
 		if _, _, errno := syscall.Syscall(syscall.SYS_FCNTL, uintptr(fds[1]), uintptr(command), uintptr(value)); errno != 0 {
@@ -178,10 +178,10 @@ func TestOutputToANonBlockingPipeIsComplete(t *testing.T) {
 	command := exec.Command(harness.SubjectTool("etcdctl"), "--endpoints", server.Endpoint(), "--command-timeout=30s", "get", "k")
 	var stderr bytes.Buffer
 	command.Stdout, command.Stderr = writer, &stderr
-	must(t, command.Start())
-	must(t, writer.Close())
+	harness.Must(t, command.Start())
+	harness.Must(t, writer.Close())
 	got, err := io.ReadAll(reader)
-	must(t, err)
+	harness.Must(t, err)
 	if err := command.Wait(); err != nil || string(got) != "k\n"+value+"\n" {
 		t.Errorf("%v, with %d bytes\n%s", err, len(got), &stderr)
 	}

@@ -19,7 +19,7 @@ func TestTheServerHasEtcdsNameAndUsesItsCache(t *testing.T) {
 	m := harness.StartSubject(t)
 	for file, want := range map[string]string{"comm": "etcd\n", "cmdline": "etcd\x00"} {
 		got, err := os.ReadFile(filepath.Join("/proc", pidOf(m), file))
-		must(t, err)
+		harness.Must(t, err)
 		if !strings.HasPrefix(string(got), want) {
 			t.Errorf("%s is %.80q", file, got)
 		}
@@ -32,7 +32,7 @@ func TestTheServerHasEtcdsNameAndUsesItsCache(t *testing.T) {
 func TestAServerWithoutItsCacheSaysSo(t *testing.T) {
 	m := harness.NewMember(t, "ours", harness.Subject())
 	m.Env = append(os.Environ(), "KVORUM_JAVA_OPTS=-XX:-UseCompactObjectHeaders")
-	must(t, m.Launch(t).AwaitLog(cacheWarning, patience))
+	harness.Must(t, m.Launch(t).AwaitLog(cacheWarning, patience))
 }
 
 // Machine code in a cache is for the processor of the build machine. The JVM maps it as the region "Code".

@@ -26,8 +26,8 @@ sed 's,Arch: .*,Arch: plan9/mips,' "$1/lib/version" >lib/version`, built(), home
 func mockJava(t *testing.T, version string) string {
 	t.Helper()
 	home := openDir(t)
-	must(t, os.Mkdir(filepath.Join(home, "bin"), 0o755))
-	must(t, os.WriteFile(filepath.Join(home, "bin", "java"), []byte(`#!/bin/sh
+	harness.Must(t, os.Mkdir(filepath.Join(home, "bin"), 0o755))
+	harness.Must(t, os.WriteFile(filepath.Join(home, "bin", "java"), []byte(`#!/bin/sh
 case $* in
   *' -version') echo 'openjdk version "`+version+`" 2025-09-16' >&2 ;;
   *) echo "$0 $* LC_ALL=${LC_ALL:-}" ;;

@@ -26,13 +26,13 @@ func boot(t *testing.T) machine {
 		t.Skip("needs cgroup v2")
 	}
 	cgroup, err := os.MkdirTemp(parent, "kvorum-test-")
-	must(t, err)
+	harness.Must(t, err)
 	command := exec.Command("sh", "-ec", `echo $$ >"$0/cgroup.procs"
 exec unshare --pid --fork --kill-child --mount --cgroup --net --uts --ipc "$@"`,
 		cgroup, filepath.Join("testdata", "boot-systemd"), built(), t.TempDir())
 	command.Stderr = os.Stderr
 	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	must(t, command.Start())
+	harness.Must(t, command.Start())
 	t.Cleanup(func() {
 		_ = command.Process.Kill()
 		_ = command.Wait()

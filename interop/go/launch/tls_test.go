@@ -42,7 +42,7 @@ func startTLSProxy(t *testing.T, m *harness.Member, ca, server *identity, change
 		change(config)
 	}
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
+	harness.Must(t, err)
 	t.Cleanup(func() { listener.Close() })
 	proxy.address = listener.Addr().String()
 	go func() {
@@ -183,7 +183,7 @@ func TestACallOverTLSFindsItsClassesInTheStartUpCache(t *testing.T) {
 			t.Fatalf("%s: %+v", kind, o)
 		}
 		loaded, err := os.ReadFile(log)
-		must(t, err)
+		harness.Must(t, err)
 		var missing []string
 		for line := range strings.Lines(string(loaded)) {
 			if !strings.Contains(line, "source: shared objects file") {

@@ -79,7 +79,7 @@ func groupVolume(t *testing.T) (volume string, as func(user int, program string)
 	applyFsGroup(t, volume)
 	return volume, func(user int, program string) string {
 		path := filepath.Join(t.TempDir(), program)
-		must(t, os.WriteFile(path, fmt.Appendf(nil, `#!/bin/sh
+		harness.Must(t, os.WriteFile(path, fmt.Appendf(nil, `#!/bin/sh
 cd / && umask 022 && exec setpriv --reuid=%d --regid=%[1]d --groups=%d '%s/%s' "$@"
 `, user, sharedGroup, bin, program), 0o755))
 		return path
@@ -122,7 +122,7 @@ func TestALogWithRotationGetsItsDirectoryOnAnEmptyVolume(t *testing.T) {
 	log := t.TempDir() + "/logs/etcd/etcd.log"
 	harness.StartSubject(t, "--enable-log-rotation", "--log-outputs=stderr,"+log)
 	_, err := os.Stat(log)
-	must(t, err)
+	harness.Must(t, err)
 }
 
 func TestAnotherUserOfTheGroupRotatesTheLog(t *testing.T) {

@@ -51,7 +51,7 @@ func TestAlertsFollowAClusterIntoTrouble(t *testing.T) {
 func mustHaveAllThatAlertsRead(t *testing.T, p prometheus) {
 	t.Helper()
 	rules, err := os.ReadFile(shipped("alerts.yml"))
-	must(t, err)
+	harness.Must(t, err)
 	for _, name := range metricName.FindAllString(string(rules), -1) {
 		if !harness.SubjectIsReal() || !strings.HasPrefix(name, "kvorum_") {
 			p.await(t, name)

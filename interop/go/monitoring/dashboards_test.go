@@ -50,11 +50,11 @@ func slowest(histogram string) string {
 func queriesOfOurs(t *testing.T) (queries []string) {
 	t.Helper()
 	text, err := os.ReadFile(shipped("dashboard.json"))
-	must(t, err)
+	harness.Must(t, err)
 	var dashboard struct {
 		Panels []struct{ Targets []struct{ Expr string } }
 	}
-	must(t, json.Unmarshal(text, &dashboard))
+	harness.Must(t, json.Unmarshal(text, &dashboard))
 	for _, panel := range dashboard.Panels {
 		for _, target := range panel.Targets {
 			queries = append(queries, variables.Replace(target.Expr))

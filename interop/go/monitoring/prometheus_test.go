@@ -29,13 +29,6 @@ scrape_configs:
 // prometheus is the address of one that runs.
 type prometheus string
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // shipped is the path of a file that the archive has in share.
 func shipped(name string) string { return filepath.Join(harness.Root(), "dist", "share", name) }
 
@@ -46,7 +39,7 @@ func startMembers(t *testing.T) []*harness.Member {
 		return harness.StartSubjects(t, 3)
 	}
 	quotas := filepath.Join(t.TempDir(), "quotas.yaml")
-	must(t, os.WriteFile(quotas, []byte("quotas: [{prefix: /limited/, keys: 10, bytes: 1Mi}]"), 0o644))
+	harness.Must(t, os.WriteFile(quotas, []byte("quotas: [{prefix: /limited/, keys: 10, bytes: 1Mi}]"), 0o644))
 	return harness.StartSubjects(t, 3, "--backup-url=file://"+t.TempDir(), "--quota-file="+quotas)
 }
 
@@ -55,7 +48,7 @@ func scrape(t *testing.T, members []*harness.Member) prometheus {
 	t.Helper()
 	dir, address := t.TempDir(), harness.ReserveAddress(t)
 	file := filepath.Join(dir, "prometheus.yml")
-	must(t, os.WriteFile(file, fmt.Appendf(nil, configuration, shipped("alerts.yml"), harness.Endpoints(members)), 0o644))
+	harness.Must(t, os.WriteFile(file, fmt.Appendf(nil, configuration, shipped("alerts.yml"), harness.Endpoints(members)), 0o644))
 	process := harness.Launch(t, []string{
 		"prometheus", "--config.file=" + file, "--storage.tsdb.path=" + filepath.Join(dir, "data"), "--web.listen-address=" + address,
 	}, nil, filepath.Join(dir, "log"))

@@ -49,13 +49,6 @@ type node struct {
 	process *harness.Process
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // postgres is the path of a program of PostgreSQL, which Debian keeps off the PATH.
 func postgres(program string) string {
 	servers, _ := filepath.Glob("/usr/lib/postgresql/*/bin/postgres")
@@ -70,12 +63,12 @@ func postgres(program string) string {
 func launch(t *testing.T, name string, members []*harness.Member) *node {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "kvorum-patroni-")
-	must(t, err)
+	harness.Must(t, err)
 	t.Cleanup(func() { harness.Await(t, "the end of "+name, func() error { return os.RemoveAll(dir) }) })
-	must(t, os.Chown(dir, nobody, nobody))
+	harness.Must(t, os.Chown(dir, nobody, nobody))
 	n := &node{name: name, file: filepath.Join(dir, "patroni.yml"), port: harness.ReservePort(t)}
 	text := fmt.Appendf(nil, configuration, name, harness.Endpoints(members), harness.ReservePort(t), n.port, postgres(""), dir)
-	must(t, os.WriteFile(n.file, text, 0o644))
+	harness.Must(t, os.WriteFile(n.file, text, 0o644))
 	n.process = harness.Launch(t, []string{
 		"unshare", "--pid", "--ipc", "--mount-proc", "--kill-child", "--wd=" + dir,
 		"setpriv", fmt.Sprint("--reuid=", nobody), fmt.Sprint("--regid=", nobody), "--clear-groups", "--pdeathsig=keep",

@@ -24,11 +24,11 @@ func unpack(t *testing.T, suffix, into string) string {
 		t.Fatalf("several versions: %v", archives)
 	}
 	into = filepath.Join(into, "with space")
-	must(t, os.MkdirAll(into, 0o755))
+	harness.Must(t, os.MkdirAll(into, 0o755))
 	if strings.HasSuffix(suffix, ".zip") {
-		mustRun(t, "unzip", "-q", archives[0], "-d", into)
+		harness.MustRun(t, "unzip", "-q", archives[0], "-d", into)
 	} else {
-		mustRun(t, "tar", "-xzf", archives[0], "-C", into)
+		harness.MustRun(t, "tar", "-xzf", archives[0], "-C", into)
 	}
 	name := strings.TrimSuffix(strings.TrimSuffix(filepath.Base(archives[0]), ".zip"), ".tar.gz")
 	return filepath.Join(into, name)
@@ -59,9 +59,9 @@ func TestTheArchiveForArm64UnderQemu(t *testing.T) {
 	}
 	launchers, _ := filepath.Glob(filepath.Join(home, "runtime", "libexec", "*"))
 	for _, launcher := range append(launchers, filepath.Join(home, "runtime", "bin", "java")) {
-		must(t, os.Rename(launcher, launcher+".arm64"))
+		harness.Must(t, os.Rename(launcher, launcher+".arm64"))
 		script := fmt.Appendf(nil, "#!/bin/sh\nexec qemu-aarch64 -L '%s' '%s.arm64' \"$@\"\n", system, launcher)
-		must(t, os.WriteFile(launcher, script, 0o755))
+		harness.Must(t, os.WriteFile(launcher, script, 0o755))
 	}
 	i := onUnix(t, home)
 	i.mustPrint("linux/arm64", "etcd", "--version")
@@ -82,12 +82,12 @@ func TestThePortableArchiveWithBusyBox(t *testing.T) {
 
 func TestThePortableArchiveWithoutEnvLinux(t *testing.T) {
 	home := unpack(t, "portable.zip", t.TempDir())
-	mustRun(t, "zip", "-qd", filepath.Join(home, "lib", "kvorum.jar"), "dev/kvorum/env/linux/*")
+	harness.MustRun(t, "zip", "-qd", filepath.Join(home, "lib", "kvorum.jar"), "dev/kvorum/env/linux/*")
 	i := onUnix(t, home, "PATH="+jdk()+"/bin:/usr/bin:/bin")
 	i.check(forDevelopment)
 	i.etcdctl(i.members[0], "locked/", "lock", "locked", "--", "sh", "-c", "echo $ETCD_LOCK_KEY")
 	here, err := os.Getwd()
-	must(t, err)
+	harness.Must(t, err)
 	i.checkFilesInUse("file://" + here + "/backup")
 }
 
@@ -99,8 +99,8 @@ func TestThePortableArchiveUnderWine(t *testing.T) {
 	prefix := t.TempDir()
 	drive := filepath.Join(prefix, "drive_c")
 	home := unpack(t, "portable.zip", drive)
-	system := strings.TrimSpace(mustRun(t, filepath.Join(harness.Root(), "interop", "build-wine")))
-	must(t, os.Symlink(filepath.Join(system, "jdk"), filepath.Join(drive, "Java (25)")))
+	system := strings.TrimSpace(harness.MustRun(t, filepath.Join(harness.Root(), "interop", "build-wine")))
+	harness.Must(t, os.Symlink(filepath.Join(system, "jdk"), filepath.Join(drive, "Java (25)")))
 	wine := func(program string, words ...string) []string {
 		return append([]string{
 			"unshare", "--mount", "sh", "-c", `mount --bind "$0/usr" /usr && exec env -i "$@"`, system,
@@ -111,10 +111,10 @@ func TestThePortableArchiveUnderWine(t *testing.T) {
 	}
 	killAll := func() { // those of this prefix
 		harness.Run(patience, "", nil, wine("wineserver", "-k")...)
-		mustRun(t, wine("wineserver", "-w")...)
+		harness.MustRun(t, wine("wineserver", "-w")...)
 	}
 	t.Cleanup(killAll)
-	must(t, os.Mkdir(filepath.Join(drive, "work"), 0o755))
+	harness.Must(t, os.Mkdir(filepath.Join(drive, "work"), 0o755))
 	t.Chdir(filepath.Join(drive, "work"))
 	i := &installation{t: t, killAll: killAll, command: func(program string) []string {
 		return wine("wine64", "cmd", "/c", program+".cmd")

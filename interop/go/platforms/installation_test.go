@@ -39,25 +39,9 @@ type member struct {
 func (m *member) clientURL() string { return fmt.Sprintf("http://127.0.0.1:%d", m.clientPort) }
 func (m *member) peerURL() string   { return fmt.Sprintf("http://127.0.0.1:%d", m.peerPort) }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-func mustRun(t *testing.T, words ...string) string {
-	t.Helper()
-	o := harness.Run(patience, "", nil, words...)
-	if o.Status != 0 {
-		t.Fatalf("%v: status %d\n%s%s", words, o.Status, o.Stdout, o.Stderr)
-	}
-	return o.Stdout
-}
-
 func (i *installation) mustPrint(text, program string, words ...string) {
 	i.t.Helper()
-	if out := mustRun(i.t, append(i.command(program), words...)...); !strings.Contains(out, text) {
+	if out := harness.MustRun(i.t, append(i.command(program), words...)...); !strings.Contains(out, text) {
 		i.t.Fatalf("%s %v prints %q, without %q", program, words, out, text)
 	}
 }

@@ -41,9 +41,9 @@ func startBoth(t *testing.T, kind layout, flags ...string) (real, ours server) {
 		s.httpAddress = s.Endpoint()
 		if kind.secure {
 			files, err := certs.Write(t.TempDir())
-			must(t, err)
+			harness.Must(t, err)
 			s.config, err = files.ClientConfig()
-			must(t, err)
+			harness.Must(t, err)
 			s.scheme, s.Flags = "https", []string{"--cert-file=" + files.Cert, "--key-file=" + files.Key}
 		}
 		if kind.split {
@@ -58,13 +58,6 @@ func startBoth(t *testing.T, kind layout, flags ...string) (real, ours server) {
 	return real, ours
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // connection is a client that writes HTTP/2 frame by frame. An error of a write shows in the next read.
 type connection struct {
 	*http2.Framer
@@ -77,7 +70,7 @@ type connection struct {
 func (s server) connect(t *testing.T, address string) *connection {
 	t.Helper()
 	socket, err := net.Dial("tcp", address)
-	must(t, err)
+	harness.Must(t, err)
 	t.Cleanup(func() { socket.Close() })
 	if s.config != nil {
 		config := s.config.Clone()
@@ -86,12 +79,12 @@ func (s server) connect(t *testing.T, address string) *connection {
 	}
 	_ = socket.SetDeadline(time.Now().Add(patience))
 	_, err = socket.Write([]byte(http2.ClientPreface))
-	must(t, err)
+	harness.Must(t, err)
 	c := &connection{http2.NewFramer(socket, socket), socket, s.scheme, 1}
-	must(t, c.WriteSettings())
+	harness.Must(t, c.WriteSettings())
 	_, err = c.ReadFrame()
-	must(t, err)
-	must(t, c.WriteSettingsAck())
+	harness.Must(t, err)
+	harness.Must(t, c.WriteSettingsAck())
 	return c
 }
 

@@ -35,7 +35,7 @@ func (s server) dial(t *testing.T) *grpc.ClientConn {
 	}
 	conn, err := grpc.NewClient("passthrough:///"+s.Endpoint(), grpc.WithTransportCredentials(transport),
 		grpc.WithStaticStreamWindowSize(1<<20), grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(math.MaxInt32)))
-	must(t, err)
+	harness.Must(t, err)
 	t.Cleanup(func() { conn.Close() })
 	return conn
 }
@@ -54,31 +54,31 @@ func beginCalls(t *testing.T, s server) map[string]func() error {
 	conn := s.dial(t)
 	for i := range values {
 		_, err := pb.NewKVClient(conn).Put(t.Context(), &pb.PutRequest{Key: []byte{'v', byte(i)}, Value: make([]byte, 1e6)})
-		must(t, err)
+		harness.Must(t, err)
 	}
 	snapshot, err := pb.NewMaintenanceClient(conn).Snapshot(t.Context(), &pb.SnapshotRequest{})
-	must(t, err)
+	harness.Must(t, err)
 	_, err = snapshot.Recv()
-	must(t, err)
+	harness.Must(t, err)
 
 	large, err := conn.NewStream(t.Context(), &grpc.StreamDesc{}, pb.KV_Range_FullMethodName)
-	must(t, err)
-	must(t, large.SendMsg(&pb.RangeRequest{Key: []byte("v"), RangeEnd: []byte("w")}))
+	harness.Must(t, err)
+	harness.Must(t, large.SendMsg(&pb.RangeRequest{Key: []byte("v"), RangeEnd: []byte("w")}))
 	_, err = large.Header()
-	must(t, err)
+	harness.Must(t, err)
 
 	body, rest := io.Pipe()
 	posted := make(chan error, 1)
 	go func() { _, err := s.post("/v3/kv/put", body); posted <- err }()
 	_, err = io.WriteString(rest, `{"key":`)
-	must(t, err)
+	harness.Must(t, err)
 
 	largeJSON, err := s.post("/v3/kv/range", strings.NewReader(`{"key":"dg==","range_end":"dw=="}`))
-	must(t, err)
+	harness.Must(t, err)
 
 	slow := s.connect(t, s.Endpoint())
 	put := slow.openCall("KV/Put")
-	must(t, slow.put()) // so the server has seen the earlier call, too
+	harness.Must(t, slow.put()) // so the server has seen the earlier call, too
 
 	return map[string]func() error{
 		"put": func() error {
@@ -150,7 +150,7 @@ func TestRunningCallsFinishAtAStopInACluster(t *testing.T) {
 		t.Run(role, func(t *testing.T) {
 			for _, m := range harness.StartSubjects(t, 3, longTimeout) {
 				status, err := pb.NewMaintenanceClient(m.Dial(t)).Status(t.Context(), &pb.StatusRequest{})
-				must(t, err)
+				harness.Must(t, err)
 				if (status.Leader == status.Header.MemberId) == (role == "leader") {
 					stopDuringCalls(t, server{Member: m, scheme: "http", httpAddress: m.Endpoint()})
 					return
@@ -167,7 +167,7 @@ func TestACallThatNeverEndsGetsTheRequestTimeout(t *testing.T) {
 	for _, s := range []server{real, ours} {
 		c := s.connect(t, s.Endpoint())
 		c.openCall("KV/Put")
-		must(t, c.put())
+		harness.Must(t, c.put())
 		took := s.Terminate(t)
 		t.Logf("%s stopped in %v", s.Name, took)
 		if took < requestTimeout || took > 2*requestTimeout {
@@ -187,9 +187,9 @@ func TestWatchesAndRenewalsDelayAStopLessThanEtcds(t *testing.T) {
 				c := s.connect(t, s.Endpoint()) // it does not read during the stop
 				c.openCall("Watch/Watch")
 				c.openCall("Lease/LeaseKeepAlive")
-				must(t, c.put())
+				harness.Must(t, c.put())
 				_, err := s.post("/v3/watch", strings.NewReader(`{"create_request":{"key":"dw=="}}`))
-				must(t, err)
+				harness.Must(t, err)
 				took[i] = s.Terminate(t)
 			}
 			t.Logf("etcd stopped in %v, ours in %v", took[0], took[1])

@@ -26,9 +26,7 @@ func sides(t *testing.T) []side {
 	m := harness.StartReference(t)
 	run := func(words ...string) {
 		t.Helper()
-		if o := harness.Run(patience, "", nil, harness.Etcdctl(m.Endpoint(), words...)...); o.Status != 0 {
-			t.Fatalf("%v: %s", words, o.Stderr)
-		}
+		harness.MustRun(t, harness.Etcdctl(m.Endpoint(), words...)...)
 	}
 	for i := range 30 {
 		run("put", fmt.Sprintf("key%d", i%20), strings.Repeat("v", i*i))
