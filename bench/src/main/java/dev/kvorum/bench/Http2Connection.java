@@ -118,14 +118,6 @@ final class Http2Connection {
     }
   }
 
-  /// Ends a call from our side without waiting for the server; [GrpcStream#onEnd] is not called.
-  void cancel(GrpcStream stream) {
-    if (streams.remove(stream.id) != null) {
-      frame(4, RST_STREAM, 0, stream.id);
-      putInt(8);
-    }
-  }
-
   /// Writes what was put together since the last time, as far as the socket takes it.
   void flush() throws IOException {
     if (outFrom < outTo || !wire.isFlushed()) {

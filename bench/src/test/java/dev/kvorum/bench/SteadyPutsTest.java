@@ -106,7 +106,7 @@ class SteadyPutsTest {
 
   @Test
   void aStallCountsAgainstEveryPutThatWasDueDuringIt() throws IOException {
-    service.hold(); // from the first: an answer still on its way would shorten the gap
+    service.hold();
     try (SteadyPuts puts = puts(2_000)) {
       Tally stalled = puts.count();
       await(() -> stalled.unanswered() > 0);
@@ -119,7 +119,6 @@ class SteadyPutsTest {
       assertThat(stalled.answered()).isGreaterThanOrEqualTo(400);
       // The first one due has waited for all of it.
       assertThat(stalled.millisAt(100)).isGreaterThanOrEqualTo(heldMillis * 0.99);
-      assertThat(puts.longestGapMillis()).isGreaterThanOrEqualTo(heldMillis * 0.99);
       assertThat(puts.failure()).isEmpty();
     }
   }

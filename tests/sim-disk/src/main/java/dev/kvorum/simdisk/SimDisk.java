@@ -138,11 +138,6 @@ public final class SimDisk implements Disk {
     recording = new Recording(root, operations);
   }
 
-  /// Forgets what was recorded.
-  public void stopRecording() {
-    recording = null;
-  }
-
   /// Another disk, as this one would be had power been lost before operation number `operation` (up to, and including,
   /// [#operations]) and come back. It starts at operation 0, whole, without faults, and does not record.
   ///
