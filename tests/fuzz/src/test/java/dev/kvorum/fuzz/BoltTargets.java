@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Callable;
 
 /// bolt's readers: opening, cursors, checker, snapshot, copy, and commits on top of what was read.
 final class BoltTargets {
@@ -46,9 +47,13 @@ final class BoltTargets {
     private final List<byte[]> files;
 
     Edited() {
+      this(BoltFiles::all);
+    }
+
+    Edited(Callable<List<byte[]>> valid) {
       try {
-        files = BoltFiles.all();
-      } catch (IOException e) {
+        files = valid.call();
+      } catch (Exception e) {
         throw new IllegalStateException(e);
       }
     }

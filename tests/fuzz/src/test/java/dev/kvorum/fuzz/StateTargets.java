@@ -103,38 +103,15 @@ final class StateTargets {
   }
 
   /// A state's file and a script of edits to it, as in [BoltEdits].
-  static final class Pages implements Target {
-    private final List<byte[]> files;
-
+  static final class Pages extends BoltTargets.Edited {
     Pages() {
-      try {
-        files = List.of(db(3), db(9), db(proposals().size()));
-      } catch (IOException e) {
-        throw new IllegalStateException(e);
-      }
-    }
-
-    @Override
-    public int inputBytesMax() {
-      return 256;
-    }
-
-    @Override
-    public List<byte[]> seeds() {
-      List<byte[]> seeds = new ArrayList<>();
-      for (int i = 0; i < files.size(); i++) {
-        seeds.add(new byte[] {(byte) i});
-        for (int operation = 0; operation < 10; operation++) {
-          seeds.add(new byte[] {(byte) i, (byte) operation, 3, 1, 2, 3, 4, 5});
-        }
-      }
-      return seeds;
+      super(() -> List.of(db(3), db(9), db(proposals().size())));
     }
 
     @Override
     public void run(byte[] input) throws IOException {
       MemoryDisk disk = FuzzDisk.create();
-      FuzzDisk.write(disk, BoltFiles.PATH, BoltEdits.apply(new Input(input), files));
+      FuzzDisk.write(disk, BoltFiles.PATH, file(input));
       StateExercise.of(disk, proposals());
     }
   }
