@@ -40,6 +40,7 @@ func tryStart(t *testing.T, m *harness.Member) refusal {
 }
 
 func TestBadCommandLinesAreRefusedLikeEtcdDoes(t *testing.T) {
+	harness.LongTier(t)
 	for _, c := range []struct {
 		name  string
 		flags []string

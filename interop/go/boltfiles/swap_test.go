@@ -32,7 +32,7 @@ func TestEachReadsAndChangesWhatTheOtherWrote(t *testing.T) {
 			name := fmt.Sprintf("pages=%d,list=%t,type=%s,begun-by-us=%t",
 				pageSize, !options.NoFreelistSync, options.FreelistType, oursBegins)
 			t.Run(name, func(t *testing.T) {
-				if pageSize != 1024 && pageSize != 4096 {
+				if pageSize != 4096 {
 					harness.LongTier(t)
 				}
 				swap(t, rand.New(rand.NewSource(seed+int64(i*4+variant))), options, oursBegins)

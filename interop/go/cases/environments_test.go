@@ -3,7 +3,6 @@ package cases
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -12,18 +11,11 @@ import (
 	"kvorum.dev/interop/harness"
 )
 
-// slowOperations wait for elections or leases in real time.
-var slowOperations = []string{
-	"command-goes-on-without-its-lock", "snapshot-restored-on-one-of-three", "watch-outlives-a-killed-leader",
-}
-
 func TestEveryScriptOfOperationsPasses(t *testing.T) {
+	harness.LongTier(t)
 	harness.Needs(t, "curl", "openssl", "pgrep", "python3")
 	for _, script := range harness.Shared(t, "cases/operations/*.sh") {
 		t.Run(nameOf(script), func(t *testing.T) {
-			if slices.Contains(slowOperations, nameOf(script)) {
-				harness.LongTier(t)
-			}
 			bin := harness.ReleaseBin()
 			runIsolated(t, []string{"ETCDCTL=" + filepath.Join(bin, "etcdctl")}, script, filepath.Join(bin, "etcd"))
 		})

@@ -125,6 +125,9 @@ func TestAnyMixOfMembersIsOneCluster(t *testing.T) {
 			names = append(names, filepath.Base(filepath.Dir(binary)))
 		}
 		t.Run(strings.Join(names, "+"), func(t *testing.T) {
+			if binaries[0] == binaries[2] { // other tests restart such clusters
+				harness.LongTier(t)
+			}
 			members := found(t, binaries...)
 			mustAgree(t, members)
 			for _, m := range members {

@@ -188,12 +188,16 @@ func (b *pairs) run(steps ...step) {
 // of them. Other runs perform a quarter, chosen by a checksum of each step.
 func (b *pairs) sample(steps ...step) {
 	b.t.Helper()
-	oneIn := uint32(harness.Count(b.t, "KVORUM_ONE_LINE_IN", 4, 1))
 	for _, s := range steps {
-		if crc32.ChecksumIEEE(fmt.Append(nil, s.args, s.env, s.stdin))%oneIn == 0 {
+		if b.isInSample(s) {
 			b.run(s)
 		}
 	}
+}
+
+func (b *pairs) isInSample(s step) bool {
+	oneIn := uint32(harness.Count(b.t, "KVORUM_ONE_LINE_IN", 4, 1))
+	return crc32.ChecksumIEEE(fmt.Append(nil, s.args, s.env, s.stdin))%oneIn == 0
 }
 
 func (b *pairs) compare(title string, outcomes []harness.Outcome) {

@@ -155,6 +155,10 @@ func TestWatchesFromARevision(t *testing.T) {
 		{line: "watch -i", input: "watch w/ w/zz --rev 4 --prev-kv\n\nnonsense\nwatch\njump w/\n"},
 		{line: "watch w/ --prefix --rev 2 -- sh $DIR/show.sh"},
 	} {
+		if i > 0 && !b.isInSample(step{args: words(w.line), env: w.env, stdin: w.input}) {
+			continue
+		}
+		t.Log(w.line)
 		first, last := fmt.Sprintf("first%d", i), fmt.Sprintf("last%d", i)
 		b.run(put("w/a", first))
 		b.watch(w, first, []step{

@@ -124,7 +124,7 @@ func segments(t *testing.T, dir string) []string {
 
 func TestGoReadsOurLogsEntryForEntry(t *testing.T) {
 	seed := harness.Seed(t)
-	for round := range int64(2) {
+	for round := range int64(harness.Count(t, "KVORUM_LOGS", 1, 3)) {
 		data := t.TempDir()
 		dir := filepath.Join(data, "member", "wal")
 		written := logs(t, "write", dir, fmt.Sprint(seed+round))
@@ -175,7 +175,7 @@ func mustDump(t *testing.T, data, written string) {
 func TestGoReadsALogThatWeRepaired(t *testing.T) {
 	seed := harness.Seed(t)
 	random := rand.New(rand.NewPCG(uint64(seed), 5))
-	for range 3 {
+	for range harness.Count(t, "KVORUM_LOGS", 1, 3) {
 		dir := filepath.Join(t.TempDir(), "wal")
 		logs(t, "write", dir, fmt.Sprint(random.Int64()))
 		names := segments(t, dir)

@@ -12,6 +12,7 @@ import (
 // TestTheWayBackToEtcd36 goes it twice, stopped and killed as soon as the
 // server says that it may be.
 func TestTheWayBackToEtcd36(t *testing.T) {
+	harness.LongTier(t)
 	older := harness.Tool("etcd-3.6")
 	m := harness.NewMember(t, "ours", harness.Subject())
 	ctl := func(arguments ...string) string {

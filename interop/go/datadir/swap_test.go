@@ -23,7 +23,7 @@ func changeOwner(m *harness.Member, turn int) {
 }
 
 func TestServersSwapAfterCleanStops(t *testing.T) {
-	seed, rounds := harness.Seed(t), harness.Count(t, "KVORUM_ROUNDS", 2, 3)
+	seed, rounds := harness.Seed(t), harness.Count(t, "KVORUM_ROUNDS", 1, 3)
 	random := rand.New(rand.NewPCG(uint64(seed), 1))
 	first := random.IntN(2)
 	m := harness.NewMember(t, "", "", flags...)
@@ -50,6 +50,7 @@ func TestServersSwapAfterCleanStops(t *testing.T) {
 // TestSnapshotsOfEitherStartTheOther restores a snapshot taken from one server
 // and starts the other on it.
 func TestSnapshotsOfEitherStartTheOther(t *testing.T) {
+	harness.LongTier(t)
 	random := rand.New(rand.NewPCG(uint64(harness.Seed(t)), 3))
 	for turn := range owners {
 		m := harness.NewMember(t, "", "", flags...)

@@ -122,6 +122,7 @@ func TestWhatACallerTracesHasTheSameSpans(t *testing.T) {
 }
 
 func TestTheSamplingRateBeginsTraces(t *testing.T) {
+	harness.LongTier(t)
 	client, c := startTraced(t, harness.StartSubject, 1_000_000)
 	if _, err := client.Put(t.Context(), "k", "v"); err != nil {
 		t.Fatal(err)

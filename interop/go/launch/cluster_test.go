@@ -141,6 +141,7 @@ func TestAClusterSaysWhyItCannotStart(t *testing.T) {
 }
 
 func TestAClusterGoesOnWithoutARemovedMember(t *testing.T) {
+	harness.LongTier(t)
 	p := newPlayground(t)
 	cluster, endpoints := p.start()
 	members := p.etcdctl(endpoints, "member", "list")

@@ -60,6 +60,7 @@ type visitor struct {
 }
 
 func TestBothHoldAuthoritiesToTheirLimits(t *testing.T) {
+	harness.LongTier(t)
 	type certificate = x509.Certificate
 	ca := newAuthority(t, "ca")
 	expire := func(c *certificate) { c.NotAfter = time.Now().Add(-time.Second) }

@@ -96,6 +96,7 @@ func compare(t *testing.T, both []side, lines ...string) {
 }
 
 func TestBothSayTheSameOfTheSameFiles(t *testing.T) {
+	t.Parallel()
 	both := sides(t)
 	for _, format := range []string{"simple", "fields", "json", "table", "protobuf", "yaml"} {
 		compare(t, both, "snapshot status @/whole.db -w "+format, "hashkv @/data/member/snap/db --write-out="+format)
@@ -121,6 +122,7 @@ func TestBothSayTheSameOfTheSameFiles(t *testing.T) {
 }
 
 func TestBothRefuseToRestoreTheSame(t *testing.T) {
+	t.Parallel()
 	both := sides(t)
 	restore := "snapshot restore @/whole.db --data-dir=@/new "
 	compare(t, both,
@@ -157,6 +159,7 @@ func TestBothRefuseToRestoreTheSame(t *testing.T) {
 // database by its hash, and the log byte by byte up to the snapshot's mark, in
 // which etcd leaves out a flag that is off.
 func TestBothRestoreTheSame(t *testing.T) {
+	t.Parallel()
 	both := sides(t)
 	three := " --name=b --initial-cluster=c=http://127.0.0.1:3,a=http://127.0.0.1:1,b=http://127.0.0.1:2,b=http://127.0.0.1:4" +
 		" --initial-advertise-peer-urls=http://127.0.0.1:4,http://127.0.0.1:2 --initial-cluster-token=other"
@@ -199,6 +202,7 @@ func firstSegment(t *testing.T, dir string) []byte {
 }
 
 func TestBothMendTheSame(t *testing.T) {
+	t.Parallel()
 	both := sides(t)
 	status := "snapshot status @/data/member/snap/db"
 	compare(t, both,

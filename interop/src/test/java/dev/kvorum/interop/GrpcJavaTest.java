@@ -30,6 +30,7 @@ import dev.kvorum.api.v3lockpb.LockRequest;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
+import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.Tier;
 import io.grpc.CallOptions;
 import io.grpc.ChannelCredentials;
@@ -74,6 +75,7 @@ class GrpcJavaTest {
     }
   }
 
+  @LongTier
   @Test
   void itWorksWithMutualTls() throws Exception {
     SelfSigned files = SelfSigned.create(directory);

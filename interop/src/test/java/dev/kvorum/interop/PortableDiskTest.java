@@ -9,6 +9,7 @@ import dev.kvorum.client.Maintenance;
 import dev.kvorum.rig.Node;
 import dev.kvorum.rig.Program;
 import dev.kvorum.testing.CiTier;
+import dev.kvorum.testing.LongTier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,6 +107,7 @@ class PortableDiskTest {
     }
   }
 
+  @LongTier
   @Test
   void binEtcdWaitsForItAndThenTakesOver() throws Exception {
     try (Node portable = start(PortableMember.program())) {
@@ -123,6 +125,7 @@ class PortableDiskTest {
 
   /// etcd gets its `flock` on the db. The lock of the WAL stops it. The member is paused meanwhile: ADR 15 says
   /// what can happen to a member that commits at the same time.
+  @LongTier
   @Test
   void etcdEndsAtTheLockOfTheWalAndLeavesTheDataOfAPausedMemberIntact() throws Exception {
     Served served;

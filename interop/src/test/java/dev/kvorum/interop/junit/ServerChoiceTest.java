@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.junit.EtcdMember;
 import dev.kvorum.junit.EtcdTest;
 import dev.kvorum.testing.CiTier;
+import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.Repository;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -27,6 +28,7 @@ class ServerChoiceTest {
     assertPasses("child");
   }
 
+  @LongTier
   @Test
   void theSameTestsPassOnOurProgram() {
     assertPasses(Repository.server().toString());

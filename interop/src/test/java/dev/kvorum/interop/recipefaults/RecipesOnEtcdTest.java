@@ -7,7 +7,7 @@ import dev.kvorum.recipefaults.Coverage;
 import dev.kvorum.recipefaults.FaultRun;
 import dev.kvorum.recipefaults.process.Journal;
 import dev.kvorum.recipefaults.workload.Workload;
-import dev.kvorum.testing.CiTier;
+import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The seed chooses the faults, but a run in real time does not repeat exactly.
 class RecipesOnEtcdTest {
-  @CiTier
+  @LongTier
   @SeededTest
   void everyRecipeKeepsItsGuaranteeOnThreeMembersOfEtcd(
       long seed, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) {

@@ -2,6 +2,7 @@ package dev.kvorum.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.testing.LongTier;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
 import java.io.IOException;
@@ -37,6 +38,7 @@ class SimulationTest {
   }
 
   /// Another JVM has other identity hash codes, another salt for unordered sets, another heap.
+  @LongTier
   @SeededTest
   void aSeedIsTheSameStoryInAnotherJvm(long seed) throws IOException, InterruptedException {
     Process other =
