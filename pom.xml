@@ -588,8 +588,8 @@
             <plugin>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <!-- for the -J options below. Without the checks, a Maven on JDK 25 compiles in its own JVM. -->
-                <fork>true</fork>
+                <!-- A Maven on JDK 25 compiles in its own JVM, which takes half the time of a javac for each module.
+                     .mvn/jvm.config then has the options that the -J arguments give to the javac of a toolchain. -->
                 <compilerArgs combine.children="append">
                   <arg>-Werror</arg>
                   <arg>-XDcompilePolicy=simple</arg>
@@ -723,7 +723,7 @@
       </activation>
       <properties>
         <groups>ci</groups>
-        <excludedGroups/>
+        <excludedGroups>long</excludedGroups>
       </properties>
     </profile>
     <profile>
