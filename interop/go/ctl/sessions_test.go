@@ -158,7 +158,6 @@ func TestWatchesFromARevision(t *testing.T) {
 		if i > 0 && !b.isInSample(step{args: words(w.line), env: w.env, stdin: w.input}) {
 			continue
 		}
-		t.Log(w.line)
 		first, last := fmt.Sprintf("first%d", i), fmt.Sprintf("last%d", i)
 		b.run(put("w/a", first))
 		b.watch(w, first, []step{
