@@ -142,6 +142,7 @@ func TestWatchesFromARevision(t *testing.T) {
 	put := func(key, value string) step { return ctl("put " + key + " " + value) }
 	b.run(put("w/a", "1"), put("w/b", "2"), ctl("del w/a"), put("x", "3"), put("w/c", "4")) // revisions 2 to 6
 	for i, w := range []watching{
+		{line: "watch w/ --prefix --rev 2 -- sh $DIR/show.sh"}, // always runs: no other test has a command
 		{line: "watch w/a --rev 2"},
 		{line: "watch w/ --prefix --rev 2"},
 		{line: "watch w/ --prefix --rev 2 --prev-kv"},
@@ -153,7 +154,6 @@ func TestWatchesFromARevision(t *testing.T) {
 		{line: "watch --prefix --rev 2", env: []string{"ETCDCTL_WATCH_KEY=w/"}},
 		{line: "watch -i", input: "watch w/ --prefix --rev 2\n"},
 		{line: "watch -i", input: "watch w/ w/zz --rev 4 --prev-kv\n\nnonsense\nwatch\njump w/\n"},
-		{line: "watch w/ --prefix --rev 2 -- sh $DIR/show.sh"},
 	} {
 		if i > 0 && !b.isInSample(step{args: words(w.line), env: w.env, stdin: w.input}) {
 			continue
