@@ -12,11 +12,12 @@ import (
 // TestTheWayBackToEtcd36 goes it twice, stopped and killed as soon as the
 // server says that it may be.
 func TestTheWayBackToEtcd36(t *testing.T) {
+	harness.LongTier(t)
 	older := harness.Tool("etcd-3.6")
 	m := harness.NewMember(t, "ours", harness.Subject())
 	ctl := func(arguments ...string) string {
 		t.Helper()
-		return mustSucceed(t, harness.Etcdctl(m.Endpoint(), arguments...)...)
+		return harness.MustRun(t, harness.Etcdctl(m.Endpoint(), arguments...)...)
 	}
 	stops := []func(){func() { m.Terminate(t) }}
 	if !harness.SubjectIsReal() { // which says so a moment before its file is
