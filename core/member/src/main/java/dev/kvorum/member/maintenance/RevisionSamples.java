@@ -11,7 +11,7 @@ public final class RevisionSamples {
   /// @param intervalNanos the least time between two calls of [#add]
   public RevisionSamples(long ageNanos, long intervalNanos) {
     // one more sample than intervals, so that the samples span the whole age
-    this.samplesMax = ageNanos / intervalNanos + 1;
+    this.samplesMax = Math.ceilDiv(ageNanos, intervalNanos) + 1;
   }
 
   public void add(long revision) {
