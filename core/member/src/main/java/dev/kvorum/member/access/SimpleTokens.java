@@ -24,6 +24,7 @@ public final class SimpleTokens {
   private final ConcurrentHashMap<String, Holder> holders = new ConcurrentHashMap<>();
   /// The number of tokens after the last removal of expired ones.
   private int sweptTo;
+  private long sweptAtNanos;
 
   private record Holder(String user, AtomicLong endNanos) {}
 
@@ -31,6 +32,7 @@ public final class SimpleTokens {
   public SimpleTokens(Clock clock, long lifeNanos) {
     this.clock = clock;
     this.lifeNanos = lifeNanos;
+    this.sweptAtNanos = clock.nanos();
   }
 
   /// Generates the random part of a token.
@@ -44,7 +46,8 @@ public final class SimpleTokens {
 
   // ---- Apply loop ----
 
-  /// Expired tokens are removed whenever the number of tokens has doubled, so a login takes constant amortized time.
+  /// Expired tokens are removed whenever the number of tokens has doubled or a lifetime has passed, so a login takes
+  /// constant amortized time.
   ///
   /// A token without a random part is ignored: it comes from a member that uses JWT, and it is easy to guess.
   public void add(String user, String token) {
@@ -52,9 +55,10 @@ public final class SimpleTokens {
       return;
     }
     long now = clock.nanos();
-    if (holders.size() >= 2 * sweptTo) {
+    if (holders.size() >= 2 * sweptTo || now - sweptAtNanos >= lifeNanos) {
       holders.values().removeIf(holder -> now - holder.endNanos().get() >= 0);
       sweptTo = holders.size();
+      sweptAtNanos = now;
     }
     holders.put(token, new Holder(user, new AtomicLong(now + lifeNanos)));
   }
@@ -68,6 +72,11 @@ public final class SimpleTokens {
   }
 
   // ---- Any thread ----
+
+  /// Includes the expired tokens that are not removed yet.
+  int size() {
+    return holders.size();
+  }
 
   /// Returns the token's user and extends its lifetime. Returns null for an unknown or expired token.
   @Nullable String userOf(String token) {

@@ -52,6 +52,21 @@ class SimpleTokensTest {
     assertThat(tokens.userOf("c.3")).isNull();
   }
 
+  @Test
+  void theFirstLoginAfterABurstRemovesItsExpiredTokens() {
+    for (int i = 0; i < 1_000; i++) {
+      tokens.add("ann", "drawn." + i);
+    }
+    now += LIFE_NANOS - 1;
+    assertThat(tokens.userOf("drawn.7")).isEqualTo("ann");
+    now += 1;
+
+    tokens.add("bob", "late.1000");
+
+    assertThat(tokens.size()).isEqualTo(2);
+    assertThat(tokens.userOf("drawn.7")).isEqualTo("ann");
+  }
+
   /// Members may be started with different kinds of tokens.
   @Test
   void aTokenThatEverybodyCouldGuessIsNobodys() {
