@@ -31,6 +31,7 @@ import dev.kvorum.node.call.RpcMetrics;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -169,7 +170,7 @@ public final class Node implements AutoCloseable {
     return new Credentials(
         new BcryptPasswords(environment.hashing(), auth.bcryptCost()),
         new SecureRandom(),
-        TokenOptions.read(auth.token()),
+        TokenOptions.read(auth.token(), () -> Instant.ofEpochMilli(environment.world().clock().wallMillis())),
         auth.tokenNanos());
   }
 

@@ -15,7 +15,7 @@ import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.time.InstantSource;
 import java.util.Base64;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,9 +25,11 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param signing null when there is only a verification key
 /// @param lifeSeconds counted from the signing
-/// @param genuine a cache of verified tokens, because every call has a token and a check takes up to a millisecond
+/// @param genuine a cache of verified tokens with their `exp`, because every call has a token and a check takes up to a
+///     millisecond
 record JwtTokens(
-    SignMethod method, @Nullable Key signing, Key verifying, long lifeSeconds, InstantSource clock, Set<String> genuine)
+    SignMethod method, @Nullable Key signing, Key verifying, long lifeSeconds, InstantSource clock,
+    Map<String, Long> genuine)
     implements SignedTokens {
   private static final Logger LOG = LoggerFactory.getLogger(JwtTokens.class);
   private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
@@ -35,7 +37,7 @@ record JwtTokens(
   private static final int GENUINE_MAX = 4096;
 
   JwtTokens(SignMethod method, @Nullable Key signing, Key verifying, long lifeSeconds, InstantSource clock) {
-    this(method, signing, verifying, lifeSeconds, clock, ConcurrentHashMap.newKeySet());
+    this(method, signing, verifying, lifeSeconds, clock, new ConcurrentHashMap<>());
   }
 
   @Override
@@ -85,16 +87,22 @@ record JwtTokens(
     if (!(decoded(parts[0]).get("alg") instanceof JsonPrimitive alg) || !alg.getAsString().equals(method.text())) {
       return refused("invalid signing method");
     }
-    if (!genuine.contains(token)) {
+    if (!genuine.containsKey(token)) {
       if (!method.verify(verifying, bytes(parts[0] + "." + parts[1]), Base64.getUrlDecoder().decode(parts[2]))) {
         return refused("token signature is invalid");
       }
-      if (genuine.size() >= GENUINE_MAX) {
-        genuine.clear();
-      }
-      genuine.add(token);
+      remember(token, number(decoded(parts[1]), "exp", Long.MAX_VALUE));
     }
     return identity(decoded(parts[1]));
+  }
+
+  private void remember(String token, long endSeconds) {
+    long now = clock.instant().getEpochSecond();
+    genuine.values().removeIf(end -> now >= end);
+    if (genuine.size() >= GENUINE_MAX) {
+      genuine.clear();
+    }
+    genuine.put(token, endSeconds);
   }
 
   private @Nullable Identity identity(JsonObject claims) {

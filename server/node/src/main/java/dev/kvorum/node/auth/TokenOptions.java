@@ -27,7 +27,7 @@ public final class TokenOptions {
   /// The tokens that `text` configures; null for simple tokens.
   ///
   /// @throws IOException with etcd's message, when the token type is unknown or a key cannot be read
-  public static @Nullable SignedTokens read(String text) throws IOException {
+  public static @Nullable SignedTokens read(String text, InstantSource clock) throws IOException {
     List<String> words = List.of(text.split(",", -1));
     Map<String, String> options = options(words.subList(1, words.size()));
     return switch (words.getFirst()) {
@@ -35,7 +35,7 @@ public final class TokenOptions {
         LOG.warn("simple token is not cryptographically signed");
         yield null;
       }
-      case "jwt" -> jwt(options);
+      case "jwt" -> jwt(options, clock);
       case "" -> new NoTokens();
       default -> throw new IOException(INVALID);
     };
@@ -53,7 +53,7 @@ public final class TokenOptions {
     return options;
   }
 
-  private static SignedTokens jwt(Map<String, String> options) throws IOException {
+  private static SignedTokens jwt(Map<String, String> options, InstantSource clock) throws IOException {
     SignMethod method = SignMethod.of(options.getOrDefault("sign-method", ""));
     if (method == null) {
       LOG.atError().addKeyValue("error", "auth: invalid auth signature method").log("problem loading JWT options");
@@ -65,7 +65,7 @@ public final class TokenOptions {
     }
     long life = lifeSeconds(options.getOrDefault("ttl", ""));
     JwtKeys keys = JwtKeys.read(method, options.getOrDefault("priv-key", ""), options.getOrDefault("pub-key", ""));
-    return new JwtTokens(method, keys.signing(), keys.verifying(), life, InstantSource.system());
+    return new JwtTokens(method, keys.signing(), keys.verifying(), life, clock);
   }
 
   private static long lifeSeconds(String ttl) throws IOException {

@@ -17,10 +17,12 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,8 +76,12 @@ class TokenOptionsTest {
     return Objects.requireNonNull(key.getEncoded());
   }
 
+  private static @Nullable SignedTokens read(String options) throws IOException {
+    return TokenOptions.read(options, InstantSource.system());
+  }
+
   private static SignedTokens tokens(String options) throws IOException {
-    return Objects.requireNonNull(TokenOptions.read(options));
+    return Objects.requireNonNull(read(options));
   }
 
   @ParameterizedTest
@@ -102,6 +108,24 @@ class TokenOptionsTest {
       SignedTokens tokens = tokens("jwt,sign-method=" + method + ",priv-key=" + secret + ",ttl=1h");
       assertThat(tokens.verify(tokens.sign(ANN))).isEqualTo(ANN);
     }
+  }
+
+  @Test
+  void aTokenEndsByTheGivenClockAndThenLeavesTheCache() throws Exception {
+    String options = "jwt,sign-method=HS256,ttl=1h,priv-key=" + Files.writeString(directory.resolve("secret"), "short");
+    AtomicLong seconds = new AtomicLong();
+    JwtTokens tokens =
+        (JwtTokens) Objects.requireNonNull(TokenOptions.read(options, () -> Instant.ofEpochSecond(seconds.get())));
+    String old = tokens.sign(ANN);
+    seconds.set(3_599);
+    assertThat(tokens.verify(old)).isEqualTo(ANN);
+    seconds.set(3_600);
+    assertThat(tokens.verify(old)).isNull();
+
+    String fresh = tokens.sign(ANN);
+
+    assertThat(tokens.verify(fresh)).isEqualTo(ANN);
+    assertThat(tokens.genuine()).containsOnlyKeys(fresh);
   }
 
   /// An attacker that could choose the algorithm would have the token checked with the public key as a secret, or not
@@ -168,7 +192,7 @@ class TokenOptionsTest {
     "jwt,sign-method=HS256 | auth: missing key data",
   })
   void whatCannotBeIsSaidAtTheStart(String options, String why) {
-    assertThatThrownBy(() -> TokenOptions.read(options)).isInstanceOf(IOException.class).hasMessage(why);
+    assertThatThrownBy(() -> read(options)).isInstanceOf(IOException.class).hasMessage(why);
   }
 
   @Test
@@ -177,13 +201,13 @@ class TokenOptionsTest {
     String publicOfOne = one.substring(one.indexOf(",pub-key="));
     Files.copy(directory.resolve("ES256.pub"), directory.resolve("old.pub"));
     String other = pair("ES256", "EC", "secp256r1", 2);
-    assertThatThrownBy(() -> TokenOptions.read(other.replace(publicOfOne, ",pub-key=" + directory.resolve("old.pub"))))
+    assertThatThrownBy(() -> read(other.replace(publicOfOne, ",pub-key=" + directory.resolve("old.pub"))))
         .hasMessage("auth: public and private keys don't match");
   }
 
   @Test
   void simpleTokensAreRememberedAndNoneAreNone() throws Exception {
-    assertThat(TokenOptions.read("simple")).isNull();
+    assertThat(read("simple")).isNull();
     assertThat(tokens("").verify("anything")).isNull();
   }
 }
