@@ -20,11 +20,7 @@ public final class CurrentMember {
     try {
       task.run();
     } finally {
-      if (outer == null) {
-        NAME.remove();
-      } else {
-        NAME.set(outer);
-      }
+      NAME.set(outer); // a removal would allocate a weak reference for each turn of a manual clock
     }
   }
 }
