@@ -139,7 +139,7 @@ public final class HostedMember {
     if (disk == null) {
       disk = plan.inMemory() ? new MemoryDisk() : Disks.durable();
     }
-    MemberRun next = new MemberRun(plan, scheduler, disk, faults);
+    MemberRun next = new MemberRun(plan, scheduler, scheduler, disk, faults);
     try {
       threads.call(() -> next.start(nodeSettings(), network, isCutOff, cutLinks));
     } catch (IOException | RuntimeException | Error e) {

@@ -5,6 +5,7 @@ import dev.kvorum.embed.network.NetworkMember;
 import dev.kvorum.embed.scheduling.ClusterScheduler;
 import dev.kvorum.embed.scheduling.OwnedThreads;
 import dev.kvorum.embed.settings.MemberPlan;
+import dev.kvorum.env.Clock;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.Loop;
 import dev.kvorum.env.World;
@@ -51,12 +52,13 @@ final class MemberRun {
   private volatile @Nullable LocalLinks links;
   private @Nullable NetworkMember network;
 
-  MemberRun(MemberPlan plan, ClusterScheduler scheduler, Disk disk, DiskFaults faults) {
+  /// @param clock has the monotonic time of `scheduler`
+  MemberRun(MemberPlan plan, ClusterScheduler scheduler, Clock clock, Disk disk, DiskFaults faults) {
     this.plan = plan;
     this.threads = new OwnedThreads(plan.name());
     this.loops = new MemberLoops(scheduler, threads);
     this.disk = new MemberDisk(disk, faults);
-    this.world = new World(scheduler, this.disk, loops, scheduler.newRandom());
+    this.world = new World(clock, this.disk, loops, scheduler.newRandom());
     this.hashing = scheduler.pool(threads, "passwords", 1, LOGINS_MAX);
     this.callLoop = loops.loop("calls", Integer.MAX_VALUE, () -> {}, cause -> halted("the call loop failed", cause));
   }

@@ -1,0 +1,104 @@
+package dev.kvorum.embed.months;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.embed.member.ShiftedMember;
+import dev.kvorum.env.Disk;
+import dev.kvorum.env.DiskFile;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.management.JMException;
+import javax.management.ObjectName;
+
+/// Checks that the heap, the metric series and the files do not grow from month to month.
+///
+/// Buffers and caches fill and empty, so each figure of a month is its lowest value on several days. The heap is that
+/// of the JVM, by a class histogram, without the members' files and the objects of this package.
+final class GrowthCheck {
+  private static final Pattern ROW = Pattern.compile("(?m)^ *\\d+: +(\\d+) +(\\d+) +(\\S+)");
+  private static final String HEAP = "heap bytes";
+  private static final String FILE_BYTES = "file bytes";
+  private static final String FILES = "files";
+  private static final String SERIES = "metric series";
+  private static final String OBJECTS = "objects of ";
+
+  private final Cluster cluster;
+  private final Map<String, Long> month = new HashMap<>();
+  private final Map<String, Long> firstMonth = new HashMap<>();
+
+  GrowthCheck(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  void sample() throws IOException, JMException {
+    Map<String, Long> figures = new HashMap<>();
+    for (ShiftedMember member : cluster.members()) {
+      addFiles(member.disk(), member.node().member().config().dataDir(), figures);
+    }
+    for (ShiftedMember member : cluster.lasting()) {
+      figures.merge(SERIES, (long) MetricsCheck.scrape(member).size(), Long::sum);
+    }
+    addHeap(figures);
+    if (month.isEmpty()) {
+      month.putAll(figures);
+    }
+    month.replaceAll((name, least) -> Math.min(least, figures.getOrDefault(name, 0L)));
+  }
+
+  private static void addFiles(Disk disk, Path path, Map<String, Long> figures) throws IOException {
+    if (disk.isDirectory(path)) {
+      for (String name : disk.list(path)) {
+        addFiles(disk, path.resolve(name), figures);
+      }
+    } else {
+      try (DiskFile file = disk.open(path, Disk.OpenMode.READ)) {
+        figures.merge(FILES, 1L, Long::sum);
+        figures.merge(FILE_BYTES, file.writtenSize(), Long::sum);
+        figures.merge(HEAP, -file.writtenSize(), Long::sum);
+      }
+    }
+  }
+
+  private static void addHeap(Map<String, Long> figures) throws JMException {
+    Object histogram =
+        ManagementFactory.getPlatformMBeanServer()
+            .invoke(
+                new ObjectName("com.sun.management:type=DiagnosticCommand"), "gcClassHistogram",
+                new Object[] {new String[0]}, new String[] {String[].class.getName()});
+    for (Matcher row = ROW.matcher(histogram.toString()); row.find(); ) {
+      if (!row.group(3).startsWith(GrowthCheck.class.getPackageName())) {
+        figures.merge(OBJECTS + row.group(3), Long.parseLong(row.group(1)), Long::sum);
+        figures.merge(HEAP, Long.parseLong(row.group(2)), Long::sum);
+      }
+    }
+  }
+
+  void endMonth() {
+    Map<String, Long> totals = new TreeMap<>(month);
+    totals.keySet().removeIf(name -> name.startsWith(OBJECTS));
+    System.out.println("day " + cluster.agenda().now().toDays() + ": " + totals);
+    if (firstMonth.isEmpty()) {
+      firstMonth.putAll(month);
+    }
+    Map<String, Long> growth = new TreeMap<>();
+    month.forEach((name, value) -> growth.put(name, value - firstMonth.getOrDefault(name, 0L)));
+    month.clear();
+    growth.entrySet().removeIf(each -> each.getValue() <= allowance(each.getKey()));
+    assertThat(growth).as("the growth since the first month").isEmpty();
+  }
+
+  private static long allowance(String figure) {
+    return switch (figure) {
+      case HEAP, FILE_BYTES -> 256 << 10;
+      case FILES -> 3;
+      case SERIES -> 40; // a label can have its first use in any month, and a histogram has about 20 series
+      default -> 500;
+    };
+  }
+}
