@@ -35,7 +35,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 
-/// Three embedded members with all periodic work turned on. The second member has JWTs, and the others simple tokens.
+/// Three embedded members with all periodic work turned on. The second member has JWTs instead of simple tokens,
+/// and no checksums, so that only a comparison can find a changed value in it.
 final class Cluster implements AutoCloseable {
   static final String PASSWORD = "password";
   static final Duration ELECTION = Duration.ofSeconds(50);
@@ -73,7 +74,6 @@ final class Cluster implements AutoCloseable {
             Map.entry("warning-unary-request-duration", "1m"), // a leader transfer is confirmed at the next tick
             Map.entry("self-heal", "true"),
             Map.entry("hash-compare-interval", seconds(COMPARE_INTERVAL)),
-            Map.entry("corrupt-check-time", "1h"),
             Map.entry("feature-gates", "LeaseCheckpoint=true"),
             Map.entry("auto-compaction-retention", seconds(HISTORY)),
             Map.entry("compact-at-quota", "true"),
@@ -106,8 +106,9 @@ final class Cluster implements AutoCloseable {
   /// The quotas come from no file, because each member would read that file eight million times.
   private static NodeSettings settingsOf(MemberPlan plan) throws IOException {
     NodeSettings base = plan.nodeSettings();
+    boolean hasChecksums = !plan.name().equals("member-2");
     HealingOptions healing =
-        base.member().healing().withDetection(true, SCRUB_BYTES_PER_SECOND, COMPARE_INTERVAL.toNanos());
+        base.member().healing().withDetection(hasChecksums, SCRUB_BYTES_PER_SECOND, COMPARE_INTERVAL.toNanos());
     List<PrefixQuota> quotas = List.of(new PrefixQuota(Bytes.utf8(QUOTA_PREFIX), 1 << 20, QUOTA_KEYS, true, false));
     MemberConfig member = base.member().withHealing(old -> healing).withLog(log -> log.withWal(SMALL_WAL));
     return new NodeSettings(member, base.auth(), null, base.backup(), () -> quotas, base.calls(), true, false);

@@ -27,6 +27,8 @@ final class GrowthCheck {
   private static final String FILES = "files";
   private static final String SERIES = "metric series";
   private static final String OBJECTS = "objects of ";
+  /// The names of rarer classes would be a growth of their own.
+  private static final int OBJECTS_MIN = 100;
 
   private final Cluster cluster;
   private final Map<String, Long> month = new HashMap<>();
@@ -72,9 +74,14 @@ final class GrowthCheck {
                 new ObjectName("com.sun.management:type=DiagnosticCommand"), "gcClassHistogram",
                 new Object[] {new String[0]}, new String[] {String[].class.getName()});
     for (Matcher row = ROW.matcher(histogram.toString()); row.find(); ) {
-      if (!row.group(3).startsWith(GrowthCheck.class.getPackageName())) {
-        figures.merge(OBJECTS + row.group(3), Long.parseLong(row.group(1)), Long::sum);
+      String name = row.group(3);
+      long count = Long.parseLong(row.group(1));
+      // Fillers are the dead objects that the collector has left in place.
+      if (!name.startsWith(GrowthCheck.class.getPackageName()) && !name.contains("jdk.internal.vm.Filler")) {
         figures.merge(HEAP, Long.parseLong(row.group(2)), Long::sum);
+        if (count >= OBJECTS_MIN) {
+          figures.merge(OBJECTS + name, count, Long::sum);
+        }
       }
     }
   }
@@ -95,7 +102,9 @@ final class GrowthCheck {
 
   private static long allowance(String figure) {
     return switch (figure) {
-      case HEAP, FILE_BYTES -> 256 << 10;
+      case HEAP -> 256 << 10;
+      case FILE_BYTES -> 1 << 20; // a database grows in steps, to the size of its largest burst
+      case OBJECTS + "dev.kvorum.healing.compare.StateHashes$Change" -> 3 * 4_096; // its limit, which takes longer
       case FILES -> 3;
       case SERIES -> 40; // a label can have its first use in any month, and a histogram has about 20 series
       default -> 500;

@@ -36,10 +36,6 @@ final class MetricsCheck {
     return series;
   }
 
-  static double scrubPasses(ShiftedMember member) {
-    return valueOf(SCRUB_PASSES, scrape(member));
-  }
-
   void check(long revision) {
     Map<String, Double> now = scrape(member);
     now.forEach(

@@ -141,19 +141,15 @@ class MonthsTest {
         });
   }
 
-  /// No metric counts the comparisons, so a value is changed in a file. The next scrub comes later than a comparison.
+  /// No metric counts the comparisons, so a value is changed in a file.
   private void checkComparison() throws Exception {
     ShiftedMember member = cluster.members().get(1);
     disturbances.moveLeader(cluster.members().getFirst());
     String value = "the value that is damaged";
     cluster.client(member).keys().put("/damaged", value);
     agenda.pass(Duration.ofMinutes(1));
-    double passes = MetricsCheck.scrubPasses(member);
-    while (MetricsCheck.scrubPasses(member) == passes) {
-      agenda.pass(Duration.ofMinutes(1));
-    }
     cluster.command(() -> damage(member, value));
-    Duration limit = Cluster.COMPARE_INTERVAL.plusMinutes(1);
+    Duration limit = Cluster.COMPARE_INTERVAL.multipliedBy(3);
     agenda.await("the damage is found", limit, member.node().member().damage()::isFound);
     assertThat(warnings.take()).anyMatch(line -> line.contains("members hold different data"));
   }
