@@ -1,15 +1,13 @@
 package dev.kvorum.api;
 
-import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.Objects;
 
 /// One protobuf message, already encoded: an immutable run of byte array slices.
 ///
 /// Stored values and watch events are protobuf on disk and protobuf on the wire, so an answer is mostly bytes that
-/// exist already. [ProtoWriter] threads them into one of these without copying, and [#stream] pours them straight into
-/// a network buffer. The arrays stay referenced, not copied: the caller must not modify an array after passing it in.
+/// exist already. [ProtoWriter] threads them into one of these without copying. The arrays stay referenced: the caller
+/// must not modify an array after passing it in.
 public final class Encoded {
   public static final Encoded EMPTY = wrap(new byte[0]);
 
@@ -67,21 +65,7 @@ public final class Encoded {
     }
   }
 
-  public void writeTo(OutputStream out) throws IOException {
-    writeTo(out, 0, 0);
-  }
-
-  /// From byte `within` of slice `slice` on.
-  private void writeTo(OutputStream out, int slice, int within) throws IOException {
-    int skip = within;
-    for (int i = slice; i < arrays.length; i++) {
-      out.write(arrays[i], offsets[i] + skip, lengths[i] - skip);
-      skip = 0;
-    }
-  }
-
-  /// A fresh view of the bytes. It knows how many are left ([InputStream#available]), and hands them on without a copy
-  /// ([InputStream#transferTo]).
+  /// A fresh view of the bytes. It knows how many are left ([InputStream#available]), and skips without a copy.
   public InputStream stream() {
     return new SliceStream(this);
   }
@@ -100,16 +84,6 @@ public final class Encoded {
     @Override
     public int available() {
       return left;
-    }
-
-    @Override
-    public long transferTo(OutputStream target) throws IOException {
-      int rest = left;
-      encoded.writeTo(target, slice, within);
-      slice = encoded.arrays.length;
-      within = 0;
-      left = 0;
-      return rest;
     }
 
     @Override

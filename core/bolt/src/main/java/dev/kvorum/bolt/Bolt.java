@@ -220,8 +220,7 @@ public final class Bolt implements AutoCloseable {
         state.meta.pageCount(),
         state.freePages,
         state.pendingPages,
-        state.mapped.bytes,
-        openReaders.get());
+        state.mapped.bytes);
   }
 
   public Path path() {
@@ -382,16 +381,14 @@ public final class Bolt implements AutoCloseable {
   }
 
   /// Makes `meta`, which is durable, what readers get from now on.
-  Committed publish(Meta meta, PageRuns freed, PageRuns allocated) {
+  void publish(Meta meta, PageRuns freed, PageRuns allocated) {
     Pages pages = new Pages(mapped.mapping, pageSize, meta.pageCount(), file.path());
     long pending = pendingPages.size();
     Committed old = newest;
-    Committed made = new Committed(meta, pages.verifyingReads(checksums), mapped, freePages.size(), pending);
-    newest = made;
+    newest = new Committed(meta, pages.verifyingReads(checksums), mapped, freePages.size(), pending);
     old.release();
     heldStates.add(old);
     heldStates.removeIf(state -> !state.isHeld());
     pendingPages.committed(meta.txid(), freed, allocated, !heldStates.isEmpty());
-    return made;
   }
 }

@@ -8,15 +8,13 @@ package dev.kvorum.bolt;
 /// @param freePages pages the next commit may use; 0 for a read-only file, which does not look for them
 /// @param pendingPages free pages that some reader may still see
 /// @param mappedBytes address space
-/// @param openReaders read transactions now open
 public record BoltStats(
     long txid,
     int pageSize,
     long pageCount,
     long freePages,
     long pendingPages,
-    long mappedBytes,
-    int openReaders) {
+    long mappedBytes) {
 
   /// What etcd reports as `dbSize`: more than is in use, and not the length of the file.
   public long sizeBytes() {

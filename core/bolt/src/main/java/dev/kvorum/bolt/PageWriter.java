@@ -27,9 +27,6 @@ final class PageWriter {
   private int[] spans = new int[0];
   private int count;
 
-  int nodesWritten;
-  long pagesWritten;
-  long bytesWritten;
   int writeCalls;
 
   PageWriter(Bolt bolt) {
@@ -40,9 +37,6 @@ final class PageWriter {
   void beginCommit() {
     used = 0;
     count = 0;
-    nodesWritten = 0;
-    pagesWritten = 0;
-    bytesWritten = 0;
     writeCalls = 0;
   }
 
@@ -57,11 +51,10 @@ final class PageWriter {
     int flags = node instanceof LeafNode ? Page.LEAF : Page.BRANCH;
     buffer.putLong(at, id).putLong(at + 8, Page.headerWord(flags, to - from, span - 1));
     int end = node instanceof BranchNode branch
-        ? putBranchElements(branch, from, to, at + Page.HEADER_BYTES, id)
+        ? putBranchElements(branch, from, to, at + Page.HEADER_BYTES)
         : putLeafElements(buffer, node, from, to, at + Page.HEADER_BYTES);
     end = putData(buffer, node, pages, from, to, end);
     zero(end, at + span * pageSize);
-    nodesWritten++;
   }
 
   /// Writes a leaf of large values through the buffer, as its size would be asked of memory in one piece.
@@ -84,8 +77,6 @@ final class PageWriter {
     }
     position = pour(ByteBuffer.allocate((int) (end - position - used)), position);
     drain(position);
-    nodesWritten++;
-    pagesWritten += span;
   }
 
   /// Adds bytes to the buffer, and writes it whenever it is full.
@@ -124,7 +115,6 @@ final class PageWriter {
     }
     int length = used;
     bolt.writePages(buffer.slice(0, length), position);
-    bytesWritten += length;
     writeCalls++;
     used = 0;
     return position + length;
@@ -142,7 +132,6 @@ final class PageWriter {
     ids[count] = id;
     ats[count] = at;
     spans[count++] = span;
-    pagesWritten += span;
     return at;
   }
 
@@ -166,7 +155,7 @@ final class PageWriter {
     }
   }
 
-  private int putBranchElements(BranchNode node, int from, int to, int at, long id) {
+  private int putBranchElements(BranchNode node, int from, int to, int at) {
     int dataAt = at + (to - from) * Page.ELEMENT_BYTES;
     for (int i = from; i < to; i++) {
       int keyLength = node.keyLength(i);
@@ -271,7 +260,6 @@ final class PageWriter {
       }
       bolt.writePages(buffer.slice(from, end - from), position);
       position += end - from;
-      bytesWritten += end - from;
       writeCalls++;
     }
   }

@@ -29,14 +29,9 @@ public final class ReadTx implements Tx {
     return state.meta.txid();
   }
 
-  @Override
+  /// Bytes of all pages ever allocated: what etcd calls the database size.
   public long sizeBytes() {
     return state.sizeBytes();
-  }
-
-  /// Bytes of the pages that were free when this state was committed; 0 if the file is open read-only.
-  public long freeBytes() {
-    return state.freePages * state.meta.pageSize();
   }
 
   /// Whether the file lists its free pages for this state.
@@ -50,7 +45,6 @@ public final class ReadTx implements Tx {
     return root;
   }
 
-  @Override
   public Bolt bolt() {
     return bolt;
   }

@@ -7,21 +7,14 @@ import dev.kvorum.env.CorruptionException;
 /// Source: bbolt `node.go`, `rebalance`, whose thresholds these are.
 final class Rebalance {
   private final WriteTx tx;
-  private int merges;
 
   Rebalance(WriteTx tx) {
     this.tx = tx;
   }
 
-  /// @return how many nodes went away
-  int run(Bucket root) throws CorruptionException {
-    rebalance(root);
-    return merges;
-  }
-
-  private void rebalance(Bucket bucket) throws CorruptionException {
+  void run(Bucket bucket) throws CorruptionException {
     for (Bucket child : bucket.children.values()) {
-      rebalance(child);
+      run(child);
     }
     if (bucket.changed && bucket.rootNode instanceof BranchNode root) {
       long bytesMin = (int) (bucket.pages.pageSize * bucket.fillPercent) / 2;
@@ -80,6 +73,5 @@ final class Rebalance {
     if (node.pageId != 0) {
       tx.free(node.pageId, node.pageSpan);
     }
-    merges++;
   }
 }

@@ -9,9 +9,6 @@ public sealed interface Tx extends AutoCloseable permits ReadTx, WriteTx {
   /// The transaction id of the state read, or of the one being written.
   long id();
 
-  /// Bytes of all pages ever allocated: what etcd calls the database size.
-  long sizeBytes();
-
   /// The bucket of buckets. It holds no plain values.
   Bucket root();
 
@@ -24,8 +21,6 @@ public sealed interface Tx extends AutoCloseable permits ReadTx, WriteTx {
   default Cursor cursor() {
     return root().cursor();
   }
-
-  Bolt bolt();
 
   /// May be called twice.
   @Override

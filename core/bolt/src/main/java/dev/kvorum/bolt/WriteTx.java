@@ -27,17 +27,11 @@ public final class WriteTx implements Tx {
   }
 
   @Override
-  public long sizeBytes() {
-    return pageCount * bolt.pageSize();
-  }
-
-  @Override
   public Bucket root() {
     checkOpen();
     return root;
   }
 
-  @Override
   public Bolt bolt() {
     return bolt;
   }
@@ -60,15 +54,15 @@ public final class WriteTx implements Tx {
   ///
   /// @throws IOException when writing or syncing failed, or a page read on the way was corrupt. That is final: what
   ///     the file now holds is unknown until it is opened again, so the [Bolt] refuses all further writes
-  public CommitStats commit() throws IOException {
-    return commit(CommitSteps.UNHEARD);
+  public void commit() throws IOException {
+    commit(CommitSteps.UNHEARD);
   }
 
   /// As [#commit()], and reports each phase to `steps`.
-  public CommitStats commit(CommitSteps steps) throws IOException {
+  public void commit(CommitSteps steps) throws IOException {
     checkOpen();
     try {
-      return writeAndPublish(steps);
+      writeAndPublish(steps);
     } catch (IOException | RuntimeException | Error e) {
       bolt.fail(e);
       throw e;
@@ -78,12 +72,12 @@ public final class WriteTx implements Tx {
     }
   }
 
-  private CommitStats writeAndPublish(CommitSteps steps) throws IOException {
+  private void writeAndPublish(CommitSteps steps) throws IOException {
     bolt.ensureNewestIsDurable();
     PageWriter out = bolt.pageWriter();
     out.beginCommit();
     steps.begun();
-    int merges = new Rebalance(this).run(root);
+    new Rebalance(this).run(root);
     steps.rebalanced();
     long rootId = new Spill(this, out).run(root);
     steps.spilled();
@@ -98,17 +92,7 @@ public final class WriteTx implements Tx {
     Meta meta = new Meta(bolt.pageSize(), rootId, root.sequence(), freelist, pageCount, id());
     writeMeta(meta);
     steps.written();
-    Committed made = bolt.publish(meta, freed, allocated);
-    return new CommitStats(
-        meta.txid(),
-        merges,
-        out.nodesWritten,
-        out.pagesWritten,
-        out.bytesWritten + bolt.pageSize(),
-        out.writeCalls + 1,
-        made.freePages,
-        made.pendingPages,
-        made.sizeBytes());
+    bolt.publish(meta, freed, allocated);
   }
 
   private void writeMeta(Meta meta) throws IOException {

@@ -470,10 +470,10 @@ class BoltTest {
   @Test
   void anEmptyCommitMakesANewState() throws Exception {
     try (Bolt bolt = open(FAST)) {
-      long before = bolt.stats().txid();
-      CommitStats stats = bolt.beginWrite().commit();
-      assertThat(stats.txid()).isEqualTo(before + 1);
-      assertThat(stats.pagesWritten()).isZero();
+      BoltStats before = bolt.stats();
+      bolt.beginWrite().commit();
+      assertThat(bolt.stats().txid()).isEqualTo(before.txid() + 1);
+      assertThat(bolt.stats().inUseBytes()).as("no page was allocated").isEqualTo(before.inUseBytes());
       assertSound(bolt);
     }
   }

@@ -10,8 +10,6 @@ import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.state.backend.BucketName;
 import dev.kvorum.state.backend.WriteBatch;
 import dev.kvorum.state.keys.Compaction;
-import dev.kvorum.state.keys.KvHash;
-import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.membership.MembershipChange;
 import dev.kvorum.state.request.Request;
 import java.io.IOException;
@@ -98,13 +96,6 @@ final class StateRig implements AutoCloseable {
           state.keys().compacted(c, commit);
         }
       }
-    }
-  }
-
-  KvHash hashKv() throws IOException {
-    state.keys().publish();
-    try (KvView view = state.keys().view()) {
-      return view.hashByRevision(0);
     }
   }
 

@@ -12,8 +12,6 @@ public final class WalException extends IOException {
     FILE_NOT_FOUND,
     /// Segments are missing between the first and the last.
     SEQUENCE_GAP,
-    /// The wanted snapshot's index has another term.
-    SNAPSHOT_MISMATCH,
     /// The wanted snapshot was never recorded.
     SNAPSHOT_NOT_FOUND,
     /// Another process (or another [Wal] in this one) holds a segment.

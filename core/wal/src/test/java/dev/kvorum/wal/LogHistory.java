@@ -160,10 +160,6 @@ final class LogHistory {
     return text.toString();
   }
 
-  int recordCount() {
-    return records.size();
-  }
-
   void file(Snapshot snapshot) {
     files.add(snapshot);
   }

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 final class CommandLine {
   private final Command tool;
   private final Terminal terminal;
-  private final List<String> raw;
   private final List<String> rest;
   private Command command;
   private String path = "";
@@ -20,7 +19,6 @@ final class CommandLine {
   private CommandLine(Command tool, List<String> words, Terminal terminal) {
     this.tool = tool;
     this.terminal = terminal;
-    this.raw = words;
     this.rest = new ArrayList<>(words);
     this.command = tool;
     this.flags = new FlagValues(tool, tool);
@@ -53,7 +51,7 @@ final class CommandLine {
     } catch (BadValueException unfinished) {
       // what came before it stands
     }
-    return new Invocation(tool, line.command, line.path, line.flags, plain, dash, words, terminal);
+    return new Invocation(tool, line.command, line.path, line.flags, plain, dash, terminal);
   }
 
   private void findCommand() throws UsageException {
@@ -122,7 +120,7 @@ final class CommandLine {
     } catch (BadValueException e) {
       throw misused(String.valueOf(e.getMessage()));
     }
-    Invocation call = new Invocation(tool, command, path, flags, words, dash, raw, terminal);
+    Invocation call = new Invocation(tool, command, path, flags, words, dash, terminal);
     if (!call.asksForHelp()) {
       checkWords(words);
       checkRequired();

@@ -7,7 +7,6 @@ import java.util.List;
 /// @param path the command's names below the tool's, such as `lease grant`; empty for the tool itself
 /// @param words what is neither the command's name nor a flag
 /// @param dash how many of `words` came before `--`; -1 when there was none
-/// @param raw all words behind the tool's name, as typed
 public record Invocation(
     Command tool,
     Command command,
@@ -15,7 +14,6 @@ public record Invocation(
     FlagValues flags,
     List<String> words,
     int dash,
-    List<String> raw,
     Terminal terminal) {
 
   public Output out() {

@@ -45,23 +45,11 @@ public final class MemoryBudget {
   /// Any thread. Charging a request that has ended costs nothing and says no.
   public interface Account {
     /// For calls from inside, and tests.
-    Account FREE =
-        new Account() {
-          @Override
-          public boolean charge(long bytes) {
-            return true;
-          }
+    Account FREE = bytes -> true;
 
-          @Override
-          public boolean chargeAnswer(long bytes) {
-            return true;
-          }
-        };
-
+    /// Charges an answer.
+    ///
     /// @return false when there is no room: the request is to be refused
-    boolean charge(long bytes);
-
-    /// The same for what will be answered.
     boolean chargeAnswer(long bytes);
   }
 

@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -109,11 +108,5 @@ final class NaiveStore {
       }
     }
     return keep;
-  }
-
-  TreeSet<Bytes> keys() {
-    TreeSet<Bytes> keys = new TreeSet<>();
-    rows.forEach(row -> keys.add(row.key()));
-    return keys;
   }
 }

@@ -135,8 +135,8 @@ public final class CallAccount implements MemoryBudget.Account {
     }
   }
 
-  @Override
-  public boolean charge(long bytes) {
+  /// @return false when there is no room
+  boolean charge(long bytes) {
     return budget.tryTake(bytes) && keep(bytes);
   }
 
