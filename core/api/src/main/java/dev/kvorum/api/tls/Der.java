@@ -3,6 +3,7 @@ package dev.kvorum.api.tls;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,6 +23,8 @@ public record Der(int tag, byte[] content) {
   public static final int SEQUENCE = 0x30;
   public static final int SET = 0x31;
 
+  public static final Der TRUE = new Der(BOOLEAN, new byte[] {-1});
+
   private static final int LONG = 0x80;
 
   public static Der of(int tag, Der... parts) {
@@ -30,6 +33,14 @@ public record Der(int tag, byte[] content) {
       content.writeBytes(part.encoded());
     }
     return new Der(tag, content.toByteArray());
+  }
+
+  public static Der sequence(Der... parts) {
+    return of(SEQUENCE, parts);
+  }
+
+  public static Der text(int tag, String text) {
+    return new Der(tag, text.getBytes(StandardCharsets.UTF_8));
   }
 
   public static Der integer(BigInteger number) {

@@ -1,5 +1,8 @@
 package dev.kvorum.server.tls;
 
+import static dev.kvorum.api.tls.CertificateIssuer.extension;
+
+import dev.kvorum.api.tls.CertificateIssuer;
 import dev.kvorum.api.tls.Der;
 import dev.kvorum.api.tls.Pem;
 import dev.kvorum.env.Platform;
@@ -18,13 +21,10 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
-import java.security.Signature;
 import java.security.interfaces.ECPrivateKey;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -39,18 +39,10 @@ record SelfSigned(Path certificate, Path key) {
   private static final Logger LOG = LoggerFactory.getLogger(SelfSigned.class);
 
   private static final Duration YEAR = Duration.ofDays(365);
-  private static final int UTC_TIME = 0x17;
-  private static final int GENERALIZED_TIME = 0x18;
-
-  /// From then on years are written with four digits.
-  private static final Instant LONG_YEARS = Instant.parse("2050-01-01T00:00:00Z");
 
   private static final int SERIAL_BITS = 128;
   private static final int CURVE_BYTES = 66;
   private static final Der CURVE = Der.oid("1.3.132.0.35");
-  private static final Der SHA512_WITH_ECDSA = Der.of(Der.SEQUENCE, Der.oid("1.2.840.10045.4.3.4"));
-  private static final Der SHA512_WITH_RSA =
-      Der.of(Der.SEQUENCE, Der.oid("1.2.840.113549.1.1.13"), new Der(0x05, new byte[0]));
   private static final Der SERVER_AUTH = Der.oid("1.3.6.1.5.5.7.3.1");
   private static final Der CLIENT_AUTH = Der.oid("1.3.6.1.5.5.7.3.2");
 
@@ -99,48 +91,15 @@ record SelfSigned(Path certificate, Path key) {
   /// @param alsoForClients whether a client may present it, too
   static byte[] certificate(KeyPair pair, List<String> hosts, Instant from, Instant until, boolean alsoForClients)
       throws IOException, GeneralSecurityException {
-    boolean isRsa = pair.getPrivate().getAlgorithm().equals("RSA");
-    Der algorithm = isRsa ? SHA512_WITH_RSA : SHA512_WITH_ECDSA;
-    Der usage = alsoForClients ? Der.of(Der.SEQUENCE, SERVER_AUTH, CLIENT_AUTH) : Der.of(Der.SEQUENCE, SERVER_AUTH);
-    Der content = contentOf(pair, algorithm, usage, hosts, from, until);
-    Signature signature = Signature.getInstance(isRsa ? "SHA512withRSA" : "SHA512withECDSA");
-    signature.initSign(pair.getPrivate());
-    signature.update(content.encoded());
-    Der signed = Der.of(Der.SEQUENCE, content, algorithm, Der.bits(0, signature.sign()));
-    return Pem.encode(Pem.CERTIFICATE, signed.encoded());
+    Der name = CertificateIssuer.nameOf("2.5.4.10", "etcd"); // the organization
+    Der usage = alsoForClients ? Der.sequence(SERVER_AUTH, CLIENT_AUTH) : Der.sequence(SERVER_AUTH);
+    List<Der> extensions = extensions(Der.parse(pair.getPublic().getEncoded()), usage, hosts);
+    BigInteger serial = new BigInteger(SERIAL_BITS, new SecureRandom());
+    CertificateIssuer self = new CertificateIssuer(name, pair.getPrivate(), true);
+    return Pem.encode(Pem.CERTIFICATE, self.issue(serial, name, pair.getPublic(), from, until, extensions));
   }
 
-  private static Der contentOf(KeyPair pair, Der algorithm, Der usage, List<String> hosts, Instant from, Instant until)
-      throws IOException, GeneralSecurityException {
-    Der name =
-        Der.of(
-            Der.SEQUENCE,
-            Der.of(Der.SET, Der.of(Der.SEQUENCE, Der.oid("2.5.4.10"), new Der(Der.UTF8_STRING, ascii("etcd")))));
-    Der open = Der.parse(pair.getPublic().getEncoded());
-    return Der.of(
-        Der.SEQUENCE,
-        Der.of(0xa0, Der.integer(BigInteger.TWO)), // version 3
-        Der.integer(new BigInteger(SERIAL_BITS, new SecureRandom())),
-        algorithm,
-        name,
-        Der.of(Der.SEQUENCE, time(from), time(until)),
-        name,
-        open,
-        Der.of(0xa3, Der.of(Der.SEQUENCE, extensions(open, usage, hosts))));
-  }
-
-  private static Der time(Instant at) {
-    boolean isShort = at.isBefore(LONG_YEARS);
-    String text =
-        DateTimeFormatter.ofPattern((isShort ? "yy" : "yyyy") + "MMddHHmmss'Z'").withZone(ZoneOffset.UTC).format(at);
-    return new Der(isShort ? UTC_TIME : GENERALIZED_TIME, ascii(text));
-  }
-
-  private static byte[] ascii(String text) {
-    return text.getBytes(StandardCharsets.US_ASCII);
-  }
-
-  private static Der[] extensions(Der open, Der usage, List<String> hosts)
+  private static List<Der> extensions(Der open, Der usage, List<String> hosts)
       throws IOException, GeneralSecurityException {
     byte[] point = open.parts().getLast().content();
     MessageDigest digest = MessageDigest.getInstance("SHA-1");
@@ -150,20 +109,13 @@ record SelfSigned(Path certificate, Path key) {
     extensions.add(extension("2.5.29.15", true, Der.bits(1, (byte) 0b1010_0010)));
     extensions.add(extension("2.5.29.37", false, usage));
     // it is its own CA
-    extensions.add(extension("2.5.29.19", true, Der.of(Der.SEQUENCE, new Der(Der.BOOLEAN, new byte[] {-1}))));
+    extensions.add(extension("2.5.29.19", true, Der.sequence(Der.TRUE)));
     extensions.add(extension("2.5.29.14", false, new Der(Der.OCTET_STRING, digest.digest())));
     Der[] names = names(hosts);
     if (names.length > 0) {
       extensions.add(extension("2.5.29.17", false, Der.of(Der.SEQUENCE, names)));
     }
-    return extensions.toArray(Der[]::new);
-  }
-
-  private static Der extension(String name, boolean critical, Der value) {
-    Der content = new Der(Der.OCTET_STRING, value.encoded());
-    return critical
-        ? Der.of(Der.SEQUENCE, Der.oid(name), new Der(Der.BOOLEAN, new byte[] {-1}), content)
-        : Der.of(Der.SEQUENCE, Der.oid(name), content);
+    return extensions;
   }
 
   /// An empty host and the path of a Unix socket are no names.
@@ -174,7 +126,7 @@ record SelfSigned(Path certificate, Path key) {
       if (address != null) {
         names.add(new Der(0x87, address.getAddress()));
       } else if (!host.isEmpty() && !host.contains("/")) {
-        names.add(new Der(0x82, ascii(host)));
+        names.add(new Der(0x82, host.getBytes(StandardCharsets.US_ASCII)));
       }
     }
     return names.toArray(Der[]::new);

@@ -1,5 +1,9 @@
 package dev.kvorum.server.tls;
 
+import static dev.kvorum.api.tls.CertificateIssuer.extension;
+import static dev.kvorum.api.tls.CertificateIssuer.time;
+
+import dev.kvorum.api.tls.CertificateIssuer;
 import dev.kvorum.api.tls.Der;
 import dev.kvorum.api.tls.Pem;
 import java.io.IOException;
@@ -14,12 +18,8 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.KeyStore;
-import java.security.PrivateKey;
-import java.security.Signature;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,11 +28,9 @@ import javax.net.ssl.TrustManagerFactory;
 
 /// A certificate authority that lives as long as a test, and whose certificates serve servers and clients alike.
 public final class TestAuthority {
-  private static final Der SIGNED_HOW = Der.of(Der.SEQUENCE, Der.oid("1.2.840.10045.4.3.2"));
   private static final AtomicInteger SERIAL = new AtomicInteger(100);
 
-  private final String name;
-  private final KeyPair keys;
+  private final CertificateIssuer issuer;
   private final Issued own;
 
   /// A certificate in DER, and its keys.
@@ -45,8 +43,8 @@ public final class TestAuthority {
   }
 
   public TestAuthority(String name) {
-    this.name = name;
-    this.keys = newKeys();
+    KeyPair keys = newKeys();
+    this.issuer = new CertificateIssuer(nameOf(name), keys.getPrivate(), false);
     Instant now = Instant.now();
     this.own = sign(name, List.of(), now.minusSeconds(60), now.plus(Duration.ofDays(1)), keys, true);
   }
@@ -81,7 +79,7 @@ public final class TestAuthority {
   }
 
   /// A revocation list in DER.
-  public byte[] revoke(Issued... issued) {
+  public byte[] revoke(Issued... issued) throws GeneralSecurityException {
     List<Der> entries = new ArrayList<>();
     for (Issued one : issued) {
       entries.add(Der.of(Der.SEQUENCE, Der.integer(BigInteger.valueOf(one.serial)), time(Instant.now())));
@@ -90,12 +88,12 @@ public final class TestAuthority {
         Der.of(
             Der.SEQUENCE,
             Der.integer(BigInteger.ONE),
-            SIGNED_HOW,
-            nameOf(name),
+            issuer.algorithm(),
+            issuer.name(),
             time(Instant.now().minusSeconds(60)),
             time(Instant.now().plus(Duration.ofDays(1))),
             Der.of(Der.SEQUENCE, entries.toArray(Der[]::new)));
-    return signed(list, keys.getPrivate());
+    return issuer.sign(list);
   }
 
   static KeyPair newKeys() {
@@ -121,44 +119,19 @@ public final class TestAuthority {
     int serial = SERIAL.incrementAndGet();
     List<Der> extensions = new ArrayList<>();
     if (authority) {
-      extensions.add(extension("2.5.29.19", Der.of(Der.SEQUENCE, new Der(Der.BOOLEAN, new byte[] {-1}))));
+      extensions.add(extension("2.5.29.19", false, Der.sequence(Der.TRUE)));
     }
     if (!hosts.isEmpty()) {
       Der[] names = hosts.stream().map(TestAuthority::alternative).toArray(Der[]::new);
-      extensions.add(extension("2.5.29.17", Der.of(Der.SEQUENCE, names)));
+      extensions.add(extension("2.5.29.17", false, Der.of(Der.SEQUENCE, names)));
     }
-    extensions.add(extension("2.5.29.15", Der.bits(1, (byte) 0b1010_0110)));
+    extensions.add(extension("2.5.29.15", false, Der.bits(1, (byte) 0b1010_0110)));
     try {
-      Der content =
-          Der.of(
-              Der.SEQUENCE,
-              Der.of(0xa0, Der.integer(BigInteger.TWO)),
-              Der.integer(BigInteger.valueOf(serial)),
-              SIGNED_HOW,
-              nameOf(name),
-              Der.of(Der.SEQUENCE, time(from), time(until)),
-              nameOf(subject),
-              Der.parse(of.getPublic().getEncoded()),
-              Der.of(0xa3, Der.of(Der.SEQUENCE, extensions.toArray(Der[]::new))));
-      return new Issued(serial, signed(content, keys.getPrivate()), of);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static byte[] signed(Der content, PrivateKey key) {
-    try {
-      Signature signature = Signature.getInstance("SHA256withECDSA");
-      signature.initSign(key);
-      signature.update(content.encoded());
-      return Der.of(Der.SEQUENCE, content, SIGNED_HOW, Der.bits(0, signature.sign())).encoded();
-    } catch (GeneralSecurityException e) {
+      BigInteger number = BigInteger.valueOf(serial);
+      return new Issued(serial, issuer.issue(number, nameOf(subject), of.getPublic(), from, until, extensions), of);
+    } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException(e);
     }
-  }
-
-  private static Der extension(String name, Der value) {
-    return Der.of(Der.SEQUENCE, Der.oid(name), new Der(Der.OCTET_STRING, value.encoded()));
   }
 
   private static Der alternative(String host) {
@@ -167,13 +140,7 @@ public final class TestAuthority {
         : new Der(0x82, host.getBytes(StandardCharsets.US_ASCII));
   }
 
-  private static Der time(Instant at) {
-    String text = DateTimeFormatter.ofPattern("yyMMddHHmmss'Z'").withZone(ZoneOffset.UTC).format(at);
-    return new Der(0x17, text.getBytes(StandardCharsets.US_ASCII));
-  }
-
   private static Der nameOf(String commonName) {
-    Der text = new Der(Der.UTF8_STRING, commonName.getBytes(StandardCharsets.UTF_8));
-    return Der.of(Der.SEQUENCE, Der.of(Der.SET, Der.of(Der.SEQUENCE, Der.oid("2.5.4.3"), text)));
+    return CertificateIssuer.nameOf("2.5.4.3", commonName);
   }
 }
