@@ -6,6 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 final class BoltAudit {
   private BoltAudit() {}
 
+  /// The newest state, after the checker and [#check] have found no fault.
+  static Contents read(Bolt bolt) throws Exception {
+    try (ReadTx tx = bolt.beginRead()) {
+      assertThat(Checker.findings(tx)).isEmpty();
+      check(bolt);
+      return Contents.of(tx.root());
+    }
+  }
+
   /// Each page is a meta, reachable from the newest state, of its list of free pages, free, or pending: one of these.
   static void check(Bolt bolt) throws Exception {
     try (ReadTx tx = bolt.beginRead()) {

@@ -114,7 +114,7 @@ class FailingDiskTest {
     List<Contents> states = new ArrayList<>(List.of(run.acknowledged, run.underWay));
     List<Long> since = new ArrayList<>(List.of(first, first));
     try (Bolt bolt = Bolt.open(disk, FILE, options)) {
-      Contents state = read(bolt);
+      Contents state = BoltAudit.read(bolt);
       assertThat(states).contains(state);
       for (int i = 0; i < 2; i++) {
         state = state.copy();
@@ -130,7 +130,7 @@ class FailingDiskTest {
     for (long op = first; op <= disk.operations(); op++) {
       for (Survival survival : Survival.values()) {
         try (Bolt bolt = Bolt.open(disk.afterPowerLoss(op, survival, random), FILE, options)) {
-          Contents found = read(bolt);
+          Contents found = BoltAudit.read(bolt);
           // the first two are both possible until a later one is acknowledged
           int least = 0;
           for (int i = 2; i < states.size(); i++) {
@@ -145,14 +145,6 @@ class FailingDiskTest {
       }
     }
     return points;
-  }
-
-  private static Contents read(Bolt bolt) throws Exception {
-    try (ReadTx tx = bolt.beginRead()) {
-      assertThat(Checker.findings(tx)).isEmpty();
-      BoltAudit.check(bolt);
-      return Contents.of(tx.root());
-    }
   }
 
   @Test

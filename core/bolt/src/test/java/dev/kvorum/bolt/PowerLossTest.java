@@ -198,26 +198,18 @@ class PowerLossTest {
       throws Exception {
     Contents found;
     try (Bolt bolt = open(disk, options)) {
-      found = read(bolt);
+      found = BoltAudit.read(bolt);
       assertThat(possible).as("what is found, %s: %s", found, difference(found, possible)).contains(found);
       found = found.copy();
       try (WriteTx tx = bolt.beginWrite()) {
         new RandomChanges(random, 64, 4000).make(tx, found, 6);
         tx.commit();
       }
-      assertThat(read(bolt).differenceFrom(found)).isEmpty();
+      assertThat(BoltAudit.read(bolt).differenceFrom(found)).isEmpty();
     }
   }
 
   private static String difference(Contents found, List<Contents> possible) {
     return String.join("; ", possible.stream().map(found::differenceFrom).toList());
-  }
-
-  private static Contents read(Bolt bolt) throws Exception {
-    try (ReadTx tx = bolt.beginRead()) {
-      assertThat(Checker.findings(tx)).isEmpty();
-      BoltAudit.check(bolt);
-      return Contents.of(tx.root());
-    }
   }
 }

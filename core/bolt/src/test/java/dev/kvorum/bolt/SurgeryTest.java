@@ -68,11 +68,7 @@ class SurgeryTest {
 
   private Contents read(Path file) throws Exception {
     try (Bolt bolt = Bolt.open(disk, file, OPTIONS)) {
-      Contents contents;
-      try (ReadTx tx = bolt.beginRead()) {
-        assertThat(Checker.findings(tx)).isEmpty();
-        contents = Contents.of(tx.root());
-      }
+      Contents contents = BoltAudit.read(bolt);
       bolt.beginWrite().commit();
       BoltAudit.check(bolt);
       return contents;

@@ -102,11 +102,7 @@ class VersionsTest {
     }
 
     private void audit() throws Exception {
-      BoltAudit.check(bolt);
-      try (ReadTx tx = bolt.beginRead()) {
-        assertThat(Checker.findings(tx)).isEmpty();
-        assertThat(Contents.of(tx.root()).differenceFrom(newest)).isEmpty();
-      }
+      assertThat(BoltAudit.read(bolt).differenceFrom(newest)).isEmpty();
     }
 
     void close() throws Exception {

@@ -53,7 +53,7 @@ class AlarmClearingTest {
 
       change(live, AlarmRequest.AlarmAction.ACTIVATE, 0, AlarmType.CORRUPT);
       var remove = MemberRemoveRequest.newBuilder().setID(other).build();
-      LiveMember.await(LiveMember.call(reply -> live.member.cluster().memberRemove(remove, Caller.LOCAL, reply)));
+      LiveMember.ask(reply -> live.member.cluster().memberRemove(remove, Caller.LOCAL, reply));
       assertThat(alarmsAfterNoSpace(live, other)).hasSize(2);
 
       change(live, AlarmRequest.AlarmAction.DEACTIVATE, 0, AlarmType.CORRUPT);

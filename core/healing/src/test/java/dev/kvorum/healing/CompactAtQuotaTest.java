@@ -60,7 +60,7 @@ class CompactAtQuotaTest {
     try (LiveCluster cluster = LiveCluster.found(directory, 1, CompactAtQuotaTest::configure, this::extensions)) {
       LiveMember live = cluster.leader();
       var add = MemberAddRequest.newBuilder().addAllPeerURLs(LiveCluster.urls("etcd")).setIsLearner(true).build();
-      LiveMember.await(LiveMember.call(reply -> live.member.cluster().memberAdd(add, Caller.LOCAL, reply)));
+      LiveMember.ask(reply -> live.member.cluster().memberAdd(add, Caller.LOCAL, reply));
       long etcd = cluster.join("etcd").member.memberId();
       LiveMember.awaitThat("the warning", () -> hasReported(live, HealingStep.DISABLED));
       assertThatThrownBy(
@@ -75,7 +75,7 @@ class CompactAtQuotaTest {
       assertThat(hasReported(live, HealingStep.COMPACTED)).isFalse();
 
       var remove = MemberRemoveRequest.newBuilder().setID(etcd).build();
-      LiveMember.await(LiveMember.call(reply -> live.member.cluster().memberRemove(remove, Caller.LOCAL, reply)));
+      LiveMember.ask(reply -> live.member.cluster().memberRemove(remove, Caller.LOCAL, reply));
       LiveMember.awaitThat("the end of the alarm", () -> hasReported(live, HealingStep.ALARM_CLEARED));
       live.put("k", "v");
     }

@@ -202,7 +202,7 @@ class DamagedFilesTest {
       Request.Range range = Request.Range.at(Bytes.utf8("account"), Bytes.EMPTY, 0);
       Rpc.Handler<Request.Range> guarded = new DamageGuard(live.member.damage()).unary(live.member.kv()::range);
 
-      assertThatThrownBy(() -> LiveMember.await(LiveMember.call(reply -> guarded.call(range, Caller.LOCAL, reply))))
+      assertThatThrownBy(() -> LiveMember.ask(reply -> guarded.call(range, Caller.LOCAL, reply)))
           .hasMessage(Damage.refusal().getMessage());
       assertThat(awaitFinding(live)).contains("\"account\" at revision 2");
     }

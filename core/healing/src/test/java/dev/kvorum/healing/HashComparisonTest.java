@@ -103,7 +103,7 @@ class HashComparisonTest {
   }
 
   private static String awaitQuarantine(LiveCluster cluster, LiveMember wrong) {
-    LiveCluster.await("the quarantine", wrong.member.damage()::isFound);
+    LiveMember.awaitThat("the quarantine", wrong.member.damage()::isFound);
     assertThat(cluster.members).filteredOn(live -> live.member.damage().isFound()).containsExactly(wrong);
     return mismatches(wrong).getLast().why();
   }
@@ -199,12 +199,12 @@ class HashComparisonTest {
       awaitQuarantine(cluster, first);
       leader.compact(6, true);
       AlarmMember alarm = new AlarmMember(first.member.memberId(), AlarmType.CORRUPT);
-      LiveCluster.await("the alarm", () -> leader.member.alarms().contains(alarm));
+      LiveMember.awaitThat("the alarm", () -> leader.member.alarms().contains(alarm));
 
       LiveMember third = cluster.members.stream().filter(live -> live != leader && live != first).findAny().get();
       LiveMember second = restartEdited(cluster, third, put(2, 0, "k2", "other"));
       for (LiveMember live : List.of(leader, second)) {
-        LiveCluster.await(
+        LiveMember.awaitThat(
             "the report", () -> mismatches(live).stream().anyMatch(event -> event.next().contains("decide which")));
         assertThat(live.member.damage().isFound()).isFalse();
       }
@@ -258,7 +258,7 @@ class HashComparisonTest {
         write(cluster.leader(), random);
         cluster.network.heal();
         int wanted = slices.get() + 30;
-        LiveCluster.await("comparisons", () -> slices.get() >= wanted);
+        LiveMember.awaitThat("comparisons", () -> slices.get() >= wanted);
       }
       assertThat(all).flatMap(HashComparisonTest::mismatches).isEmpty();
     }
@@ -267,7 +267,7 @@ class HashComparisonTest {
   private static LiveMember addLearner(LiveCluster cluster) throws Exception {
     MemberAddRequest add =
         MemberAddRequest.newBuilder().addAllPeerURLs(LiveCluster.urls("learner")).setIsLearner(true).build();
-    LiveMember.await(LiveMember.call(reply -> cluster.leader().member.cluster().memberAdd(add, Caller.LOCAL, reply)));
+    LiveMember.ask(reply -> cluster.leader().member.cluster().memberAdd(add, Caller.LOCAL, reply));
     return cluster.join("learner");
   }
 

@@ -146,7 +146,7 @@ class CoordinationTest {
   }
 
   private static <Q> byte[] call(Rpc.Handler<Q> method, Q request, Caller caller) throws InterruptedException {
-    return LiveMember.await(LiveMember.call(reply -> method.call(request, caller, reply)));
+    return LiveMember.ask(reply -> method.call(request, caller, reply));
   }
 
   private static void lock(LiveMember live, Caller caller) throws InterruptedException {

@@ -113,7 +113,7 @@ class BootstrapTest {
     wrote(directory, 3);
     byte[] old = Files.readAllBytes(config().dbFile());
     wrote(directory, 6);
-    Path sent = markAsReceived();
+    Path sent = markAsReceived(config());
     Files.write(config().dbFile(), old);
     TestDisk failing = new TestDisk();
     failing.failSyncs(path -> path.toString().endsWith(".wal"));
@@ -128,7 +128,7 @@ class BootstrapTest {
   @Test
   void aStartThatFailsKeepsTheDatabaseThatTheLeaderSentThoughThereWasNoOther() throws Exception {
     wrote(directory, 6);
-    Path sent = markAsReceived();
+    Path sent = markAsReceived(config());
     TestDisk failing = new TestDisk();
     failing.failSyncs(path -> path.toString().endsWith(".wal") && !Files.exists(sent));
     assertThatThrownBy(() -> LiveMember.start(config(), failing)).isInstanceOf(IOException.class);
@@ -138,14 +138,15 @@ class BootstrapTest {
   }
 
   /// The db is what a leader has sent, and the log says so. @return where it lies
-  private Path markAsReceived() throws IOException {
-    Wal.Opened log = Wal.open(disk, config().walDir(), WalSnapshot.EMPTY, WalOptions.DEFAULT);
+  static Path markAsReceived(MemberConfig config) throws IOException {
+    Disk disk = Disks.ofThisMachine();
+    Wal.Opened log = Wal.open(disk, config.walDir(), WalSnapshot.EMPTY, WalOptions.DEFAULT);
     try (Wal wal = log.wal()) {
       HardState state = log.hardState();
       ConfState self = ConfState.of(List.of(log.metadata().nodeId()), List.of());
       wal.saveSnapshot(new WalSnapshot(state.commit(), state.term(), self));
-      Path sent = new SnapStore(disk, config().snapDir()).databaseFile(state.commit());
-      Files.move(config().dbFile(), sent);
+      Path sent = new SnapStore(disk, config.snapDir()).databaseFile(state.commit());
+      Files.move(config.dbFile(), sent);
       return sent;
     }
   }
@@ -329,7 +330,7 @@ class BootstrapTest {
   void aForcedClusterLeavesNoLearnerBehind() throws Exception {
     try (LiveMember live = LiveMember.start(directory)) {
       MemberAddRequest add = MemberAddRequest.newBuilder().addPeerURLs("http://b:1").setIsLearner(true).build();
-      LiveMember.await(LiveMember.call(reply -> live.member.cluster().memberAdd(add, Caller.LOCAL, reply)));
+      LiveMember.ask(reply -> live.member.cluster().memberAdd(add, Caller.LOCAL, reply));
       assertThat(live.member.membership().members()).hasSize(2);
     }
     for (boolean force : List.of(true, false)) {

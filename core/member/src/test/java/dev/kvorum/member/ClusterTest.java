@@ -1,9 +1,9 @@
 package dev.kvorum.member;
 
+import static dev.kvorum.member.LiveMember.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.DefragmentRequest;
@@ -11,7 +11,6 @@ import dev.kvorum.api.etcdserverpb.HashKVRequest;
 import dev.kvorum.api.etcdserverpb.HashKVResponse;
 import dev.kvorum.api.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvorum.api.etcdserverpb.LeaseKeepAliveResponse;
-import dev.kvorum.api.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvorum.api.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kvorum.api.etcdserverpb.MemberAddRequest;
 import dev.kvorum.api.etcdserverpb.MemberAddResponse;
@@ -19,13 +18,11 @@ import dev.kvorum.api.etcdserverpb.MemberPromoteRequest;
 import dev.kvorum.api.etcdserverpb.MemberRemoveRequest;
 import dev.kvorum.api.etcdserverpb.MoveLeaderRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
-import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.peer.PeerApi;
-import dev.kvorum.member.watch.WatchSession;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.RequestCodec;
@@ -50,10 +47,6 @@ class ClusterTest {
       config -> config.withCluster(cluster -> cluster.withStrictReconfigCheck(false));
 
   @TempDir Path root;
-
-  private static byte[] ask(java.util.function.Consumer<Reply<Encoded>> call) throws Exception {
-    return LiveMember.await(LiveMember.call(call));
-  }
 
   @Test
   void everyMemberTakesWritesAndReadsWhatAnyOtherAcknowledged() throws Exception {
@@ -85,18 +78,16 @@ class ClusterTest {
   void aMemberFarBehindIsSentTheDatabaseAndItsWatchersMissNothing() throws Exception {
     try (LiveCluster cluster = LiveCluster.found(root, 3, SHORT_LOG)) {
       LiveMember behind = cluster.follower();
-      Semaphore signal = new Semaphore(0);
-      WatchSession session = behind.member.watches().open(signal::release);
-      session.create(
+      TestWatch watch = new TestWatch(behind);
+      watch.create(
           WatchCreateRequest.newBuilder()
               .setKey(LiveMember.bytes("k"))
               .setRangeEnd(LiveMember.bytes("l"))
-              .setStartRevision(2)
-              .build());
+              .setStartRevision(2));
       List<Long> seen = new ArrayList<>();
       LiveMember leader = cluster.leader();
       leader.put("k", "before");
-      read(session, signal, seen, 1);
+      read(watch, seen, 1);
       cluster.network.cutOff(behind.member.memberId());
       for (int i = 0; i < 300; i++) {
         leader.put("k" + i % 7, "v" + i);
@@ -105,7 +96,7 @@ class ClusterTest {
       cluster.network.heal();
       cluster.converge();
       leader.put("k", "after");
-      read(session, signal, seen, 302);
+      read(watch, seen, 302);
       List<Long> expected = new ArrayList<>();
       for (long revision = 2; revision <= 303; revision++) {
         expected.add(revision);
@@ -142,7 +133,7 @@ class ClusterTest {
                         .defragment(DefragmentRequest.getDefaultInstance(), Caller.LOCAL, reply));
         cluster.network.heal();
         long index = leader.member.appliedIndex();
-        LiveCluster.await("round " + round, () -> behind.member.appliedIndex() >= index);
+        LiveMember.awaitThat("round " + round, () -> behind.member.appliedIndex() >= index);
         defragmented.get(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS);
       }
       cluster.converge();
@@ -154,16 +145,9 @@ class ClusterTest {
     }
   }
 
-  private static void read(WatchSession session, Semaphore signal, List<Long> seen, int until) throws Exception {
+  private static void read(TestWatch watch, List<Long> seen, int until) throws Exception {
     while (seen.size() < until) {
-      for (Encoded next = session.poll(); next != null; next = session.poll()) {
-        WatchResponse response = WatchResponse.parseFrom(next.toByteArray());
-        response.getEventsList().forEach(event -> seen.add(event.getKv().getModRevision()));
-      }
-      if (seen.size() < until) {
-        boolean came = signal.tryAcquire(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS);
-        assertThat(came).as("watch responses in time").isTrue();
-      }
+      watch.next().getEventsList().forEach(event -> seen.add(event.getKv().getModRevision()));
     }
   }
 
@@ -187,7 +171,7 @@ class ClusterTest {
       assertThat(late.member.isLearner()).isTrue();
       cluster.converge();
       ask(reply -> late.member.cluster().memberPromote(promote, Caller.LOCAL, reply));
-      LiveCluster.await("a voter", () -> !late.member.isLearner());
+      LiveMember.awaitThat("a voter", () -> !late.member.isLearner());
       late.put("k", "w");
       cluster.converge();
 
@@ -198,7 +182,7 @@ class ClusterTest {
                   .cluster()
                   .memberRemove(
                       MemberRemoveRequest.newBuilder().setID(first.member.memberId()).build(), Caller.LOCAL, reply));
-      LiveCluster.await("the other leads", late.member::isLeader);
+      LiveMember.awaitThat("the other leads", late.member::isLeader);
       assertThat(late.member.membership().members()).hasSize(1);
       late.put("k", "x");
       assertThat(late.all().getKvs(0).getVersion()).isEqualTo(3);
@@ -215,7 +199,7 @@ class ClusterTest {
           .isThrownBy(() -> ask(reply -> heir.member.maintenance().moveLeader(move, Caller.LOCAL, reply)))
           .satisfies(why -> assertThat(why.error()).isEqualTo(EtcdError.NOT_LEADER));
       ask(reply -> old.member.maintenance().moveLeader(move, Caller.LOCAL, reply));
-      LiveCluster.await("the heir leads", heir.member::isLeader);
+      LiveMember.awaitThat("the heir leads", heir.member::isLeader);
       Semaphore done = new Semaphore(0);
       heir.member.handOver(done::release);
       assertThat(done.tryAcquire(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
@@ -233,20 +217,20 @@ class ClusterTest {
       follower.put("k", "v", 7);
       assertThat(keepAlive(follower, 7)).isEqualTo(60);
       assertThat(keepAlive(follower, 8)).isZero();
-      LeaseTimeToLiveResponse times = timeToLive(follower, 7);
+      LeaseTimeToLiveResponse times = follower.timeToLive(7);
       assertThat(times.getGrantedTTL()).isEqualTo(60);
       assertThat(times.getTTL()).isBetween(1L, 60L);
       assertThat(times.getKeysList()).containsExactly(LiveMember.bytes("k"));
-      assertThat(timeToLive(follower, 8).getTTL()).isEqualTo(-1);
+      assertThat(follower.timeToLive(8).getTTL()).isEqualTo(-1);
 
       LiveMember leader = cluster.leader();
       cluster.network.cutOff(leader.member.memberId());
-      LiveCluster.await(
+      LiveMember.awaitThat(
           "another leader",
           () -> cluster.members.stream().anyMatch(live -> live != leader && live.member.isLeader()));
       assertThat(keepAlive(follower, 7)).isEqualTo(60);
       cluster.network.heal();
-      LiveCluster.await("one leader", () -> !leader.member.isLeader());
+      LiveMember.awaitThat("one leader", () -> !leader.member.isLeader());
       assertThat(keepAlive(leader, 7)).isEqualTo(60);
       cluster.converge();
     }
@@ -268,7 +252,7 @@ class ClusterTest {
     try (LiveCluster cluster = LiveCluster.found(root, 3, UNCHECKED)) {
       LiveMember follower = cluster.follower();
       cluster.network.cutOff(follower.member.memberId());
-      LiveCluster.await("no leader", () -> !follower.member.hasLeader());
+      LiveMember.awaitThat("no leader", () -> !follower.member.hasLeader());
       MemberAddRequest add =
           MemberAddRequest.newBuilder().addAllPeerURLs(LiveCluster.urls("late")).setIsLearner(true).build();
       var added = LiveMember.call(reply -> follower.member.cluster().memberAdd(add, Caller.LOCAL, reply));
@@ -289,7 +273,7 @@ class ClusterTest {
           .service(only.memberId())
           .receive(new Message.Propose(only.memberId(), 1, List.of(Entry.normal(0, 0, lower))));
       Path snapshots = only.config().snapDir();
-      LiveCluster.await("a snapshot", () -> {
+      LiveMember.awaitThat("a snapshot", () -> {
         String[] files = snapshots.toFile().list();
         return files != null && Stream.of(files).anyMatch(file -> file.endsWith(".snap"));
       });
@@ -303,17 +287,8 @@ class ClusterTest {
       LiveMember only = cluster.leader();
       only.put("k", "v");
       CompletableFuture<Thread> by = new CompletableFuture<>();
-      cluster.network.service(only.member.memberId()).hashKv(Caller.LOCAL, 0, new Reply<>() {
-        @Override
-        public void complete(PeerApi.KeyHash hash) {
-          by.complete(Thread.currentThread());
-        }
-
-        @Override
-        public void refuse(EtcdException why) {
-          by.completeExceptionally(why);
-        }
-      });
+      Reply<PeerApi.KeyHash> reply = Reply.of(_ -> by.complete(Thread.currentThread()), by::completeExceptionally);
+      cluster.network.service(only.member.memberId()).hashKv(Caller.LOCAL, 0, reply);
       assertThat(by.get(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS)).isNotEqualTo(Thread.currentThread());
     }
   }
@@ -360,11 +335,5 @@ class ClusterTest {
     return LeaseKeepAliveResponse.parseFrom(
             ask(reply -> live.member.leases().keepAlive(request, Caller.LOCAL, reply)))
         .getTTL();
-  }
-
-  private static LeaseTimeToLiveResponse timeToLive(LiveMember live, long id) throws Exception {
-    LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build();
-    return LeaseTimeToLiveResponse.parseFrom(
-        ask(reply -> live.member.leases().timeToLive(request, Caller.LOCAL, reply)));
   }
 }

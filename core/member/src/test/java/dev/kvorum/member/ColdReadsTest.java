@@ -3,7 +3,6 @@ package dev.kvorum.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.Encoded;
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
@@ -62,18 +61,7 @@ class ColdReadsTest {
   /// The thread that answered.
   private static Thread answering(Consumer<Reply<Encoded>> call) throws Exception {
     CompletableFuture<Thread> thread = new CompletableFuture<>();
-    call.accept(
-        new Reply<>() {
-          @Override
-          public void complete(Encoded answer) {
-            thread.complete(Thread.currentThread());
-          }
-
-          @Override
-          public void refuse(EtcdException why) {
-            thread.completeExceptionally(why);
-          }
-        });
+    call.accept(Reply.of(_ -> thread.complete(Thread.currentThread()), thread::completeExceptionally));
     return thread.get(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS);
   }
 

@@ -8,8 +8,6 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.AlarmRequest;
 import dev.kvorum.api.etcdserverpb.AlarmType;
-import dev.kvorum.api.etcdserverpb.StatusRequest;
-import dev.kvorum.api.etcdserverpb.StatusResponse;
 import dev.kvorum.bolt.Bolt;
 import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.bolt.Bucket;
@@ -17,7 +15,6 @@ import dev.kvorum.bolt.Cursor;
 import dev.kvorum.bolt.WriteTx;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disks;
-import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.config.CorruptionOptions;
 import dev.kvorum.state.alarm.AlarmMember;
 import java.nio.file.Path;
@@ -61,7 +58,7 @@ class CorruptionTest {
   private static void awaitAlarm(LiveCluster cluster, long accused) {
     AlarmMember alarm = new AlarmMember(accused, dev.kvorum.state.alarm.AlarmType.CORRUPT);
     for (LiveMember live : cluster.members) {
-      LiveCluster.await("the alarm", () -> live.member.alarms().contains(alarm));
+      LiveMember.awaitThat("the alarm", () -> live.member.alarms().contains(alarm));
       assertThat(live.member.alarms()).containsExactly(alarm);
     }
   }
@@ -115,7 +112,7 @@ class CorruptionTest {
       assertCorrupt(() -> leader.grant(7, 60));
       assertCorrupt(() -> leader.compact(2, false));
       assertThat(leader.all().getKvsList()).as("reads go on").hasSize(1);
-      assertThat(status(wrong).getErrorsList())
+      assertThat(wrong.status().getErrorsList())
           .containsExactly("memberID:" + Long.toUnsignedString(accused) + " alarm:CORRUPT");
 
       int at = cluster.members.indexOf(cluster.follower());
@@ -128,12 +125,6 @@ class CorruptionTest {
       leader.alarm(disarm(accused));
       awaitAlarm(cluster, accused);
     }
-  }
-
-  private static StatusResponse status(LiveMember live) throws Exception {
-    StatusRequest request = StatusRequest.getDefaultInstance();
-    return StatusResponse.parseFrom(
-        LiveMember.await(LiveMember.call(reply -> live.member.maintenance().status(request, Caller.LOCAL, reply))));
   }
 
   private static AlarmRequest disarm(long accused) {

@@ -39,7 +39,7 @@ class FailpointsTest {
           .doesNotContain(Failpoint.RAFT_BEFORE_FOLLOWER_SEND);
 
       LeaseKeepAliveRequest renewal = LeaseKeepAliveRequest.newBuilder().setID(1).build();
-      LiveMember.await(LiveMember.call(reply -> live.member.leases().keepAlive(renewal, Caller.LOCAL, reply)));
+      LiveMember.ask(reply -> live.member.leases().keepAlive(renewal, Caller.LOCAL, reply));
       assertThat(reached).contains(Failpoint.BEFORE_CHECKPOINT_IN_LEASE_RENEW);
 
       for (int i = 0; i < 10; i++) {

@@ -16,7 +16,7 @@ import dev.kvorum.state.request.Request;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +27,7 @@ class GuardedClusterTest {
   private static final Caller ANN = Caller.LOCAL.as(new Login("ann", 0));
 
   @TempDir Path directory;
-  private LiveCluster cluster;
+  @AutoClose private LiveCluster cluster;
   private LiveMember leader;
   private LiveMember behind;
 
@@ -50,13 +50,8 @@ class GuardedClusterTest {
     ask(new AuthRequest.Enable());
   }
 
-  @AfterEach
-  void stop() throws Exception {
-    cluster.close();
-  }
-
   private byte[] ask(AuthRequest request) throws Exception {
-    return LiveMember.await(LiveMember.call(reply -> leader.member.auth().ask(request, ROOT, reply)));
+    return LiveMember.ask(reply -> leader.member.auth().ask(request, ROOT, reply));
   }
 
   /// Of the changes that the leader's database brings along, the member has heard none.
@@ -95,7 +90,7 @@ class GuardedClusterTest {
     assertThat(admitted(token)).as("a token that is of no use any more holds nobody up").isCompletedWithValue("");
 
     cluster.network.cutOff(behind.member.memberId());
-    LiveCluster.await("no leader", () -> !behind.member.hasLeader());
+    LiveMember.awaitThat("no leader", () -> !behind.member.hasLeader());
     assertThat(admitted("stray.999999")).as("nor one of another cluster, without a leader").isCompletedWithValue("");
   }
 
@@ -136,13 +131,13 @@ class GuardedClusterTest {
     assertThat(LeaseTimeToLiveResponse.parseFrom(keysOfLease()).getKeysCount()).isEqualTo(1);
     cluster.network.holdBack(behind.member.memberId());
     Request.Put put = new Request.Put(Bytes.utf8("secret"), Bytes.EMPTY, 7, false, false, false);
-    LiveMember.await(LiveMember.call(reply -> leader.member.kv().put(put, ROOT, reply)));
+    LiveMember.ask(reply -> leader.member.kv().put(put, ROOT, reply));
     assertThatThrownBy(this::keysOfLease).hasMessage("etcdserver: permission denied");
     cluster.network.heal();
   }
 
   private byte[] keysOfLease() throws Exception {
     LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(7).setKeys(true).build();
-    return LiveMember.await(LiveMember.call(reply -> behind.member.leases().timeToLive(request, ANN, reply)));
+    return LiveMember.ask(reply -> behind.member.leases().timeToLive(request, ANN, reply));
   }
 }

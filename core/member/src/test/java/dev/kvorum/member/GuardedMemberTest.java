@@ -3,21 +3,17 @@ package dev.kvorum.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.kvorum.api.Encoded;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event.EventType;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Login;
-import dev.kvorum.member.watch.WatchSession;
 import dev.kvorum.state.request.AuthRequest;
 import dev.kvorum.state.request.Request;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,8 +24,7 @@ class GuardedMemberTest {
 
   @TempDir Path directory;
   private final HeldClock clock = new HeldClock();
-  private LiveMember live;
-  private final Semaphore heard = new Semaphore(0);
+  @AutoClose private LiveMember live;
 
   @BeforeEach
   void start() throws Exception {
@@ -40,47 +35,32 @@ class GuardedMemberTest {
         new AuthRequest.UserAdd("root", "", new AuthRequest.UserAdd.Options(true), ""),
         new AuthRequest.UserGrantRole("root", "root"),
         new AuthRequest.Enable())) {
-      LiveMember.await(LiveMember.call(reply -> live.member.auth().ask(request, Caller.LOCAL, reply)));
+      LiveMember.ask(reply -> live.member.auth().ask(request, Caller.LOCAL, reply));
     }
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    live.close();
   }
 
   /// The member revokes them itself, without a login.
   @Test
   void leasesEndWithTheirKeysStill() throws Exception {
-    WatchSession session = live.member.watches().open(heard::release);
+    TestWatch watch = new TestWatch(live);
     WatchCreateRequest all =
         WatchCreateRequest.newBuilder().setKey(LiveMember.bytes("leased")).setStartRevision(2).build();
-    session.create(all, ROOT.login());
+    watch.session.create(all, ROOT.login());
     clock.release();
     EventType last = EventType.PUT;
     while (last != EventType.DELETE) {
-      WatchResponse next = next(session);
+      WatchResponse next = watch.next();
       assertThat(next.getCancelReason()).isEmpty();
       last = next.getEventsCount() == 0 ? last : next.getEvents(next.getEventsCount() - 1).getType();
     }
-    session.close();
-  }
-
-  private WatchResponse next(WatchSession session) throws Exception {
-    Encoded response = session.poll();
-    while (response == null) {
-      assertThat(heard.tryAcquire(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS)).as("an answer in time").isTrue();
-      response = session.poll();
-    }
-    return WatchResponse.parseFrom(response.toByteArray());
+    watch.session.close();
   }
 
   /// A caller in the same process is also anonymous, unless it presents credentials.
   @Test
   void thereIsNoWayInBesideTheDoor() {
     Request.Range range = Request.Range.of(Bytes.utf8("leased"), Bytes.EMPTY);
-    assertThatThrownBy(
-            () -> LiveMember.await(LiveMember.call(reply -> live.member.kv().range(range, Caller.LOCAL, reply))))
+    assertThatThrownBy(() -> LiveMember.ask(reply -> live.member.kv().range(range, Caller.LOCAL, reply)))
         .hasMessage("etcdserver: user name is empty");
     assertThatThrownBy(() -> live.put("x", "v")).hasMessage("etcdserver: user name is empty");
   }

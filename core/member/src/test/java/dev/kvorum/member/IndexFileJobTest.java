@@ -59,8 +59,7 @@ class IndexFileJobTest {
     assertThat(requireNonNull(origin.header()).keyCount()).as("keys of the only file within the pause").isEqualTo(2);
     try (LiveMember live = LiveMember.start(config(), Disks.ofThisMachine())) {
       LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(9).build();
-      LiveMember.await(
-          LiveMember.call(reply -> live.member.leases().revoke(revoke, Caller.LOCAL, reply)));
+      LiveMember.ask(reply -> live.member.leases().revoke(revoke, Caller.LOCAL, reply));
       assertThat(live.all().getKvsList())
           .extracting(KeyValue::getKey)
           .containsExactly(LiveMember.bytes("b"), LiveMember.bytes("c"), LiveMember.bytes("d"));

@@ -21,12 +21,8 @@ class KeysMemoryTest {
   }
 
   /// Makes a call as soon as no values wait for the disk.
-  private static void once(Call call) throws Exception {
-    long deadline = System.nanoTime() + LiveMember.DEADLINE_SECONDS * 1_000_000_000L;
-    while (isRefused(call)) {
-      assertThat(System.nanoTime()).as("time").isLessThan(deadline);
-      Thread.onSpinWait();
-    }
+  private static void once(Call call) {
+    LiveMember.awaitThat("room in memory", () -> !isRefused(call));
   }
 
   private static boolean isRefused(Call call) throws Exception {

@@ -1,10 +1,10 @@
 package dev.kvorum.member;
 
+import static dev.kvorum.member.LiveMember.ask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.google.protobuf.ByteString;
-import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.HashKVRequest;
@@ -19,13 +19,11 @@ import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
 import dev.kvorum.member.call.Caller;
-import dev.kvorum.member.call.Reply;
 import dev.kvorum.state.RequestCodec;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,10 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// The responses of a member without a leader, and which members may become leader.
 class LeaderlessTest {
   @TempDir Path root;
-
-  private static byte[] ask(Consumer<Reply<Encoded>> call) throws Exception {
-    return LiveMember.await(LiveMember.call(call));
-  }
 
   private static CompletableFuture<byte[]> list(LiveMember live, boolean linearizable) {
     MemberListRequest request = MemberListRequest.newBuilder().setLinearizable(linearizable).build();
@@ -57,8 +51,8 @@ class LeaderlessTest {
       cluster.converge();
       LiveMember alone = cluster.follower();
       cluster.network.cutOff(alone.member.memberId());
-      LiveCluster.await("no leader", () -> !alone.member.hasLeader());
-      LiveCluster.await("told that it is lost", () -> alone.leadersLost.get() == 1);
+      LiveMember.awaitThat("no leader", () -> !alone.member.hasLeader());
+      LiveMember.awaitThat("told that it is lost", () -> alone.leadersLost.get() == 1);
 
       StatusResponse status =
           StatusResponse.parseFrom(
@@ -82,7 +76,7 @@ class LeaderlessTest {
       assertThat(read).isNotDone();
       assertThat(members).isNotDone();
       cluster.network.heal();
-      LiveCluster.await("a leader", alone.member::hasLeader);
+      LiveMember.awaitThat("a leader", alone.member::hasLeader);
       assertThat(RangeResponse.parseFrom(LiveMember.await(get(alone, false))).getKvsCount()).isEqualTo(1);
       assertThat(MemberListResponse.parseFrom(LiveMember.await(list(alone, true))).getMembersCount()).isEqualTo(3);
     }
@@ -94,7 +88,7 @@ class LeaderlessTest {
     try (LiveCluster cluster = LiveCluster.found(root, 3, UnaryOperator.identity())) {
       LiveMember alone = cluster.follower();
       cluster.network.cutOff(alone.member.memberId());
-      LiveCluster.await("no leader", () -> !alone.member.hasLeader());
+      LiveMember.awaitThat("no leader", () -> !alone.member.hasLeader());
       String value = "v".repeat(400_000);
       List<CompletableFuture<byte[]>> puts = new ArrayList<>();
       for (int i = 0; i < 8; i++) {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.kvorum.api.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvorum.api.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
-import dev.kvorum.api.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.kvorum.api.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kvorum.member.call.Caller;
 import java.nio.file.Path;
@@ -22,7 +21,7 @@ class LeaseServiceTest {
   void anUnknownLeaseIsKeptAliveForNoTimeAndHasNone() throws Exception {
     try (LiveMember live = LiveMember.start(directory)) {
       assertThat(LeaseKeepAliveResponse.parseFrom(LiveMember.await(keepAlive(live, 77))).getTTL()).isZero();
-      LeaseTimeToLiveResponse none = timeToLive(live, 77);
+      LeaseTimeToLiveResponse none = live.timeToLive(77);
       assertThat(none.getTTL()).isEqualTo(-1);
       assertThat(none.getGrantedTTL()).isZero();
       assertThatThrownBy(() -> revoke(live, 77)).hasMessageContaining("requested lease not found");
@@ -42,11 +41,11 @@ class LeaseServiceTest {
       live.put("c", "v");
     }
     try (LiveMember live = LiveMember.start(directory, new HeldClock())) {
-      LeaseTimeToLiveResponse one = timeToLive(live, 1);
+      LeaseTimeToLiveResponse one = live.timeToLive(1);
       assertThat(one.getKeysList()).extracting(key -> key.toStringUtf8()).containsExactly("a");
       assertThat(one.getGrantedTTL()).isEqualTo(500);
       assertThat(one.getTTL()).isBetween(490L, 500L);
-      assertThat(timeToLive(live, 2).getKeysList()).hasSize(1);
+      assertThat(live.timeToLive(2).getKeysList()).hasSize(1);
       long before = live.all().getHeader().getRevision();
       revoke(live, 1);
       revoke(live, 2);
@@ -62,13 +61,13 @@ class LeaseServiceTest {
       live.grant(1, 1);
       live.put("a", "v", 1);
       clock.release();
-      while (timeToLive(live, 1).getTTL() >= 0) {
+      while (live.timeToLive(1).getTTL() >= 0) {
         // a call takes a turn of the apply loop, which has its scans to make in between
       }
       LeaseKeepAliveResponse late = LeaseKeepAliveResponse.parseFrom(LiveMember.await(keepAlive(live, 1)));
       assertThat(late.getTTL()).isZero();
       assertThat(live.all().getCount()).isZero();
-      assertThat(timeToLive(live, 1).getTTL()).isEqualTo(-1);
+      assertThat(live.timeToLive(1).getTTL()).isEqualTo(-1);
     }
   }
 
@@ -77,14 +76,8 @@ class LeaseServiceTest {
     return LiveMember.call(reply -> live.member.leases().keepAlive(request, Caller.LOCAL, reply));
   }
 
-  private static LeaseTimeToLiveResponse timeToLive(LiveMember live, long id) throws Exception {
-    LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build();
-    return LeaseTimeToLiveResponse.parseFrom(
-        LiveMember.await(LiveMember.call(reply -> live.member.leases().timeToLive(request, Caller.LOCAL, reply))));
-  }
-
   private static void revoke(LiveMember live, long id) throws Exception {
     LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(id).build();
-    LiveMember.await(LiveMember.call(reply -> live.member.leases().revoke(request, Caller.LOCAL, reply)));
+    LiveMember.ask(reply -> live.member.leases().revoke(request, Caller.LOCAL, reply));
   }
 }

@@ -13,8 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -145,7 +143,7 @@ public final class LiveCluster implements AutoCloseable {
 
   /// Waits for a leader and returns it.
   public LiveMember leader() {
-    await("a leader", () -> members.stream().anyMatch(live -> live.member.isLeader()));
+    LiveMember.awaitThat("a leader", () -> members.stream().anyMatch(live -> live.member.isLeader()));
     return members.stream().filter(live -> live.member.isLeader()).findFirst().orElseThrow();
   }
 
@@ -159,7 +157,7 @@ public final class LiveCluster implements AutoCloseable {
   public void awaitApplied() {
     long index = leader().member.appliedIndex();
     for (LiveMember live : members) {
-      await("applied " + index, () -> live.member.appliedIndex() >= index);
+      LiveMember.awaitThat("applied " + index, () -> live.member.appliedIndex() >= index);
     }
   }
 
@@ -174,15 +172,6 @@ public final class LiveCluster implements AutoCloseable {
       }
     }
     assertThat(hashes).containsOnly(hashes.getFirst());
-  }
-
-  public static void await(String what, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LiveMember.DEADLINE_SECONDS);
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - deadline).as("waiting for %s", what).isNegative();
-      Thread.onSpinWait();
-      Thread.yield();
-    }
   }
 
   @Override

@@ -12,8 +12,12 @@ import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
 import dev.kvorum.api.etcdserverpb.LeaseGrantResponse;
 import dev.kvorum.api.etcdserverpb.LeaseLeasesRequest;
 import dev.kvorum.api.etcdserverpb.LeaseLeasesResponse;
+import dev.kvorum.api.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.kvorum.api.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.kvorum.api.etcdserverpb.PutResponse;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
+import dev.kvorum.api.etcdserverpb.StatusRequest;
+import dev.kvorum.api.etcdserverpb.StatusResponse;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.Disk;
@@ -36,6 +40,7 @@ import dev.kvorum.state.request.Request;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -45,7 +50,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// A member under test, on a real directory, without sockets.
@@ -75,7 +79,10 @@ public final class LiveMember implements AutoCloseable {
   }
 
   public static LiveMember start(Path directory, Clock clock) throws Exception {
-    MemberConfig config = config(directory);
+    return start(config(directory), clock);
+  }
+
+  public static LiveMember start(MemberConfig config, Clock clock) throws Exception {
     World real = RealWorld.create(2);
     World world = new World(clock, real.disk(), real.loops(), real.random());
     return start(config, world);
@@ -173,7 +180,7 @@ public final class LiveMember implements AutoCloseable {
   public void close() throws IOException, InterruptedException {
     member.stop(TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS));
     // The database stays locked while a worker reads it, for example to hash the keys for a peer.
-    LiveCluster.await("idle workers", () -> workers.getActiveCount() == 0);
+    awaitThat("idle workers", () -> workers.getActiveCount() == 0);
   }
 
   /// Keeps all workers busy until the result is run.
@@ -190,18 +197,7 @@ public final class LiveMember implements AutoCloseable {
   /// Makes a call, and hands out its answer to come.
   public static CompletableFuture<byte[]> call(Consumer<Reply<Encoded>> call) {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
-    call.accept(
-        new Reply<>() {
-          @Override
-          public void complete(Encoded encoded) {
-            answer.complete(encoded.toByteArray());
-          }
-
-          @Override
-          public void refuse(EtcdException why) {
-            answer.completeExceptionally(why);
-          }
-        });
+    call.accept(Reply.of(encoded -> answer.complete(encoded.toByteArray()), answer::completeExceptionally));
     return answer;
   }
 
@@ -216,6 +212,13 @@ public final class LiveMember implements AutoCloseable {
     }
   }
 
+  /// Makes a call, and waits for its answer.
+  ///
+  /// @throws EtcdException when it is refused
+  public static byte[] ask(Consumer<Reply<Encoded>> call) throws InterruptedException {
+    return await(call(call));
+  }
+
   public CompletableFuture<byte[]> putSoon(String key, String value) {
     Request.Put put = Request.Put.of(Bytes.utf8(key), Bytes.utf8(value));
     return call(reply -> member.kv().put(put, Caller.LOCAL, reply));
@@ -228,19 +231,17 @@ public final class LiveMember implements AutoCloseable {
 
   public long put(String key, String value, long lease) throws Exception {
     Request.Put put = new Request.Put(Bytes.utf8(key), Bytes.utf8(value), lease, false, false, false);
-    return PutResponse.parseFrom(await(call(reply -> member.kv().put(put, Caller.LOCAL, reply))))
-        .getHeader()
-        .getRevision();
+    return PutResponse.parseFrom(ask(reply -> member.kv().put(put, Caller.LOCAL, reply))).getHeader().getRevision();
   }
 
   public void delete(String key) throws Exception {
     Request.DeleteRange delete = Request.DeleteRange.of(Bytes.utf8(key), Bytes.EMPTY);
-    await(call(reply -> member.kv().deleteRange(delete, Caller.LOCAL, reply)));
+    ask(reply -> member.kv().deleteRange(delete, Caller.LOCAL, reply));
   }
 
   public void deleteAll() throws Exception {
     Bytes zero = Bytes.wrap(new byte[1]);
-    await(call(reply -> member.kv().deleteRange(Request.DeleteRange.of(zero, zero), Caller.LOCAL, reply)));
+    ask(reply -> member.kv().deleteRange(Request.DeleteRange.of(zero, zero), Caller.LOCAL, reply));
   }
 
   public RangeResponse all() throws Exception {
@@ -251,36 +252,49 @@ public final class LiveMember implements AutoCloseable {
   public RangeResponse all(long revision) throws Exception {
     Bytes zero = Bytes.wrap(new byte[1]);
     return RangeResponse.parseFrom(
-        await(call(reply -> member.kv().range(Request.Range.at(zero, zero, revision), Caller.LOCAL, reply))));
+        ask(reply -> member.kv().range(Request.Range.at(zero, zero, revision), Caller.LOCAL, reply)));
   }
 
   public void compact(long revision, boolean physical) throws Exception {
     CompactionRequest request =
         CompactionRequest.newBuilder().setRevision(revision).setPhysical(physical).build();
-    await(call(reply -> member.kv().compact(request, Caller.LOCAL, reply)));
+    ask(reply -> member.kv().compact(request, Caller.LOCAL, reply));
   }
 
   public LeaseGrantResponse grant(long id, long ttl) throws Exception {
     LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build();
-    return LeaseGrantResponse.parseFrom(await(call(reply -> member.leases().grant(request, Caller.LOCAL, reply))));
+    return LeaseGrantResponse.parseFrom(ask(reply -> member.leases().grant(request, Caller.LOCAL, reply)));
   }
 
   public LeaseLeasesResponse leases() throws Exception {
     LeaseLeasesRequest request = LeaseLeasesRequest.getDefaultInstance();
-    return LeaseLeasesResponse.parseFrom(await(call(reply -> member.leases().list(request, Caller.LOCAL, reply))));
+    return LeaseLeasesResponse.parseFrom(ask(reply -> member.leases().list(request, Caller.LOCAL, reply)));
+  }
+
+  public LeaseTimeToLiveResponse timeToLive(long id) throws Exception {
+    LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build();
+    return LeaseTimeToLiveResponse.parseFrom(ask(reply -> member.leases().timeToLive(request, Caller.LOCAL, reply)));
+  }
+
+  public StatusResponse status() throws Exception {
+    StatusRequest request = StatusRequest.getDefaultInstance();
+    return StatusResponse.parseFrom(ask(reply -> member.maintenance().status(request, Caller.LOCAL, reply)));
   }
 
   public AlarmResponse alarm(AlarmRequest request) throws Exception {
-    return AlarmResponse.parseFrom(
-        await(call(reply -> member.maintenance().alarm(request, Caller.LOCAL, reply))));
+    return AlarmResponse.parseFrom(ask(reply -> member.maintenance().alarm(request, Caller.LOCAL, reply)));
   }
 
-  /// For what no answer tells.
-  public static void awaitThat(String what, BooleanSupplier holds) {
+  /// Polls a condition that no answer or event reports. An exception of the condition fails the test.
+  public static void awaitThat(String what, Callable<Boolean> condition) {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DEADLINE_SECONDS);
-    while (!holds.getAsBoolean()) {
-      assertThat(deadline - System.nanoTime()).as(what).isPositive();
-      Thread.yield();
+    try {
+      while (!condition.call()) {
+        assertThat(System.nanoTime() - deadline).as("waiting for %s", what).isNegative();
+        Thread.yield();
+      }
+    } catch (Exception e) {
+      throw new AssertionError("waiting for " + what, e);
     }
   }
 

@@ -17,14 +17,12 @@ import dev.kvorum.member.bootstrap.StartupException;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Login;
 import dev.kvorum.member.config.MemberConfig;
-import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
 import dev.kvorum.state.RequestCodec;
 import dev.kvorum.state.RequestHeader;
 import dev.kvorum.state.request.AuthRequest;
 import dev.kvorum.state.request.Request;
-import dev.kvorum.wal.SnapStore;
 import dev.kvorum.wal.Wal;
 import dev.kvorum.wal.WalOptions;
 import dev.kvorum.wal.WalReading;
@@ -81,7 +79,7 @@ class LogToReplayTest {
     }
     storeRoot("root");
     edit(config().dbFile(), "auth", "authEnabled", new byte[] {1});
-    markAsReceived();
+    BootstrapTest.markAsReceived(config());
     assertGuarded();
   }
 
@@ -91,7 +89,7 @@ class LogToReplayTest {
       assertThatThrownBy(() -> live.put("more", "v")).hasMessage("etcdserver: user name is empty");
       Caller root = Caller.LOCAL.as(new Login("root", 0));
       Request.Range guarded = Request.Range.of(Bytes.utf8("guarded"), Bytes.EMPTY);
-      byte[] answer = LiveMember.await(LiveMember.call(reply -> live.member.kv().range(guarded, root, reply)));
+      byte[] answer = LiveMember.ask(reply -> live.member.kv().range(guarded, root, reply));
       assertThat(RangeResponse.parseFrom(answer).getCount()).isEqualTo(1);
     }
   }
@@ -174,19 +172,6 @@ class LogToReplayTest {
       wal.append(new HardState(state.term(), state.vote(), index), entries);
       wal.sync();
       return index;
-    }
-  }
-
-  /// The db is what a leader has sent, and the log says so. @return where it lies
-  private Path markAsReceived() throws IOException {
-    Wal.Opened log = Wal.open(disk, config().walDir(), WalSnapshot.EMPTY, WalOptions.DEFAULT);
-    try (Wal wal = log.wal()) {
-      HardState state = log.hardState();
-      ConfState self = ConfState.of(List.of(log.metadata().nodeId()), List.of());
-      wal.saveSnapshot(new WalSnapshot(state.commit(), state.term(), self));
-      Path sent = new SnapStore(disk, config().snapDir()).databaseFile(state.commit());
-      Files.move(config().dbFile(), sent);
-      return sent;
     }
   }
 

@@ -179,7 +179,7 @@ class MaintenanceTest {
           .extracting(alarm -> alarm.getAlarm().name())
           .containsExactly("NOSPACE");
       assertThatThrownBy(() -> live.grant(0, 10)).hasMessageContaining("database space exceeded");
-      StatusResponse status = status(live);
+      StatusResponse status = live.status();
       assertThat(status.getErrorsList()).hasSize(1).first().asString().contains("alarm:NOSPACE");
       assertThat(status.getDbSizeQuota()).isEqualTo(1L << 20);
       long revision = live.all().getHeader().getRevision();
@@ -210,7 +210,7 @@ class MaintenanceTest {
         disarm(live);
         live.put("k", "v");
       }
-      assertThat(status(live).getDbSize()).as("the file itself").isGreaterThan(1L << 20);
+      assertThat(live.status().getDbSize()).as("the file itself").isGreaterThan(1L << 20);
     }
   }
 
@@ -258,7 +258,7 @@ class MaintenanceTest {
         LiveMember.config(directory).withRaft(raft -> raft.withTickNanos(TimeUnit.MILLISECONDS.toNanos(500)));
     try (LiveMember live = LiveMember.start(patient, Disks.ofThisMachine())) {
       live.put("k", "v");
-      StatusResponse status = status(live);
+      StatusResponse status = live.status();
       assertThat(live.member.clusterVersion()).isEqualTo("3.7.0");
       assertThat(status.getStorageVersion()).isEqualTo("3.7.0");
       assertThat(status.getRaftIndex()).isEqualTo(5);
@@ -323,19 +323,10 @@ class MaintenanceTest {
         reply -> live.member.maintenance().hash(HashRequest.getDefaultInstance(), Caller.LOCAL, reply));
   }
 
-  private static StatusResponse status(LiveMember live) throws Exception {
-    return StatusResponse.parseFrom(
-        LiveMember.await(
-            LiveMember.call(
-                reply ->
-                    live.member.maintenance().status(StatusRequest.getDefaultInstance(), Caller.LOCAL, reply))));
-  }
-
   private static int hashKv(LiveMember live, long revision) throws Exception {
     HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
     return HashKVResponse.parseFrom(
-            LiveMember.await(
-                LiveMember.call(reply -> live.member.maintenance().hashKv(request, Caller.LOCAL, reply))))
+            LiveMember.ask(reply -> live.member.maintenance().hashKv(request, Caller.LOCAL, reply)))
         .getHash();
   }
 

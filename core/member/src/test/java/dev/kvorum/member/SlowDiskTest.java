@@ -66,7 +66,7 @@ class SlowDiskTest {
       for (int i = 1; i < 40; i++) {
         puts.add(live.putSoon("k" + i, VALUE));
       }
-      LiveCluster.await("refusals", () -> refusedOf(puts) >= 29);
+      LiveMember.awaitThat("refusals", () -> refusedOf(puts) >= 29);
       goesOn.countDown();
       for (CompletableFuture<byte[]> put : puts) {
         if (!put.isCompletedExceptionally()) {
@@ -134,7 +134,7 @@ class SlowDiskTest {
       hang(".wal");
       appends.forEach(network.service(id)::receive);
       network.service(id).receive(new Message.Heartbeat(id, 1, 100, 0, Bytes.EMPTY));
-      LiveCluster.await("the last message", () -> live.member.raftTerm() >= 100);
+      LiveMember.awaitThat("the last message", () -> live.member.raftTerm() >= 100);
       assertThat((live.member.committedIndex() - last) * VALUE.length())
           .isBetween(memory.share(Part.WRITES), memory.share(Part.WRITES) + VALUE.length());
       goesOn.countDown();

@@ -9,14 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A follower has received a snapshot, and takes no entries for so long that the leader's memory no longer has them.
 class SnapshotReceiverTest {
-  private LiveCluster cluster;
+  @AutoClose private LiveCluster cluster;
   private LiveMember leader;
   private long snapshotsBefore;
 
@@ -43,11 +43,6 @@ class SnapshotReceiverTest {
     assertThat(snapshotsBefore).isPositive();
     cluster.network.holdBack(follower);
     write(150);
-  }
-
-  @AfterEach
-  void close() throws Exception {
-    cluster.close();
   }
 
   private void write(int count) throws Exception {

@@ -57,7 +57,7 @@ class StopAndHaltTest {
         List.<Consumer<Reply<Encoded>>>of(
             reply -> live.member.kv().range(range, Caller.LOCAL, reply),
             reply -> live.member.kv().txn(readOnly, Caller.LOCAL, reply))) {
-      assertThatThrownBy(() -> LiveMember.await(LiveMember.call(read)))
+      assertThatThrownBy(() -> LiveMember.ask(read))
           .isInstanceOf(EtcdException.class)
           .hasMessageContaining("etcdserver: server stopped");
     }

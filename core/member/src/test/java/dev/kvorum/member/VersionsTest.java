@@ -2,17 +2,12 @@ package dev.kvorum.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import dev.kvorum.api.etcdserverpb.StatusRequest;
-import dev.kvorum.api.etcdserverpb.StatusResponse;
 import dev.kvorum.env.Disks;
-import dev.kvorum.member.call.Caller;
 import dev.kvorum.state.request.Request;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,8 +34,8 @@ class VersionsTest {
       try (LiveMember live = LiveMember.start(directory)) {
         live.put("k", "v" + start);
         assertThat(live.halts).isEmpty();
-        assertThat(status(live).getDowngradeInfo().getEnabled()).isTrue();
-        assertThat(status(live).getStorageVersion()).isEqualTo("3.7.0");
+        assertThat(live.status().getDowngradeInfo().getEnabled()).isTrue();
+        assertThat(live.status().getStorageVersion()).isEqualTo("3.7.0");
       }
     }
   }
@@ -49,7 +44,7 @@ class VersionsTest {
   void aDowngradeIsOverOnceAllMembersRunItsTarget() throws Exception {
     append(new Request.DowngradeInfoSet(true, "3.7.0"));
     try (LiveMember live = LiveMember.start(directory)) {
-      LiveCluster.await("the end of the downgrade", () -> !status(live).getDowngradeInfo().getEnabled());
+      LiveMember.awaitThat("the end of the downgrade", () -> !live.status().getDowngradeInfo().getEnabled());
     }
   }
 
@@ -59,11 +54,11 @@ class VersionsTest {
     append(new Request.DowngradeVersionTest("3.7.0"), new Request.DowngradeInfoSet(true, "3.6.0"));
     try (LiveMember live = LiveMember.start(LiveMember.config(directory), Disks.ofThisMachine())) {
       Set<String> seen = new LinkedHashSet<>();
-      LiveCluster.await(
+      LiveMember.awaitThat(
           "a file of 3.6",
           () -> {
             String cluster = Objects.requireNonNull(live.member.membership().clusterVersion()).toString();
-            String storage = status(live).getStorageVersion();
+            String storage = live.status().getStorageVersion();
             seen.add("cluster " + cluster + ", file " + storage);
             return storage.equals("3.6.0");
           });
@@ -73,16 +68,5 @@ class VersionsTest {
 
   private void append(Request... requests) throws Exception {
     LogToReplayTest.append(LiveMember.config(directory).walDir(), requests);
-  }
-
-  private static StatusResponse status(LiveMember live) {
-    StatusRequest request = StatusRequest.getDefaultInstance();
-    CompletableFuture<byte[]> answer =
-        LiveMember.call(reply -> live.member.maintenance().status(request, Caller.LOCAL, reply));
-    try {
-      return StatusResponse.parseFrom(answer.join());
-    } catch (InvalidProtocolBufferException e) {
-      throw new AssertionError(e);
-    }
   }
 }

@@ -260,7 +260,7 @@ class WatchGuaranteesTest {
       }
     }
     Request.Txn txn = new Request.Txn(List.of(), ops, List.of());
-    LiveMember.await(LiveMember.call(reply -> live.member.kv().txn(txn, Caller.LOCAL, reply)));
+    LiveMember.ask(reply -> live.member.kv().txn(txn, Caller.LOCAL, reply));
     if (!changes.isEmpty()) {
       lastRevision++;
       HISTORY.addAll(changes);

@@ -3,7 +3,6 @@ package dev.kvorum.member;
 import static dev.kvorum.member.LiveMember.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.api.Encoded;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest.FilterType;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
@@ -12,12 +11,11 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disks;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.config.MemberConfig;
-import dev.kvorum.member.watch.WatchSession;
 import dev.kvorum.state.request.Request;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +26,7 @@ class WatchLargeRevisionTest {
   private static final String VALUE = "v".repeat(1_000);
 
   @TempDir Path directory;
-  private LiveMember live;
+  @AutoClose private LiveMember live;
   private long before;
 
   @BeforeEach
@@ -43,14 +41,9 @@ class WatchLargeRevisionTest {
         puts.add(Request.Put.of(Bytes.utf8(key(j)), Bytes.utf8(VALUE)));
       }
       Request.Txn txn = new Request.Txn(List.of(), puts, List.of());
-      LiveMember.await(LiveMember.call(reply -> live.member.kv().txn(txn, Caller.LOCAL, reply)));
+      LiveMember.ask(reply -> live.member.kv().txn(txn, Caller.LOCAL, reply));
     }
     before = live.put("z", "");
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    live.close();
   }
 
   private static String key(int i) {
@@ -59,7 +52,7 @@ class WatchLargeRevisionTest {
 
   private void deleteAll() throws Exception {
     Request.DeleteRange all = Request.DeleteRange.of(Bytes.utf8("a"), Bytes.utf8("b"));
-    LiveMember.await(LiveMember.call(reply -> live.member.kv().deleteRange(all, Caller.LOCAL, reply)));
+    LiveMember.ask(reply -> live.member.kv().deleteRange(all, Caller.LOCAL, reply));
   }
 
   private static WatchCreateRequest.Builder on(String from, String to) {
@@ -67,17 +60,10 @@ class WatchLargeRevisionTest {
   }
 
   /// All responses with events, until one has the put that follows the deletion.
-  private static List<WatchResponse> untilThePut(WatchSession session) throws Exception {
+  private static List<WatchResponse> untilThePut(TestWatch watch) throws Exception {
     List<WatchResponse> responses = new ArrayList<>();
-    long deadline = System.nanoTime() + LiveMember.DEADLINE_SECONDS * 1_000_000_000L;
     while (true) {
-      assertThat(System.nanoTime()).as("time").isLessThan(deadline);
-      Encoded next = session.poll();
-      if (next == null) {
-        Thread.onSpinWait();
-        continue;
-      }
-      WatchResponse response = WatchResponse.parseFrom(next.toByteArray());
+      WatchResponse response = watch.next();
       assertThat(response.getCanceled()).isFalse();
       if (response.getEventsCount() > 0) {
         responses.add(response);
@@ -88,9 +74,9 @@ class WatchLargeRevisionTest {
     }
   }
 
-  private void expect(WatchSession session, int from, int to, boolean previous) throws Exception {
+  private void expect(TestWatch watch, int from, int to, boolean previous) throws Exception {
     List<Event> events = new ArrayList<>();
-    for (WatchResponse response : untilThePut(session)) {
+    for (WatchResponse response : untilThePut(watch)) {
       events.addAll(response.getEventsList());
     }
     assertThat(events).hasSize(to - from + 1);
@@ -103,39 +89,37 @@ class WatchLargeRevisionTest {
     }
   }
 
-  private WatchSession open(WatchCreateRequest.Builder request) {
-    WatchSession session = live.member.watches().open(() -> {});
-    session.create(request.build());
-    return session;
+  private TestWatch open(WatchCreateRequest.Builder request) {
+    TestWatch watch = new TestWatch(live);
+    watch.create(request);
+    return watch;
   }
 
-  private List<WatchSession> each(long start) {
-    List<WatchSession> sessions = new ArrayList<>();
+  private List<TestWatch> each(long start) {
+    List<TestWatch> watches = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
-      sessions.add(open(on("a", "b").setStartRevision(start)));
-      sessions.add(open(on("a", "b").setStartRevision(start).setPrevKv(true)));
-      sessions.add(open(on(key(100), key(200)).setStartRevision(start)));
-      sessions.add(open(on("a", "b").setStartRevision(start).addFilters(FilterType.NODELETE)));
+      watches.add(open(on("a", "b").setStartRevision(start)));
+      watches.add(open(on("a", "b").setStartRevision(start).setPrevKv(true)));
+      watches.add(open(on(key(100), key(200)).setStartRevision(start)));
+      watches.add(open(on("a", "b").setStartRevision(start).addFilters(FilterType.NODELETE)));
     }
-    return sessions;
+    return watches;
   }
 
   @Test
   void eachHearsWhatItAskedFor() throws Exception {
-    List<WatchSession> sessions = new ArrayList<>(each(0));
-    for (WatchSession session : sessions) {
-      while (session.poll() == null) {
-        Thread.onSpinWait(); // created
-      }
+    List<TestWatch> watches = new ArrayList<>(each(0));
+    for (TestWatch watch : watches) {
+      watch.created();
     }
     deleteAll();
-    sessions.addAll(each(before + 1));
+    watches.addAll(each(before + 1));
     live.put(key(150), "");
-    for (int i = 0; i < sessions.size(); i += 4) {
-      expect(sessions.get(i), 0, KEYS, false);
-      expect(sessions.get(i + 1), 0, KEYS, true);
-      expect(sessions.get(i + 2), 100, 200, false);
-      expect(sessions.get(i + 3), 0, 0, false);
+    for (int i = 0; i < watches.size(); i += 4) {
+      expect(watches.get(i), 0, KEYS, false);
+      expect(watches.get(i + 1), 0, KEYS, true);
+      expect(watches.get(i + 2), 100, 200, false);
+      expect(watches.get(i + 3), 0, 0, false);
     }
   }
 
@@ -143,8 +127,8 @@ class WatchLargeRevisionTest {
   void itComesInFragmentsToWhoTakesThem() throws Exception {
     deleteAll();
     live.put("a", "");
-    WatchSession session = open(on("a", "b").setStartRevision(before + 1).setPrevKv(true).setFragment(true));
-    List<WatchResponse> responses = untilThePut(session);
+    TestWatch watch = open(on("a", "b").setStartRevision(before + 1).setPrevKv(true).setFragment(true));
+    List<WatchResponse> responses = untilThePut(watch);
     List<WatchResponse> parts = responses.subList(0, responses.size() - 1);
     assertThat(parts).hasSizeGreaterThan(3);
     assertThat(parts).allMatch(part -> part.getSerializedSize() < 1 << 20);

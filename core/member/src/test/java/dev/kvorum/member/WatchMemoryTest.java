@@ -20,7 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +37,7 @@ class WatchMemoryTest {
   private static final int PUTS = 40;
 
   @TempDir Path directory;
-  private LiveMember live;
+  @AutoClose private LiveMember live;
   private MemoryBudget memory;
   private long mostBytes;
 
@@ -46,11 +46,6 @@ class WatchMemoryTest {
     MemberConfig config = LiveMember.config(directory).withRequests(requests -> requests.withBytesMax(16 << 20));
     memory = new MemoryBudget(BUDGET_BYTES);
     live = LiveMember.start(config, Disks.ofThisMachine(), memory);
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    live.close();
   }
 
   /// A stream whose responses are taken when the test says so, and whose events must come in order.
@@ -164,7 +159,7 @@ class WatchMemoryTest {
     Request.DeleteRange all = Request.DeleteRange.of(Bytes.utf8("a"), Bytes.utf8("b"));
     return once(
         () -> {
-          byte[] answer = LiveMember.await(LiveMember.call(reply -> live.member.kv().deleteRange(all, Caller.LOCAL, reply)));
+          byte[] answer = LiveMember.ask(reply -> live.member.kv().deleteRange(all, Caller.LOCAL, reply));
           return DeleteRangeResponse.parseFrom(answer).getHeader().getRevision();
         });
   }
@@ -204,11 +199,7 @@ class WatchMemoryTest {
     for (int i = 0; i < 30; i++) {
       idle.add(new Stream(from(2)));
     }
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LiveMember.DEADLINE_SECONDS);
-    while (!live.member.watches().isShortOfMemory()) {
-      assertThat(System.nanoTime()).as("time").isLessThan(deadline);
-      Thread.onSpinWait();
-    }
+    LiveMember.awaitThat("a shortage of memory", live.member.watches()::isShortOfMemory);
     Stream reader = new Stream(from(2));
     assertThat(memory.usedBytes()).isLessThan(SHARE_BYTES + SLACK_BYTES);
     idle.forEach(stream -> stream.session.close());

@@ -3,18 +3,14 @@ package dev.kvorum.member;
 import static dev.kvorum.member.LiveMember.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.api.Encoded;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
-import dev.kvorum.member.watch.WatchSession;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,44 +21,32 @@ class WatchResponseSizeTest {
   private static final int PUTS = 40;
 
   @TempDir Path directory;
-  private final Semaphore news = new Semaphore(0);
-  private LiveMember live;
+  @AutoClose private LiveMember live;
 
   @BeforeEach
   void start() throws Exception {
     live = LiveMember.start(directory);
   }
 
-  @AfterEach
-  void stop() throws Exception {
-    live.close();
-  }
-
-  private WatchSession watch(long startRevision) {
-    WatchSession session = live.member.watches().open(news::release);
-    session.create(
+  private TestWatch watch(long startRevision) {
+    TestWatch watch = new TestWatch(live);
+    watch.create(
         WatchCreateRequest.newBuilder().setKey(bytes("a")).setRangeEnd(bytes("b")).setPrevKv(true)
-            .setStartRevision(startRevision).build());
-    return session;
+            .setStartRevision(startRevision));
+    return watch;
   }
 
-  private List<WatchResponse> read(WatchSession session, int events) throws Exception {
+  private static List<WatchResponse> read(TestWatch watch, int events) throws Exception {
     List<WatchResponse> responses = new ArrayList<>();
-    for (int seen = 0; seen < events; ) {
-      Encoded next = session.poll();
-      if (next == null) {
-        assertThat(news.tryAcquire(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
-      } else {
-        responses.add(WatchResponse.parseFrom(next.toByteArray()));
-        seen += responses.getLast().getEventsCount();
-      }
+    for (int seen = 0; seen < events; seen += responses.getLast().getEventsCount()) {
+      responses.add(watch.next());
     }
     return responses;
   }
 
   @Test
   void liveEventsAndHistoryComeCompleteAndInSmallResponses() throws Exception {
-    WatchSession paused = watch(2);
+    TestWatch paused = watch(2);
     List<CompletableFuture<byte[]>> puts = new ArrayList<>();
     for (int i = 0; i < PUTS; i++) {
       puts.add(live.putSoon("a", VALUE));
@@ -70,8 +54,8 @@ class WatchResponseSizeTest {
     for (CompletableFuture<byte[]> put : puts) {
       LiveMember.await(put);
     }
-    for (WatchSession session : List.of(paused, watch(2))) {
-      List<WatchResponse> responses = read(session, PUTS);
+    for (TestWatch watch : List.of(paused, watch(2))) {
+      List<WatchResponse> responses = read(watch, PUTS);
       assertThat(responses).allMatch(response -> response.getSerializedSize() < 1_100_000, "small");
       assertThat(responses.stream().flatMap(each -> each.getEventsList().stream()).map(e -> e.getKv().getModRevision()))
           .containsExactlyElementsOf(LongStream.range(2, 2 + PUTS).boxed().toList());

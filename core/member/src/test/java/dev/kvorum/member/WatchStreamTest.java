@@ -4,22 +4,18 @@ import static dev.kvorum.member.LiveMember.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.kvorum.api.Encoded;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest.FilterType;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event.EventType;
 import dev.kvorum.env.Disks;
 import dev.kvorum.member.config.MemberConfig;
-import dev.kvorum.member.watch.WatchSession;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,44 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// What one watch stream says to which request. The answers are real etcd's.
 class WatchStreamTest {
   @TempDir Path directory;
-  private LiveMember live;
+  @AutoClose private LiveMember live;
 
   @BeforeEach
   void start() throws Exception {
     MemberConfig small = LiveMember.config(directory).withRequests(requests -> requests.withBytesMax(16 * 1024));
     live = LiveMember.start(small, Disks.ofThisMachine());
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    live.close();
-  }
-
-  /// A stream whose responses are taken one by one.
-  private final class Stream {
-    final Semaphore signal = new Semaphore(0);
-    final WatchSession session = live.member.watches().open(signal::release);
-
-    void create(WatchCreateRequest.Builder request) {
-      session.create(request.build());
-    }
-
-    WatchResponse next() throws Exception {
-      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LiveMember.DEADLINE_SECONDS);
-      for (Encoded next = session.poll(); ; next = session.poll()) {
-        if (next != null) {
-          return WatchResponse.parseFrom(next.toByteArray());
-        }
-        boolean came = signal.tryAcquire(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-        assertThat(came).as("a watch response in time").isTrue();
-      }
-    }
-
-    WatchResponse created() throws Exception {
-      WatchResponse created = next();
-      assertThat(created.getCreated()).isTrue();
-      return created;
-    }
   }
 
   private static WatchCreateRequest.Builder on(String key) {
@@ -73,7 +37,7 @@ class WatchStreamTest {
 
   @Test
   void idsAreTheLowestUnusedUnlessChosen() throws Exception {
-    Stream stream = new Stream();
+    TestWatch stream = new TestWatch(live);
     stream.create(on("a").setWatchId(1));
     stream.create(on("a"));
     stream.create(on("a"));
@@ -93,7 +57,7 @@ class WatchStreamTest {
 
   @Test
   void aRefusedWatcherDoesNotEndTheStream() throws Exception {
-    Stream stream = new Stream();
+    TestWatch stream = new TestWatch(live);
     stream.create(on("a").setStartRevision(-1));
     stream.create(on("b").setRangeEnd(bytes("a")));
     stream.create(on("b").setRangeEnd(bytes("a")).setStartRevision(-1));
@@ -110,7 +74,7 @@ class WatchStreamTest {
       live.put("a", "" + i);
     }
     live.compact(6, true);
-    Stream stream = new Stream();
+    TestWatch stream = new TestWatch(live);
     stream.create(on("a").setStartRevision(5).setWatchId(4));
     stream.created();
     WatchResponse gone = stream.next();
@@ -133,7 +97,7 @@ class WatchStreamTest {
   @Test
   void progressIsToldOnlyOnceEveryWatcherIsWhereItWantedToBegin() throws Exception {
     long revision = live.put("a", "1");
-    Stream stream = new Stream();
+    TestWatch stream = new TestWatch(live);
     stream.session.progress();
     stream.create(on("a").setStartRevision(revision + 1));
     stream.created();
@@ -149,7 +113,7 @@ class WatchStreamTest {
   @Test
   void aFutureStartHearsNothingOfWhatComesBefore() throws Exception {
     long revision = live.put("a", "0");
-    Stream stream = new Stream();
+    TestWatch stream = new TestWatch(live);
     stream.create(on("a").setStartRevision(revision + 5).setProgressNotify(true));
     stream.created();
     for (int i = 1; i <= 5; i++) {
@@ -166,7 +130,7 @@ class WatchStreamTest {
       live.putSoon("a", "v");
     }
     long revision = live.put("b", "v");
-    Stream stream = new Stream();
+    TestWatch stream = new TestWatch(live);
     stream.create(on("a").setStartRevision(2));
     stream.created();
     List<Integer> sizes = new ArrayList<>();
@@ -185,7 +149,7 @@ class WatchStreamTest {
       live.putSoon("a", large);
     }
     live.put("b", "v");
-    Stream stream = new Stream();
+    TestWatch stream = new TestWatch(live);
     stream.create(on("a").setStartRevision(2));
     stream.created();
     int responses = 0;
@@ -205,7 +169,7 @@ class WatchStreamTest {
       live.put("a" + i, value);
     }
     live.put("b", "v");
-    Stream stream = new Stream();
+    TestWatch stream = new TestWatch(live);
     stream.create(on("a").setRangeEnd(bytes("b")).setStartRevision(2).setFragment(true));
     stream.created();
     int seen = 0;
@@ -224,7 +188,7 @@ class WatchStreamTest {
 
   @Test
   void beforeAResumeOnlyWatchersFromBeforeTheCompactionHearOfProgress() throws Exception {
-    Stream stream = new Stream();
+    TestWatch stream = new TestWatch(live);
     stream.create(on("quiet").setWatchId(1));
     stream.created();
     stream.create(on("busy").setWatchId(2));
@@ -249,7 +213,7 @@ class WatchStreamTest {
     long deleted = live.all().getHeader().getRevision();
     live.put("b", "1");
     live.compact(deleted, true);
-    Stream stream = new Stream();
+    TestWatch stream = new TestWatch(live);
     stream.create(on("a").setStartRevision(deleted));
     stream.created();
     WatchResponse events = stream.next();
@@ -260,7 +224,7 @@ class WatchStreamTest {
 
   @Test
   void filtersDropAndWhatIsUnknownIsPassedOver() throws Exception {
-    Stream stream = new Stream();
+    TestWatch stream = new TestWatch(live);
     stream.create(on("a").addFilters(FilterType.NOPUT).addFiltersValue(7));
     stream.created();
     live.put("a", "1");
@@ -274,7 +238,7 @@ class WatchStreamTest {
   void twoThousandWatchersOnOneSlowStreamAllHearEverything() throws Exception {
     int watchers = 2_000;
     int puts = 30;
-    Stream stream = new Stream();
+    TestWatch stream = new TestWatch(live);
     for (int i = 0; i < watchers; i++) {
       stream.create(on("a").setPrevKv(i % 2 == 0));
     }
@@ -301,7 +265,7 @@ class WatchStreamTest {
 
   @Test
   void aClientThatAsksAndNeverListensIsNotReadOn() throws Exception {
-    Stream stream = new Stream();
+    TestWatch stream = new TestWatch(live);
     int asked = 0;
     for (; stream.session.takesRequests(); asked++) {
       stream.create(on("a"));
@@ -315,9 +279,9 @@ class WatchStreamTest {
 
   @Test
   void aStreamNobodyReadsHoldsUpNeitherWritesNorOthers() throws Exception {
-    Stream idle = new Stream();
+    TestWatch idle = new TestWatch(live);
     idle.create(on("a"));
-    Stream quick = new Stream();
+    TestWatch quick = new TestWatch(live);
     quick.create(on("a"));
     quick.created();
     long expected = 0;

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,16 +39,11 @@ class ApplierTest {
   private static final AlarmMember NOSPACE = new AlarmMember(7, AlarmType.NOSPACE);
 
   @TempDir Path directory;
-  private StateRig rig;
+  @AutoClose private StateRig rig;
 
   @BeforeEach
   void open() throws IOException {
     rig = new StateRig(directory.resolve("db"));
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    rig.close();
   }
 
   private static Bytes b(String text) {

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +29,7 @@ class AuthApplyTest {
   private static final String HASH = "aGFzaA=="; // "hash"
 
   @TempDir Path directory;
-  private StateRig rig;
+  @AutoClose private StateRig rig;
 
   @BeforeEach
   void thereAreRootAndAUserWithARole() throws IOException {
@@ -43,11 +43,6 @@ class AuthApplyTest {
         new AuthRequest.UserGrantRole("ann", "reader"))) {
       assertThat(rig.apply(request).refusal()).isNull();
     }
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    rig.close();
   }
 
   private static AuthRequest.UserAdd addUser(String name) {

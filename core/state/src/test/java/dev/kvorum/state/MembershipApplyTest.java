@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +35,7 @@ class MembershipApplyTest {
   private static final ClusterMember LEARNER = ClusterMember.learner(0x33, List.of("http://c:1"));
 
   @TempDir Path directory;
-  private StateRig rig;
+  @AutoClose private StateRig rig;
 
   @BeforeEach
   void open() throws IOException {
@@ -43,11 +43,6 @@ class MembershipApplyTest {
     rig.apply(MembershipChange.add(0, new ClusterMember(0x11, List.of("http://a:1"), false, "a", List.of())));
     rig.apply(MembershipChange.add(0, TWO));
     rig.apply(MembershipChange.add(1, LEARNER));
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    rig.close();
   }
 
   static Stream<Arguments> refused() {

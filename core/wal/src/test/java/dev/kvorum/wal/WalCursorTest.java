@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +29,7 @@ class WalCursorTest {
   /// Entry `i` is at `i - 1`.
   private final List<Entry> log = new ArrayList<>();
   private long term = 1;
-  private Wal wal;
+  @AutoClose private Wal wal;
   private WalCursor cursor;
 
   @BeforeEach
@@ -37,11 +37,6 @@ class WalCursorTest {
     disk.createDirectories(Path.of("/member"));
     wal = Wal.create(disk, DIRECTORY, new WalMetadata(1, 2), new WalOptions(4096, 4096, false));
     cursor = new WalCursor(disk, DIRECTORY, wal::syncedExtent, index -> log.get((int) index - 1).term());
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    wal.close();
   }
 
   private void append(int count, int bytes) throws IOException {

@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +27,7 @@ class WalScrubTest {
   private static final Path DIRECTORY = Path.of("/member/wal");
 
   private final SimDisk disk = new SimDisk();
-  private Wal wal;
+  @AutoClose private Wal wal;
 
   @BeforeEach
   void create() throws IOException {
@@ -37,11 +37,6 @@ class WalScrubTest {
       append(1000);
       wal.sync();
     }
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    wal.close();
   }
 
   private void append(int bytes) throws IOException {

@@ -89,7 +89,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
-import io.grpc.netty.NettyChannelBuilder;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -173,7 +172,7 @@ class AccessTest {
   @BeforeEach
   void start() throws Exception {
     server = TestServer.start(directory, "--bcrypt-cost=4", "--audit-log-path=" + directory.resolve("audit.log"));
-    channel = NettyChannelBuilder.forAddress(server.clientAddresses().getFirst()).usePlaintext().build();
+    channel = TestServer.channel(server);
     var auth = AuthGrpc.newBlockingStub(channel);
     for (Who who : Who.values()) {
       if (who != Who.NOBODY) {

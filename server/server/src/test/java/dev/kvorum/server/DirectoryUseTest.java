@@ -1,5 +1,6 @@
 package dev.kvorum.server;
 
+import static dev.kvorum.server.TestServer.withChannel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -18,7 +19,6 @@ import dev.kvorum.env.Disks;
 import dev.kvorum.node.DataDirectory;
 import dev.kvorum.node.DataDirectoryLock;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +26,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -53,16 +52,6 @@ class DirectoryUseTest {
             throw new CompletionException(e);
           }
         });
-  }
-
-  private static void with(EtcdServer server, Consumer<ManagedChannel> use) throws InterruptedException {
-    ManagedChannel channel =
-        NettyChannelBuilder.forAddress(server.clientAddresses().getFirst()).usePlaintext().build();
-    try {
-      use.accept(channel);
-    } finally {
-      channel.shutdownNow().awaitTermination(10, TimeUnit.SECONDS);
-    }
   }
 
   private static void put(ManagedChannel channel) {
@@ -102,7 +91,7 @@ class DirectoryUseTest {
       waits.get(30, TimeUnit.SECONDS);
       assertThat(second).isNotDone();
       during.run();
-      with(second.get(30, TimeUnit.SECONDS), DirectoryUseTest::mustHaveKey);
+      withChannel(second.get(30, TimeUnit.SECONDS), DirectoryUseTest::mustHaveKey);
     } finally {
       second.thenAccept(EtcdServer::stop).get(30, TimeUnit.SECONDS);
     }
@@ -119,7 +108,7 @@ class DirectoryUseTest {
     Path unfinished = Files.createFile(directory.resolve("data/member/snap/db.tmp.0"));
     whileOneWaits(
         () -> {
-          with(first, DirectoryUseTest::put);
+          withChannel(first, DirectoryUseTest::put);
           assertThat(unfinished).as("what the first may be about to finish").exists();
           first.stop();
         });
@@ -128,7 +117,7 @@ class DirectoryUseTest {
   @Test
   void aServerWaitsForAToolToo() throws Exception {
     EtcdServer before = start();
-    with(before, DirectoryUseTest::put);
+    withChannel(before, DirectoryUseTest::put);
     before.stop();
     DiskFile read = Disks.ofThisMachine().open(directory.resolve("data/member/snap/db"), Disk.OpenMode.READ);
     assertThat(read.tryFlock(false)).isTrue();
@@ -151,7 +140,7 @@ class DirectoryUseTest {
     Path data = Files.createDirectory(directory.resolve("data"));
     Files.setAttribute(data, "unix:uid", 1234);
     EtcdServer server = start("--snapshot-count=1");
-    with(
+    withChannel(
         server,
         channel -> {
           put(channel);
@@ -181,10 +170,10 @@ class DirectoryUseTest {
       Files.createDirectory(mount.resolve("lost+found"));
       Files.createFile(mount.resolve("stray"));
       EtcdServer first = start("--wal-dir=" + mount);
-      with(first, DirectoryUseTest::put);
+      withChannel(first, DirectoryUseTest::put);
       first.stop();
       EtcdServer second = start("--wal-dir=" + mount);
-      with(second, DirectoryUseTest::mustHaveKey);
+      withChannel(second, DirectoryUseTest::mustHaveKey);
       second.stop();
       assertThat(mount.resolve("stray")).exists();
     } finally {

@@ -8,8 +8,6 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
-import dev.kvorum.api.Encoded;
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.KVGrpc;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
@@ -22,7 +20,6 @@ import dev.kvorum.testing.Tier;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,6 +34,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,18 +102,13 @@ class EtcdServerTest {
     Request.Put some = Request.Put.of(Bytes.utf8("k"), Bytes.EMPTY);
     holdApplyLoop(server, holding, refused);
     assertThat(holding.await(30, TimeUnit.SECONDS)).isTrue();
-    server.member().kv().put(some, Caller.LOCAL, reply(() -> {}, refused::countDown));
+    server.member().kv().put(some, Caller.LOCAL, Reply.of(_ -> {}, _ -> refused.countDown()));
     long before = server.member().memory().usedBytes();
-    ManagedChannel channel =
-        NettyChannelBuilder.forAddress(server.clientAddresses().getFirst()).usePlaintext().build();
+    ManagedChannel channel = TestServer.channel(server);
     try {
       var put = channel.newCall(KVGrpc.getPutMethod(), CallOptions.DEFAULT);
       ClientCalls.futureUnaryCall(put, PutRequest.newBuilder().setKey(KEY).build());
-      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-      while (server.member().memory().usedBytes() == before) {
-        assertThat(System.nanoTime() - deadline).as("the put arrives").isNegative();
-        Thread.onSpinWait();
-      }
+      TestServer.await("the put arrives", () -> server.member().memory().usedBytes() != before);
     } finally {
       logger.addAppender(lines);
       server.stop();
@@ -149,7 +142,7 @@ class EtcdServerTest {
   /// on the apply loop's own thread. A put could hold the thread of another loop, which has borrowed the apply loop.
   private static void holdApplyLoop(EtcdServer server, CountDownLatch holding, CountDownLatch released) {
     Request.DeleteRange range = Request.DeleteRange.of(Bytes.utf8("x"), Bytes.utf8("y"));
-    server.member().kv().deleteRange(range, Caller.LOCAL, reply(() -> holdUp(holding, released), () -> {}));
+    server.member().kv().deleteRange(range, Caller.LOCAL, Reply.of(_ -> holdUp(holding, released), _ -> {}));
   }
 
   private static void holdUp(CountDownLatch holding, CountDownLatch released) {
@@ -159,20 +152,6 @@ class EtcdServerTest {
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }
-  }
-
-  private static Reply<Encoded> reply(Runnable completed, Runnable refused) {
-    return new Reply<>() {
-      @Override
-      public void complete(Encoded answer) {
-        completed.run();
-      }
-
-      @Override
-      public void refuse(EtcdException why) {
-        refused.run();
-      }
-    };
   }
 
   @Test
@@ -232,18 +211,8 @@ class EtcdServerTest {
         .hasMessage("cannot access data directory: open " + data + "/.touch: is a directory");
   }
 
-  private interface KvUse {
-    void with(KVGrpc.KVBlockingStub kv);
-  }
-
-  private static void withKv(EtcdServer server, KvUse use) throws InterruptedException {
-    ManagedChannel channel =
-        NettyChannelBuilder.forAddress(server.clientAddresses().getFirst()).usePlaintext().build();
-    try {
-      use.with(KVGrpc.newBlockingStub(channel));
-    } finally {
-      channel.shutdownNow().awaitTermination(10, TimeUnit.SECONDS);
-    }
+  private static void withKv(EtcdServer server, Consumer<KVGrpc.KVBlockingStub> use) throws InterruptedException {
+    TestServer.withChannel(server, channel -> use.accept(KVGrpc.newBlockingStub(channel)));
   }
 
   private static String get(InetSocketAddress address, String path) throws Exception {

@@ -8,12 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.api.etcdserverpb.StatusRequest;
-import dev.kvorum.member.call.MemoryBudget;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,13 +39,7 @@ class FloodsTest {
       other.send(join(PREFACE, call(1, "etcdserverpb.Maintenance/Status"), status));
       assertThat(other.awaitAnswer(1)).as("ended without an answer").isFalse();
     }
-    MemoryBudget memory = server.member().memory();
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (memory.usedBytes() > 0 && System.nanoTime() < deadline) {
-      Thread.onSpinWait();
-    }
-    assertThat(memory.usedBytes()).as("bytes still held").isZero();
-    server.stop();
+    TestServer.stopWhenIdle(server);
   }
 
   private RawConnection connect() throws IOException {

@@ -3,7 +3,6 @@ package dev.kvorum.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
-import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.server.gateway.JsonClient;
 import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
@@ -39,15 +38,9 @@ class GatewayTest {
 
   /// Nothing that was taken of the memory budget is still held once all clients have gone.
   @AfterEach
-  void stop() {
+  void stop() throws Exception {
     client.close();
-    MemoryBudget memory = server.member().memory();
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    while (memory.usedBytes() > 0 && System.nanoTime() < deadline) {
-      Thread.onSpinWait();
-    }
-    assertThat(memory.usedBytes()).as("bytes still held").isZero();
-    server.stop();
+    TestServer.stopWhenIdle(server);
   }
 
   private InetSocketAddress address() {

@@ -19,7 +19,6 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -38,7 +37,7 @@ final class InspectedServer implements AutoCloseable {
   InspectedServer(Path directory, String... flags) throws Exception {
     Stream<String> all = Stream.concat(Stream.of("--bcrypt-cost=4", "--max-txn-ops=10000"), Stream.of(flags));
     server = TestServer.start(directory, all.toArray(String[]::new));
-    channel = NettyChannelBuilder.forAddress(server.clientAddresses().getFirst()).usePlaintext().build();
+    channel = TestServer.channel(server);
     boolean hasUsers =
         KeyspaceGrpc.newBlockingStub(channel).access(AccessRequest.getDefaultInstance()).getAuthEnabled();
     root = hasUsers ? signIn("root") : channel;

@@ -21,24 +21,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class KeyspaceTest {
-  private InspectedServer server;
+  @AutoClose private InspectedServer server;
   private KeyspaceGrpc.KeyspaceBlockingStub keyspace;
 
   @BeforeEach
   void start(@TempDir Path directory) throws Exception {
     server = new InspectedServer(directory);
     keyspace = KeyspaceGrpc.newBlockingStub(server.root);
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    server.close();
   }
 
   private static SearchRequest.Builder search(String pattern) {

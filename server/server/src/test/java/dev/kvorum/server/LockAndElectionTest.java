@@ -23,7 +23,6 @@ import dev.kvorum.api.v3lockpb.LockRequest;
 import dev.kvorum.api.v3lockpb.LockResponse;
 import dev.kvorum.api.v3lockpb.UnlockRequest;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +42,7 @@ class LockAndElectionTest {
   @BeforeEach
   void start() throws Exception {
     server = TestServer.start(directory);
-    channel = NettyChannelBuilder.forAddress(server.clientAddresses().getFirst()).usePlaintext().build();
+    channel = TestServer.channel(server);
     for (int lease = 1; lease <= 4; lease++) {
       LeaseGrpc.newBlockingStub(channel).leaseGrant(LeaseGrantRequest.newBuilder().setID(lease).setTTL(600).build());
     }
@@ -72,18 +71,15 @@ class LockAndElectionTest {
   }
 
   /// Requests the lock with `lease`, and waits until its key exists, so that the order of the waiters is known.
-  private ListenableFuture<LockResponse> queue(long lease) {
+  private ListenableFuture<LockResponse> queue(long lease) throws Exception {
     ListenableFuture<LockResponse> asked = lock(lease);
     awaitWaiting("n/" + lease, 1);
     return asked;
   }
 
-  private void awaitWaiting(String key, long count) {
+  private void awaitWaiting(String key, long count) throws Exception {
     RangeRequest range = RangeRequest.newBuilder().setKey(text(key)).setCountOnly(true).build();
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (KVGrpc.newBlockingStub(channel).range(range).getCount() != count) {
-      assertThat(System.nanoTime()).as("time").isLessThan(deadline);
-    }
+    TestServer.await(key, () -> KVGrpc.newBlockingStub(channel).range(range).getCount() == count);
   }
 
   private static <A> A get(ListenableFuture<A> future) throws Exception {

@@ -4,17 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.member.config.AutoCompaction;
 import dev.kvorum.member.config.MemberConfig;
-import dev.kvorum.server.config.Arguments;
-import dev.kvorum.server.config.StartRequest;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MemberSettingsTest {
   private static MemberConfig settings(String... words) {
-    StartRequest request = Arguments.read("etcd", List.of(words), Map.of(), () -> "");
-    return MemberSettings.of(((StartRequest.Serve) request).config());
+    return MemberSettings.of(TestServer.parse(words));
   }
 
   @ParameterizedTest

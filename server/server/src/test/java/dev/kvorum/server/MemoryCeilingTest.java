@@ -95,13 +95,7 @@ class MemoryCeilingTest {
       channel.awaitTermination(30, TimeUnit.SECONDS);
     }
     channels.clear();
-    MemoryBudget memory = server.member().memory();
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    while (memory.usedBytes() > 0 && System.nanoTime() < deadline) {
-      Thread.onSpinWait();
-    }
-    assertThat(memory.usedBytes()).as("bytes still held").isZero();
-    server.stop();
+    TestServer.stopWhenIdle(server);
   }
 
   private static ByteString key(int i) {
@@ -205,12 +199,8 @@ class MemoryCeilingTest {
         .hasMessageContaining("CANCELLED");
   }
 
-  private void awaitNoneRunning() {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    while (server.member().kv().largeReadsRunning() > 0) {
-      assertThat(System.nanoTime()).as("time").isLessThan(deadline);
-      Thread.onSpinWait();
-    }
+  private void awaitNoneRunning() throws Exception {
+    TestServer.await("the large reads end", () -> server.member().kv().largeReadsRunning() == 0);
   }
 
   @Test

@@ -33,7 +33,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -112,8 +111,7 @@ class SeveralMembersTest {
   }
 
   private ManagedChannel to(EtcdServer server) {
-    ManagedChannel channel =
-        NettyChannelBuilder.forAddress(server.clientAddresses().getFirst()).usePlaintext().build();
+    ManagedChannel channel = TestServer.channel(server);
     channels.add(channel);
     return channel;
   }

@@ -24,7 +24,6 @@ import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.peer.NoLinks;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -182,8 +181,7 @@ class SlownessTest {
   // ---- Requests ----
 
   private void ask(EtcdServer server) throws InterruptedException {
-    ManagedChannel channel =
-        NettyChannelBuilder.forAddress(server.clientAddresses().getFirst()).usePlaintext().build();
+    ManagedChannel channel = TestServer.channel(server);
     try {
       KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
       kv.put(PutRequest.newBuilder().setKey(KEY).setValue(KEY).build());

@@ -3,7 +3,6 @@ package dev.kvorum.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.Encoded;
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.call.Caller;
@@ -13,6 +12,8 @@ import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.StartRequest;
 import dev.kvorum.state.request.Request;
 import dev.kvorum.testing.Tier;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /// Whole servers in this process, on free ports of the loopback.
 public final class TestServer {
@@ -38,7 +40,12 @@ public final class TestServer {
                 "--advertise-client-urls=" + ANY_PORT, "--listen-peer-urls=" + ANY_PORT,
                 "--initial-advertise-peer-urls=" + ANY_PORT, "--unsafe-no-fsync=" + (Tier.current() != Tier.LONG)));
     words.addAll(List.of(more));
-    StartRequest request = Arguments.read("etcd", words, Map.of(), () -> "");
+    return parse(words.toArray(String[]::new));
+  }
+
+  /// The configuration that these flags give without any others.
+  public static ServerConfig parse(String... words) {
+    StartRequest request = Arguments.read("etcd", List.of(words), Map.of(), () -> "");
     assertThat(request).isInstanceOf(StartRequest.Serve.class);
     return ((StartRequest.Serve) request).config();
   }
@@ -73,22 +80,29 @@ public final class TestServer {
     }
   }
 
-  /// Puts without a connection.
-  static void put(Member member, Bytes key, Bytes value) throws Exception {
-    CompletableFuture<Encoded> done = new CompletableFuture<>();
-    Reply<Encoded> reply =
-        new Reply<>() {
-          @Override
-          public void complete(Encoded answer) {
-            done.complete(answer);
-          }
+  /// Stops a server whose clients have left, after it has released all their memory.
+  static void stopWhenIdle(EtcdServer server) throws Exception {
+    await("all memory is released", () -> server.member().memory().usedBytes() == 0);
+    server.stop();
+  }
 
-          @Override
-          public void refuse(EtcdException why) {
-            done.completeExceptionally(why);
-          }
-        };
-    member.kv().put(Request.Put.of(key, value), Caller.LOCAL, reply);
-    done.get(20, TimeUnit.SECONDS);
+  static ManagedChannel channel(EtcdServer server) {
+    return NettyChannelBuilder.forAddress(server.clientAddresses().getFirst()).usePlaintext().build();
+  }
+
+  static void withChannel(EtcdServer server, Consumer<ManagedChannel> use) throws InterruptedException {
+    ManagedChannel channel = channel(server);
+    try {
+      use.accept(channel);
+    } finally {
+      channel.shutdownNow().awaitTermination(10, TimeUnit.SECONDS);
+    }
+  }
+
+  /// Puts without a connection.
+  public static void put(Member member, Bytes key, Bytes value) throws Exception {
+    CompletableFuture<Encoded> done = new CompletableFuture<>();
+    member.kv().put(Request.Put.of(key, value), Caller.LOCAL, Reply.of(done::complete, done::completeExceptionally));
+    done.get(30, TimeUnit.SECONDS);
   }
 }

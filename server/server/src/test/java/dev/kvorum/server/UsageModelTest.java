@@ -26,7 +26,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,7 +37,7 @@ class UsageModelTest {
 
   @TempDir Path directory;
   private Random random;
-  private InspectedServer server;
+  @AutoClose private InspectedServer server;
   private Map<String, KeyValue> live = Map.of();
   private final List<Old> history = new ArrayList<>();
   private long revision;
@@ -50,11 +50,6 @@ class UsageModelTest {
   void start(long seed) throws Exception {
     random = new Random(seed);
     server = new InspectedServer(directory);
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    server.close();
   }
 
   @SeededTest

@@ -10,25 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ClusterCommandsTest {
   @TempDir private static Path directory;
 
-  private static Etcdctl tool;
-
-  @BeforeAll
-  static void serve() throws Exception {
-    tool = new Etcdctl(Kvorum.start());
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    tool.close();
-  }
+  @AutoClose private static Etcdctl tool = new Etcdctl(Kvorum.start());
 
   @Test
   void aMemberIsAddedNamedAndRemoved() {

@@ -7,13 +7,13 @@ import dev.kvorum.ctl.Etcdctl.Outcome;
 import dev.kvorum.embed.Kvorum;
 import dev.kvorum.env.NativeText;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// `interop/go/ctl` has the tests with etcd and with a terminal.
 class DuAndTopTest {
-  private final Etcdctl etcdctl = new Etcdctl(Kvorum.start());
+  @AutoClose private final Etcdctl etcdctl = new Etcdctl(Kvorum.start());
 
   @BeforeEach
   void write() {
@@ -21,11 +21,6 @@ class DuAndTopTest {
       output("put " + line);
     }
     output("del /c");
-  }
-
-  @AfterEach
-  void stopServer() {
-    etcdctl.close();
   }
 
   private String output(String line) {

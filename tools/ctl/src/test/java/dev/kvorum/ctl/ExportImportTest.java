@@ -32,7 +32,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,13 +66,8 @@ class ExportImportTest {
 
   private final Kvorum server =
       Kvorum.builder().flag("max-txn-ops", "200").flag("max-request-bytes", "200000").flag("bcrypt-cost", "4").start();
-  private final Etcdctl etcdctl = new Etcdctl(server);
+  @AutoClose private final Etcdctl etcdctl = new Etcdctl(server);
   private final Keys keys = server.client().keys();
-
-  @AfterEach
-  void stopServer() {
-    etcdctl.close();
-  }
 
   private Map<Bytes, Bytes> contents() {
     return keys.get(KeyRange.all()).keyValues().stream().collect(Collectors.toMap(KeyValue::key, KeyValue::value));

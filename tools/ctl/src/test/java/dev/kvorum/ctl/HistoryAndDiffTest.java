@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.client.Bytes;
 import dev.kvorum.ctl.Etcdctl.Outcome;
 import dev.kvorum.embed.Kvorum;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// `interop/go/ctl` has the tests with a backup and with etcd.
 class HistoryAndDiffTest {
   private final Kvorum server = Kvorum.start();
-  private final Etcdctl etcdctl = new Etcdctl(server);
+  @AutoClose private final Etcdctl etcdctl = new Etcdctl(server);
 
   @BeforeEach
   void writeRevisions2To7() {
@@ -20,11 +20,6 @@ class HistoryAndDiffTest {
     for (String line : lines.split(",", -1)) {
       assertThat(etcdctl.run(line).status()).isZero();
     }
-  }
-
-  @AfterEach
-  void stopServer() {
-    etcdctl.close();
   }
 
   private void assertPrints(String line, String output) {

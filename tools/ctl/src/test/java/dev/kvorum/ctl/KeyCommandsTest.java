@@ -5,25 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.ctl.Etcdctl.Outcome;
 import dev.kvorum.embed.Kvorum;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A few calls of each kind; `interop/go/ctl` compares hundreds with etcd's own tool.
 class KeyCommandsTest {
-  private static Etcdctl etcdctl;
-
-  @BeforeAll
-  static void startServer() throws Exception {
-    etcdctl = new Etcdctl(Kvorum.start());
-  }
-
-  @AfterAll
-  static void stopServer() throws Exception {
-    etcdctl.close();
-  }
+  @AutoClose private static Etcdctl etcdctl = new Etcdctl(Kvorum.start());
 
   private static void assertPrints(String line, String output) {
     assertThat(etcdctl.run(line)).as(line).isEqualTo(new Outcome(0, output, ""));

@@ -9,22 +9,11 @@ import java.io.ByteArrayOutputStream;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class LockCommandTest {
-  private static Etcdctl tool;
-
-  @BeforeAll
-  static void serve() throws Exception {
-    tool = new Etcdctl(Kvorum.start());
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    tool.close();
-  }
+  @AutoClose private static Etcdctl tool = new Etcdctl(Kvorum.start());
 
   @Test
   void theStatusIsThatOfTheCommand() {

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,13 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RevertCommandTest {
   private final Kvorum server =
       Kvorum.builder().flag("max-txn-ops", "20").flag("max-request-bytes", "200000").flag("bcrypt-cost", "4").start();
-  private final Etcdctl etcdctl = new Etcdctl(server);
+  @AutoClose private final Etcdctl etcdctl = new Etcdctl(server);
   private final Keys keys = server.client().keys();
-
-  @AfterEach
-  void stopServer() {
-    etcdctl.close();
-  }
 
   private void run(String... lines) {
     for (String line : lines) {

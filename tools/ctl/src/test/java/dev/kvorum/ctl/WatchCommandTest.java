@@ -7,22 +7,11 @@ import dev.kvorum.embed.Kvorum;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class WatchCommandTest {
-  private static Etcdctl etcdctl;
-
-  @BeforeAll
-  static void startServer() throws Exception {
-    etcdctl = new Etcdctl(Kvorum.start());
-  }
-
-  @AfterAll
-  static void stopServer() throws Exception {
-    etcdctl.close();
-  }
+  @AutoClose private static Etcdctl etcdctl = new Etcdctl(Kvorum.start());
 
   private static String watch(String until, String... words) throws InterruptedException {
     Shown out = new Shown(until);

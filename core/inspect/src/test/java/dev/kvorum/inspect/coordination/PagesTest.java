@@ -35,7 +35,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,18 +44,13 @@ import org.junit.jupiter.api.io.TempDir;
 class PagesTest {
   private static final LocksRequest ALL = LocksRequest.getDefaultInstance();
 
-  private StateMachine state;
+  @AutoClose private StateMachine state;
   private long index;
   private Login login = Login.MEMBER;
 
   @BeforeEach
   void open(@TempDir Path directory) throws IOException {
     state = StateMachine.open(Disks.ofThisMachine(), directory.resolve("db"), StateOptions.defaults());
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    state.close();
   }
 
   @Test

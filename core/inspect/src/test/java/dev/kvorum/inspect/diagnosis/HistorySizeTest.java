@@ -43,7 +43,7 @@ class HistorySizeTest {
         release.run();
       }
       // inspections run in order, so the sum is done before this one
-      LiveMember.await(LiveMember.call(reply -> inspection.read(reply, keys -> Encoded.wrap(new byte[0]))));
+      LiveMember.ask(reply -> inspection.read(reply, keys -> Encoded.wrap(new byte[0])));
       assertThat(answers).isEmpty();
     }
   }

@@ -3,14 +3,9 @@ package dev.kvorum.member.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.EtcdError;
-import dev.kvorum.env.Clock;
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.SteppedClock;
+import dev.kvorum.member.peer.NoLinks;
 import dev.kvorum.member.peer.PeerLinks;
-import dev.kvorum.member.peer.PeerQuestion;
-import dev.kvorum.member.peer.PeerService;
-import dev.kvorum.member.peer.SnapshotTransfer;
-import dev.kvorum.raft.Message;
-import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.DowngradeInfo;
 import dev.kvorum.state.membership.MembershipView;
@@ -27,48 +22,18 @@ class StrictReconfigTest {
   private static final long FRESH = HEALTHY + 1;
   private static final ClusterMember FOURTH = ClusterMember.voter(4, List.of("http://d:1"));
 
-  private static final class FixedClock implements Clock {
-    @Override
-    public long nanos() {
-      return NOW;
-    }
-
-    @Override
-    public long wallMillis() {
-      return 0;
-    }
-  }
-
-  private record Reach(Map<Long, Long> since) implements PeerLinks {
-    @Override
-    public void start(PeerService local) {}
-
-    @Override
-    public void members(MembershipView view) {}
-
-    @Override
-    public void send(Message message) {}
-
-    @Override
-    public SnapshotTransfer sendSnapshot(Message.InstallSnapshot message, BackendSnapshot database) {
-      return SnapshotTransfer.NONE;
-    }
-
-    @Override
-    public long activeSinceNanos(long member) {
-      return since.getOrDefault(member, INACTIVE);
-    }
-
-    @Override
-    public <A> void ask(long member, PeerQuestion<A> question, long timeoutNanos, Reply<A> reply) {}
-
-    @Override
-    public void stop() {}
-  }
-
   /// Member 1 judges; the others are in reach since the times given.
   private static StrictReconfig with(Map<Long, Long> since) {
-    return new StrictReconfig(new FixedClock(), 1, new Reach(since));
+    SteppedClock clock = new SteppedClock(0);
+    clock.advance(NOW);
+    PeerLinks links =
+        new NoLinks() {
+          @Override
+          public long activeSinceNanos(long member) {
+            return since.getOrDefault(member, INACTIVE);
+          }
+        };
+    return new StrictReconfig(clock, 1, links);
   }
 
   /// Voters 1, 2, … of which the first `started` have published themselves.

@@ -2,33 +2,19 @@ package dev.kvorum.member.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.env.Clock;
+import dev.kvorum.member.SteppedClock;
 import org.junit.jupiter.api.Test;
 
 class HeartbeatsTest {
   private static final long INTERVAL = 100;
 
-  private long now;
+  private final SteppedClock clock = new SteppedClock(0);
   private int late;
 
-  private final Heartbeats heartbeats =
-      new Heartbeats(
-          new Clock() {
-            @Override
-            public long nanos() {
-              return now;
-            }
-
-            @Override
-            public long wallMillis() {
-              return 0;
-            }
-          },
-          INTERVAL,
-          () -> late++);
+  private final Heartbeats heartbeats = new Heartbeats(clock, INTERVAL, () -> late++);
 
   private int lateAfter(long nanos, long to) {
-    now += nanos;
+    clock.advance(nanos);
     heartbeats.sent(to);
     return late;
   }

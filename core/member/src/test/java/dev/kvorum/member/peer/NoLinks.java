@@ -12,7 +12,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Links that are all down: for a member that works without sockets, and alone.
-public final class NoLinks implements PeerLinks {
+public class NoLinks implements PeerLinks {
   private @Nullable PeerService local;
 
   @Override

@@ -163,7 +163,7 @@ class QuotaTest {
     accepts(txn(longKeys));
     refuses(put("/a/1"));
     LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(7).build();
-    LiveMember.await(LiveMember.call(reply -> live.member.leases().revoke(revoke, Caller.LOCAL, reply)));
+    LiveMember.ask(reply -> live.member.leases().revoke(revoke, Caller.LOCAL, reply));
     accepts(put("/a/1"));
     // These keys are too many bytes for the apply loop to keep their events.
     accepts(txn(Request.DeleteRange.of(bytes("/a/"), bytes("/a0")), put("/b")), txn(longKeys), put("/a/1"));

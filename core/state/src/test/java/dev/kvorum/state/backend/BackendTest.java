@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.CRC32C;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,17 +32,12 @@ class BackendTest {
   @TempDir Path directory;
 
   private Path file;
-  private Backend backend;
+  @AutoClose private Backend backend;
 
   @BeforeEach
   void open() throws IOException {
     file = directory.resolve("db");
     backend = Backend.open(Disks.ofThisMachine(), file, UNSYNCED);
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    backend.close();
   }
 
   private void reopen() throws IOException {

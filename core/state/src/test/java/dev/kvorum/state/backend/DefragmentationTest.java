@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +30,7 @@ class DefragmentationTest {
 
   private final FailingDisk disk = new FailingDisk();
   private Path file;
-  private Backend backend;
+  @AutoClose private Backend backend;
   private long main = 2;
 
   /// A real disk that can refuse to rename, and knows which renames a power failure could undo.
@@ -97,11 +97,6 @@ class DefragmentationTest {
     backend.batch().put(BucketName.LEASE, Bytes.utf8("l1"), Bytes.utf8("v1"));
     put(1000);
     commit();
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    backend.close();
   }
 
   private void put(int count) {

@@ -1,5 +1,6 @@
 package dev.kvorum.node.audit;
 
+import static dev.kvorum.member.LiveMember.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.EtcdError;
@@ -22,7 +23,6 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -126,11 +126,7 @@ class AuditLogTest {
     Path roomy = Files.createFile(directory.resolve("roomy"));
     Files.move(
         Files.createSymbolicLink(directory.resolve("other"), roomy), path, StandardCopyOption.ATOMIC_MOVE);
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    while (!Files.readString(roomy).endsWith("\"lost\":" + lost + "}\n")) {
-      assertThat(System.nanoTime() - deadline).as("in time").isNegative();
-      Thread.onSpinWait();
-    }
+    awaitThat("the count of lost lines", () -> Files.readString(roomy).endsWith("\"lost\":" + lost + "}\n"));
     assertThat(Files.readAllLines(roomy)).hasSize(5_000 - (int) lost + 1);
     log.end();
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.api.EtcdError;
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.call.Reply;
 import java.util.Objects;
@@ -22,17 +21,11 @@ class BcryptPasswordsTest {
   private static <A> A answer(Consumer<Reply<A>> call) {
     AtomicReference<A> answer = new AtomicReference<>();
     call.accept(
-        new Reply<>() {
-          @Override
-          public void complete(A came) {
-            answer.set(came);
-          }
-
-          @Override
-          public void refuse(EtcdException why) {
-            throw why;
-          }
-        });
+        Reply.of(
+            answer::set,
+            why -> {
+              throw why;
+            }));
     return Objects.requireNonNull(answer.get());
   }
 

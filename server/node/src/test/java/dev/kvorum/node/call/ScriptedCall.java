@@ -5,6 +5,7 @@ import dev.kvorum.api.GrpcCode;
 import dev.kvorum.env.Cancellable;
 import dev.kvorum.env.Clock;
 import dev.kvorum.inspect.activity.ActivityRecorder;
+import dev.kvorum.member.SteppedClock;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.fair.Fairness;
 import dev.kvorum.member.metrics.EtcdMetrics;
@@ -19,18 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A call whose client, loop and timers the test controls.
 final class ScriptedCall implements Call, CallLoop {
-  private static final Clock STILL =
-      new Clock() {
-        @Override
-        public long nanos() {
-          return 0;
-        }
-
-        @Override
-        public long wallMillis() {
-          return 0;
-        }
-      };
+  private static final Clock STILL = new SteppedClock(0);
 
   final Map<String, String> headers = new HashMap<>();
   /// What the client has seen, such as `message 3` and `close OK`.

@@ -1,8 +1,8 @@
 package dev.kvorum.node.log;
 
+import static dev.kvorum.member.LiveMember.awaitThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -38,15 +37,7 @@ class LineWriterTest {
   }
 
   private static void await(String text, Callable<String> written) {
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(DEADLINE_MILLIS);
-    assertThatNoException()
-        .isThrownBy(
-            () -> {
-              while (!written.call().equals(text)) {
-                assertThat(System.nanoTime() - deadline).as("in time").isNegative();
-                Thread.onSpinWait();
-              }
-            });
+    awaitThat(text, () -> written.call().equals(text));
   }
 
   /// Holds its writer up until it is let go; then takes three bytes, none, fails, and takes everything.

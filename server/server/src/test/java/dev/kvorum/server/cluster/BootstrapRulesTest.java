@@ -3,6 +3,7 @@ package dev.kvorum.server.cluster;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kvorum.server.TestServer;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.config.founding.UrlComparison;
 import java.io.IOException;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class BootstrapRulesTest {
   private static void check(String... words) throws IOException {
-    ServerConfig config = Flags.config(words);
+    ServerConfig config = TestServer.parse(words);
     UrlComparison urls = new UrlComparison(InetAddress::ofLiteral, 1, 0);
     new BootstrapRules(config, config.bootstrap().cluster(), urls).requireFounding();
   }

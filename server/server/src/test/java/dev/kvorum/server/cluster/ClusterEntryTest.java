@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.member.bootstrap.Origin;
 import dev.kvorum.member.peer.RemoteCluster;
+import dev.kvorum.server.TestServer;
+import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.server.peer.Dialling;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
@@ -18,6 +20,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -30,10 +33,12 @@ class ClusterEntryTest {
 
   /// Bound, but not listening.
   private final Socket silent = new Socket();
+  @AutoClose private FakeMembers others;
 
   @BeforeEach
   void bind() throws IOException {
     silent.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    others = new FakeMembers();
   }
 
   @AfterEach
@@ -51,7 +56,8 @@ class ClusterEntryTest {
     words[3] = "--initial-cluster-state=" + state;
     words[4] = "--initial-cluster-token=tok1";
     System.arraycopy(more, 0, words, 5, more.length);
-    return new ClusterEntry(Flags.config(words), loops.next(), Dialling.PLAIN, TimeUnit.SECONDS.toNanos(20)).origin();
+    ServerConfig config = TestServer.parse(words);
+    return new ClusterEntry(config, loops.next(), Dialling.PLAIN, TimeUnit.SECONDS.toNanos(20)).origin();
   }
 
   private static ClusterMember running(FakeMembers at) {
@@ -70,29 +76,23 @@ class ClusterEntryTest {
   @Test
   void whoHasServedInThisClusterDoesNotFoundItAgain() throws Exception {
     long id = MemberIds.ofBootstrap(List.of(OWN), "tok1");
-    try (FakeMembers others = new FakeMembers()) {
-      others.members("c", running(others), new ClusterMember(id, List.of(OWN), false, "self", CLIENTS));
-      assertThatThrownBy(() -> enter("new", ",a=" + others.url()))
-          .hasMessage("member " + MemberIds.toHex(id) + " has already been bootstrapped");
-    }
+    others.members("c", running(others), new ClusterMember(id, List.of(OWN), false, "self", CLIENTS));
+    assertThatThrownBy(() -> enter("new", ",a=" + others.url()))
+        .hasMessage("member " + MemberIds.toHex(id) + " has already been bootstrapped");
   }
 
   @Test
   void whoWasKnownButNeverServedFounds() throws Exception {
     long id = MemberIds.ofBootstrap(List.of(OWN), "tok1");
-    try (FakeMembers others = new FakeMembers()) {
-      others.members("c", running(others), ClusterMember.voter(id, List.of(OWN)));
-      assertThat(enter("new", ",a=" + others.url())).isInstanceOf(Origin.Founder.class);
-    }
+    others.members("c", running(others), ClusterMember.voter(id, List.of(OWN)));
+    assertThat(enter("new", ",a=" + others.url())).isInstanceOf(Origin.Founder.class);
   }
 
   @Test
   void anAddedMemberTakesItsIdFromTheCluster() throws Exception {
-    try (FakeMembers others = new FakeMembers()) {
-      others.members("c", running(others), ADDED).version("3.7.4", "3.7.0").downgrading(false);
-      assertThat(enter("existing", ",a=" + others.url()))
-          .isEqualTo(new Origin.Addition(0xb, new RemoteCluster(0xc, List.of(running(others), ADDED))));
-    }
+    others.members("c", running(others), ADDED).version("3.7.4", "3.7.0").downgrading(false);
+    assertThat(enter("existing", ",a=" + others.url()))
+        .isEqualTo(new Origin.Addition(0xb, new RemoteCluster(0xc, List.of(running(others), ADDED))));
   }
 
   @Test
@@ -118,82 +118,66 @@ class ClusterEntryTest {
 
   @Test
   void whoWasNotAddedStaysOut() throws Exception {
-    try (FakeMembers others = new FakeMembers()) {
-      others.members("c", running(others)).version("3.7.4", "3.7.0");
-      assertThatThrownBy(() -> enter("existing", ",a=" + others.url()))
-          .hasMessage(
-              "error validating peerURLs {ClusterID:c Members:[&{ID:a RaftAttributes:{PeerURLs:[" + others.url()
-                  + "] IsLearner:false} Attributes:{Name:a ClientURLs:[http://127.0.0.1:2379]}}] "
-                  + "RemovedMemberIDs:[]}: member count is unequal");
-    }
+    others.members("c", running(others)).version("3.7.4", "3.7.0");
+    assertThatThrownBy(() -> enter("existing", ",a=" + others.url()))
+        .hasMessage(
+            "error validating peerURLs {ClusterID:c Members:[&{ID:a RaftAttributes:{PeerURLs:[" + others.url()
+                + "] IsLearner:false} Attributes:{Name:a ClientURLs:[http://127.0.0.1:2379]}}] "
+                + "RemovedMemberIDs:[]}: member count is unequal");
   }
 
   @Test
   void whoWasAddedUnderAnotherAddressIsToldWhose() throws Exception {
-    try (FakeMembers others = new FakeMembers()) {
-      others.members("c", running(others), ClusterMember.voter(0xb, List.of("http://127.0.0.1:3")));
-      assertThatThrownBy(() -> enter("existing", ",a=" + others.url()))
-          .hasMessageStartingWith("error validating peerURLs {ClusterID:c ")
-          .hasMessageEndingWith(
-              "PeerURLs: no match found for existing member (b, [http://127.0.0.1:3]), last resolver error "
-                  + "(resolved urls: \"http://127.0.0.1:3\" != \"http://127.0.0.1:1\")");
-    }
+    others.members("c", running(others), ClusterMember.voter(0xb, List.of("http://127.0.0.1:3")));
+    assertThatThrownBy(() -> enter("existing", ",a=" + others.url()))
+        .hasMessageStartingWith("error validating peerURLs {ClusterID:c ")
+        .hasMessageEndingWith(
+            "PeerURLs: no match found for existing member (b, [http://127.0.0.1:3]), last resolver error "
+                + "(resolved urls: \"http://127.0.0.1:3\" != \"http://127.0.0.1:1\")");
   }
 
   @Test
   void aClusterOfANewerVersionIsNotJoined() throws Exception {
-    try (FakeMembers others = new FakeMembers()) {
-      others.members("c", running(others), ADDED).version("3.8.0", "3.8.0").downgrading(false);
-      assertThatThrownBy(() -> enter("existing", ",a=" + others.url()))
-          .hasMessage("incompatible with current running cluster");
-    }
+    others.members("c", running(others), ADDED).version("3.8.0", "3.8.0").downgrading(false);
+    assertThatThrownBy(() -> enter("existing", ",a=" + others.url()))
+        .hasMessage("incompatible with current running cluster");
   }
 
   @Test
   void aClusterOnItsWayDownToOurVersionIsJoined() throws Exception {
-    try (FakeMembers others = new FakeMembers()) {
-      others.members("c", running(others), ADDED).version("3.8.0", "3.8.0").downgrading(true);
-      assertThat(enter("existing", ",a=" + others.url()).memberId()).isEqualTo(0xb);
-    }
+    others.members("c", running(others), ADDED).version("3.8.0", "3.8.0").downgrading(true);
+    assertThat(enter("existing", ",a=" + others.url()).memberId()).isEqualTo(0xb);
   }
 
   @Test
   void aClusterOfOlderMembersIsJoined() throws Exception {
-    try (FakeMembers others = new FakeMembers()) {
-      others.members("c", running(others), ADDED).version("3.6.17", "3.6.0");
-      assertThat(enter("existing", ",a=" + others.url()).memberId()).isEqualTo(0xb);
-    }
+    others.members("c", running(others), ADDED).version("3.6.17", "3.6.0");
+    assertThat(enter("existing", ",a=" + others.url()).memberId()).isEqualTo(0xb);
   }
 
   @Test
   void aClusterOf35IsNotJoined() throws Exception {
-    try (FakeMembers others = new FakeMembers()) {
-      others.members("c", running(others), ADDED).version("3.5.21", "3.5.0");
-      assertThatThrownBy(() -> enter("existing", ",a=" + others.url()))
-          .hasMessage("incompatible with current running cluster");
-    }
+    others.members("c", running(others), ADDED).version("3.5.21", "3.5.0");
+    assertThatThrownBy(() -> enter("existing", ",a=" + others.url()))
+        .hasMessage("incompatible with current running cluster");
   }
 
   @Test
   void aClusterWithoutAVersionIsNotJoined() throws Exception {
-    try (FakeMembers others = new FakeMembers()) {
-      others.members("c", running(others), ADDED).version("3.7.4", "not_decided").downgrading(false);
-      assertThatThrownBy(() -> enter("existing", ",a=" + others.url()))
-          .hasMessage("incompatible with current running cluster");
-    }
+    others.members("c", running(others), ADDED).version("3.7.4", "not_decided").downgrading(false);
+    assertThatThrownBy(() -> enter("existing", ",a=" + others.url()))
+        .hasMessage("incompatible with current running cluster");
   }
 
   @Test
   void moreLearnersThanAllowedAreRefused() throws Exception {
-    try (FakeMembers others = new FakeMembers()) {
-      others
-          .members("c", running(others), ClusterMember.learner(0xb, List.of(OWN)))
-          .version("3.7.4", "3.7.0")
-          .downgrading(false);
-      assertThat(enter("existing", ",a=" + others.url()).memberId()).isEqualTo(0xb);
-      assertThatThrownBy(() -> enter("existing", ",a=" + others.url(), "--max-learners=0"))
-          .hasMessage("membership: too many learner members in cluster");
-    }
+    others
+        .members("c", running(others), ClusterMember.learner(0xb, List.of(OWN)))
+        .version("3.7.4", "3.7.0")
+        .downgrading(false);
+    assertThat(enter("existing", ",a=" + others.url()).memberId()).isEqualTo(0xb);
+    assertThatThrownBy(() -> enter("existing", ",a=" + others.url(), "--max-learners=0"))
+        .hasMessage("membership: too many learner members in cluster");
   }
 
   @Test
@@ -201,7 +185,7 @@ class ClusterEntryTest {
     assertThatThrownBy(
             () ->
                 new ClusterEntry(
-                        Flags.config(
+                        TestServer.parse(
                             "--initial-cluster-state=existing", "--discovery-token=t", "--discovery-endpoints=x:1"),
                         loops.next(),
                         Dialling.PLAIN,

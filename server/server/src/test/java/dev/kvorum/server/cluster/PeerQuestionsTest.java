@@ -30,11 +30,13 @@ import dev.kvorum.server.peer.Dialling;
 import dev.kvorum.server.peer.PeerAnswer;
 import dev.kvorum.server.peer.PeerClient;
 import dev.kvorum.server.peer.PeerRequest;
+import dev.kvorum.server.peer.StubMember;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.schema.Version;
 import dev.kvorum.testing.Ports;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -48,14 +50,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Both ends of what members ask each other, with a socket between them.
 class PeerQuestionsTest {
-  private static final long CLUSTER = 0xc1;
+  private static final long CLUSTER = StubMember.CLUSTER;
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
   private static final ClusterMember MEMBER =
       new ClusterMember(-5, List.of("http://a:2380"), true, "ä", List.of("http://a:2379"));
 
   private final EventLoops loops = new EventLoops(1);
   private final PeerClient client = new PeerClient(loops.next(), Dialling.PLAIN);
-  private final ToldMember member = new ToldMember(CLUSTER);
+  private final StubMember member = new StubMember(1, Path.of("unused"));
   private volatile HttpHandler handler = new PeerEndpoints(member);
   private Listener listener;
   private GoUrl url;
@@ -85,17 +87,7 @@ class PeerQuestionsTest {
     CompletableFuture<A> answer = new CompletableFuture<>();
     question.ask(
         new PeerHttpApi(client, List.of(url), clusterId, TIMEOUT_NANOS),
-        new Reply<>() {
-          @Override
-          public void complete(A said) {
-            answer.complete(said);
-          }
-
-          @Override
-          public void refuse(EtcdException why) {
-            answer.completeExceptionally(why);
-          }
-        });
+        Reply.of(answer::complete, answer::completeExceptionally));
     try {
       return answer.get(30, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
@@ -113,7 +105,7 @@ class PeerQuestionsTest {
     HttpHandler kvorum = handler;
     HttpHandler etcd =
         exchange -> {
-          exchange.answerWith(PeerEndpoints.CLUSTER_ID, "c1");
+          exchange.answerWith(PeerEndpoints.CLUSTER_ID, Long.toHexString(CLUSTER));
           exchange.answer(HttpAnswer.of(200, PeerEndpoints.JSON, "[]"));
         };
 
@@ -234,20 +226,7 @@ class PeerQuestionsTest {
     CompletableFuture<Long> ttl = new CompletableFuture<>();
     GoUrl absent = GoUrl.parse("https://127.0.0.1:" + Ports.reserve());
     PeerApi api = new PeerHttpApi(client, List.of(absent, url), CLUSTER, TIMEOUT_NANOS);
-    api.renewLease(
-        Caller.LOCAL,
-        1,
-        new Reply<>() {
-          @Override
-          public void complete(Long seconds) {
-            ttl.complete(seconds);
-          }
-
-          @Override
-          public void refuse(EtcdException why) {
-            ttl.completeExceptionally(why);
-          }
-        });
+    api.renewLease(Caller.LOCAL, 1, Reply.of(ttl::complete, ttl::completeExceptionally));
     assertThat(ttl.get(30, TimeUnit.SECONDS)).isEqualTo(12);
   }
 

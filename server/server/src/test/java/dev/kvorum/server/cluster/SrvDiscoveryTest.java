@@ -3,6 +3,7 @@ package dev.kvorum.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kvorum.server.TestServer;
 import dev.kvorum.server.cluster.FakeDns.Record;
 import dev.kvorum.server.config.ClusterText;
 import dev.kvorum.server.config.ServerConfig;
@@ -32,7 +33,7 @@ class SrvDiscoveryTest {
 
   private static String discover(String... more) throws IOException {
     ServerConfig config =
-        Flags.config(
+        TestServer.parse(
             Stream.concat(
                     Stream.of("--name=self", "--discovery-srv=example.org"),
                     Stream.of(more))

@@ -10,19 +10,14 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Keepalive, the graceful stop, floods and protocol errors.
 class ConnectionRulesTest {
-  private final TestConnection client = new TestConnection();
-
-  @AfterEach
-  void close() {
-    client.close();
-  }
+  @AutoClose private final TestConnection client = new TestConnection();
 
   private void ping(int times, Duration interval) {
     for (int i = 0; i < times; i++) {

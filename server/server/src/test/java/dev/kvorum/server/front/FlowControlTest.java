@@ -9,19 +9,14 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Windows and back-pressure in both directions.
 class FlowControlTest {
   private static final int WINDOW_BYTES = 64 * 1024;
 
-  private final TestConnection client = new TestConnection();
-
-  @AfterEach
-  void close() {
-    client.close();
-  }
+  @AutoClose private final TestConnection client = new TestConnection();
 
   private static byte[] bytes(int count) {
     byte[] bytes = new byte[count];

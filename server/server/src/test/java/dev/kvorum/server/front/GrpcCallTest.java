@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.zip.GZIPOutputStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,12 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class GrpcCallTest {
   private static final String HEADERS = "1 HEADERS :status=200 content-type=application/grpc";
 
-  private final TestConnection client = new TestConnection();
-
-  @AfterEach
-  void close() {
-    client.close();
-  }
+  @AutoClose private final TestConnection client = new TestConnection();
 
   private static String status(int code, String text) {
     return HEADERS + " grpc-status=" + code + " grpc-message=" + text + " END";

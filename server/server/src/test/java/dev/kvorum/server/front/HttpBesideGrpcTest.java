@@ -11,19 +11,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Plain HTTP requests on an HTTP/2 connection.
 class HttpBesideGrpcTest {
-  private final TestConnection client = new TestConnection();
+  @AutoClose private final TestConnection client = new TestConnection();
   private final List<String> events = new ArrayList<>();
   private Runnable nextPiece = () -> {};
-
-  @AfterEach
-  void close() {
-    client.close();
-  }
 
   private HttpExchange recorded(HttpExchange exchange) {
     exchange.whenClosed(() -> events.add("closed"));

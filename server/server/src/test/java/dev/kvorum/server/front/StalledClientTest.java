@@ -11,7 +11,7 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.time.Duration;
 import java.util.Arrays;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// What an HTTP/2 connection holds for its client, and when that costs the client its connection.
@@ -19,12 +19,7 @@ class StalledClientTest {
   private static final Duration STEP = Duration.ofMillis(250);
   private static final byte[] HALF_A_MESSAGE = Arrays.copyOf(message(0, new byte[100_000]), 50_000);
 
-  private final TestConnection client = new TestConnection();
-
-  @AfterEach
-  void close() {
-    client.close();
-  }
+  @AutoClose private final TestConnection client = new TestConnection();
 
   /// For three seconds, the requests of other clients find no room.
   private void refuseOthers(Runnable eachStep) {

@@ -473,12 +473,7 @@ class RaftHandlerTest {
   }
 
   private void awaitFiles(int count) throws Exception {
-    long deadline = System.nanoTime() + PATIENCE;
-    while (files().size() != count) {
-      assertThat(System.nanoTime() - deadline).as("files in time: %s", files()).isNegative();
-      Thread.onSpinWait();
-      Thread.yield();
-    }
+    TestServer.await(count + " files", () -> files().size() == count);
   }
 
   // ---- Probing, and nonsense

@@ -1,5 +1,6 @@
 package dev.kvorum.server.peer;
 
+import static dev.kvorum.member.LiveMember.awaitThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.member.config.MemberConfig;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,7 +78,7 @@ class SocketClusterTest {
   }
 
   private TestMember leader() {
-    await("a leader", () -> members.stream().anyMatch(each -> each.member.isLeader()));
+    awaitThat("a leader", () -> members.stream().anyMatch(each -> each.member.isLeader()));
     return members.stream().filter(each -> each.member.isLeader()).findFirst().orElseThrow();
   }
 
@@ -87,21 +87,12 @@ class SocketClusterTest {
     return members.getFirst() == leader ? 1 : 0;
   }
 
-  private static void await(String what, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TestMember.DEADLINE_SECONDS);
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - deadline).as("waiting for %s", what).isNegative();
-      Thread.onSpinWait();
-      Thread.yield();
-    }
-  }
-
   private void converge() throws Exception {
     TestMember leader = leader();
     long index = leader.member.appliedIndex();
     long revision = leader.member.currentRevision();
     for (TestMember each : members) {
-      await("applied " + index, () -> each.member.appliedIndex() >= index);
+      awaitThat("applied " + index, () -> each.member.appliedIndex() >= index);
       assertThat(each.hash(revision)).isEqualTo(leader.hash(revision));
     }
   }

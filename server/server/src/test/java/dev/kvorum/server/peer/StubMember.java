@@ -1,5 +1,6 @@
 package dev.kvorum.server.peer;
 
+import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Disks;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
@@ -11,15 +12,17 @@ import dev.kvorum.wal.SnapStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.jspecify.annotations.Nullable;
 
-/// A member that only keeps what it hears.
-final class StubMember implements PeerService {
-  static final long CLUSTER = 0xe1efa7880d34c317L;
+/// A member that records the Raft messages it gets, and gives the answer that a test has set to every question.
+public final class StubMember implements PeerService {
+  public static final long CLUSTER = 0xe1efa7880d34c317L;
 
   final BlockingQueue<Message> received = new LinkedBlockingQueue<>();
   final BlockingQueue<Long> unreachable = new LinkedBlockingQueue<>();
@@ -28,10 +31,13 @@ final class StubMember implements PeerService {
   final CountDownLatch toldOfRemoval = new CountDownLatch(1);
   final Set<Long> removed = ConcurrentHashMap.newKeySet();
   private final long id;
+  private volatile @Nullable Object answer;
+  private volatile @Nullable EtcdException refusal;
+  private volatile String asked = "";
   /// Where databases go.
   volatile SnapStore snapshots;
 
-  StubMember(long id, Path directory) {
+  public StubMember(long id, Path directory) {
     this.id = id;
     this.snapshots = new SnapStore(Disks.ofThisMachine(), directory);
   }
@@ -81,44 +87,63 @@ final class StubMember implements PeerService {
     snapshotsSent.add(success);
   }
 
-  // ---- Questions, which come another way
+  public void says(Object next) {
+    answer = next;
+    refusal = null;
+  }
 
-  private static UnsupportedOperationException unasked() {
-    return new UnsupportedOperationException("not raft's business");
+  public void refuses(EtcdException why) {
+    refusal = why;
+  }
+
+  /// The last question.
+  public String asked() {
+    return asked;
+  }
+
+  @SuppressWarnings("unchecked") // the test knows what it asks for
+  private <A> void answer(String question, Reply<A> reply) {
+    asked = question;
+    EtcdException why = refusal;
+    if (why == null) {
+      reply.complete((A) Objects.requireNonNull(answer, "told what to say"));
+    } else {
+      reply.refuse(why);
+    }
   }
 
   @Override
   public void members(Caller caller, Reply<RemoteCluster> reply) {
-    throw unasked();
+    answer("members", reply);
   }
 
   @Override
   public void versions(Caller caller, Reply<ServerVersions> reply) {
-    throw unasked();
+    answer("versions", reply);
   }
 
   @Override
   public void isDowngrading(Caller caller, Reply<Boolean> reply) {
-    throw unasked();
+    answer("downgrading", reply);
   }
 
   @Override
-  public void renewLease(Caller caller, long lease, Reply<Long> reply) {
-    throw unasked();
+  public void renewLease(Caller caller, long id, Reply<Long> reply) {
+    answer("renew " + id, reply);
   }
 
   @Override
-  public void leaseTimeToLive(Caller caller, long lease, boolean keys, Reply<LeaseTimes> reply) {
-    throw unasked();
+  public void leaseTimeToLive(Caller caller, long id, boolean keys, Reply<LeaseTimes> reply) {
+    answer("time to live " + id + " " + keys, reply);
   }
 
   @Override
-  public void promoteMember(Caller caller, long member, Reply<List<ClusterMember>> reply) {
-    throw unasked();
+  public void promoteMember(Caller caller, long id, Reply<List<ClusterMember>> reply) {
+    answer("promote " + id + " by " + caller.token(), reply);
   }
 
   @Override
   public void hashKv(Caller caller, long revision, Reply<KeyHash> reply) {
-    throw unasked();
+    answer("hash " + revision, reply);
   }
 }

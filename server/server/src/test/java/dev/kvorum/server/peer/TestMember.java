@@ -2,16 +2,12 @@ package dev.kvorum.server.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.api.Encoded;
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.World;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.bootstrap.FirstStart;
-import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.MemoryBudget;
-import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.member.host.MemberContext;
@@ -20,11 +16,10 @@ import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.raft.Message;
+import dev.kvorum.server.TestServer;
 import dev.kvorum.server.net.EventLoops;
-import dev.kvorum.state.request.Request;
 import java.lang.reflect.Proxy;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -123,24 +118,7 @@ final class TestMember implements AutoCloseable {
   }
 
   void put(String key, byte[] value) throws Exception {
-    CompletableFuture<Encoded> done = new CompletableFuture<>();
-    member
-        .kv()
-        .put(
-            Request.Put.of(Bytes.utf8(key), Bytes.wrap(value)),
-            Caller.LOCAL,
-            new Reply<>() {
-              @Override
-              public void complete(Encoded answer) {
-                done.complete(answer);
-              }
-
-              @Override
-              public void refuse(EtcdException why) {
-                done.completeExceptionally(why);
-              }
-            });
-    done.get(DEADLINE_SECONDS, TimeUnit.SECONDS);
+    TestServer.put(member, Bytes.utf8(key), Bytes.wrap(value));
   }
 
   int hash(long revision) throws Exception {

@@ -2,19 +2,15 @@ package dev.kvorum.server.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.server.config.Arguments;
-import dev.kvorum.server.config.StartRequest;
+import dev.kvorum.server.TestServer;
 import java.io.IOException;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ProtocolsTest {
   private static final String WEAK = ".*(_RC4_|3DES|_NULL_|_anon_|EXPORT|MD5|^TLS_RSA_).*";
 
   private static Protocols of(String... flags) throws IOException {
-    return Protocols.of(
-        ((StartRequest.Serve) Arguments.read("etcd", List.of(flags), Map.of(), () -> "")).config().security());
+    return Protocols.of(TestServer.parse(flags).security());
   }
 
   @Test
