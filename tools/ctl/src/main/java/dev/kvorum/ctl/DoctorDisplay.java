@@ -83,10 +83,15 @@ final class DoctorDisplay {
             + (reachable == 0 ? "" : " Members up: " + reachable + " of " + report.members().size() + ".")
             + (tolerated < 0 ? "" : " Voters that may still fail: " + tolerated + "."));
     showPlacement(report.placement());
-    if (!report.unchecked().isEmpty()) {
+    showSentences("Before a move back:", report.beforeMoveBack());
+    showSentences("Not checked:", report.unchecked());
+  }
+
+  private void showSentences(String heading, List<String> sentences) {
+    if (!sentences.isEmpty()) {
       print("");
-      print("Not checked:");
-      report.unchecked().forEach(sentence -> print("  " + sentence));
+      print(heading);
+      sentences.forEach(sentence -> print("  " + sentence));
     }
   }
 
@@ -141,6 +146,11 @@ final class DoctorDisplay {
     json.end(']').name("unchecked").begin('[');
     report.unchecked().forEach(json::text);
     json.end(']');
+    if (!report.beforeMoveBack().isEmpty()) {
+      json.name("before_move_back").begin('[');
+      report.beforeMoveBack().forEach(json::text);
+      json.end(']');
+    }
     addPlacement(json, report.placement());
     json.end('}').line();
   }

@@ -18,9 +18,11 @@ import java.util.Map;
 ///
 /// @param unchecked sentences
 /// @param endpoints how the user's endpoints have answered
+/// @param beforeMoveBack sentences, see [DoctorMoveBack]
 record DoctorReport(
     long clusterId, List<ExaminedMember> members, long leaderId, int failuresTolerated, List<Finding> findings,
-    List<String> unchecked, long historyBytes, EndpointAnswers endpoints, DoctorPlacement placement) {
+    List<String> unchecked, long historyBytes, EndpointAnswers endpoints, DoctorPlacement placement,
+    List<String> beforeMoveBack) {
   static final String METHOD = "inspectpb.Diagnosis/Report";
 
   /// In a partition, the report of the member that reaches the most voters counts. Among equal ones, a report with
@@ -70,7 +72,7 @@ record DoctorReport(
     return new DoctorReport(
         clusterId, members, best.number(Pb.ReportResponse.LEADER_ID),
         (int) best.number(Pb.ReportResponse.FAILURES_TOLERATED), findings, best.texts(Pb.ReportResponse.UNCHECKED),
-        best.number(Pb.ReportResponse.HISTORY_BYTES), reports, DoctorPlacement.of(best));
+        best.number(Pb.ReportResponse.HISTORY_BYTES), reports, DoctorPlacement.of(best), DoctorMoveBack.steps(best));
   }
 
   /// A report without members.
@@ -89,7 +91,7 @@ record DoctorReport(
     return new DoctorReport(
         0, List.of(), 0, -1, List.of(finding),
         List.of("Everything else. Without a leader, it needs a client certificate or --auth-jwt-token."),
-        ClusterFacts.UNKNOWN, new EndpointAnswers(Map.of(), others), DoctorPlacement.NONE);
+        ClusterFacts.UNKNOWN, new EndpointAnswers(Map.of(), others), DoctorPlacement.NONE, List.of());
   }
 
   boolean lacksMembers() {

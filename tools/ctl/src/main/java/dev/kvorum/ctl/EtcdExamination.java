@@ -84,7 +84,7 @@ final class EtcdExamination {
     }
     return new DoctorReport(
         clusterId, members, all.leaderId(), all.failuresTolerated(), findings, unchecked, historyBytes, given,
-        DoctorPlacement.NONE);
+        DoctorPlacement.NONE, List.of());
   }
 
   /// An advertised URL such as `localhost:2379` can lead to another member or cluster.

@@ -62,6 +62,6 @@ final class MixedCluster {
     }
     return new DoctorReport(
         report.clusterId(), report.members(), report.leaderId(), report.failuresTolerated(), findings, unchecked,
-        report.historyBytes(), etcd.endpoints(), report.placement());
+        report.historyBytes(), etcd.endpoints(), report.placement(), report.beforeMoveBack());
   }
 }

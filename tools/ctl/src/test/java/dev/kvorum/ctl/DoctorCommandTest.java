@@ -115,6 +115,23 @@ class DoctorCommandTest {
         .contains("--physical", "alarm disarm");
   }
 
+  @Test
+  void aFileThatOnlyEtcdWouldFindFullIsNamedWithoutAFinding() {
+    Kvorum server = Kvorum.builder().quotaBackendBytes(3 << 20).start();
+    try (Etcdctl sparse = new Etcdctl(server)) {
+      var keys = server.client().keys();
+      IntStream.range(0, 9).forEach(i -> keys.put("large", "v".repeat(300_000)));
+      assertThat(sparse.run("compaction --physical 10").status()).isZero();
+      Outcome before = sparse.run("doctor");
+      assertThat(before.status()).as(before.out()).isZero();
+      assertThat(before.out()).contains("Before a move back:\n  Defragment member ");
+      assertThat(sparse.run("doctor -w json").out()).contains("\"before_move_back\":[\"Defragment member ");
+
+      assertThat(sparse.run("defrag").status()).isZero();
+      assertThat(sparse.run("doctor").out()).doesNotContain("move back");
+    }
+  }
+
   private static String doctorWhenFull(IntFunction<String> smallKey, IntFunction<String> largeKey) {
     Kvorum server = Kvorum.builder().quotaBackendBytes(3 << 20).start();
     try (Etcdctl full = new Etcdctl(server)) {

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/// The age of the newest backup, and a backup that should have been restored.
+/// The age of the newest backup, voters that do not continue it, and a backup that should have been restored.
 final class BackupRules {
   private static final long LAG_SECONDS_MAX = 60;
   private static final long CRITICAL_LAG_SECONDS = 3_600;
@@ -26,6 +26,28 @@ final class BackupRules {
         .filter(history -> !history.isEmpty())
         .findFirst()
         .ifPresent(history -> findings.add(notRestored(history)));
+    partlyOff(cluster).ifPresent(findings::add);
+  }
+
+  /// Needs the facts of a current Kvorum. Through etcd's API, a member without metrics also seems to have no backup.
+  private static Optional<Finding> partlyOff(ClusterFacts cluster) {
+    List<ExaminedMember> lacking =
+        cluster.voters().stream().filter(voter -> voter.isReachable() && !hasContinuousBackup(voter)).toList();
+    if (lacking.isEmpty()
+        || cluster.members().stream().noneMatch(each -> each.network().isKnown() && hasContinuousBackup(each))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Finding(
+            Problem.BACKUP_PARTLY_OFF, false, 0,
+            "The continuous backup stops while one of these members leads: " + ExaminedMember.labels(lacking) + ".",
+            "Give every voter the same --backup-url. etcd has no continuous backup, so save snapshots regularly while"
+                + " a voter runs etcd.",
+            cluster.best().saveSnapshot()));
+  }
+
+  private static boolean hasContinuousBackup(ExaminedMember member) {
+    return member.answer() != null && member.facts().backup().isContinuous();
   }
 
   private static Finding notRestored(String history) {

@@ -406,6 +406,26 @@ class DoctorTest {
   }
 
   @Test
+  void votersThatWouldNotContinueTheBackupAreNamed() {
+    connect(1, true);
+    all.forEach(draft -> draft.backup = new Backup(true, 1, 2));
+    assertFound();
+    follower.isEtcd = true;
+    all.get(2).backup = Backup.UNKNOWN;
+    assertFound("backup-partly-off");
+    assertThat(findings().get(0).message()).endsWith("leads: m2, m3.");
+    all.subList(1, 3).forEach(draft -> draft.isLearner = true);
+    assertFound();
+  }
+
+  @Test
+  void aMemberWithoutMetricsIsNotSaidToLackTheBackup() {
+    leader.backup = new Backup(true, 1, 2);
+    follower.backup = Backup.UNKNOWN;
+    assertFound();
+  }
+
+  @Test
   void aShortLivedCertificateIsReportedOnlyNearItsEnd() {
     leader.certificates = List.of(new Certificate("peer certificate", "", -2 * DAY_MILLIS, DAY_MILLIS));
     assertFound();

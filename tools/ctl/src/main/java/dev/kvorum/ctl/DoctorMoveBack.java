@@ -1,0 +1,41 @@
+package dev.kvorum.ctl;
+
+import dev.kvorum.api.Pb;
+import dev.kvorum.api.WireFormatException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What an operator must undo before etcd or Kvorum 0.2.0 takes over a member's directory.
+///
+/// These are no findings, because the cluster is healthy. `doctor` cannot wait until it sees an older member either,
+/// because the start of the first one already does the harm.
+final class DoctorMoveBack {
+  /// Where `quota-near` begins, so that etcd would get that finding.
+  private static final int NEAR_PERCENT = 80;
+
+  private DoctorMoveBack() {}
+
+  /// @return sentences
+  static List<String> steps(Message report) throws WireFormatException {
+    List<String> steps = new ArrayList<>();
+    for (Message member : report.messages(Pb.ReportResponse.MEMBERS)) {
+      String name = member.text(Pb.MemberReport.NAME);
+      if (member.truth(Pb.MemberReport.IS_READ_REPLICA)) {
+        steps.add(
+            "Remove member " + name + " (" + Long.toHexString(member.number(Pb.MemberReport.ID))
+                + "). etcd and Kvorum 0.2.0 have no read replicas.");
+      } else if (isFullOfFreePages(member)) {
+        steps.add(
+            "Defragment member " + name + ". etcd counts the free pages of its file against the quota, and would"
+                + " raise NOSPACE.");
+      }
+    }
+    return steps;
+  }
+
+  private static boolean isFullOfFreePages(Message member) throws WireFormatException {
+    long nearBytes = member.number(Pb.MemberReport.QUOTA_BYTES) / 100 * NEAR_PERCENT;
+    return member.number(Pb.MemberReport.DB_BYTES) >= nearBytes
+        && member.number(Pb.MemberReport.DB_BYTES_IN_USE) < nearBytes;
+  }
+}
