@@ -1,0 +1,125 @@
+package dev.kvorum.interop.trial;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.api.etcdserverpb.HashKVResponse;
+import dev.kvorum.interop.RealPrograms;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Commands;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
+import dev.kvorum.testing.CiTier;
+import dev.kvorum.testing.LongTier;
+import dev.kvorum.testing.SeededTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A cluster that has used Kvorum's features moves back under load, by the steps of `docs/operating/migration.md`, and
+/// then forward again.
+class WayBackTest {
+  private static final Program SERVER = Program.underTest();
+  private static final Pattern FLAG_IN_HELP = Pattern.compile("(?m)^  (--[a-z0-9-]+)");
+  private static final int LEASE_SECONDS = 30;
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  @LongTier
+  @Test
+  void theManualRemovesExactlyTheFlagsThatTheReleaseLacks() throws IOException {
+    requireExactFlags(MigrationManual.toRelease(), RealPrograms.lastRelease());
+  }
+
+  @CiTier
+  @Test
+  void theManualRemovesExactlyTheFlagsThatEtcdLacks() throws IOException {
+    requireExactFlags(MigrationManual.toEtcd(), RealPrograms.etcd());
+  }
+
+  private static void requireExactFlags(MigrationManual manual, Program older) {
+    List<String> ours = flagsInHelp(SERVER);
+    List<String> documented = flagsInHelp(older);
+    List<String> lacking = ours.stream().filter(flag -> !documented.contains(flag) && refuses(older, flag)).toList();
+    assertThat(ours.stream().filter(manual::removes)).isNotEmpty().containsExactlyElementsOf(lacking);
+  }
+
+  private static List<String> flagsInHelp(Program program) {
+    String help = Commands.run(program.executable().toString(), "--help");
+    return FLAG_IN_HELP.matcher(help).results().map(line -> line.group(1)).toList();
+  }
+
+  /// etcd's help omits some of its flags.
+  private static boolean refuses(Program program, String flag) {
+    return Commands.run("sh", "-c", "\"$0\" \"$1\" --version || true", program.executable().toString(), flag + "=1")
+        .contains("flag provided but not defined");
+  }
+
+  /// The release founds the cluster, so that this build also meets a directory and a backup that it has not begun.
+  @LongTier
+  @SeededTest
+  void aClusterMovesBackToTheLastRelease(long seed) throws Exception {
+    Program release = RealPrograms.lastRelease();
+    MigrationManual manual = MigrationManual.toRelease();
+    SplittableRandom random = new SplittableRandom(seed);
+    try (AllFeaturesCluster members = new AllFeaturesCluster(directory)) {
+      members.found(release, manual::change);
+      members.awaitBackup();
+      members.voters().forEach(Node::kill);
+      members.startVoters(SERVER, flags -> flags);
+      try (Load load = Load.begin(members.cluster(), random.split(), LEASE_SECONDS)) {
+        new FeatureUse(members, load).run(random);
+        Migration migration = new Migration(members, load);
+        migration.moveBack(release, manual, List.of("quotas-differ"));
+        assertThat(requireRestorable(members, release)).singleElement().matches(span -> span.covers(2));
+        migration.moveForward();
+        System.out.println(load.judge());
+      }
+      assertThat(requireRestorable(members, SERVER)).singleElement().matches(span -> span.covers(2));
+    }
+  }
+
+  @LongTier
+  @SeededTest
+  void aClusterMovesBackToEtcd(long seed) throws Exception {
+    SplittableRandom random = new SplittableRandom(seed);
+    try (AllFeaturesCluster members = new AllFeaturesCluster(directory)) {
+      members.found(SERVER, flags -> flags);
+      members.awaitBackup();
+      try (Load load = Load.begin(members.cluster(), random.split(), LEASE_SECONDS)) {
+        new FeatureUse(members, load).run(random);
+        Migration migration = new Migration(members, load);
+        List<String> findings = List.of("quotas-differ", "backup-partly-off");
+        migration.moveBack(RealPrograms.etcd(), MigrationManual.toEtcd(), findings);
+        migration.moveForward();
+        System.out.println(load.judge());
+      }
+      List<BackupTool.Span> spans = requireRestorable(members, SERVER);
+      assertThat(spans).hasSizeGreaterThan(1).allMatch(span -> span.history().equals(spans.getFirst().history()));
+    }
+  }
+
+  /// Verifies the backup with the `etcdutl` of `program`, and restores the present revision.
+  private List<BackupTool.Span> requireRestorable(AllFeaturesCluster members, Program program) {
+    Cluster cluster = members.cluster();
+    long revision = members.revision();
+    HashKVResponse expected = cluster.hashes(revision).values().iterator().next();
+    members.awaitBackup();
+    BackupTool tool = new BackupTool(program.executable().resolveSibling("etcdutl"), members.store());
+    List<BackupTool.Span> spans = tool.list();
+    assertThat(tool.verify().isEmpty()).as("no gap is recorded in %s", spans).isEqualTo(spans.size() == 1);
+    try (Node restored = Node.alone(program, directory.resolve("restored-by-" + program))) {
+      tool.restore(revision, restored.data());
+      restored.start();
+      ServedState state = ServedState.read(Logins.awaitRoot(restored));
+      assertThat(state.revision()).isEqualTo(revision);
+      assertThat(state.hash()).isEqualTo(expected.getHash());
+    }
+    return spans;
+  }
+}
