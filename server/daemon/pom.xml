@@ -55,6 +55,8 @@
         <configuration>
           <!-- Signals needs sun.misc.Signal, and no other switch lets javac take it without a warning -->
           <release combine.self="override"></release>
+          <!-- a javac in Maven's JVM ignores that switch -->
+          <fork>true</fork>
           <source>25</source>
           <target>25</target>
           <compilerArgs combine.children="append">
