@@ -158,7 +158,7 @@ class ClusterTrialTest {
         .satisfies(found -> System.out.println(found.getMessage()))
         .satisfies(
             found ->
-                assertThat(found.getMessage().lines().findFirst().orElseThrow())
+                assertThat(String.valueOf(found.getMessage()).lines().findFirst().orElseThrow())
                     .contains("no figure grows", Figure.HEAP.title, Figure.DESCRIPTORS.title));
   }
 }

@@ -182,7 +182,8 @@ final class KubernetesClients implements AutoCloseable {
 
     void read() {
       Optional<KeyValue> stored = etcd.keys().get(key);
-      require(stored.filter(kv -> kv.modRevision() == revision && kv.value().equals(value)).isPresent(), stored);
+      Optional<Bytes> current = stored.filter(kv -> kv.modRevision() == revision).map(KeyValue::value);
+      require(current.equals(Optional.ofNullable(value)) && stored.isPresent(), stored);
     }
 
     private void require(boolean isExpected, Optional<KeyValue> stored) {
