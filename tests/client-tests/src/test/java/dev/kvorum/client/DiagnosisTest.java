@@ -32,6 +32,10 @@ import org.junit.platform.commons.support.ReflectionSupport;
 
 /// The service `Diagnosis` of real members, whose clock the test moves.
 class DiagnosisTest {
+  /// A cut must be in a sample that is 5 s old. A member's second sample comes up to 7.5 s after its start, depending
+  /// on the time of day.
+  private static final Duration UNTIL_CUT_IS_REPORTED = Duration.ofSeconds(13);
+
   private static byte[] ask(Etcd client, String method, MessageLite request) throws Exception {
     return call(client, method, request).get(30, TimeUnit.SECONDS);
   }
@@ -131,7 +135,7 @@ class DiagnosisTest {
       EmbeddedMember first = cluster.leader();
       EmbeddedMember follower = follower(cluster);
       first.cutLink(follower);
-      cluster.clock().advance(Duration.ofSeconds(12));
+      cluster.clock().advance(UNTIL_CUT_IS_REPORTED);
       for (EmbeddedMember member : cluster.members()) {
         ReportResponse report = report(member.client());
         assertThat(report.getFindingsList()).map(Finding::getCode).containsExactly("link-cut");
@@ -155,7 +159,7 @@ class DiagnosisTest {
       leader.cutLink(others.get(0));
       others.get(1).cutLink(others.get(2));
       others.get(1).cutLink(others.get(3));
-      cluster.clock().advance(Duration.ofSeconds(12));
+      cluster.clock().advance(UNTIL_CUT_IS_REPORTED);
       ReportResponse report = report(leader.client());
       assertThat(report.getFindings(0).getSeverity()).isEqualTo(Finding.Severity.CRITICAL);
       assertThat(report.getFindings(0).getMessage()).contains(others.get(0).name() + " is stranded");
