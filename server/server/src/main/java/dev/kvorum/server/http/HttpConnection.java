@@ -177,6 +177,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
+    if (current != null && !current.body().isWhole()) {
+      watch.accept(Reading.BODY); // the codec has completed a piece, even if the reader has no room for it yet
+    }
     input.came((HttpObject) message);
   }
 
@@ -211,7 +214,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
       content.release();
       Connections.cut(channel);
     } else {
-      watch.accept(Reading.BODY);
       exchange.body().came(content);
       if (exchange == current) {
         goOn(exchange);

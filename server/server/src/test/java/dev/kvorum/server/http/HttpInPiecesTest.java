@@ -11,6 +11,7 @@ import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.net.Listener;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -194,6 +195,26 @@ class HttpInPiecesTest {
     }
     client.configureBlocking(true);
     return sent;
+  }
+
+  /// TLS passes on at once everything that has arrived during its handshake.
+  @Test
+  void manyPiecesMayArriveWhileTheReaderIsBusy() {
+    AtomicLong counted = new AtomicLong();
+    CompletableFuture<Void> begin = new CompletableFuture<>();
+    EmbeddedChannel connection = new EmbeddedChannel();
+    new HttpFront(exchange -> exchange.read(new Counter(exchange, counted, begin)), new MemoryBudget(1 << 20), PATIENT)
+        .addTo(connection.pipeline());
+    String head = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: " + 5 * PIECE + "\r\n\r\n";
+    connection.writeInbound(Unpooled.copiedBuffer(head, StandardCharsets.US_ASCII));
+    for (int i = 0; i < 5; i++) {
+      connection.pipeline().fireChannelRead(Unpooled.wrappedBuffer(new byte[PIECE]));
+    }
+    begin.complete(null);
+    connection.runPendingTasks();
+
+    assertThat(counted).hasValue(5 * PIECE);
+    connection.finishAndReleaseAll();
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import dev.kvorum.api.tls.Identity;
 import dev.kvorum.api.tls.Pem;
 import dev.kvorum.api.tls.ShownIdentity;
+import dev.kvorum.server.TestServer;
 import dev.kvorum.server.config.ServerConfig.Security;
 import dev.kvorum.server.config.ServerConfig.Tls;
 import dev.kvorum.server.net.Connections;
@@ -14,10 +15,13 @@ import dev.kvorum.server.net.Listener;
 import dev.kvorum.server.tls.TestAuthority.Issued;
 import dev.kvorum.server.tls.TlsEntrance.Options;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.DataInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -27,6 +31,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -44,6 +50,8 @@ class AdmissionTest {
 
   private final TestAuthority authority = new TestAuthority("authority");
   private final EventLoops loops = new EventLoops(2);
+  private final Handshakes handshakes = new Handshakes(1, OPEN_MAX);
+  private final CompletableFuture<Channel> firstAccepted = new CompletableFuture<>();
   private Listener listener;
   private TlsEntrance entrance;
 
@@ -59,9 +67,14 @@ class AdmissionTest {
     Security usual = new Security(files, files, false, List.of(), "TLS1.2", "", 1, List.of(), List.of());
     ServerTls tls =
         new ServerTls(TlsFiles.read(files), ClientRules.of(files), Protocols.of(usual), List.of());
-    entrance = new TlsEntrance(tls, new Handshakes(2, OPEN_MAX), new Options("peer", false, true, true));
+    entrance = new TlsEntrance(tls, handshakes, new Options("peer", false, true, true));
     listener = Listener.bind(ANY, loops, Connections.unlimited());
-    listener.serve(entrance, AdmissionTest::greet);
+    listener.serve(
+        (connection, serve) -> {
+          firstAccepted.complete(connection);
+          entrance.admit(connection, serve);
+        },
+        AdmissionTest::greet);
   }
 
   @AfterEach
@@ -77,15 +90,17 @@ class AdmissionTest {
   }
 
   private SSLSocket connect(Issued shown) throws Exception {
+    return connect(shown, new Socket(listener.address().getAddress(), listener.address().getPort()));
+  }
+
+  private SSLSocket connect(Issued shown, Socket plain) throws Exception {
     Identity identity =
         Identity.of(
             Pem.encode(Pem.CERTIFICATE, shown.certificate()),
             Pem.encode("PRIVATE KEY", shown.keys().getPrivate().getEncoded()));
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(new KeyManager[] {new ShownIdentity(identity)}, authority.trustManagers(), null);
-    SSLSocket socket =
-        (SSLSocket)
-            context.getSocketFactory().createSocket(listener.address().getAddress(), listener.address().getPort());
+    var socket = (SSLSocket) context.getSocketFactory().createSocket(plain, "127.0.0.1", plain.getPort(), true);
     socket.setSoTimeout(20_000);
     return socket;
   }
@@ -102,6 +117,48 @@ class AdmissionTest {
   @Test
   void whoIsServedIsKnownByTheCommonNameThatHeHasProven() throws Exception {
     assertThat(visit(authority.issue("alice"))).isEqualTo("alice\n");
+  }
+
+  /// With TLS 1.3, a client sends data before the server has checked its certificate.
+  @Test
+  void aBusyServerBuffersLittleOfWhatAClientSendsDuringTheHandshake() throws Exception {
+    CompletableFuture<Void> otherHandshakes = new CompletableFuture<>();
+    Socket plain =
+        new Socket(listener.address().getAddress(), listener.address().getPort()) {
+          /// The server becomes busy when it has answered the client's hello.
+          @Override
+          public InputStream getInputStream() throws IOException {
+            return new FilterInputStream(super.getInputStream()) {
+              @Override
+              public int read(byte[] into, int offset, int length) throws IOException {
+                int count = super.read(into, offset, length);
+                handshakes.next().execute(otherHandshakes::join);
+                return count;
+              }
+            };
+          }
+        };
+    try (SSLSocket socket = connect(authority.issue("alice"), plain)) {
+      socket.startHandshake();
+      FutureTask<Void> upload =
+          new FutureTask<>(
+              () -> {
+                socket.getOutputStream().write(new byte[16 << 20]);
+                return null;
+              });
+      Thread.ofPlatform().start(upload);
+      Channel accepted = firstAccepted.join();
+      MeasuredSslHandler tls = accepted.pipeline().get(MeasuredSslHandler.class);
+      TestServer.await("the server stops reading", () -> !accepted.config().isAutoRead() || upload.isDone());
+
+      assertThat(accepted.eventLoop().submit(tls::waitingBytes).get()).isLessThan(256 << 10);
+
+      otherHandshakes.complete(null);
+      upload.get(20, TimeUnit.SECONDS);
+      assertThat(socket.getInputStream().readNBytes(6)).asString().isEqualTo("alice\n");
+    } finally {
+      otherHandshakes.complete(null);
+    }
   }
 
   @Test
