@@ -18,6 +18,7 @@ import dev.kvorum.env.Disks;
 import dev.kvorum.member.config.CorruptionOptions;
 import dev.kvorum.state.alarm.AlarmMember;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -58,8 +59,14 @@ class CorruptionTest {
   private static void awaitAlarm(LiveCluster cluster, long accused) {
     AlarmMember alarm = new AlarmMember(accused, dev.kvorum.state.alarm.AlarmType.CORRUPT);
     for (LiveMember live : cluster.members) {
-      LiveMember.awaitThat("the alarm", () -> live.member.alarms().contains(alarm));
-      assertThat(live.member.alarms()).containsExactly(alarm);
+      LiveMember.awaitThat(
+          "the alarm",
+          () -> {
+            List<AlarmMember> raised = live.member.alarms();
+            assertThat(live.halts).isEmpty();
+            assertThat(raised).isSubsetOf(alarm);
+            return !raised.isEmpty();
+          });
     }
   }
 
@@ -160,7 +167,6 @@ class CorruptionTest {
     return checkedOnlyBy(members, checks -> checks.withCompactedEveryNanos(OFTEN_NANOS));
   }
 
-  /// The regular comparison would quarantine the member that these tests restart and call.
   private LiveCluster checkedOnlyBy(int members, UnaryOperator<CorruptionOptions> checks) throws Exception {
     return LiveCluster.found(root, members, config -> config.withCorruption(checks));
   }

@@ -99,8 +99,9 @@ public final class LiveLinks {
       if (message instanceof Message.Propose propose) {
         longestProposal.accumulateAndGet(EntrySize.encoded(propose.entries()), Math::max);
       }
-      if (connects(self, message.to())) {
-        members.get(message.to()).receive(message);
+      PeerService target = members.get(message.to()); // it may stop at any moment
+      if (target != null && connects(self, message.to())) {
+        target.receive(message);
       } else {
         members.get(self).unreachable(message.to());
       }
@@ -116,8 +117,8 @@ public final class LiveLinks {
     private void transfer(Message.InstallSnapshot message, BackendSnapshot database) {
       boolean success = false;
       try (database) {
-        if (connects(self, message.to())) {
-          PeerService target = members.get(message.to());
+        PeerService target = members.get(message.to());
+        if (target != null && connects(self, message.to())) {
           try (SnapStore.Receipt receipt = target.receiveDatabase(message.snapshot().index())) {
             ByteBuffer chunk = ByteBuffer.allocate(64 << 10);
             while (database.read(chunk.clear()) >= 0) {
