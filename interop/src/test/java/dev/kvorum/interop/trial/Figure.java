@@ -22,8 +22,8 @@ enum Figure {
   THREADS("threads", 2),
   DESCRIPTORS("descriptors", 5),
   MAPPINGS("mappings", 20),
-  /// Some series appear at their first use, such as those of a snapshot for each peer.
-  SERIES("metric series", 60),
+  /// A histogram counts as one. Some appear at their first use, such as one for each type of request that fails.
+  SERIES("metric series", 20),
   /// The WAL comes and goes in segments of 64 MB.
   DATA("data directory, MB", 70),
   /// The store of the whole cluster. A snapshot has about 20 MB.
@@ -36,6 +36,7 @@ enum Figure {
 
   private static final Pattern MAPPING = Pattern.compile("(?ms)^(\\p{XDigit}+)-.*?^Anonymous: +(\\d+) kB");
   private static final Pattern HEAP_TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
+  private static final Pattern NO_OWN_SERIES = Pattern.compile("^#|^\\w+_(bucket|sum)[{ ]");
 
   final String title;
   final double tolerance;
@@ -65,7 +66,7 @@ enum Figure {
     values.put(MAPPINGS, (double) mappings.size());
     String metrics = members.diagnostics(node, "/metrics");
     Files.writeString(node.log().resolveSibling("metrics-" + round), metrics);
-    values.put(SERIES, (double) metrics.lines().filter(line -> !line.startsWith("#")).count());
+    values.put(SERIES, (double) metrics.lines().filter(NO_OWN_SERIES.asPredicate().negate()).count());
     values.put(DATA, bytes(node.data().toFile()) / 1e6);
     values.put(BACKUP, bytes(members.store().root().toFile()) / 1e6);
     values.put(LOG, bytes(EnduranceCluster.logs(node).toFile()) / 1e6);

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
@@ -44,7 +45,8 @@ final class GrowthCheck {
       addFiles(member.disk(), member.node().member().config().dataDir(), figures);
     }
     for (ShiftedMember member : cluster.lasting()) {
-      figures.merge(SERIES, (long) MetricsCheck.scrape(member).size(), Long::sum);
+      Stream<String> series = MetricsCheck.scrape(member).keySet().stream();
+      figures.merge(SERIES, series.filter(name -> !name.matches("\\w+_(bucket|sum)\\b.*")).count(), Long::sum);
     }
     addHeap(figures);
     if (month.isEmpty()) {
@@ -106,7 +108,7 @@ final class GrowthCheck {
       case FILE_BYTES -> 1 << 20; // a database grows in steps, to the size of its largest burst
       case OBJECTS + "dev.kvorum.healing.compare.StateHashes$Change" -> 3 * 4_096; // its limit, which takes longer
       case FILES -> 3;
-      case SERIES -> 40; // a label can have its first use in any month, and a histogram has about 20 series
+      case SERIES -> 20; // a histogram counts as one; a label can have its first use in any month
       default -> 500;
     };
   }
