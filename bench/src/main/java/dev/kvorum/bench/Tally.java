@@ -30,15 +30,6 @@ final class Tally {
     }
   }
 
-  synchronized void add(Tally other) {
-    nanos.add(other.nanos);
-    other.refused.forEach((status, count) -> refused.merge(status, count, Long::sum));
-    due += other.due;
-    if (firstError.isEmpty()) {
-      firstError = other.firstError;
-    }
-  }
-
   synchronized long answered() {
     return nanos.getTotalCount();
   }

@@ -33,10 +33,6 @@ public record Conditions(int rttMillis, int clientRttMillis, int memoryMebibytes
     return new Conditions(millis, clientRttMillis, memoryMebibytes);
   }
 
-  public Conditions withClientRtt(int millis) {
-    return new Conditions(rttMillis, millis, memoryMebibytes);
-  }
-
   public Conditions withMemory(int mebibytes) {
     return new Conditions(rttMillis, clientRttMillis, mebibytes);
   }
