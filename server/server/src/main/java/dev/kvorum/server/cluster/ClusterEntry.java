@@ -79,7 +79,7 @@ public final class ClusterEntry implements FirstStart {
     rules.requireFounding();
     String token = discovers() ? config.discovery().token() : config.bootstrap().token();
     Origin.Founder founder = Origin.Founder.of(config.name(), ClusterText.texts(cluster), token);
-    RemoteCluster running = ask(inquiry, othersOf(cluster), FOUNDING_NANOS, false);
+    RemoteCluster running = ask(inquiry, cluster, false);
     if (running != null && knows(running, founder.memberId())) {
       throw new IOException("member " + MemberIds.toHex(founder.memberId()) + " has already been bootstrapped");
     }
@@ -114,7 +114,7 @@ public final class ClusterEntry implements FirstStart {
     UrlComparison urls = new UrlComparison();
     BootstrapRules rules = new BootstrapRules(config, cluster, urls);
     rules.requireJoining();
-    RemoteCluster running = ask(inquiry, othersOf(cluster), JOINING_NANOS, true);
+    RemoteCluster running = ask(inquiry, cluster, true);
     if (running == null) {
       throw new IOException(
           "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given URLs");
@@ -140,22 +140,24 @@ public final class ClusterEntry implements FirstStart {
     return others;
   }
 
-  /// @return the first usable response, but that of a learner only as the last resort, because a learner can lag for
-  ///     long. Null when there is none
-  private static @Nullable RemoteCluster ask(
-      PeerInquiry inquiry, List<GoUrl> urls, long timeoutNanos, boolean isExpected) throws InterruptedIOException {
-    RemoteCluster ofLearner = null;
-    for (GoUrl url : urls) {
+  /// @return the first response that is probably current, or else the last. A learner can lag for long, and any member
+  ///     may not have applied the addition yet. Null when there is no response
+  private @Nullable RemoteCluster ask(PeerInquiry inquiry, Map<String, List<GoUrl>> cluster, boolean isJoining)
+      throws InterruptedIOException {
+    long timeoutNanos = isJoining ? JOINING_NANOS : FOUNDING_NANOS;
+    RemoteCluster last = null;
+    for (GoUrl url : othersOf(cluster)) {
       try {
-        RemoteCluster answer = inquiry.ask(url, timeoutNanos, (peer, reply) -> peer.members(Caller.LOCAL, reply));
-        if (answer.members().stream().noneMatch(m -> m.isLearner() && m.peerUrlsOrNone().contains(url.text()))) {
-          return answer;
+        last = inquiry.ask(url, timeoutNanos, (peer, reply) -> peer.members(Caller.LOCAL, reply));
+        boolean isOfLearner =
+            last.members().stream().anyMatch(m -> m.isLearner() && m.peerUrlsOrNone().contains(url.text()));
+        if (!isOfLearner && !(isJoining && last.members().size() < cluster.size())) {
+          return last;
         }
-        ofLearner = answer;
       } catch (InterruptedIOException e) {
         throw e;
       } catch (IOException e) {
-        if (isExpected) {
+        if (isJoining) {
           LOG.atWarn()
               .addKeyValue("address", url + PeerEndpoints.MEMBERS)
               .addKeyValue("error", e.getMessage())
@@ -163,6 +165,6 @@ public final class ClusterEntry implements FirstStart {
         }
       }
     }
-    return ofLearner;
+    return last;
   }
 }

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// First starts beside a cluster that is said to run.
 class ClusterEntryTest {
@@ -95,17 +97,18 @@ class ClusterEntryTest {
         .isEqualTo(new Origin.Addition(0xb, new RemoteCluster(0xc, List.of(running(others), ADDED))));
   }
 
-  @Test
-  void aLearnerThatHasMissedTheAdditionDoesNotKeepAMemberOut() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aMemberThatHasNotAppliedTheAdditionDoesNotKeepTheNewOneOut(boolean isLearner) throws Exception {
     try (FakeMembers one = new FakeMembers();
         FakeMembers other = new FakeMembers()) {
       FakeMembers askedFirst = one.url().compareTo(other.url()) < 0 ? one : other;
-      FakeMembers voter = askedFirst == one ? other : one;
-      ClusterMember learner = new ClusterMember(0xdL, List.of(askedFirst.url()), true, "r", CLIENTS);
-      askedFirst.members("c", running(voter), learner).version("3.7.4", "3.7.0").downgrading(false);
-      voter.members("c", running(voter), ADDED, learner).version("3.7.4", "3.7.0").downgrading(false);
+      FakeMembers current = askedFirst == one ? other : one;
+      ClusterMember late = new ClusterMember(0xdL, List.of(askedFirst.url()), isLearner, "r", CLIENTS);
+      askedFirst.members("c", running(current), late).version("3.7.4", "3.7.0").downgrading(false);
+      current.members("c", running(current), ADDED, late).version("3.7.4", "3.7.0").downgrading(false);
 
-      assertThat(enter("existing", ",a=" + voter.url() + ",r=" + askedFirst.url()).memberId()).isEqualTo(0xb);
+      assertThat(enter("existing", ",a=" + current.url() + ",r=" + askedFirst.url()).memberId()).isEqualTo(0xb);
     }
   }
 
