@@ -108,7 +108,7 @@ class CorruptionTest {
 
   @Test
   void aLeaderFindsTheFollowerThatHoldsSomethingElseAndNobodyWritesAnyMore() throws Exception {
-    try (LiveCluster cluster = checkedOnlyBy(3, checks -> checks.withEveryNanos(OFTEN_NANOS))) {
+    try (LiveCluster cluster = withChecks(3, checks -> checks.withEveryNanos(OFTEN_NANOS))) {
       LiveMember leader = cluster.leader();
       leader.put("k", "v");
       LiveMember wrong = corruptFollower(cluster);
@@ -164,10 +164,10 @@ class CorruptionTest {
   }
 
   private LiveCluster compared(int members) throws Exception {
-    return checkedOnlyBy(members, checks -> checks.withCompactedEveryNanos(OFTEN_NANOS));
+    return withChecks(members, checks -> checks.withCompactedEveryNanos(OFTEN_NANOS));
   }
 
-  private LiveCluster checkedOnlyBy(int members, UnaryOperator<CorruptionOptions> checks) throws Exception {
+  private LiveCluster withChecks(int members, UnaryOperator<CorruptionOptions> checks) throws Exception {
     return LiveCluster.found(root, members, config -> config.withCorruption(checks));
   }
 

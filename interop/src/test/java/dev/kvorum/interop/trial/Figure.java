@@ -36,7 +36,7 @@ enum Figure {
 
   private static final Pattern MAPPING = Pattern.compile("(?ms)^(\\p{XDigit}+)-.*?^Anonymous: +(\\d+) kB");
   private static final Pattern HEAP_TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
-  private static final Pattern NO_OWN_SERIES = Pattern.compile("^#|^\\w+_(bucket|sum)[{ ]");
+  private static final Pattern COMMENT_OR_HISTOGRAM_DETAIL = Pattern.compile("^#|^\\w+_(bucket|sum)[{ ]");
 
   final String title;
   final double tolerance;
@@ -66,7 +66,7 @@ enum Figure {
     values.put(MAPPINGS, (double) mappings.size());
     String metrics = members.diagnostics(node, "/metrics");
     Files.writeString(node.log().resolveSibling("metrics-" + round), metrics);
-    values.put(SERIES, (double) metrics.lines().filter(NO_OWN_SERIES.asPredicate().negate()).count());
+    values.put(SERIES, (double) metrics.lines().filter(COMMENT_OR_HISTOGRAM_DETAIL.asPredicate().negate()).count());
     values.put(DATA, bytes(node.data().toFile()) / 1e6);
     values.put(BACKUP, bytes(members.store().root().toFile()) / 1e6);
     values.put(LOG, bytes(EnduranceCluster.logs(node).toFile()) / 1e6);

@@ -151,7 +151,8 @@ public final class ClusterEntry implements FirstStart {
         last = inquiry.ask(url, timeoutNanos, (peer, reply) -> peer.members(Caller.LOCAL, reply));
         boolean isOfLearner =
             last.members().stream().anyMatch(m -> m.isLearner() && m.peerUrlsOrNone().contains(url.text()));
-        if (!isOfLearner && !(isJoining && last.members().size() < cluster.size())) {
+        boolean lacksAddition = isJoining && last.members().size() < cluster.size();
+        if (!isOfLearner && !lacksAddition) {
           return last;
         }
       } catch (InterruptedIOException e) {
