@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.bolt.BoltOptions;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Failpoints;
+import dev.kvorum.env.Loops;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.World;
 import dev.kvorum.member.call.MemoryBudget;
@@ -42,8 +43,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -456,16 +457,19 @@ class RaftHandlerTest {
     PeerAnswer answer = ask(post("/raft/snapshot", snapshot(PEER, new byte[1_000_000])));
     assertThat(answer.status()).isEqualTo(500);
     assertThat(answer.text()).startsWith("failed to save KV snapshot (").contains("No space left on device");
-    CompletableFuture<List<String>> left = new CompletableFuture<>();
-    world.loops().workers().execute(() -> { // after whatever is at that disk
-      try {
-        left.complete(small.list(snap));
-      } catch (IOException e) {
-        left.completeExceptionally(e);
-      }
-    });
-    assertThat(left.get(20, TimeUnit.SECONDS)).isEmpty();
+    awaitEarlierTasksOfWorkers(); // one deletes the file, and this disk is not thread-safe
+    assertThat(small.list(snap)).isEmpty();
     assertThat(member.received).isEmpty();
+  }
+
+  /// Occupies all workers at the same time.
+  private void awaitEarlierTasksOfWorkers() throws Exception {
+    int workers = Loops.workerThreads(world.loops().parallelism());
+    Phaser allArrived = new Phaser(workers);
+    for (int i = 0; i < workers; i++) {
+      world.loops().workers().execute(allArrived::arriveAndAwaitAdvance);
+    }
+    allArrived.awaitAdvanceInterruptibly(0, 20, TimeUnit.SECONDS);
   }
 
   private void awaitNoFiles() throws Exception {
