@@ -47,9 +47,6 @@ public interface Loop extends Executor {
     Invariant.check(isCurrent(), "called outside the owning loop");
   }
 
-  /// Tasks waiting now; for metrics and back-pressure only.
-  int backlog();
-
   /// Runs what is queued, then ends; later tasks are dropped. Returns at once.
   void stop();
 

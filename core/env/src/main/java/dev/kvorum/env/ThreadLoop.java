@@ -128,11 +128,6 @@ final class ThreadLoop implements Loop, Runnable {
   }
 
   @Override
-  public int backlog() {
-    return waiting.get();
-  }
-
-  @Override
   public void stop() {
     stopping = true;
     wake();

@@ -11,7 +11,15 @@ final class BoltTargets {
   private BoltTargets() {}
 
   /// A whole file as it is, behind one byte: odd, its metas are sealed.
-  static final class Raw implements Target {
+  static class Raw implements Target {
+    List<byte[]> validFiles() throws IOException {
+      return BoltFiles.all();
+    }
+
+    void exercise(byte[] file) throws IOException {
+      BoltExercise.of(file);
+    }
+
     @Override
     public int inputBytesMax() {
       return 1 << 16;
@@ -20,7 +28,7 @@ final class BoltTargets {
     @Override
     public List<byte[]> seeds() throws IOException {
       List<byte[]> seeds = new ArrayList<>();
-      for (byte[] file : BoltFiles.all()) {
+      for (byte[] file : validFiles()) {
         byte[] seed = new byte[1 + file.length];
         seed[0] = 1;
         System.arraycopy(file, 0, seed, 1, file.length);
@@ -38,7 +46,7 @@ final class BoltTargets {
       if (input[0] % 2 != 0) {
         BoltFiles.sealMetas(file);
       }
-      BoltExercise.of(file);
+      exercise(file);
     }
   }
 

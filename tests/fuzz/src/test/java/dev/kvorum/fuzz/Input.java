@@ -45,8 +45,4 @@ final class Input {
     position = Math.min(bytes.length, position + length);
     return Arrays.copyOfRange(bytes, from, position);
   }
-
-  byte[] rest() {
-    return bytes(bytes.length);
-  }
 }

@@ -116,35 +116,20 @@ final class StateTargets {
     }
   }
 
-  /// A whole file as it is, behind one byte: odd, its metas are sealed.
-  static final class File implements Target {
+  /// A state's whole file.
+  static final class File extends BoltTargets.Raw {
     @Override
     public int inputBytesMax() {
       return 1 << 15;
     }
 
     @Override
-    public List<byte[]> seeds() throws IOException {
-      List<byte[]> seeds = new ArrayList<>();
-      for (int applied : new int[] {0, 9, proposals().size()}) {
-        byte[] file = db(applied);
-        byte[] seed = new byte[1 + file.length];
-        seed[0] = 1;
-        System.arraycopy(file, 0, seed, 1, file.length);
-        seeds.add(seed);
-      }
-      return seeds;
+    List<byte[]> validFiles() throws IOException {
+      return List.of(db(0), db(9), db(proposals().size()));
     }
 
     @Override
-    public void run(byte[] input) throws IOException {
-      if (input.length < 2) {
-        return;
-      }
-      byte[] file = Arrays.copyOfRange(input, 1, input.length);
-      if (input[0] % 2 != 0) {
-        BoltFiles.sealMetas(file);
-      }
+    void exercise(byte[] file) throws IOException {
       MemoryDisk disk = FuzzDisk.create();
       FuzzDisk.write(disk, BoltFiles.PATH, file);
       StateExercise.of(disk, proposals());

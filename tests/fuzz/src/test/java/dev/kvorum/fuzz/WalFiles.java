@@ -192,10 +192,6 @@ final class WalFiles {
       out.writeBytes(new byte[padding]);
     }
 
-    int size() {
-      return out.size();
-    }
-
     /// Ends a segment. @return it; the sum goes on in the next
     byte[] cut() {
       byte[] segment = out.toByteArray();

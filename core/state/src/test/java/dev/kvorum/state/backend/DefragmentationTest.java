@@ -10,6 +10,7 @@ import dev.kvorum.env.Disk;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.Disks;
 import dev.kvorum.env.InvariantViolation;
+import dev.kvorum.env.LocalDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -34,7 +35,7 @@ class DefragmentationTest {
   private long main = 2;
 
   /// A real disk that can refuse to rename, and knows which renames a power failure could undo.
-  private static final class FailingDisk implements Disk {
+  private static final class FailingDisk extends LocalDisk {
     private final Disk real = Disks.ofThisMachine();
     private final List<Path> unsyncedNames = new ArrayList<>();
     private boolean failsRename;
@@ -45,42 +46,12 @@ class DefragmentationTest {
     }
 
     @Override
-    public boolean exists(Path path) {
-      return real.exists(path);
-    }
-
-    @Override
-    public boolean isDirectory(Path path) {
-      return real.isDirectory(path);
-    }
-
-    @Override
-    public List<String> list(Path path) throws IOException {
-      return real.list(path);
-    }
-
-    @Override
-    public void createDirectories(Path path) throws IOException {
-      real.createDirectories(path);
-    }
-
-    @Override
     public void rename(Path from, Path to) throws IOException {
       if (failsRename) {
         throw new IOException("no rename today");
       }
       real.rename(from, to);
       unsyncedNames.add(to);
-    }
-
-    @Override
-    public boolean delete(Path path) throws IOException {
-      return real.delete(path);
-    }
-
-    @Override
-    public void deleteTree(Path path) throws IOException {
-      real.deleteTree(path);
     }
 
     @Override

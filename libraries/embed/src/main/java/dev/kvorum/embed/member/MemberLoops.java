@@ -129,11 +129,6 @@ final class MemberLoops implements Loops {
     }
 
     @Override
-    public int backlog() {
-      return loop.backlog();
-    }
-
-    @Override
     public void stop() {
       loop.stop();
     }

@@ -32,7 +32,7 @@ final class ManualLoop implements Loop {
 
   @Override
   public boolean offer(Runnable task) {
-    if (isStopping || backlog() >= inboxMax) {
+    if (isStopping || (events.isOwnThread() && inbox.size() >= inboxMax)) {
       return false;
     }
     execute(task);
@@ -105,11 +105,6 @@ final class ManualLoop implements Loop {
   @Override
   public boolean isCurrent() {
     return events.isOwnThread() && isRunning;
-  }
-
-  @Override
-  public int backlog() {
-    return events.isOwnThread() ? inbox.size() : 0;
   }
 
   /// The last turns do not wait for a slow disk, because that would move the clock.

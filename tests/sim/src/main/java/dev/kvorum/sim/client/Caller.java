@@ -36,10 +36,6 @@ final class Caller {
     this.remote = remote;
   }
 
-  Scheduler scheduler() {
-    return scheduler;
-  }
-
   ClientId client() {
     return ClientId.of(cluster.login(), null, remote);
   }

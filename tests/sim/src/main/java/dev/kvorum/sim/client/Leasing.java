@@ -30,10 +30,6 @@ public final class Leasing {
     return id;
   }
 
-  public Bytes key() {
-    return key;
-  }
-
   public long ttlNanos() {
     return ttlNanos;
   }

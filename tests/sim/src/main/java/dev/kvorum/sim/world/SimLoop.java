@@ -273,11 +273,6 @@ public final class SimLoop implements Loop {
   }
 
   @Override
-  public int backlog() {
-    return inbox.size();
-  }
-
-  @Override
   public void stop() {
     stopping = true;
     wake();
