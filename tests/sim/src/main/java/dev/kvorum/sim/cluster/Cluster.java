@@ -57,6 +57,7 @@ public final class Cluster {
   private final StateJudge states = new StateJudge(this::found);
   private final ConfigurationJudge configurations;
   private final ConfirmationJudge confirmations;
+  private final VoteJudge votes;
   private final Damage damage;
   private final FaultLedger ledger = new FaultLedger();
   private final HealingJudge healingJudge = new HealingJudge(this);
@@ -86,7 +87,7 @@ public final class Cluster {
     this.network = new SimNetwork(scheduler, random.split());
     network.weather(scenario.weather());
     this.confirmations = new ConfirmationJudge(this::found, scheduler::now);
-    VoteJudge votes = new VoteJudge(this::found, logs, this::nameOf, this::committedByCandidate);
+    this.votes = new VoteJudge(this::found, logs, this::nameOf, this::committedByCandidate);
     network.onSend(
         message -> {
           votes.sent(message);
@@ -428,6 +429,14 @@ public final class Cluster {
       }
     }
     return newest;
+  }
+
+  /// The process of `node` has ended, and the machine gets an old copy of its files.
+  void rollingBack(Node node) {
+    ledger.damaged(node.id());
+    if (votes.forgetLostCandidacies(node.id(), term -> leaderOfTerm.getOrDefault(term, 0L) == node.id())) {
+      excuse(Excuse.LOST_CANDIDACY);
+    }
   }
 
   /// Election safety (Raft paper §5.2): a term has one leader at most, whoever says so.

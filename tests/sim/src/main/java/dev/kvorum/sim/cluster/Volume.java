@@ -28,7 +28,7 @@ record Volume(Cluster cluster, Node node) {
   /// Replaces the member directory by new files with the content of `backup`, as `cp` does.
   void restoreFiles(SimDisk backup) {
     stopMachine();
-    cluster.ledger().damaged(node.id());
+    cluster.rollingBack(node);
     try {
       node.disk().deleteTree(node.config().memberDir());
       node.powerBack(Survival.EVERYTHING);
@@ -44,7 +44,7 @@ record Volume(Cluster cluster, Node node) {
   void restoreImage(SimDisk image) {
     stopMachine();
     cluster.healingJudge().wiping(node);
-    cluster.ledger().damaged(node.id());
+    cluster.rollingBack(node);
     node.disk().become(image);
   }
 

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 
 /// Listens to the votes that members send.
@@ -52,6 +53,16 @@ public final class VoteJudge {
       }
       default -> {}
     }
+  }
+
+  /// Forgets the votes of `voter` for itself in the terms that it has not won. Only the candidate's own process counts
+  /// such a vote, so the vote elects no leader after that process has ended.
+  ///
+  /// @return whether there was such a vote
+  public boolean forgetLostCandidacies(long voter, LongPredicate hasWonTerm) {
+    Map<Long, Long> byTerm = votes.get(voter);
+    return byTerm != null
+        && byTerm.entrySet().removeIf(vote -> vote.getValue() == voter && !hasWonTerm.test(vote.getKey()));
   }
 
   private void judgeOneVote(long voter, long term, long candidate) {
