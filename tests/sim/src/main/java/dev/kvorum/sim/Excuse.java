@@ -19,8 +19,8 @@ public enum Excuse {
   /// found yet. The rest of a snapshot is checked.
   CHANGED_VALUE("changed value served before it is found"),
 
-  /// A member has got an old copy of its files, and may vote again in a term in which it was a candidate and lost. No
-  /// other member need have heard of that candidacy.
+  /// A member has got an old copy of its files, and may vote again in a later term in which it was a candidate and
+  /// lost. No other member need have heard of that candidacy.
   LOST_CANDIDACY("lost candidacy forgotten by an old copy"),
 
   /// The backup of a member with damaged files or a failing disk reports a failure.

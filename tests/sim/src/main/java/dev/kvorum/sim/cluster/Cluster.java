@@ -431,10 +431,10 @@ public final class Cluster {
     return newest;
   }
 
-  /// The process of `node` has ended, and the machine gets an old copy of its files.
-  void rollingBack(Node node) {
+  /// The process of `node` has ended, and the machine gets a copy of its files from the term `termOfCopy`.
+  void rollingBack(Node node, long termOfCopy) {
     ledger.damaged(node.id());
-    if (votes.forgetLostCandidacies(node.id(), term -> leaderOfTerm.getOrDefault(term, 0L) == node.id())) {
+    if (votes.forgetLostCandidacies(node.id(), termOfCopy, term -> leaderOfTerm.getOrDefault(term, 0L) == node.id())) {
       excuse(Excuse.LOST_CANDIDACY);
     }
   }

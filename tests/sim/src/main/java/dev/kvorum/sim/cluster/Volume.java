@@ -2,6 +2,7 @@ package dev.kvorum.sim.cluster;
 
 import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.simdisk.Survival;
+import dev.kvorum.wal.WalReading;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ record Volume(Cluster cluster, Node node) {
   /// Replaces the member directory by new files with the content of `backup`, as `cp` does.
   void restoreFiles(SimDisk backup) {
     stopMachine();
-    cluster.rollingBack(node);
+    cluster.rollingBack(node, termOf(backup));
     try {
       node.disk().deleteTree(node.config().memberDir());
       node.powerBack(Survival.EVERYTHING);
@@ -44,8 +45,18 @@ record Volume(Cluster cluster, Node node) {
   void restoreImage(SimDisk image) {
     stopMachine();
     cluster.healingJudge().wiping(node);
-    cluster.rollingBack(node);
+    cluster.rollingBack(node, termOf(image));
     node.disk().become(image);
+  }
+
+  /// The term in the WAL of `copy`. No member may vote with an unreadable WAL, so that counts as the highest term.
+  private long termOf(SimDisk copy) {
+    Path wal = node.config().walDir();
+    try {
+      return WalReading.read(copy, wal, WalReading.findStart(copy, wal).snapshot()).hardState().term();
+    } catch (IOException unreadable) {
+      return Long.MAX_VALUE;
+    }
   }
 
   /// @return false if the database does not have the value

@@ -55,14 +55,16 @@ public final class VoteJudge {
     }
   }
 
-  /// Forgets the votes of `voter` for itself in the terms that it has not won. Only the candidate's own process counts
-  /// such a vote, so the vote elects no leader after that process has ended.
+  /// Forgets the votes of `voter` for itself in the terms after `termOfCopy` that it has not won. Only the candidate's
+  /// own process counts such a vote, so the vote elects no leader after that process has ended.
   ///
   /// @return whether there was such a vote
-  public boolean forgetLostCandidacies(long voter, LongPredicate hasWonTerm) {
+  public boolean forgetLostCandidacies(long voter, long termOfCopy, LongPredicate hasWonTerm) {
     Map<Long, Long> byTerm = votes.get(voter);
     return byTerm != null
-        && byTerm.entrySet().removeIf(vote -> vote.getValue() == voter && !hasWonTerm.test(vote.getKey()));
+        && byTerm.entrySet()
+            .removeIf(
+                vote -> vote.getValue() == voter && vote.getKey() > termOfCopy && !hasWonTerm.test(vote.getKey()));
   }
 
   private void judgeOneVote(long voter, long term, long candidate) {

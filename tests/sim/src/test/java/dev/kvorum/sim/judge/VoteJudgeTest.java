@@ -28,7 +28,7 @@ class VoteJudgeTest {
   @Test
   void anOldCopyMayVoteOnceInATermThatItHasLost() {
     campaign();
-    assertThat(judge.forgetLostCandidacies(VOTER, term -> false)).isTrue();
+    assertThat(judge.forgetLostCandidacies(VOTER, TERM - 1, term -> false)).isTrue();
     voteFor(2);
     voteFor(3);
 
@@ -38,7 +38,16 @@ class VoteJudgeTest {
   @Test
   void anOldCopyMayNotVoteInATermThatItHasWon() {
     campaign();
-    assertThat(judge.forgetLostCandidacies(VOTER, term -> term == TERM)).isFalse();
+    assertThat(judge.forgetLostCandidacies(VOTER, TERM - 1, term -> term == TERM)).isFalse();
+    voteFor(2);
+
+    assertThat(findings).containsExactly("m1 votes in term 8 for m2, having voted for m1");
+  }
+
+  @Test
+  void anOldCopyMayNotForgetACandidacyThatItRecords() {
+    campaign();
+    assertThat(judge.forgetLostCandidacies(VOTER, TERM, term -> false)).isFalse();
     voteFor(2);
 
     assertThat(findings).containsExactly("m1 votes in term 8 for m2, having voted for m1");
@@ -47,7 +56,7 @@ class VoteJudgeTest {
   @Test
   void anOldCopyMayNotForgetItsVoteForAnother() {
     voteFor(2);
-    assertThat(judge.forgetLostCandidacies(VOTER, term -> false)).isFalse();
+    assertThat(judge.forgetLostCandidacies(VOTER, TERM - 1, term -> false)).isFalse();
     voteFor(3);
 
     assertThat(findings).containsExactly("m1 votes in term 8 for m3, having voted for m2");
