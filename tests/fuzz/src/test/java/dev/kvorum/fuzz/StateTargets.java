@@ -103,37 +103,19 @@ final class StateTargets {
   }
 
   /// A state's file and a script of edits to it, as in [BoltEdits].
-  static final class Pages extends BoltTargets.Edited {
-    Pages() {
-      super(() -> List.of(db(3), db(9), db(proposals().size())));
-    }
-
-    @Override
-    public void run(byte[] input) throws IOException {
-      MemoryDisk disk = FuzzDisk.create();
-      FuzzDisk.write(disk, BoltFiles.PATH, file(input));
-      StateExercise.of(disk, proposals());
-    }
+  static Target pages() throws IOException {
+    return new BoltTargets.Edited(List.of(db(3), db(9), db(proposals().size())), StateTargets::exercise);
   }
 
   /// A state's whole file.
-  static final class File extends BoltTargets.Raw {
-    @Override
-    public int inputBytesMax() {
-      return 1 << 15;
-    }
+  static Target file() throws IOException {
+    return new BoltTargets.Raw(List.of(db(0), db(9), db(proposals().size())), StateTargets::exercise, 1 << 15);
+  }
 
-    @Override
-    List<byte[]> validFiles() throws IOException {
-      return List.of(db(0), db(9), db(proposals().size()));
-    }
-
-    @Override
-    void exercise(byte[] file) throws IOException {
-      MemoryDisk disk = FuzzDisk.create();
-      FuzzDisk.write(disk, BoltFiles.PATH, file);
-      StateExercise.of(disk, proposals());
-    }
+  private static void exercise(byte[] file) throws IOException {
+    MemoryDisk disk = FuzzDisk.create();
+    FuzzDisk.write(disk, BoltFiles.PATH, file);
+    StateExercise.of(disk, proposals());
   }
 
   /// What committed entries ask for, whatever that is.

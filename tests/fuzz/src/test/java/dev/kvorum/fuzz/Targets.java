@@ -3,22 +3,22 @@ package dev.kvorum.fuzz;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.concurrent.Callable;
 
 /// All there are, in the order a campaign runs them.
 final class Targets {
-  private static final Map<String, Supplier<Target>> ALL = new LinkedHashMap<>();
+  private static final Map<String, Callable<Target>> ALL = new LinkedHashMap<>();
 
   static {
-    ALL.put("bolt-edits", BoltTargets.Edited::new);
-    ALL.put("bolt-file", BoltTargets.Raw::new);
-    ALL.put("bolt-mend", BoltTargets.Broken::new);
+    ALL.put("bolt-edits", () -> new BoltTargets.Edited(BoltFiles.all(), BoltExercise::of));
+    ALL.put("bolt-file", () -> new BoltTargets.Raw(BoltFiles.all(), BoltExercise::of, 1 << 16));
+    ALL.put("bolt-mend", () -> new BoltTargets.Edited(BoltFiles.all(), BoltExercise::mend));
     ALL.put("wal-damage", WalTargets.Damaged::new);
     ALL.put("wal-records", WalTargets.Made::new);
     ALL.put("codecs", CodecTarget::new);
     ALL.put("state-records", StateTargets.Records::new);
-    ALL.put("state-pages", StateTargets.Pages::new);
-    ALL.put("state-file", StateTargets.File::new);
+    ALL.put("state-pages", StateTargets::pages);
+    ALL.put("state-file", StateTargets::file);
     ALL.put("state-log", StateTargets.Log::new);
     ALL.put("front", FrontTarget::new);
   }
@@ -45,9 +45,13 @@ final class Targets {
   }
 
   static Target named(String name) {
-    Supplier<Target> found = ALL.get(name);
+    Callable<Target> found = ALL.get(name);
     if (found != null) {
-      return found.get();
+      try {
+        return found.call();
+      } catch (Exception e) {
+        throw new IllegalStateException("cannot make the valid inputs of " + name, e);
+      }
     }
     List<String> members = GROUPS.get(name);
     if (members == null) {
