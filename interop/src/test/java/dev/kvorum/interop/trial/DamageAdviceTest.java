@@ -31,7 +31,6 @@ class DamageAdviceTest {
     node.addFlags(List.of("--scrub-bytes-per-second=1000000000", "--self-heal=" + selfHeal));
     node.serve();
     Etcdctl.run(node, "put account AMOUNT=1000");
-    Etcdctl.run(node, "defrag"); // commits the database
     Etcdctl.run(node, "put last write");
     return node;
   }
@@ -81,6 +80,7 @@ class DamageAdviceTest {
   @ValueSource(booleans = {false, true})
   void aChangedValueIsAcceptedWithoutTheTwoFiles(boolean selfHeal) throws IOException {
     try (Node node = startAndFill(selfHeal)) {
+      Etcdctl.run(node, "defrag"); // commits the last write, so that no commit moves the value to another page
       assertThat(damage(node, "member/snap/db"))
           .endsWith("delete the files damaged and db-checksums in " + node.data().resolve("member"));
 
