@@ -24,8 +24,10 @@ final class ForwardingLogger extends LegacyAbstractLogger implements LoggingEven
   /// The start of the messages by which a member reports an elected, changed or lost leader.
   private static final String LEADER_CHANGE = "raft.node: ";
 
-  /// A warning about etcd's default setting, which every start would print. It becomes DEBUG.
-  private static final String SIMPLE_TOKEN = "simple token is not cryptographically signed";
+  /// The starts of the warnings that become DEBUG: one about etcd's default setting, and Netty's on a machine with only
+  /// a loopback interface. Netty uses the hardware address only for the IDs of its channels.
+  private static final List<String> HARMLESS_WARNINGS =
+      List.of("simple token is not cryptographically signed", "Failed to find a usable hardware address");
 
   private final LogOutput output;
   private final boolean keepsLevels;
@@ -111,7 +113,7 @@ final class ForwardingLogger extends LegacyAbstractLogger implements LoggingEven
     }
     return switch (level) {
       case ERROR -> level;
-      case WARN -> pattern.equals(SIMPLE_TOKEN) ? Level.DEBUG : level;
+      case WARN -> HARMLESS_WARNINGS.stream().anyMatch(pattern::startsWith) ? Level.DEBUG : level;
       case INFO -> Level.DEBUG;
       case DEBUG, TRACE -> Level.TRACE;
     };

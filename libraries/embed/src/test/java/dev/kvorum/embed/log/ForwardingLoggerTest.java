@@ -100,6 +100,14 @@ class ForwardingLoggerTest {
     assertThat(lines).containsExactly("INFO raft.node: a elected leader b at term 2", "INFO stopped");
   }
 
+  @Test
+  void aMachineWithoutAHardwareAddressCausesNoWarning() {
+    logger("dev.kvorum.embed.internal.netty.util.internal.MacAddressUtil", Level.DEBUG)
+        .warn("Failed to find a usable hardware address from the network interfaces; using random bytes: {}", "2f:72");
+
+    assertThat(lines).singleElement().asString().startsWith("DEBUG Failed to find");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "dev.kvorum.embed.internal.wal.Wal, dev.kvorum.wal.Wal",
