@@ -3,8 +3,6 @@ package dev.kvorum.env;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -28,16 +26,8 @@ public final class ThreadLoops implements Loops {
 
   private static Executor pool(int workerCount) {
     AtomicInteger next = new AtomicInteger();
-    ThreadPoolExecutor workers =
-        new ThreadPoolExecutor(
-            workerCount,
-            workerCount,
-            10,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(WORKER_BACKLOG_MAX),
-            task -> daemon(task, "worker-" + next.getAndIncrement()));
-    workers.allowCoreThreadTimeOut(true);
-    return workers;
+    ThreadFactory named = task -> daemon(task, "worker-" + next.getAndIncrement());
+    return new ThreadPool(workerCount, new LinkedBlockingQueue<>(WORKER_BACKLOG_MAX), named);
   }
 
   @Override

@@ -1,7 +1,6 @@
 package dev.kvorum.daemon;
 
 import dev.kvorum.api.net.NameCache;
-import dev.kvorum.daemon.log.LogMarkers;
 import dev.kvorum.daemon.log.Logs;
 import dev.kvorum.daemon.systemd.InitDaemon;
 import dev.kvorum.daemon.warmup.WarmUp;
@@ -159,7 +158,7 @@ public final class Main {
           if (cause instanceof RestartRequiredException) {
             restart.complete(null);
           } else {
-            die(what, cause);
+            Logs.die(logger(), what, cause);
           }
         };
     EtcdServer server;
@@ -175,7 +174,7 @@ public final class Main {
     }
     // a member alone in its cluster may wait for ready forever: a signal must reach it then, too
     CompletableFuture<Object> end = CompletableFuture.anyOf(signals.came(), server.whenRemoved(), restart);
-    // a member that halts before it is ready ends the process in die()
+    // a member that halts before it is ready ends the process in Logs.die()
     CompletableFuture.anyOf(server.whenReady().exceptionallyCompose(halted -> new CompletableFuture<>()), end).join();
     if (isFirstStart && !end.isDone()) {
       CompletableFuture.anyOf(WarmUp.start(server, config.warmUpNanos(), end), end).join();
@@ -250,13 +249,6 @@ public final class Main {
     deadline.setDaemon(true);
     deadline.start();
     return deadline;
-  }
-
-  /// Ends the process after a disk failure or a bug in the running member.
-  private static void die(String what, Throwable cause) {
-    logger().atError().addMarker(LogMarkers.FATAL).setCause(cause).log(what);
-    Logs.stop();
-    Runtime.getRuntime().halt(1);
   }
 
   private static Logger logger() {

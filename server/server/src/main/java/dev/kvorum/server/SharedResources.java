@@ -7,6 +7,7 @@ import dev.kvorum.env.Loops;
 import dev.kvorum.env.Processors;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.ThreadLoops;
+import dev.kvorum.env.ThreadPool;
 import dev.kvorum.member.access.Passwords;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.node.InMemoryNode;
@@ -17,7 +18,6 @@ import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -80,11 +80,7 @@ record SharedResources(
   /// The members limit how many passwords they give to this pool.
   private static Executor hashing(int threads) {
     ThreadFactory named = Thread.ofPlatform().daemon().name("passwords-", 0).factory();
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            threads, threads, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), named);
-    pool.allowCoreThreadTimeOut(true);
-    return pool;
+    return new ThreadPool(threads, new LinkedBlockingQueue<>(), named);
   }
 
   /// The environment of one server.

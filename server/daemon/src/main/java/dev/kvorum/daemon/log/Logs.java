@@ -117,6 +117,13 @@ public final class Logs {
         : line.setCause(failure);
   }
 
+  /// Logs a fatal line with the stack of `cause`, and ends the process at once.
+  public static void die(org.slf4j.Logger logger, String what, Throwable cause) {
+    logger.atError().addMarker(LogMarkers.FATAL).setCause(cause).log(what);
+    stop();
+    Runtime.getRuntime().halt(1);
+  }
+
   /// Writes the pending lines that can be written at once, and closes the files. Later lines are lost.
   public static void stop() {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
@@ -212,9 +219,16 @@ public final class Logs {
     }
     System.setOut(stray("stdout"));
     System.setErr(stray("stderr"));
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, error) ->
-            logger().atError().setCause(error).addKeyValue("thread", thread.getName()).log("a thread died"));
+    Thread.setDefaultUncaughtExceptionHandler(Logs::reportUncaught);
+  }
+
+  /// A process at its limit of threads ends, because it would drop connections and signals.
+  private static void reportUncaught(Thread thread, Throwable error) {
+    if (error instanceof OutOfMemoryError && String.valueOf(error.getMessage()).contains("native thread")) {
+      die(logger(), "failed to start a thread", error);
+    } else {
+      logger().atError().setCause(error).addKeyValue("thread", thread.getName()).log("a thread died");
+    }
   }
 
   private static PrintStream stray(String stream) {

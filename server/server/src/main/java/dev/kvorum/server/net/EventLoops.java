@@ -1,6 +1,7 @@
 package dev.kvorum.server.net;
 
 import dev.kvorum.env.Borrower;
+import dev.kvorum.env.ThreadPool;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -94,8 +95,9 @@ public final class EventLoops extends MultiThreadIoEventLoopGroup {
   /// connections, so their requests form one batch.
   @Override
   protected IoEventLoop newChild(Executor threads, IoHandlerFactory handlers, Object... arguments) {
+    Executor starter = task -> ThreadPool.executeOrReport(threads, task);
     AtomicReference<Loop> loop = new AtomicReference<>();
-    loop.set(new Loop(this, body -> threads.execute(() -> Objects.requireNonNull(loop.get()).runAs(body)), handlers));
+    loop.set(new Loop(this, body -> starter.execute(() -> Objects.requireNonNull(loop.get()).runAs(body)), handlers));
     return Objects.requireNonNull(loop.get());
   }
 

@@ -1,5 +1,6 @@
 package dev.kvorum.server.tls;
 
+import dev.kvorum.env.ThreadPool;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.MemoryPlan;
 import dev.kvorum.server.net.Connections;
@@ -13,7 +14,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
 /// clients block no thread. When there are too many, the oldest is disconnected.
 public final class Handshakes {
   private static final Logger LOG = LoggerFactory.getLogger(Handshakes.class);
-  private static final long IDLE_SECONDS = 10;
   private static final int OPEN_USUALLY = 16;
 
   private static final Comparator<Runnable> NEWEST_FIRST =
@@ -64,11 +63,8 @@ public final class Handshakes {
   private Handshakes(int threads, int openMax, ThreadFactory factory, LongConsumer countBytes) {
     this.countBytes = countBytes;
     this.openMax = openMax;
-    this.threads =
-        new ThreadPoolExecutor(
-            threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, new PriorityBlockingQueue<>(OPEN_USUALLY, NEWEST_FIRST),
-            factory, new ThreadPoolExecutor.DiscardPolicy());
-    this.threads.allowCoreThreadTimeOut(true);
+    this.threads = new ThreadPool(threads, new PriorityBlockingQueue<>(OPEN_USUALLY, NEWEST_FIRST), factory);
+    this.threads.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
   }
 
   /// Ends the threads without waiting for that. Steps that have not begun are discarded.
