@@ -133,6 +133,16 @@ func TestManyLeasesLiveThroughTheProxyOfAFarFollower(t *testing.T) {
 	keepLeases(t, proxy.Client(t), manyLeases, func() {})
 }
 
+// The client repeats each unanswered renewal twice a second, so the pause leaves several times the usual load.
+func TestManyLeasesOutliveAPauseOfTheProxy(t *testing.T) {
+	proxy := threeOfOursFarApart(t)[1].StartProxy(t, "grpc-proxy")
+	keepLeases(t, proxy.Client(t), manyLeases, func() {
+		proxy.Signal(syscall.SIGSTOP)
+		time.Sleep(3 * time.Second)
+		proxy.Signal(syscall.SIGCONT)
+	})
+}
+
 // One round trip for each message would take 40 s.
 func TestStreamsOfAFarFollowerTakeNoRoundTripForEachMessage(t *testing.T) {
 	const messages, limit = 1_000, 10 * time.Second

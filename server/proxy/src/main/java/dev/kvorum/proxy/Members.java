@@ -124,12 +124,7 @@ final class Members {
   /// Makes a unary call to one member.
   void ask(String method, byte[] question, Answered answered, Consumer<Status> refused) {
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
-    ask(call(ForwardedCalls.method(method), options), new Metadata(), question, answered, refused);
-  }
-
-  /// The same, with a call that has not been started.
-  static void ask(
-      ClientCall<byte[], byte[]> call, Metadata headers, byte[] question, Answered answered, Consumer<Status> refused) {
+    ClientCall<byte[], byte[]> call = call(ForwardedCalls.method(method), options);
     call.start(
         new ClientCall.Listener<>() {
           private byte[] answer = new byte[0];
@@ -152,7 +147,7 @@ final class Members {
             }
           }
         },
-        headers);
+        new Metadata());
     call.request(2);
     call.sendMessage(question);
     call.halfClose();

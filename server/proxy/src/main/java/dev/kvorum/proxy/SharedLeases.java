@@ -14,22 +14,11 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.netty.util.concurrent.EventExecutor;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Renews leases for clients, so that members hold no stream for each, and get one renewal for a lease that many
 /// clients renew.
-///
-/// A request that arrives during a renewal of its lease shares the *next* renewal, because its TTL must count from no
-/// earlier than its arrival. Each renewal is a call of its own, because etcd answers one stream's requests one by one.
 ///
 /// All of it is owned by one loop.
 final class SharedLeases implements ServerCallHandler<byte[], byte[]> {
@@ -38,26 +27,14 @@ final class SharedLeases implements ServerCallHandler<byte[], byte[]> {
   /// Longer than a member takes to say that it has no leader.
   private static final long PATIENCE_SECONDS = 10;
 
-  /// Further renewals wait in the proxy, where they take less memory than a call.
-  private static final int CALLS_MAX = 1_024;
-
-  private final Members members;
   private final MemoryBudget memory;
   private final EventExecutor home;
-  private final Set<Renewal> running = new HashSet<>();
-  /// The renewals that can start when there is room for a call, oldest first.
-  private final Map<Renewal, List<Waiter>> startable = new LinkedHashMap<>();
-  /// For running renewals, the requests that wait for the next one.
-  private final Map<Renewal, List<Waiter>> following = new LinkedHashMap<>();
-
-  private record Renewal(ClientMetadata metadata, LeaseKeepAliveRequest request) {}
-
-  private record Waiter(Metadata headers, Reply<Encoded> reply) {}
+  private final RenewalCalls calls;
 
   SharedLeases(Members members, MemoryBudget memory, EventExecutor home) {
-    this.members = members;
     this.memory = memory;
     this.home = home;
+    this.calls = new RenewalCalls(() -> members.call(ForwardedCalls.method(METHOD), callOptions()), home);
   }
 
   @Override
@@ -68,60 +45,8 @@ final class SharedLeases implements ServerCallHandler<byte[], byte[]> {
     return stream;
   }
 
-  private void add(Renewal renewal, Waiter waiter) {
-    (running.contains(renewal) ? following : startable).computeIfAbsent(renewal, _ -> new ArrayList<>()).add(waiter);
-    startCalls();
-  }
-
-  private void startCalls() {
-    while (running.size() < CALLS_MAX && !startable.isEmpty()) {
-      Renewal renewal = startable.keySet().iterator().next();
-      start(renewal, Objects.requireNonNull(startable.remove(renewal)));
-    }
-  }
-
-  private void dropCancelled(Map<Renewal, List<Waiter>> waiting) {
-    for (Iterator<List<Waiter>> all = waiting.values().iterator(); all.hasNext(); ) {
-      List<Waiter> waiters = all.next();
-      waiters.removeIf(waiter -> waiter.reply().isCancelled());
-      if (waiters.isEmpty()) {
-        all.remove();
-      }
-    }
-  }
-
-  private void start(Renewal renewal, List<Waiter> waiters) {
-    running.add(renewal);
-    long startNanos = System.nanoTime();
-    Metadata passedOn = new Metadata();
-    passedOn.merge(waiters.getFirst().headers());
-    CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS).withExecutor(home);
-    Members.ask(
-        members.call(ForwardedCalls.method(METHOD), options),
-        passedOn,
-        renewal.request().toByteArray(),
-        answer -> {
-          for (Waiter waiter : waiters) {
-            waiter.reply().validFrom(startNanos);
-            waiter.reply().complete(Encoded.wrap(answer));
-          }
-          ended(renewal);
-        },
-        why -> {
-          GrpcCode code = Objects.requireNonNullElse(GrpcCode.ofNumber(why.getCode().value()), GrpcCode.UNKNOWN);
-          EtcdException refusal = EtcdException.of(code, Objects.requireNonNullElse(why.getDescription(), ""));
-          waiters.forEach(waiter -> waiter.reply().refuse(refusal));
-          ended(renewal);
-        });
-  }
-
-  private void ended(Renewal renewal) {
-    running.remove(renewal);
-    List<Waiter> next = following.remove(renewal);
-    if (next != null) {
-      startable.put(renewal, next);
-    }
-    home.execute(this::startCalls); // after the streams have taken a refusal, and cancelled their other renewals
+  private CallOptions callOptions() {
+    return CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS).withExecutor(home);
   }
 
   /// A client's stream, which is pipelined as on a member.
@@ -172,14 +97,13 @@ final class SharedLeases implements ServerCallHandler<byte[], byte[]> {
 
     private void close() {
       if (!renewals.close().isEmpty()) {
-        dropCancelled(startable);
-        dropCancelled(following);
+        calls.dropCancelled();
       }
     }
 
     @Override
     public void renew(LeaseKeepAliveRequest request, Reply<Encoded> reply) {
-      add(new Renewal(metadata, request), new Waiter(headers, reply));
+      calls.add(new RenewalCalls.Renewal(metadata, request.getID()), new RenewalCalls.Waiter(headers, reply));
     }
 
     @Override

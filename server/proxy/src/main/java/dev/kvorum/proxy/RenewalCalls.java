@@ -1,0 +1,158 @@
+package dev.kvorum.proxy;
+
+import dev.kvorum.api.Encoded;
+import dev.kvorum.api.EncodedFields;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.etcdserverpb.LeaseKeepAliveRequest;
+import dev.kvorum.api.etcdserverpb.LeaseKeepAliveResponse;
+import dev.kvorum.member.call.Reply;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/// The proxy's calls that renew leases at the members. Owned by one loop.
+///
+/// A request that arrives during a renewal of its lease shares the *next* renewal, because its TTL must count from no
+/// earlier than its arrival.
+///
+/// While there is room, each renewal is a call of its own, because etcd answers one stream's requests one by one.
+/// Renewals that had to wait share a call. Go's client repeats an unanswered renewal twice a second, so a proxy that
+/// is behind must get faster to catch up.
+final class RenewalCalls {
+  /// Further renewals wait in the proxy, where they take less memory than a call.
+  static final int CALLS_MAX = 1_024;
+
+  private static final int RENEWALS_PER_CALL_MAX = 8;
+
+  private final Supplier<ClientCall<byte[], byte[]>> newCall;
+  private final Executor home;
+  private final Set<Renewal> running = new HashSet<>();
+  /// The renewals that can start when there is room for a call, oldest first.
+  private final SequencedMap<Renewal, List<Waiter>> startable = new LinkedHashMap<>();
+  /// For running renewals, the requests that wait for the next one.
+  private final Map<Renewal, List<Waiter>> following = new LinkedHashMap<>();
+  private int callCount;
+
+  record Renewal(ClientMetadata metadata, long leaseId) {}
+
+  record Waiter(Metadata headers, Reply<Encoded> reply) {}
+
+  /// @param newCall makes a `LeaseKeepAlive` call whose listener runs on `home`
+  RenewalCalls(Supplier<ClientCall<byte[], byte[]>> newCall, Executor home) {
+    this.newCall = newCall;
+    this.home = home;
+  }
+
+  void add(Renewal renewal, Waiter waiter) {
+    enqueue(renewal, waiter);
+    startCalls();
+  }
+
+  /// Forgets the waiting requests of streams that have ended.
+  void dropCancelled() {
+    for (Map<Renewal, List<Waiter>> waiting : List.of(startable, following)) {
+      waiting.values().forEach(waiters -> waiters.removeIf(waiter -> waiter.reply().isCancelled()));
+      waiting.values().removeIf(List::isEmpty);
+    }
+  }
+
+  private void enqueue(Renewal renewal, Waiter waiter) {
+    (running.contains(renewal) ? following : startable).computeIfAbsent(renewal, _ -> new ArrayList<>()).add(waiter);
+  }
+
+  private void startCalls() {
+    while (callCount < CALLS_MAX && !startable.isEmpty()) {
+      new Call(startable.firstEntry().getKey().metadata()).start();
+    }
+  }
+
+  private void ended(Renewal renewal) {
+    running.remove(renewal);
+    List<Waiter> next = following.remove(renewal);
+    if (next != null) {
+      startable.put(renewal, next);
+    }
+  }
+
+  private static EtcdException refusalOf(Status status) {
+    if (status.isOk()) {
+      return EtcdException.of(GrpcCode.UNAVAILABLE, "the member ended the call without a response");
+    }
+    GrpcCode code = Objects.requireNonNullElse(GrpcCode.ofNumber(status.getCode().value()), GrpcCode.UNKNOWN);
+    return EtcdException.of(code, Objects.requireNonNullElse(status.getDescription(), ""));
+  }
+
+  /// The oldest startable renewals, as far as their clients have the same metadata.
+  private final class Call extends ClientCall.Listener<byte[]> {
+    private final ClientMetadata metadata;
+    private final SequencedMap<Renewal, List<Waiter>> unanswered = new LinkedHashMap<>();
+    private final long startNanos = System.nanoTime();
+
+    Call(ClientMetadata metadata) {
+      this.metadata = metadata;
+    }
+
+    void start() {
+      while (unanswered.size() < RENEWALS_PER_CALL_MAX
+          && !startable.isEmpty()
+          && startable.firstEntry().getKey().metadata().equals(metadata)) {
+        Map.Entry<Renewal, List<Waiter>> oldest = startable.pollFirstEntry();
+        unanswered.put(oldest.getKey(), oldest.getValue());
+      }
+      running.addAll(unanswered.keySet());
+      callCount++;
+      Metadata headers = new Metadata();
+      headers.merge(unanswered.firstEntry().getValue().getFirst().headers());
+      ClientCall<byte[], byte[]> call = newCall.get();
+      call.start(this, headers);
+      call.request(unanswered.size() + 1);
+      for (Renewal renewal : unanswered.keySet()) {
+        call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(renewal.leaseId()).build().toByteArray());
+      }
+      call.halfClose();
+    }
+
+    @Override
+    public void onMessage(byte[] message) {
+      Encoded response = Encoded.wrap(message);
+      Renewal renewal = new Renewal(metadata, EncodedFields.number(response, LeaseKeepAliveResponse.ID_FIELD_NUMBER));
+      List<Waiter> waiters = unanswered.remove(renewal);
+      if (waiters != null) {
+        for (Waiter waiter : waiters) {
+          waiter.reply().validFrom(startNanos);
+          waiter.reply().complete(response);
+        }
+        ended(renewal);
+      }
+    }
+
+    /// An error belongs to the first unanswered renewal. The later ones may be of other streams, and wait again.
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      callCount--;
+      unanswered.keySet().forEach(RenewalCalls.this::ended);
+      if (!unanswered.isEmpty()) {
+        EtcdException refusal = refusalOf(status);
+        unanswered.pollFirstEntry().getValue().forEach(waiter -> waiter.reply().refuse(refusal));
+        unanswered.forEach(this::waitAgain);
+      }
+      // after the streams have taken a refusal, and cancelled their other renewals
+      home.execute(RenewalCalls.this::startCalls);
+    }
+
+    private void waitAgain(Renewal renewal, List<Waiter> waiters) {
+      waiters.stream().filter(waiter -> !waiter.reply().isCancelled()).forEach(waiter -> enqueue(renewal, waiter));
+    }
+  }
+}
