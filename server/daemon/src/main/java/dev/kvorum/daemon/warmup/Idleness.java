@@ -1,9 +1,11 @@
 package dev.kvorum.daemon.warmup;
 
+import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.node.Node;
 import java.util.function.BooleanSupplier;
 
-/// Tells whether a member is idle: it gets no client request and no log entry. One thread at a time uses it.
+/// Tells whether a member is idle: it gets no client request, no message on a stream, no forwarded lease renewal
+/// and no log entry. One thread at a time uses it.
 final class Idleness {
   private static final long PERIOD_MILLIS = 100;
 
@@ -46,8 +48,12 @@ final class Idleness {
   }
 
   private long countEvents() {
+    EtcdMetrics metrics = node.metrics();
     clientRequests = 0;
-    node.metrics().clientRequests.forEach((labels, count) -> clientRequests += (long) count.value());
-    return clientRequests + node.member().appliedIndex();
+    metrics.clientRequests.forEach((labels, count) -> clientRequests += (long) count.value());
+    return clientRequests
+        + (long) metrics.clientReceivedBytes.value()
+        + (long) metrics.leasesRenewed.value()
+        + node.member().appliedIndex();
   }
 }

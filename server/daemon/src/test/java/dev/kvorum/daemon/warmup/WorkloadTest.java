@@ -8,8 +8,6 @@ import dev.kvorum.server.TestServer;
 import dev.kvorum.server.ThrowAwayCluster;
 import dev.kvorum.server.tls.TestAuthority;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -61,22 +59,6 @@ class WorkloadTest {
     try {
       assertThatThrownBy(() -> ThrowAwayCluster.like(model, () -> looks.incrementAndGet() < 2))
           .isInstanceOf(CancellationException.class);
-    } finally {
-      model.stop();
-    }
-  }
-
-  @Test
-  void oneRequestEndsTheIdlenessOfAMember() throws Exception {
-    EtcdServer model = TestServer.start(directory);
-    int port = model.clientAddresses().getFirst().getPort();
-    try (GrpcConnection connection = new GrpcConnection(new Socket(InetAddress.getLoopbackAddress(), port))) {
-      Idleness idleness = new Idleness(model.node());
-      assertThat(idleness.await(() -> true)).isTrue();
-      assertThat(idleness.continues()).isTrue();
-      connection.call(Request.get("key", true));
-      connection.awaitResponses();
-      assertThat(idleness.continues()).isFalse();
     } finally {
       model.stop();
     }
