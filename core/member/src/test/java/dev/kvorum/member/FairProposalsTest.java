@@ -6,6 +6,7 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.DeleteRangeResponse;
 import dev.kvorum.api.etcdserverpb.PutResponse;
+import dev.kvorum.api.etcdserverpb.TxnResponse;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disks;
 import dev.kvorum.member.call.Caller;
@@ -14,6 +15,7 @@ import dev.kvorum.member.call.Resource;
 import dev.kvorum.member.config.BatchSizes;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.fair.Delays;
+import dev.kvorum.state.request.Compare;
 import dev.kvorum.state.request.Request;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -119,6 +121,34 @@ class FairProposalsTest {
 
       assertThat(DeleteRangeResponse.parseFrom(LiveMember.await(second)).getDeleted()).isEqualTo(10);
     }
+  }
+
+  @Test
+  void comparesOfManyRevisionsThroughAFollowerWaitForASlowerLeader() throws Exception {
+    BatchSizes twentyKeysAreCostly = BatchSizes.DEFAULT.withAdmission(2_000, 64, 100);
+    try (LiveCluster cluster = LiveCluster.found(directory, 3, config -> config.withBatches(twentyKeysAreCostly))) {
+      LiveMember leader = cluster.leader();
+      LiveMember follower = cluster.members.stream().filter(member -> !member.equals(leader)).findAny().orElseThrow();
+      for (int i = 0; i < 20; i++) {
+        leader.put("a" + i, "v");
+      }
+      cluster.awaitApplied();
+      CompletableFuture<byte[]> second;
+      try (var _ = new HeldApplyLoop(leader.member)) {
+        LiveMember.await(compareRevisions(follower, "a"));
+        second = compareRevisions(follower, "a");
+        LiveMember.await(put(follower, QUIET, "quiet"));
+        assertThat(second).isNotDone();
+      }
+
+      assertThat(TxnResponse.parseFrom(LiveMember.await(second)).getSucceeded()).isTrue();
+    }
+  }
+
+  private static CompletableFuture<byte[]> compareRevisions(LiveMember live, String prefix) {
+    Compare all = Compare.modRevision(Bytes.utf8(prefix), Compare.Result.GREATER, 0).over(Bytes.utf8(prefix + "~"));
+    Request.Txn txn = new Request.Txn(List.of(all), List.of(put("noisy")), List.of());
+    return LiveMember.call(reply -> live.member.kv().txn(txn, NOISY, reply));
   }
 
   private static CompletableFuture<byte[]> deletePrefix(LiveMember live, String prefix) {

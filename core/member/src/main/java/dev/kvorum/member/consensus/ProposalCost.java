@@ -21,8 +21,10 @@ record ProposalCost(long ofLog, long ofApply) {
 
   private static final int OPERATION = 256;
   private static final int DELETED_KEY = 256;
-  private static final int COMPARED_KEY = 4;
-  private static final int COMPARED_RECORD = 128;
+
+  /// For reading a record. A compare that needs only the index counts the same, so that it becomes costly as early. A
+  /// series of those would otherwise fill the pauses between costly entries, and slower members would fall behind.
+  private static final int COMPARED_KEY = 128;
 
   /// With the default window, that is the deletion of 16,384 keys.
   private static final long COSTLY_WINDOWS = 32;
@@ -54,8 +56,7 @@ record ProposalCost(long ofLog, long ofApply) {
     }
     long cost = Math.max(ofBranch(txn.success(), views), ofBranch(txn.failure(), views));
     for (Compare compare : txn.compares()) {
-      boolean readsRecord = compare.target() == Compare.Target.VALUE || compare.target() == Compare.Target.LEASE;
-      cost += (readsRecord ? COMPARED_RECORD : COMPARED_KEY) * count(compare.keys(), views);
+      cost += COMPARED_KEY * count(compare.keys(), views);
     }
     return cost;
   }
