@@ -43,12 +43,11 @@ final class EnduranceRun {
     this.stage = stage;
     this.members = members;
     this.isHealthy = isHealthy;
-    picture = stage.directory().resolveSibling((isHealthy ? "healthy-" : "endurance-") + stage.seed() + ".svg");
+    picture = stage.directory().resolveSibling("endurance-" + stage.seed() + ".svg");
   }
 
   /// @return what was seen
   String run() throws IOException {
-    System.out.println("the picture is " + picture);
     members.nodes().forEach(node -> ids.put(node, node.id()));
     NoisyClients.prepare(members.steady());
     Map<String, Long> warnings;
@@ -103,7 +102,9 @@ final class EnduranceRun {
       kubernetes.requireCachesComplete(revision);
       recipes.requireGuarantees();
       root.keys().withTimeout(Await.LONG).compact(revision, true);
-      sample(round);
+      if (!isHealthy) { // a sample forces a full collection, and the members warn of its pause
+        sample(round);
+      }
       System.out.printf(
           "%5.1f min: %s%,d operations, %d left open%n", minute(), happened, verdict.acknowledged(), verdict.open());
     }
@@ -173,6 +174,9 @@ final class EnduranceRun {
       samples.add(new Samples.Sample(minute(), node.name(), Figure.measure(members, node, round)));
     }
     Files.writeString(picture, SamplesPicture.draw(samples, marks));
+    if (round == 1) {
+      System.out.println("the picture is " + picture);
+    }
   }
 
   private double minute() {
