@@ -19,10 +19,12 @@ import java.util.Set;
 record RetentionJudge(Cluster cluster, MemoryStore store, BackupPlan plan, Set<String> damaged) {
   private static final String NAME = "retention never breaks a chain";
 
-  void delete(List<String> paths) {
+  /// @param hasFailed whether a call of the deleting member has failed. It may then make room without a record of that
+  void delete(List<String> paths, boolean hasFailed) {
     try {
       for (History history : History.all(store, plan.keys())) {
         if (paths.stream().anyMatch(path -> path.startsWith(history.name()))) {
+          PrefixJudge.require(hasFailed || recordsExpiry(history), "no segment says what has expired");
           delete(paths, history);
         }
       }
@@ -46,6 +48,15 @@ record RetentionJudge(Cluster cluster, MemoryStore store, BackupPlan plan, Set<S
           ends.getOrDefault(chain.snapshot(), -1L) >= chain.end().index(),
           chain.snapshot() + " no longer leads to entry " + chain.end().index());
     }
+  }
+
+  private static boolean recordsExpiry(History history) throws IOException {
+    for (ObjectName segment : Catalog.read(history).log().reversed()) {
+      if (!history.readSegment(segment).header().getRetainedFrom().isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// The age counts by the latest time that any clock can have shown.

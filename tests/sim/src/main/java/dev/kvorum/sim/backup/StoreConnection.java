@@ -84,9 +84,9 @@ final class StoreConnection implements ObjectStore {
   @Override
   public void delete(List<String> names) throws IOException {
     transmit("delete " + names.size());
-    backup.retention().delete(names.stream().filter(name -> random.nextBoolean()).toList());
+    backup.retention().delete(names.stream().filter(name -> random.nextBoolean()).toList(), failures > 0);
     transmit("delete the rest");
-    backup.retention().delete(names);
+    backup.retention().delete(names, failures > 0);
   }
 
   @Override

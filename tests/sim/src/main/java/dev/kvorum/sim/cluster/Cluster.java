@@ -95,6 +95,8 @@ public final class Cluster {
         });
     if (scenario.selfHeals()) {
       network.onDatabase(damageJudge::sent);
+    } else {
+      network.onDatabase(states::sent);
     }
     addMachines(scenario.members());
     List<Long> founders = scenario.selfHeals() ? List.of() : nodes.stream().map(Node::id).toList();

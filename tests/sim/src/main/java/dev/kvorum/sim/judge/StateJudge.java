@@ -7,6 +7,7 @@ import dev.kvorum.bolt.Cursor;
 import dev.kvorum.bolt.ReadTx;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.sim.cluster.Databases;
+import dev.kvorum.sim.net.SentDatabase;
 import dev.kvorum.simdisk.SimDisk;
 import dev.kvorum.state.backend.BucketName;
 import dev.kvorum.state.backend.MetaKey;
@@ -73,6 +74,20 @@ public final class StateJudge {
         }
       }
       return applied;
+    }
+  }
+
+  /// Checks a leader's database. If it were ahead of its snapshot, the receiver could not restart from it.
+  public void sent(SentDatabase database) {
+    String source = "the database that %x sends".formatted(database.message().from());
+    long index = database.message().snapshot().index();
+    try {
+      long applied = holds(source, database.bytes());
+      if (applied > index) {
+        found.accept("snapshot", "%s is at entry %d, but its snapshot at %d".formatted(source, applied, index));
+      }
+    } catch (IOException e) {
+      found.accept("snapshot", source + " does not open: " + e);
     }
   }
 

@@ -9,18 +9,18 @@ import org.jspecify.annotations.Nullable;
 
 /// A leader's database on its way to another member.
 public final class SentDatabase {
-  private final Message message;
+  private final Message.InstallSnapshot message;
   private final byte[] bytes;
   private @Nullable String digest;
   private Runnable onAccepted = () -> {};
 
-  SentDatabase(Message message, byte[] bytes, @Nullable String digest) {
+  SentDatabase(Message.InstallSnapshot message, byte[] bytes, @Nullable String digest) {
     this.message = message;
     this.bytes = bytes;
     this.digest = digest;
   }
 
-  public Message message() {
+  public Message.InstallSnapshot message() {
     return message;
   }
 
