@@ -34,8 +34,14 @@ final class DoctorMoveBack {
   }
 
   private static boolean isFullOfFreePages(Message member) throws WireFormatException {
-    long nearBytes = member.number(Pb.MemberReport.QUOTA_BYTES) / 100 * NEAR_PERCENT;
-    return member.number(Pb.MemberReport.DB_BYTES) >= nearBytes
-        && member.number(Pb.MemberReport.DB_BYTES_IN_USE) < nearBytes;
+    long quotaBytes = member.number(Pb.MemberReport.QUOTA_BYTES);
+    long fileBytes = member.number(Pb.MemberReport.DB_BYTES);
+    long usedBytes = member.number(Pb.MemberReport.DB_BYTES_IN_USE);
+    long nearBytes = quotaBytes / 100 * NEAR_PERCENT;
+    if (usedBytes < nearBytes) {
+      return fileBytes >= nearBytes;
+    }
+    long roomBytes = quotaBytes - usedBytes;
+    return roomBytes > 0 && fileBytes - usedBytes >= roomBytes / 2;
   }
 }

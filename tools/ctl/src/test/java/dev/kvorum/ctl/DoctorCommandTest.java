@@ -132,6 +132,20 @@ class DoctorCommandTest {
     }
   }
 
+  @Test
+  void freePagesAreNamedAlsoIfTheDataIsNearTheQuota() {
+    Kvorum server = Kvorum.builder().quotaBackendBytes(3 << 20).start();
+    try (Etcdctl sparse = new Etcdctl(server)) {
+      var keys = server.client().keys();
+      IntStream.range(0, 290).forEach(i -> keys.put("large" + i % 256, "v".repeat(10_000)));
+      assertThat(sparse.run("compaction --physical 291").status()).isZero();
+      assertThat(sparse.run("doctor").out()).contains("quota-near").contains("Defragment member ");
+
+      assertThat(sparse.run("defrag").status()).isZero();
+      assertThat(sparse.run("doctor").out()).contains("quota-near").doesNotContain("move back");
+    }
+  }
+
   private static String doctorWhenFull(IntFunction<String> smallKey, IntFunction<String> largeKey) {
     Kvorum server = Kvorum.builder().quotaBackendBytes(3 << 20).start();
     try (Etcdctl full = new Etcdctl(server)) {
