@@ -3,7 +3,7 @@ package dev.kvorum.interop.trial;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/// All features under all kinds of clients, for `times` minutes. See [EnduranceRun].
+/// Many features under all kinds of clients, for `times` minutes. See [EnduranceRun].
 ///
 /// @param isHealthy whether the run has no faults and no noisy clients, and must log no warning
 /// @param javaOptions of the members

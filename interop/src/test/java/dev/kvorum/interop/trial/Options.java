@@ -46,7 +46,7 @@ record Options(
     PARTITIONS(new Partitions(), 3, 21, "the leader's network fails, both ways, one way, or again and again"),
     CLIENTS(new Clients(false), 3, 20, "members are killed and stand still while our Java client is in use"),
     CUTS(new Clients(true), 3, 30, "the same, and they are cut off from each other, too"),
-    ENDURANCE(new Endurance(false, ""), 3, 90, "all features, clients and faults at once, and no figure may grow"),
+    ENDURANCE(new Endurance(false, ""), 3, 90, "many features, clients and faults at once, and no figure may grow"),
     HEALTHY(new Endurance(true, ""), 3, 60, "the same without faults and noisy clients, and no warning may be logged");
 
     final Trial trial;
