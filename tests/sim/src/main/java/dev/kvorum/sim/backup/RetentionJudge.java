@@ -24,8 +24,9 @@ record RetentionJudge(Cluster cluster, MemoryStore store, BackupPlan plan, Set<S
     try {
       for (History history : History.all(store, plan.keys())) {
         if (paths.stream().anyMatch(path -> path.startsWith(history.name()))) {
-          PrefixJudge.require(hasFailed || recordsExpiry(history), "no segment says what has expired");
-          delete(paths, history);
+          Catalog catalog = Catalog.read(history);
+          PrefixJudge.require(hasFailed || recordsExpiry(catalog), "no segment says what has expired");
+          delete(paths, catalog);
         }
       }
     } catch (IOException | RuntimeException e) {
@@ -33,8 +34,9 @@ record RetentionJudge(Cluster cluster, MemoryStore store, BackupPlan plan, Set<S
     }
   }
 
-  private void delete(List<String> paths, History history) throws IOException {
-    List<Chain> before = Catalog.read(history).chains();
+  private void delete(List<String> paths, Catalog catalog) throws IOException {
+    History history = catalog.history();
+    List<Chain> before = catalog.chains();
     store.delete(paths);
     cluster.count("backup: deletion");
     Map<ObjectName, Long> ends = new HashMap<>();
@@ -50,9 +52,9 @@ record RetentionJudge(Cluster cluster, MemoryStore store, BackupPlan plan, Set<S
     }
   }
 
-  private static boolean recordsExpiry(History history) throws IOException {
-    for (ObjectName segment : Catalog.read(history).log().reversed()) {
-      if (!history.readSegment(segment).header().getRetainedFrom().isEmpty()) {
+  private static boolean recordsExpiry(Catalog catalog) throws IOException {
+    for (ObjectName segment : catalog.log().reversed()) {
+      if (!catalog.history().readSegment(segment).header().getRetainedFrom().isEmpty()) {
         return true;
       }
     }
