@@ -9,9 +9,12 @@ import java.util.TreeSet;
 final class Owners {
   private Owners() {}
 
+  /// Leaves out learners. They cannot continue a cluster, and `--initial-cluster` does not list read replicas.
   static Owner of(MemberView local) {
     SortedSet<String> urls = new TreeSet<>(local.config().advertised().peer());
-    local.state().membership().others(local.memberId()).forEach(member -> urls.addAll(member.peerUrlsOrNone()));
+    local.state().membership().others(local.memberId()).stream()
+        .filter(member -> !member.isLearner())
+        .forEach(member -> urls.addAll(member.peerUrlsOrNone()));
     return Owner.newBuilder().addAllPeerUrls(urls).setTokenHash(local.config().cluster().tokenHash()).build();
   }
 }

@@ -286,7 +286,7 @@ public final class Node {
         context.memory().planBackup();
       }
       RestoreSource source =
-          target != null && cluster.restoresAutomatically()
+          target != null && cluster.restoresAutomatically() && !isReadReplica()
               ? new AutoRestore(context.world(), config, target, Runnable::run)
               : null;
       Startup startup =

@@ -66,6 +66,23 @@ class AutoRestoreTest {
   }
 
   @Test
+  void aClusterWithAReadReplicaIsRestoredAndTheReplicaJoinsIt() {
+    empty(3).withReadReplica().start().awaitHealth().put("precious");
+    empty(3).withReadReplica().start().assertServes("precious");
+  }
+
+  @Test
+  void votersRestoreNothingWhileAReadReplicaHasTheData() {
+    RestoreStage run = empty(3).withReadReplica().start().awaitHealth();
+    run.put("precious");
+    run.cluster.nodes().subList(0, 3).forEach(voter -> new Volume(run.cluster, voter).wipe());
+
+    run.stage.pass(3 * RestoreStage.SILENCE_NANOS);
+    assertThat(run.events).anyMatch(event -> event.why().contains("is a read replica with data"));
+    assertThat(run.count(HealingStep.RESTORED)).isZero();
+  }
+
+  @Test
   void theRevisionPassesThatOfARestoredClusterThatNeverReachedTheStore() {
     production(1);
     RestoreStage restored = empty(1).start();

@@ -38,6 +38,12 @@ final class RestoreStage {
     cluster.onHealingStep((node, event) -> events.add(event));
   }
 
+  RestoreStage withReadReplica() {
+    cluster.allowLearners(2);
+    cluster.addReadReplica(2);
+    return this;
+  }
+
   /// With `--backup-auto-restore`.
   RestoreStage start() {
     cluster.restoreAutomatically();
