@@ -13,6 +13,8 @@ final class DoctorMoveBack {
   /// Where `quota-near` begins, so that etcd would get that finding.
   private static final int NEAR_PERCENT = 80;
 
+  private static final String NO_REPLICAS = "etcd and Kvorum 0.2.0 have no read replicas.";
+
   private DoctorMoveBack() {}
 
   /// @return sentences
@@ -20,10 +22,12 @@ final class DoctorMoveBack {
     List<String> steps = new ArrayList<>();
     for (Message member : report.messages(Pb.ReportResponse.MEMBERS)) {
       String name = member.text(Pb.MemberReport.NAME);
+      String id = Long.toHexString(member.number(Pb.MemberReport.ID));
+      boolean isLearner = member.number(Pb.MemberReport.ROLE) == Pb.MemberReport.Role.LEARNER;
       if (member.truth(Pb.MemberReport.IS_READ_REPLICA)) {
-        steps.add(
-            "Remove member " + name + " (" + Long.toHexString(member.number(Pb.MemberReport.ID))
-                + "). etcd and Kvorum 0.2.0 have no read replicas.");
+        steps.add("Remove member " + name + " (" + id + "). " + NO_REPLICAS);
+      } else if (isLearner && !member.truth(Pb.MemberReport.HAS_DETAILS)) {
+        steps.add("Remove learner " + id + " if it is a read replica. " + NO_REPLICAS);
       } else if (isFullOfFreePages(member)) {
         steps.add(
             "Defragment member " + name + ". etcd counts the free pages of its file against the quota, and would"

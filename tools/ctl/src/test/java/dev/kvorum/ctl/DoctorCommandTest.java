@@ -116,6 +116,13 @@ class DoctorCommandTest {
   }
 
   @Test
+  void aLearnerThatDoesNotAnswerIsNamedBeforeAMoveBack() {
+    tool.run("member add silent --learner --peer-urls http://127.0.0.1:" + Ports.reserve());
+    assertThat(tool.run("doctor").out())
+        .containsPattern("Before a move back:\n  Remove learner \\p{XDigit}+ if it is a read replica");
+  }
+
+  @Test
   void aFileThatOnlyEtcdWouldFindFullIsNamedWithoutAFinding() {
     Kvorum server = Kvorum.builder().quotaBackendBytes(3 << 20).start();
     try (Etcdctl sparse = new Etcdctl(server)) {
