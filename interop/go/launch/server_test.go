@@ -2,8 +2,11 @@ package launch
 
 import (
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -33,6 +36,37 @@ func TestAServerWithoutItsCacheSaysSo(t *testing.T) {
 	m := harness.NewMember(t, "ours", harness.Subject())
 	m.Env = append(os.Environ(), "KVORUM_JAVA_OPTS=-XX:-UseCompactObjectHeaders")
 	harness.Must(t, m.Launch(t).AwaitLog(cacheWarning, patience))
+}
+
+// uncachedClasses returns the lines of a log of -Xlog:class+load whose classes are not from the start-up cache.
+func uncachedClasses(t *testing.T, log string) (lines []string) {
+	loaded, err := os.ReadFile(log)
+	harness.Must(t, err)
+	for line := range strings.Lines(string(loaded)) {
+		if !strings.Contains(line, "source: shared objects file") {
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
+// While an event loop loads classes from the jar, its other connections wait.
+func TestTheJSONGatewayAndDoctorFindTheirClassesInTheStartUpCache(t *testing.T) {
+	log := filepath.Join(t.TempDir(), "classes")
+	m := harness.NewMember(t, "ours", harness.Subject())
+	m.Env = append(os.Environ(), mustUseCache+" -Xlog:class+load:file="+log)
+	m.Start(t)
+	response, err := http.Post("http://"+m.Endpoint()+"/v3/inspect/report", "application/json", strings.NewReader("{}"))
+	harness.Must(t, err)
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		t.Fatal(response.Status)
+	}
+	packages := regexp.MustCompile(`\] (com\.google\.protobuf|dev\.kvorum\.(api\.doctor|inspect|server\.gateway))\.`)
+	missing := slices.DeleteFunc(uncachedClasses(t, log), func(line string) bool { return !packages.MatchString(line) })
+	if len(missing) > 25 {
+		t.Errorf("%d classes are not in the cache, first:\n%s", len(missing), strings.Join(missing[:25], ""))
+	}
 }
 
 // Machine code in a cache is for the processor of the build machine. The JVM maps it as the region "Code".

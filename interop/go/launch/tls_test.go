@@ -6,7 +6,6 @@ import (
 	"crypto/x509"
 	"io"
 	"net"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -182,15 +181,7 @@ func TestACallOverTLSFindsItsClassesInTheStartUpCache(t *testing.T) {
 		if o := putOverTLS(proxy.address, patience, env, newIdentity(t, kind, ca).flags(ca)...); o.Status != 0 {
 			t.Fatalf("%s: %+v", kind, o)
 		}
-		loaded, err := os.ReadFile(log)
-		harness.Must(t, err)
-		var missing []string
-		for line := range strings.Lines(string(loaded)) {
-			if !strings.Contains(line, "source: shared objects file") {
-				missing = append(missing, line)
-			}
-		}
-		if len(missing) > 25 {
+		if missing := uncachedClasses(t, log); len(missing) > 25 {
 			t.Errorf("%s: %d classes are not in the cache:\n%s", kind, len(missing), strings.Join(missing, ""))
 		}
 	}

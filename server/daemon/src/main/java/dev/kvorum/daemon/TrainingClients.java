@@ -139,8 +139,9 @@ final class TrainingClients {
     ClusterGrpc.newBlockingStub(channel).memberList(MemberListRequest.newBuilder().setLinearizable(true).build());
     ClientCalls.blockingUnaryCall(channel, HEALTH_CHECK, CallOptions.DEFAULT, Empty.getDefaultInstance());
     for (String path : List.of("/health", "/livez", "/readyz", "/version", "/metrics", "/nowhere")) {
-      get(path);
+      http("GET", path);
     }
+    http("POST", "/v3/inspect/report"); // the JSON gateway and the rules of `doctor`
     watch.onNext(
         WatchRequest.newBuilder().setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(0)).build());
   }
@@ -163,9 +164,9 @@ final class TrainingClients {
     }
   }
 
-  private void get(String path) throws IOException {
+  private void http(String method, String path) throws IOException {
     try (Socket socket = new Socket(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port)) {
-      String request = "GET " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\nAccept: */*\r\nConnection: close\r\n\r\n";
+      String request = method + " " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\nAccept: */*\r\nConnection: close\r\n\r\n";
       socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
       try (InputStream answer = socket.getInputStream()) {
         answer.readAllBytes();
@@ -207,8 +208,8 @@ final class TrainingClients {
       }
     }
     for (int i = 0; i < PAGES; i++) {
-      get("/health");
-      get("/metrics");
+      http("GET", "/health");
+      http("GET", "/metrics");
     }
     if (!ended.await(LOAD_SECONDS_MAX, TimeUnit.SECONDS)) {
       throw new IllegalStateException("some requests have not been answered");
