@@ -101,8 +101,10 @@ final class EnduranceRun {
       var _ = Verdict.equalHashes(members.cluster(), revision);
       kubernetes.requireCachesComplete(revision);
       recipes.requireGuarantees();
-      root.keys().withTimeout(Await.LONG).compact(revision, true);
-      if (!isHealthy) { // a sample forces a full collection, and the members warn of its pause
+      // A sample needs a finished compaction and a full collection. The members warn of the duration of both.
+      boolean isSampled = !isHealthy;
+      root.keys().withTimeout(Await.LONG).compact(revision, isSampled);
+      if (isSampled) {
         sample(round);
       }
       System.out.printf(
