@@ -18,6 +18,7 @@ import dev.kvorum.rig.Program;
 import dev.kvorum.testing.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -131,6 +132,30 @@ final class AllFeaturesCluster implements AutoCloseable {
     return replica;
   }
 
+  /// Empties all members, and waits until they have restored their backup, after its three minutes of silence.
+  void loseAllVolumes() {
+    cluster.nodes().forEach(Node::kill);
+    cluster.nodes().forEach(HealingCluster::deleteData);
+    cluster.nodes().forEach(Node::start);
+    Await.until(
+        "the backup is restored",
+        Duration.ofMinutes(5),
+        () -> {
+          Await.pause(POLL_NANOS);
+          return reports(voters.getFirst()).count("restored") > 0;
+        });
+    cluster.nodes().forEach(this::awaitReady);
+    cluster.nodes().forEach(Logins::awaitRoot);
+    cluster.nodes().forEach(Node::awaitReady);
+  }
+
+  /// The replica is the last member.
+  void removeReplica() {
+    Node replica = cluster.nodes().removeLast();
+    etcdctl("member remove " + Long.toHexString(replica.id()));
+    replica.close();
+  }
+
   /// Starts `program` on the directory of a stopped voter, and waits until it is ready.
   void start(Node node, Program program, UnaryOperator<List<String>> change) {
     launch(node, program, change);
@@ -186,8 +211,8 @@ final class AllFeaturesCluster implements AutoCloseable {
   }
 
   /// Runs `etcdctl` as root at the first voter. The command must succeed.
-  void etcdctl(String arguments) {
-    Etcdctl.run(voters.getFirst(), credentials() + " " + arguments);
+  String etcdctl(String arguments) {
+    return Etcdctl.run(voters.getFirst(), credentials() + " " + arguments);
   }
 
   void saveSnapshot() {

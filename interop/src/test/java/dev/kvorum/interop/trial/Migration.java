@@ -42,9 +42,7 @@ final class Migration {
     Node replica = cluster.nodes().getLast();
     String replicaId = Long.toHexString(replica.id());
     assertThat(doctor.output()).contains("Remove member " + replica.name() + " (" + replicaId + ")");
-    cluster.nodes().remove(replica);
-    members.etcdctl("member remove " + replicaId);
-    replica.close();
+    members.removeReplica();
     membership.remove(replica.id());
     if (doctor.output().contains("Defragment member ")) {
       members.etcdctl("defrag --cluster");

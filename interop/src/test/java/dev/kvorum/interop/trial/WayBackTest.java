@@ -14,9 +14,12 @@ import dev.kvorum.testing.SeededTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,6 +105,38 @@ class WayBackTest {
       List<BackupTool.Span> spans = requireRestorable(members, SERVER);
       assertThat(spans).hasSizeGreaterThan(1).allMatch(span -> span.history().equals(spans.getFirst().history()));
     }
+  }
+
+  /// This test has no [Load], because its judge needs all revisions since the first.
+  @LongTier
+  @Test
+  @Timeout(value = 15, unit = TimeUnit.MINUTES)
+  void aClusterThatHasRestoredItselfMovesBackToTheLastReleaseAndToEtcd() throws Exception {
+    try (AllFeaturesCluster members = new AllFeaturesCluster(directory)) {
+      members.found(SERVER, flags -> flags);
+      members.addReplica();
+      members.etcdctl("put key/restored yes");
+      members.awaitBackup();
+      members.loseAllVolumes();
+      members.removeReplica();
+
+      moveVoters(members, RealPrograms.lastRelease(), MigrationManual.toRelease());
+      moveVoters(members, RealPrograms.etcd(), MigrationManual.toEtcd());
+      assertThat(members.etcdctl("get --prefix key/ --print-value-only").lines()).hasSize(7).containsOnly("yes");
+    }
+  }
+
+  /// Each voter leads after its move, and commits a key.
+  private static void moveVoters(AllFeaturesCluster members, Program older, MigrationManual manual) {
+    Map<Long, Boolean> membership = members.membership();
+    for (Node node : members.voters()) {
+      node.stop();
+      members.start(node, older, manual::change);
+      members.cluster().lead(node);
+      members.etcdctl("put key/" + older + "/" + node.name() + " yes");
+      var _ = Verdict.equalHashes(members.cluster(), members.revision());
+    }
+    assertThat(members.membership()).isEqualTo(membership);
   }
 
   /// Verifies the backup with the `etcdutl` of `program`, and restores the present revision.
