@@ -134,9 +134,7 @@ final class AllFeaturesCluster implements AutoCloseable {
 
   /// Empties all members, and waits until they have restored their backup, after its three minutes of silence.
   void loseAllVolumes() {
-    cluster.nodes().forEach(Node::kill);
-    cluster.nodes().forEach(HealingCluster::deleteData);
-    cluster.nodes().forEach(Node::start);
+    HealingCluster.restartEmpty(cluster.nodes());
     Await.until(
         "the backup is restored",
         Duration.ofMinutes(5),
@@ -149,9 +147,8 @@ final class AllFeaturesCluster implements AutoCloseable {
     cluster.nodes().forEach(Node::awaitReady);
   }
 
-  /// The replica is the last member.
-  void removeReplica() {
-    Node replica = cluster.nodes().removeLast();
+  void removeReplica(Node replica) {
+    cluster.nodes().remove(replica);
     etcdctl("member remove " + Long.toHexString(replica.id()));
     replica.close();
   }

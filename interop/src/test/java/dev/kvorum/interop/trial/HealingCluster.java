@@ -107,6 +107,12 @@ final class HealingCluster implements AutoCloseable {
     node.awaitReady();
   }
 
+  static void restartEmpty(List<Node> nodes) {
+    nodes.forEach(Node::kill);
+    nodes.forEach(HealingCluster::deleteData);
+    nodes.forEach(Node::start);
+  }
+
   static void deleteData(Node node) {
     Commands.run("rm", "-r", node.data().toString());
   }

@@ -42,7 +42,7 @@ final class Migration {
     Node replica = cluster.nodes().getLast();
     String replicaId = Long.toHexString(replica.id());
     assertThat(doctor.output()).contains("Remove member " + replica.name() + " (" + replicaId + ")");
-    members.removeReplica();
+    members.removeReplica(replica);
     membership.remove(replica.id());
     if (doctor.output().contains("Defragment member ")) {
       members.etcdctl("defrag --cluster");

@@ -60,7 +60,7 @@ class VolumeLossTest {
         String keys = Etcdctl.run(first, "get --from-key a" + ROOT);
         long revision = revision(first);
         awaitBackupOf(revision);
-        loseAllVolumes(nodes);
+        HealingCluster.restartEmpty(nodes);
 
         long restores = loss;
         healing.reports(nodes.getLast()).await("waiting", "has not been silent");
@@ -88,7 +88,7 @@ class VolumeLossTest {
       Etcdctl.run(nodes.getFirst(), "put precious yes");
       awaitBackupOf(2);
       assertThat(healing.reports(nodes.getFirst()).metric("kvorum_backup_not_restored")).isZero();
-      loseAllVolumes(nodes);
+      HealingCluster.restartEmpty(nodes);
       healing.awaitHealthy();
 
       for (Node node : nodes) {
@@ -112,12 +112,6 @@ class VolumeLossTest {
     await(
         "revision " + revision + " in the backup",
         () -> DoctorRun.shell(directory, list).contains("\"toRevision\":" + revision + ","));
-  }
-
-  private static void loseAllVolumes(List<Node> nodes) {
-    nodes.forEach(Node::kill);
-    nodes.forEach(HealingCluster::deleteData);
-    nodes.forEach(Node::start);
   }
 
   private static void await(String what, BooleanSupplier condition) {

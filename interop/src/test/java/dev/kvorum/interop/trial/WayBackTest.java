@@ -114,11 +114,11 @@ class WayBackTest {
   void aClusterThatHasRestoredItselfMovesBackToTheLastReleaseAndToEtcd() throws Exception {
     try (AllFeaturesCluster members = new AllFeaturesCluster(directory)) {
       members.found(SERVER, flags -> flags);
-      members.addReplica();
+      Node replica = members.addReplica();
       members.etcdctl("put key/restored yes");
       members.awaitBackup();
       members.loseAllVolumes();
-      members.removeReplica();
+      members.removeReplica(replica);
 
       moveVoters(members, RealPrograms.lastRelease(), MigrationManual.toRelease());
       moveVoters(members, RealPrograms.etcd(), MigrationManual.toEtcd());
