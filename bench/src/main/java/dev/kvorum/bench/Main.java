@@ -2,6 +2,7 @@ package dev.kvorum.bench;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -15,6 +16,8 @@ public final class Main {
   private static final long BURST_NANOS = 2_000_000_000L;
   /// How long a server may settle after its keys were written: longer than etcd's commit interval.
   private static final long SETTLE_MILLIS = 500;
+  /// Longer than the quiet time after which Kvorum begins its own warm-up.
+  private static final Duration IDLE_WINDOW = Duration.ofSeconds(5);
 
   private final Options options;
   private final Load load;
@@ -110,6 +113,9 @@ public final class Main {
         }
       }
       System.out.printf("  %-5s ready after %.2f s%n", label, server.readySeconds());
+      if (options.ours() != null && options.other() != null) {
+        server.awaitIdle(IDLE_WINDOW); // or its warm-up takes the processors during the other server's turn
+      }
       return server;
     } catch (IOException e) {
       trouble(label, e);

@@ -21,9 +21,8 @@ final class NeighbourCluster implements AutoCloseable {
   /// A row goes on until the noisy client has had one answer: 16 lists of all keys can take longer than the row.
   private static final int PROGRESS_SECONDS_MAX = 40;
 
+  /// A server can go on working for requests whose client has gone.
   private static final Duration IDLE_WINDOW = Duration.ofMillis(250);
-  private static final double IDLE_CORES_MAX = 0.25;
-  private static final int IDLE_WINDOWS_MAX = 240;
 
   private final Neighbours.Options options;
   private final Path program;
@@ -78,7 +77,7 @@ final class NeighbourCluster implements AutoCloseable {
       result = run(row, noisy);
     }
     if (row == Neighbour.LOGINS) {
-      awaitIdle();
+      cluster.awaitIdle(IDLE_WINDOW);
       administer("auth off");
     }
     if (row == Neighbour.NONE && result.quiet() != null) {
@@ -123,19 +122,7 @@ final class NeighbourCluster implements AutoCloseable {
   /// Removes what the last row has left, and waits until the members are idle.
   void settle() throws IOException, InterruptedException {
     administer("clean");
-    awaitIdle();
-  }
-
-  /// A server can go on working for requests whose client has gone.
-  private void awaitIdle() throws IOException, InterruptedException {
-    for (int window = 0; window < IDLE_WINDOWS_MAX; window++) {
-      double cpuSeconds = cluster.cpuSeconds();
-      Thread.sleep(IDLE_WINDOW);
-      if ((cluster.cpuSeconds() - cpuSeconds) * 1000 / IDLE_WINDOW.toMillis() <= IDLE_CORES_MAX) {
-        return;
-      }
-    }
-    System.out.printf("  %-5s is still busy, so the next figures may be too high%n", cluster.label());
+    cluster.awaitIdle(IDLE_WINDOW);
   }
 
   private void administer(String command) throws IOException {
