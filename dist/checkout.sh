@@ -31,7 +31,7 @@ modules() (
 find_sources() (
   cd "$root" || exit
   sources="pom.xml libraries/pom.xml bin/etcd bin/etcdctl bin/etcdutl bin/bolt bin/cluster"
-  sources="$sources dist/pom.xml dist/pack dist/layout.sh dist/jvm.sh"
+  sources="$sources dist/pom.xml dist/pack dist/layout.sh dist/TrustStore.java dist/jvm.sh"
   for module in $(modules); do
     sources="$sources $module/pom.xml $module/src/main"
   done

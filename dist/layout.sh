@@ -1,5 +1,29 @@
 # The steps that all Linux archives share. Sourced by dist/pack and dist/release. Each takes the top of an archive.
 
+# The SHA-256 of cacert.pem in certifi 2025.10.5, which has Mozilla's root certificates. dist/pom.xml fetches the file.
+roots_sha256=2089fc5a25836401faee99f722460b01b393999746a0fb817943666d6ecc0458
+
+# Replaces the runtime's trust store, which is the build machine's in most Linux packages of the JDK, with the roots in
+# the PEM file $2. The caller sets `root` and `jdk`.
+add_roots() {
+  rm -f "$1/runtime/lib/security/cacerts"
+  "$jdk/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "$root/dist/TrustStore.java" "$2" "$roots_sha256" \
+    "$1/runtime/lib/security/cacerts"
+  cp "$2" "$1/runtime/lib/security/roots.pem"
+}
+
+# Copies the JDK $2 as the runtime. Of the files in which an administrator puts proxies, passwords and authorities, it
+# takes only the security properties, without which Java does not run.
+copy_runtime() {
+  mkdir -p "$1/runtime/conf/security" "$1/runtime/conf/management"
+  cp -RL "$2/bin" "$2/legal" "$2/lib" "$2/release" "$1/runtime"
+  rm -rf "$1/runtime/lib/src.zip" "$1/runtime/lib/ct.sym" "$1/runtime/lib/security"
+  mkdir "$1/runtime/lib/security"
+  cp -L "$2/lib/security/blocked.certs" "$2/lib/security/public_suffix_list.dat" "$1/runtime/lib/security"
+  cp -RL "$2/conf/security/java.security" "$2/conf/security/policy" "$1/runtime/conf/security"
+  : >"$1/runtime/conf/management/management.properties" # the JMX agent requires the file
+}
+
 # Makes runtime/$2, by which init scripts recognize a server of the launcher $3: see find_programs in jvm.sh.
 add_init_names() {
   mkdir -p "$1/runtime/$2/path"
@@ -21,6 +45,7 @@ add_program_names() {
 compress() {
   case $(tar --version 2>&1) in
     *GNU*) set -- "$1" '--sort=name --owner=0 --group=0 --numeric-owner' ;;
+    *bsdtar*) set -- "$1" '--uid 0 --gid 0 --numeric-owner --no-xattrs' ;;
   esac
   # shellcheck disable=SC2086
   tar ${2:-} -C "${1%/*}" -cf - "${1##*/}" | gzip -n

@@ -141,6 +141,38 @@
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <!--
+              Mozilla's root certificates, as certifi publishes them. Neither has a Maven artifact, so the file comes
+              from the pip in this jar. Nothing else of the jar is used, and layout.sh has the checksum of the file.
+            -->
+            <id>root-certificates</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.bytedeco</groupId>
+                  <artifactId>cpython</artifactId>
+                  <version>3.14.3-1.5.13</version>
+                  <classifier>linux-x86_64</classifier>
+                  <includes>**/pip/_vendor/certifi/cacert.pem</includes>
+                  <fileMappers>
+                    <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/>
+                  </fileMappers>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/roots</outputDirectory>
+              <markersDirectory>${project.build.directory}/roots</markersDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
