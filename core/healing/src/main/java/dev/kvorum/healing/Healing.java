@@ -55,10 +55,10 @@ public final class Healing implements Extension, ReadReplicas {
   public void start() {
     Withdrawal withdrawal = new Withdrawal(local, actions);
     actions.damage().whenFound(withdrawal::quarantine);
-    new StatusService(local, health, outline).start();
+    new StatusService(local, outline).start();
     new JoinService(local, actions, health).start();
     if (local.config().healing().autoJoin() || local.config().compaction().compactsAtQuota()) {
-      health.start();
+      health.reportEtcdMembers();
     }
     if (isAutomatic) {
       leaderCheck.start(health);

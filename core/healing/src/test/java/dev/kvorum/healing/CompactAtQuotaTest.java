@@ -8,7 +8,6 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.etcdserverpb.MemberAddRequest;
 import dev.kvorum.api.etcdserverpb.MemberRemoveRequest;
-import dev.kvorum.healing.health.HealthMonitor;
 import dev.kvorum.member.Extension;
 import dev.kvorum.member.LiveCluster;
 import dev.kvorum.member.LiveMember;
@@ -17,6 +16,7 @@ import dev.kvorum.member.MemberView;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.member.peer.PeerMonitor;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +43,7 @@ class CompactAtQuotaTest {
       return HEALING.create(local, actions);
     }
     local.answer(
-        HealthMonitor.STATUS,
+        PeerMonitor.STATUS,
         (query, reply) -> {
           questionsToEtcd.incrementAndGet();
           reply.refuse(EtcdException.of(GrpcCode.UNIMPLEMENTED, "not found"));

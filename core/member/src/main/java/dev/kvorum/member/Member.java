@@ -33,6 +33,7 @@ import dev.kvorum.member.lease.LeaseService;
 import dev.kvorum.member.maintenance.MaintenanceService;
 import dev.kvorum.member.maintenance.StorageJobs;
 import dev.kvorum.member.peer.PeerService;
+import dev.kvorum.member.peer.PeerView;
 import dev.kvorum.member.placement.PlacementStatus;
 import dev.kvorum.member.quota.QuotaCheck;
 import dev.kvorum.member.quota.Quotas;
@@ -105,7 +106,7 @@ public final class Member {
     this.leases =
         new LeaseService(
             world, config, context.links(), own.leaderCalls, state, own.applyLoop, own.raftLoop, own.proposals,
-            own.quota, own.leaseKeeper, headers, memory);
+            own.quota, own.leaseKeeper, headers, memory, own.peers::view);
     leases.serve(own.peerMethods);
     this.maintenance =
         new MaintenanceService(
@@ -255,6 +256,10 @@ public final class Member {
 
   public long clusterId() {
     return replica.headers.clusterId();
+  }
+
+  public PeerView peerView() {
+    return replica.peers.view();
   }
 
   public PlacementStatus placement() {

@@ -2,6 +2,7 @@ package dev.kvorum.member;
 
 import com.google.protobuf.MessageLite;
 import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.env.Loop;
 import dev.kvorum.env.World;
 import dev.kvorum.member.access.Admission;
@@ -19,6 +20,7 @@ import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerMethod;
 import dev.kvorum.member.peer.PeerQuestion;
+import dev.kvorum.member.peer.PeerView;
 import dev.kvorum.member.peer.Survey;
 import dev.kvorum.member.placement.PlacementStatus;
 import dev.kvorum.member.quota.Quotas;
@@ -27,6 +29,7 @@ import dev.kvorum.raft.Status;
 import dev.kvorum.state.keys.KvStore;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MembershipView;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -176,6 +179,20 @@ public final class MemberView {
   /// The membership, with the members that a new member has not read of in its log yet.
   public MembershipView knownMembers() {
     return replica.roster.reachable();
+  }
+
+  public PeerView peers() {
+    return replica.peers.view();
+  }
+
+  /// Asks `members` now. `then` runs on [#loop], when [#peers] has the answer or the failure of each.
+  public void refreshPeers(List<ClusterMember> members, Runnable then) {
+    replica.peers.refresh(members, () -> loop().execute(then));
+  }
+
+  /// Answers the [dev.kvorum.member.peer.PeerMonitor] of another member with `status`, a report and the methods.
+  public void answerMonitor(MemberStatus.Builder status, Reply<MemberStatus> reply) {
+    replica.answerMonitor(status, reply);
   }
 
   public PlacementStatus placement() {

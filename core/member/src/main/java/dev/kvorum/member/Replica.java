@@ -1,6 +1,7 @@
 package dev.kvorum.member;
 
 import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.env.World;
 import dev.kvorum.member.access.SimpleTokens;
 import dev.kvorum.member.apply.AppliedState;
@@ -12,6 +13,7 @@ import dev.kvorum.member.bootstrap.Bootstrap;
 import dev.kvorum.member.bootstrap.MemberDirectory;
 import dev.kvorum.member.bootstrap.Startup;
 import dev.kvorum.member.call.Headers;
+import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.cluster.MembershipLog;
 import dev.kvorum.member.cluster.Readiness;
 import dev.kvorum.member.cluster.Roster;
@@ -40,6 +42,7 @@ import dev.kvorum.member.maintenance.SnapshotSending;
 import dev.kvorum.member.maintenance.StorageJobs;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerMethods;
+import dev.kvorum.member.peer.PeerMonitor;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.member.placement.Placement;
 import dev.kvorum.member.quota.Quotas;
@@ -102,6 +105,7 @@ final class Replica {
   final Startup.Check startCheck;
   final LogLoop logLoop;
   final Roster roster;
+  final PeerMonitor peers;
   final Placement placement;
   /// Set once, before the start.
   volatile List<Extension> extensions = List.of();
@@ -180,8 +184,11 @@ final class Replica {
                 memberId, applyLoop, raftLoop.readIndex(), keyHasher, proposals, links, config.requestTimeoutNanos()),
             applyLoop.loop(), config.corruption(), config.requestTimeoutNanos());
     this.roster = new Roster(state, boot.joined(), links, this::retire);
-    this.placement = new Placement(memberId, context, config, raftLoop, new PlacementFacts(this), healingLog);
-    placement.serve(peerMethods);
+    this.peers =
+        new PeerMonitor(
+            boot.clusterId(), links, raftLoop.loop(), world.clock(), config, () -> roster.reachable().others(memberId));
+    this.placement = new Placement(memberId, context, config, raftLoop, new PlacementFacts(this), peers, healingLog);
+    peerMethods.answer(PeerMonitor.REPORT, (query, reply) -> placement.report(reply));
     this.watchHub =
         new WatchHub(
             world, state::view, state::rights, headers, context.meters().watches(), context.memory(), fairness,
@@ -211,16 +218,37 @@ final class Replica {
 
   /// Starts to take part in Raft.
   private void takePart() {
-    applyLoop.loop().execute(() -> extensions.forEach(Extension::start));
+    applyLoop.loop().execute(this::startExtensions);
     jobs.start();
     leaseKeeper.start();
     autoCompactor.start();
     logLoop.start();
     raftLoop.start(placement);
-    placement.start();
+    peers.start(placement);
     versions.start();
     corruption.start();
     applyLoop.loop().execute(roster::retireIfRemoved);
+  }
+
+  /// An extension can tell the peers a fuller status.
+  private void startExtensions() {
+    extensions.forEach(Extension::start);
+    if (!peerMethods.serves(PeerMonitor.STATUS)) {
+      MemberStatus status =
+          MemberStatus.newBuilder()
+              .setPhase(MemberStatus.Phase.RUNNING)
+              .setClusterId(headers.clusterId())
+              .setMemberId(headers.memberId())
+              .build();
+      peerMethods.answer(PeerMonitor.STATUS, (query, reply) -> answerMonitor(status.toBuilder(), reply));
+    }
+  }
+
+  /// Completes `status` for the [PeerMonitor] of another member. Any thread.
+  void answerMonitor(MemberStatus.Builder status, Reply<MemberStatus> reply) {
+    status.addAllMethods(peerMethods.names());
+    placement.report(
+        Reply.of(report -> reply.complete(status.setReport(report).build()), why -> reply.complete(status.build())));
   }
 
   private void becomeReady() {

@@ -2,12 +2,9 @@ package dev.kvorum.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.api.EtcdException;
-import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvorum.api.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvorum.member.call.Caller;
-import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerApi;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -22,7 +19,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// A follower whose leader takes renewals only one at a time: etcd, or a Kvorum member without batches.
 @Timeout(60)
@@ -34,11 +31,11 @@ class OlderLeaderTest {
   private volatile boolean holding = true;
 
   @ParameterizedTest
-  @CsvSource({"UNIMPLEMENTED, 404 page not found", "UNAVAILABLE, this member does not serve that method now"})
-  void renewalsAreForwardedInParallelUpToALimit(GrpcCode code, String text, @TempDir Path root) throws Exception {
+  @EnumSource(names = {"ETCD", "WITHOUT_REPORTS"})
+  void renewalsAreForwardedInParallelUpToALimit(OlderPeer older, @TempDir Path root) throws Exception {
     try (LiveCluster cluster = LiveCluster.found(root, 3, UnaryOperator.identity())) {
       cluster.leader().grant(1, 600);
-      cluster.network.interceptor = member -> older(member, EtcdException.of(code, text));
+      cluster.network.interceptor = member -> holdingRenewals(older.imitate(member));
       LiveMember follower = cluster.follower();
       List<CompletableFuture<byte[]>> responses = new ArrayList<>();
       for (int i = 0; i < 2 * PARALLEL; i++) {
@@ -60,13 +57,11 @@ class OlderLeaderTest {
     }
   }
 
-  /// `member`, which refuses Kvorum's own calls, and gets its renewals only when the test lets it.
-  private PeerApi older(PeerApi member, EtcdException unknownMethod) {
+  /// `member`, which gets its renewals only when the test lets it.
+  private PeerApi holdingRenewals(PeerApi member) {
     InvocationHandler handler =
         (_, method, arguments) -> {
-          if (method.getName().equals("call")) {
-            ((Reply<?>) arguments[2]).refuse(unknownMethod);
-          } else if (method.getName().equals("renewLease") && holding) {
+          if (method.getName().equals("renewLease") && holding) {
             heldRenewals.add(() -> method.invoke(member, arguments));
             allParallel.countDown();
           } else {

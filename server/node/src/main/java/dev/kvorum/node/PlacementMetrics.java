@@ -5,7 +5,7 @@ import dev.kvorum.member.metrics.Counter;
 import dev.kvorum.member.metrics.Gauge;
 import dev.kvorum.member.metrics.MetricFamily;
 import dev.kvorum.member.metrics.MetricsRegistry;
-import dev.kvorum.member.placement.Link;
+import dev.kvorum.member.peer.Link;
 import dev.kvorum.member.placement.Reason;
 import dev.kvorum.state.membership.MemberIds;
 
@@ -30,7 +30,7 @@ final class PlacementMetrics {
   /// Before a scrape. A removed member loses its series.
   void refresh() {
     links.clear();
-    for (Link link : member.placement().links()) {
+    for (Link link : member.peerView().links()) {
       links.labels(MemberIds.toHex(member.memberId()), MemberIds.toHex(link.to())).set(link.isUp());
     }
   }

@@ -10,7 +10,6 @@ import dev.kvorum.env.CorruptionException;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerMethod;
-import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.Survey;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.keys.Revision;
@@ -65,7 +64,7 @@ final class RecordDispute {
         },
         local.loop(),
         survey -> {
-          canBeDecided = survey.missing().stream().noneMatch(missing -> PeerMethods.isUnknownMethod(missing.why()));
+          canBeDecided = !local.peers().anyLacks(METHOD);
           Mismatch mismatch = Mismatch.ofRecord(local.memberId(), membership, survey.values());
           if (mismatch != null && mismatch.verdict() == Mismatch.Verdict.OTHER_MEMBER_DIFFERS) {
             won = RevisionRange.decode(id);

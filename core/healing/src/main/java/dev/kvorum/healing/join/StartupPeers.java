@@ -6,12 +6,12 @@ import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.api.healingpb.Obstacle;
 import dev.kvorum.api.healingpb.StatusQuery;
 import dev.kvorum.env.Clock;
-import dev.kvorum.healing.health.HealthMonitor;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.peer.PeerMethods;
+import dev.kvorum.member.peer.PeerMonitor;
 import dev.kvorum.member.peer.PeerQuestion;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ final class StartupPeers {
     this.status = Statuses.of(config, MemberStatus.Phase.OPENING).build();
     new TreeMap<>(config.cluster().initial()).values().forEach(this::learn);
     PeerMethods methods = new PeerMethods("this member is starting");
-    methods.answer(HealthMonitor.STATUS, this::answer);
+    methods.answer(PeerMonitor.STATUS, this::answer);
     links.serve(methods);
   }
 
@@ -136,7 +136,7 @@ final class StartupPeers {
     }
     links.ask(
         urls,
-        HealthMonitor.STATUS.question(query.build()),
+        PeerMonitor.STATUS.question(query.build()),
         config.raft().questionTimeoutNanos(),
         Reply.of(
             answer -> result.complete(new Answers.Answer(urls, answer, null)),

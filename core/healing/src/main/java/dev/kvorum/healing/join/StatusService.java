@@ -3,22 +3,26 @@ package dev.kvorum.healing.join;
 import dev.kvorum.api.healingpb.LeaderRecord;
 import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.api.healingpb.StatusQuery;
-import dev.kvorum.healing.health.HealthMonitor;
 import dev.kvorum.healing.log.OwnOutline;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.bootstrap.Startup;
 import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.peer.PeerMonitor;
 import dev.kvorum.raft.Status;
 import dev.kvorum.raft.tracker.Progress;
 import java.util.function.Consumer;
 
-/// Answers [HealthMonitor#STATUS] for a running member. Any thread.
-public record StatusService(MemberView local, HealthMonitor health, OwnOutline outline) {
+/// Answers [PeerMonitor#STATUS] for a running member. Any thread.
+public record StatusService(MemberView local, OwnOutline outline) {
   public void start() {
-    local.answer(HealthMonitor.STATUS, this::answer);
+    local.answer(PeerMonitor.STATUS, this::answer);
   }
 
   private void answer(StatusQuery query, Reply<MemberStatus> reply) {
+    if (query.getWantsReport()) {
+      local.answerMonitor(status(), reply);
+      return;
+    }
     Consumer<MemberStatus.Builder> send = status -> addLog(query.getLogFor(), status, reply);
     Runnable plain = () -> send.accept(status());
     if (query.getRecordOf() == 0 || !local.raft().leader()) {
@@ -42,7 +46,7 @@ public record StatusService(MemberView local, HealthMonitor health, OwnOutline o
       reply.complete(status.build());
       return;
     }
-    status.setCallerAppliedIndex(health.appliedIndexOf(caller));
+    status.setCallerAppliedIndex(local.peers().of(caller).appliedIndexMax());
     local.raftDetails(
         raft ->
             outline.read(

@@ -11,6 +11,7 @@ import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.member.peer.PeerMonitor;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.membership.MemberIds;
 import java.util.Set;
@@ -108,7 +109,7 @@ public final class LeaderCheck {
   private void ask(Claim claim, long recordOf, Consumer<MemberStatus> answered, Consumer<EtcdException> failed) {
     StatusQuery query = StatusQuery.newBuilder().setLogFor(local.memberId()).setRecordOf(recordOf).build();
     long timeoutNanos = local.config().raft().questionTimeoutNanos();
-    local.ask(claim.from(), HealthMonitor.STATUS.question(query), timeoutNanos, Reply.of(answered, failed));
+    local.ask(claim.from(), PeerMonitor.STATUS.question(query), timeoutNanos, Reply.of(answered, failed));
   }
 
   private void compare(Claim claim, Message held, MemberStatus status) {

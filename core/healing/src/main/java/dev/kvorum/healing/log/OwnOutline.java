@@ -4,8 +4,8 @@ import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.healingpb.LogOutline;
 import dev.kvorum.api.healingpb.StatusQuery;
 import dev.kvorum.api.healingpb.TermRun;
-import dev.kvorum.healing.health.HealthMonitor;
 import dev.kvorum.member.MemberView;
+import dev.kvorum.member.peer.PeerMonitor;
 import dev.kvorum.raft.Entry;
 import java.io.IOException;
 import java.util.List;
@@ -60,7 +60,7 @@ public final class OwnOutline {
     if (leader != local.memberId()) {
       local.ask(
           leader,
-          HealthMonitor.STATUS.question(StatusQuery.newBuilder().setLogFor(local.memberId()).build()),
+          PeerMonitor.STATUS.question(StatusQuery.newBuilder().setLogFor(local.memberId()).build()),
           status -> read(own -> record(LogOutlines.extended(own, status.getLog()))),
           why -> {
             if (why.code() != GrpcCode.UNIMPLEMENTED) {

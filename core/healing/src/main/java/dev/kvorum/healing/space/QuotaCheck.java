@@ -6,6 +6,7 @@ import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.peer.PeerMethod;
+import dev.kvorum.member.peer.PeerState;
 import dev.kvorum.member.peer.Survey;
 import dev.kvorum.state.alarm.AlarmType;
 import java.util.LinkedHashMap;
@@ -85,7 +86,7 @@ final class QuotaCheck {
     members.put("this member", status());
     peers.given().forEach(given -> members.put(given.member().describe(), given.value()));
     boolean isAnyShrinking = members.values().stream().anyMatch(SpaceStatus::getIsShrinking);
-    boolean hasEtcd = peers.missing().stream().anyMatch(Survey.Missing::runsEtcd);
+    boolean hasEtcd = local.peers().peers().stream().anyMatch(PeerState::countsAsEtcd);
     List<SpaceStatus> all = List.copyOf(members.values());
     members.values().removeIf(status -> AlarmPolicy.hasRoom(status.getLiveBytes(), status.getQuotaBytes()));
     if (members.isEmpty() && !hasEtcd) {

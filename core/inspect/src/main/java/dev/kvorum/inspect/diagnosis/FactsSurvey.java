@@ -11,7 +11,6 @@ import dev.kvorum.member.MemberView;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerMethod;
-import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.Survey;
 import dev.kvorum.state.membership.ClusterMember;
 import java.util.HashSet;
@@ -53,7 +52,7 @@ final class FactsSurvey {
         Reply.of(
             facts -> reply.complete(RelayedFacts.newBuilder().setFacts(facts).build()),
             why -> {
-              if (lacksMethod(id, why)) {
+              if (lacksMethod(id)) {
                 reply.complete(RelayedFacts.getDefaultInstance());
               } else {
                 reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "the member cannot be reached"));
@@ -61,8 +60,8 @@ final class FactsSurvey {
             }));
   }
 
-  private boolean lacksMethod(long id, EtcdException why) {
-    return PeerMethods.isUnknownMethod(why) && local.isConnectedTo(id);
+  private boolean lacksMethod(long id) {
+    return local.peers().of(id).lacks(FACTS) && local.isConnectedTo(id);
   }
 
   /// @param then runs on the caller's loop
@@ -76,7 +75,7 @@ final class FactsSurvey {
     Map<ClusterMember, Long> relays = new LinkedHashMap<>();
     for (Survey.Missing<PeerFacts> missing : direct.missing()) {
       long id = missing.member().id();
-      if (lacksMethod(id, missing.why())) {
+      if (lacksMethod(id)) {
         withoutFacts.add(id);
       } else {
         relayFor(id, answers).ifPresent(relay -> relays.put(missing.member(), relay));

@@ -18,7 +18,7 @@ import dev.kvorum.member.config.RaftOptions;
 import dev.kvorum.member.consensus.RaftStatus;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.HealingStep;
-import dev.kvorum.member.placement.Link;
+import dev.kvorum.member.peer.Link;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

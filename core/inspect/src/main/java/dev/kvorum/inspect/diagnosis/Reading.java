@@ -1,6 +1,6 @@
 package dev.kvorum.inspect.diagnosis;
 
-import dev.kvorum.member.placement.Link;
+import dev.kvorum.member.peer.Link;
 import dev.kvorum.state.backend.BackendSize;
 import java.util.List;
 

@@ -122,7 +122,7 @@ final class Sampler {
           last != null && last.snapshots() == snapshots ? last.snapshotAtNanos() : nanos, removed,
           last != null && last.removedMembers() == removed ? last.removedAtNanos() : nanos,
           metrics == null ? 0 : Math.max(0, (long) metrics.leaderChangesSeen.value() - 1), memoryRefusals(),
-          local.placement().links());
+          local.peers().links());
     }
   }
 

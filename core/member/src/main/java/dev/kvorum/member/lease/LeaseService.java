@@ -33,6 +33,7 @@ import dev.kvorum.member.kv.QuotaGuard;
 import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerMethods;
+import dev.kvorum.member.peer.PeerView;
 import dev.kvorum.state.auth.AuthView;
 import dev.kvorum.state.auth.PermissionCheck;
 import dev.kvorum.state.lease.Lease;
@@ -44,6 +45,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The Lease RPCs. Any thread; remaining TTLs are read on the apply loop.
@@ -77,7 +79,8 @@ public final class LeaseService {
       QuotaGuard quota,
       LeaseKeeper keeper,
       Headers headers,
-      MemoryBudget memory) {
+      MemoryBudget memory,
+      Supplier<PeerView> peers) {
     this.world = world;
     this.leader = leader;
     this.state = state;
@@ -88,7 +91,8 @@ public final class LeaseService {
     this.keeper = keeper;
     this.headers = headers;
     this.memory = memory;
-    this.renewals = new RenewalQueue(world.clock(), config.requestTimeoutNanos(), applyLoop, raftLoop, links, keeper);
+    this.renewals =
+        new RenewalQueue(world.clock(), config.requestTimeoutNanos(), applyLoop, raftLoop, links, peers, keeper);
   }
 
   /// Starts to answer the calls that only Kvorum's members make.

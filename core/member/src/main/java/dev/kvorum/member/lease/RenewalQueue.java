@@ -9,7 +9,7 @@ import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.consensus.RaftStatus;
 import dev.kvorum.member.peer.PeerLinks;
-import dev.kvorum.member.peer.PeerMethods;
+import dev.kvorum.member.peer.PeerView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Takes the renewals of this member's clients to the leader, in batches. Owned by the apply loop.
 ///
@@ -36,7 +37,7 @@ final class RenewalQueue {
     LOCAL(RenewalBatch.LEASES_MAX, 256),
     /// Each batch in flight needs a connection.
     BATCHES(RenewalBatch.LEASES_MAX, 8),
-    /// etcd's call, for a leader that does not know [RenewalBatch].
+    /// etcd's call, for a leader that has not announced [RenewalBatch].
     SINGLY(1, 512);
 
     final int leasesMax;
@@ -55,6 +56,7 @@ final class RenewalQueue {
   private final ApplyLoop applyLoop;
   private final RaftLoop raftLoop;
   private final PeerLinks links;
+  private final Supplier<PeerView> peers;
   private final LeaseKeeper keeper;
   /// Ready to be sent, oldest first.
   private final ArrayDeque<Renewal> waiting = new ArrayDeque<>();
@@ -62,7 +64,7 @@ final class RenewalQueue {
   private final List<Renewal> failed = new ArrayList<>();
   private final Set<Batch> sent = new LinkedHashSet<>();
   private int sentRenewals;
-  /// The leader that `route` and `sent` belong to, or 0.
+  /// The leader that `sent` belongs to, or 0.
   private long leader;
   private long term;
   private Route route = Route.BATCHES;
@@ -70,12 +72,14 @@ final class RenewalQueue {
   private boolean tickScheduled;
 
   RenewalQueue(
-      Clock clock, long timeoutNanos, ApplyLoop applyLoop, RaftLoop raftLoop, PeerLinks links, LeaseKeeper keeper) {
+      Clock clock, long timeoutNanos, ApplyLoop applyLoop, RaftLoop raftLoop, PeerLinks links,
+      Supplier<PeerView> peers, LeaseKeeper keeper) {
     this.clock = clock;
     this.timeoutNanos = timeoutNanos;
     this.applyLoop = applyLoop;
     this.raftLoop = raftLoop;
     this.links = links;
+    this.peers = peers;
     this.keeper = keeper;
   }
 
@@ -125,10 +129,14 @@ final class RenewalQueue {
     if (raft.lead() != leader || raft.term() != term) {
       leader = raft.lead();
       term = raft.term();
-      route = raft.leader() ? Route.LOCAL : Route.BATCHES;
       List.copyOf(sent).reversed().forEach(batch -> putFirst(batch.renewals));
       sent.clear();
       sentRenewals = 0;
+    }
+    if (raft.leader()) {
+      route = Route.LOCAL;
+    } else {
+      route = peers.get().of(leader).serves(RenewalBatch.METHOD) ? Route.BATCHES : Route.SINGLY;
     }
   }
 
@@ -225,10 +233,6 @@ final class RenewalQueue {
     private void retryOrRefuse(EtcdException why) {
       if (why.error() == EtcdError.STOPPED && sentBy == Route.LOCAL) {
         renewals.forEach(renewal -> renewal.ttlSeconds().refuse(why));
-      } else if (PeerMethods.isUnknownMethod(why) && sentBy == Route.BATCHES) {
-        route = Route.SINGLY;
-        putFirst(renewals);
-        sendSoon();
       } else {
         failed.addAll(renewals);
       }

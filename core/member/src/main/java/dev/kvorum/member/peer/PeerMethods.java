@@ -5,8 +5,10 @@ import com.google.protobuf.MessageLite;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.member.call.Reply;
+import java.util.Collections;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 
 /// The [PeerMethod]s that this member answers. Thread-safe.
@@ -14,10 +16,10 @@ public final class PeerMethods {
   /// The text of `UNIMPLEMENTED` if the member is known to be Kvorum.
   public static final String NOT_FORWARDED = "a proxy in front of the member does not forward /kvorum/";
 
-  /// Released versions send and recognize this text.
+  /// Released versions recognize this text.
   private static final String UNKNOWN_METHOD = "this member does not serve that method now";
 
-  private final Map<String, BiConsumer<byte[], Reply<byte[]>>> handlers = new ConcurrentHashMap<>();
+  private final Map<String, BiConsumer<byte[], Reply<byte[]>>> handlers = new ConcurrentSkipListMap<>();
   private final String refusal;
 
   public PeerMethods() {
@@ -45,9 +47,13 @@ public final class PeerMethods {
         });
   }
 
-  /// Whether the refusal comes from etcd, or from a Kvorum member without the method.
-  public static boolean isUnknownMethod(EtcdException refusal) {
-    return refusal.code() == GrpcCode.UNIMPLEMENTED || refusal.text().contains(UNKNOWN_METHOD);
+  public boolean serves(PeerMethod<?, ?> method) {
+    return handlers.containsKey(method.name());
+  }
+
+  /// The names of all methods, in their order. A member announces them to the [PeerMonitor] of each other member.
+  public Set<String> names() {
+    return Collections.unmodifiableSet(handlers.keySet());
   }
 
   public static boolean isNotForwarded(EtcdException refusal) {

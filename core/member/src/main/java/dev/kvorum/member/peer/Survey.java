@@ -26,12 +26,7 @@ public record Survey<A>(List<Answer<A>> answers) {
   public record Given<A>(ClusterMember member, A value) implements Answer<A> {}
 
   /// The member is silent, or has refused.
-  public record Missing<A>(ClusterMember member, EtcdException why) implements Answer<A> {
-    /// Whether the member has none of Kvorum's own calls.
-    public boolean runsEtcd() {
-      return why.code() == GrpcCode.UNIMPLEMENTED;
-    }
-  }
+  public record Missing<A>(ClusterMember member, EtcdException why) implements Answer<A> {}
 
   /// Asks one member. The reply must come exactly once, on any thread.
   @FunctionalInterface

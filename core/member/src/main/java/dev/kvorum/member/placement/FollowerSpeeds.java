@@ -3,6 +3,7 @@ package dev.kvorum.member.placement;
 import dev.kvorum.api.placementpb.PlacementReport;
 import dev.kvorum.env.Clock;
 import dev.kvorum.member.consensus.SyncTotals;
+import dev.kvorum.member.peer.PeerMonitor;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,10 +31,10 @@ final class FollowerSpeeds {
   /// A round of questions begins. The reports of the last one are judged by the commit index of two rounds before it.
   void nextRound(long commitIndex) {
     committed.add(commitIndex);
-    if (committed.size() > LinkMonitor.ROUNDS_PER_ELECTION + 1) {
+    if (committed.size() > PeerMonitor.ROUNDS_PER_ELECTION + 1) {
       committed.remove();
     }
-    if (++rounds % LinkMonitor.ROUNDS_PER_ELECTION == 0) {
+    if (++rounds % PeerMonitor.ROUNDS_PER_ELECTION == 0) {
       sampled.clear();
     }
   }

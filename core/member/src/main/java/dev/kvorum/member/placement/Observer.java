@@ -7,7 +7,9 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.consensus.SyncTotals;
 import dev.kvorum.member.host.MemberContext;
+import dev.kvorum.member.peer.Link;
 import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.peer.PeerMonitor;
 import dev.kvorum.member.placement.PlacementRules.Circumstance;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MembershipView;
@@ -16,8 +18,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Exchanges reports with the other members, and turns them into the input of the [PlacementRules]. Owned by the raft
-/// loop.
+/// Makes this member's report, and turns the reports of the others into the input of the [PlacementRules]. Owned by
+/// the raft loop.
 final class Observer {
   private final long memberId;
   private final MemberConfig config;
@@ -25,12 +27,12 @@ final class Observer {
   private final PeerLinks links;
   private final OwnState own;
   private final TransferHistory history;
-  private final LinkMonitor monitor;
+  private final PeerMonitor monitor;
   private final FollowerSpeeds speeds;
 
   Observer(
       long memberId, MemberContext context, MemberConfig config, RaftLoop raftLoop, OwnState own,
-      TransferHistory history) {
+      PeerMonitor monitor, TransferHistory history) {
     Clock clock = context.world().clock();
     this.memberId = memberId;
     this.config = config;
@@ -38,7 +40,7 @@ final class Observer {
     this.links = context.links();
     this.own = own;
     this.history = history;
-    this.monitor = new LinkMonitor(links, raftLoop.loop(), clock, config.raft());
+    this.monitor = monitor;
     this.speeds = new FollowerSpeeds(clock, config.raft().electionNanos());
   }
 
@@ -50,8 +52,8 @@ final class Observer {
             .setFitness(fitness())
             .setPriority(config.raft().leaderPriority())
             .setAppliedIndex(own.appliedIndex())
-            .addAllReachedIds(links().stream().filter(Link::isUp).map(Link::to).toList())
-            .setIsClusterMixed(monitor.knowsMemberWithoutReports())
+            .addAllReachedIds(monitor.view().links().stream().filter(Link::isUp).map(Link::to).toList())
+            .setIsClusterMixed(monitor.view().anyLacks(PeerMonitor.REPORT))
             .setSyncs(syncs.count())
             .setSyncNanos(syncs.nanos())
             .setSyncBytes(syncs.bytes());
@@ -70,17 +72,16 @@ final class Observer {
     return raftLoop.isStandingBy() ? Fitness.STANDBY : Fitness.HEALTHY;
   }
 
-  List<Link> links() {
-    return monitor.links();
+  private PlacementReport reportOf(long id) {
+    return monitor.view().of(id).report();
   }
 
-  void askOthers() {
+  void nextRound() {
     speeds.nextRound(raftLoop.status().committed());
-    speeds.forget(id -> !comparesDisks() || monitor.reportOf(id).getMemberId() != id);
-    monitor.ask(own.membership().others(memberId), this::take);
+    speeds.forget(id -> !comparesDisks() || reportOf(id).getMemberId() != id);
   }
 
-  private void take(PlacementReport report) {
+  void take(PlacementReport report) {
     history.adopt(report);
     if (comparesDisks()) {
       speeds.compare(own.syncTotals(), report);
@@ -98,7 +99,7 @@ final class Observer {
     List<Voter> followers =
         membership.voters().stream()
             .filter(voter -> voter.id() != memberId && links.activeSinceNanos(voter.id()) != PeerLinks.INACTIVE)
-            .map(voter -> voter(voter, monitor.reportOf(voter.id())))
+            .map(voter -> voter(voter, reportOf(voter.id())))
             .toList();
     // A follower that answers heartbeats is served, however slow its reports are.
     PlacementReport.Builder report = report().toBuilder();
@@ -123,8 +124,8 @@ final class Observer {
 
   private Set<Circumstance> circumstances(MembershipView membership) {
     Set<Circumstance> all = EnumSet.noneOf(Circumstance.class);
-    if (monitor.knowsMemberWithoutReports()
-        || membership.members().stream().anyMatch(member -> monitor.reportOf(member.id()).getIsClusterMixed())) {
+    if (monitor.view().anyLacks(PeerMonitor.REPORT)
+        || membership.members().stream().anyMatch(member -> reportOf(member.id()).getIsClusterMixed())) {
       all.add(Circumstance.MIXED_CLUSTER);
     }
     if (!config.raft().preVote()) {

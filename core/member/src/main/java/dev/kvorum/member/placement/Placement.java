@@ -2,22 +2,23 @@ package dev.kvorum.member.placement;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.placementpb.PlacementReport;
 import dev.kvorum.env.GoDuration;
 import dev.kvorum.env.World;
+import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.LeaderTransfers;
 import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.host.MemberContext;
-import dev.kvorum.member.peer.PeerMethods;
+import dev.kvorum.member.peer.PeerMonitor;
 import dev.kvorum.member.placement.PlacementRules.Decision;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /// Carries out the [PlacementRules], and chooses the target of each leader transfer. Owned by the raft loop.
 ///
 /// A move must have been due for the patience of its [Reason], and must wait for the pause after the last one.
-public final class Placement implements LeaderTransfers.Successors {
+public final class Placement implements LeaderTransfers.Successors, PeerMonitor.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Placement.class);
 
   private final long memberId;
@@ -43,13 +44,13 @@ public final class Placement implements LeaderTransfers.Successors {
   private @Nullable Due due;
   private long dueSinceNanos;
   private boolean isMoving;
-  private volatile PlacementStatus status = new PlacementStatus(List.of(), "", Collections.emptyMap());
+  private volatile PlacementStatus status = new PlacementStatus("", Collections.emptyMap());
 
   private record Due(long term, long target, Reason reason) {}
 
   public Placement(
       long memberId, MemberContext context, MemberConfig config, RaftLoop raftLoop, OwnState own,
-      HealingLog healingLog) {
+      PeerMonitor peers, HealingLog healingLog) {
     this.memberId = memberId;
     this.world = context.world();
     this.config = config;
@@ -57,23 +58,14 @@ public final class Placement implements LeaderTransfers.Successors {
     this.own = own;
     this.healingLog = healingLog;
     this.history = new TransferHistory(world.clock(), config.raft().electionNanos());
-    this.observer = new Observer(memberId, context, config, raftLoop, own, history);
+    this.observer = new Observer(memberId, context, config, raftLoop, own, peers, history);
   }
 
-  /// Call it before peers can reach the member, or they take it for an older one.
-  public void serve(PeerMethods methods) {
-    methods.answer(
-        LinkMonitor.REPORT,
-        (query, reply) -> {
-          if (!raftLoop.loop().offer(() -> reply.complete(observer.report()))) {
-            reply.refuse(EtcdException.of(EtcdError.TOO_MANY_REQUESTS));
-          }
-        });
-  }
-
-  /// Any thread.
-  public void start() {
-    raftLoop.loop().execute(this::round);
+  /// Any thread; answered on the raft loop.
+  public void report(Reply<PlacementReport> reply) {
+    if (!raftLoop.loop().offer(() -> reply.complete(observer.report()))) {
+      reply.refuse(EtcdException.of(EtcdError.TOO_MANY_REQUESTS));
+    }
   }
 
   /// Any thread.
@@ -110,11 +102,16 @@ public final class Placement implements LeaderTransfers.Successors {
     return target;
   }
 
-  private void round() {
-    raftLoop.loop().schedule(config.raft().electionNanos() / LinkMonitor.ROUNDS_PER_ELECTION, this::round);
+  @Override
+  public void roundBegins() {
     String whyLeader = raftLoop.status().leader() ? origin() + follow(observer.rules().decide()) : "";
-    status = new PlacementStatus(observer.links(), whyLeader, Collections.unmodifiableMap(new EnumMap<>(transfers)));
-    observer.askOthers();
+    status = new PlacementStatus(whyLeader, Collections.unmodifiableMap(new EnumMap<>(transfers)));
+    observer.nextRound();
+  }
+
+  @Override
+  public void reported(PlacementReport report) {
+    observer.take(report);
   }
 
   private String origin() {

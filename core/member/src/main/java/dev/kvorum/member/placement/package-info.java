@@ -1,4 +1,4 @@
-/// Where the leader belongs (ADR 25). [LinkMonitor] observes, [PlacementRules] decides, and [Placement] acts.
+/// Where the leader belongs (ADR 25). [Observer] observes, [PlacementRules] decides, and [Placement] acts.
 @NullMarked
 package dev.kvorum.member.placement;
 

@@ -33,7 +33,7 @@ class SurveyTest {
     Survey<Long> survey = ended.getFirst();
     assertThat(survey.answers()).map(Survey.Answer::member).isEqualTo(members);
     assertThat(survey.values()).isEqualTo(Map.of(1L, 7L, 3L, 3L));
-    assertThat(survey.missing()).singleElement().matches(Survey.Missing::runsEtcd);
+    assertThat(survey.missing()).singleElement().matches(one -> one.why().code() == GrpcCode.UNIMPLEMENTED);
     assertThat(survey.checked(sender -> sender).failures()).containsOnlyKeys(1L, 2L);
   }
 

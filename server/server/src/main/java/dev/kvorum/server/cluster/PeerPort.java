@@ -1,9 +1,9 @@
 package dev.kvorum.server.cluster;
 
 import dev.kvorum.api.healingpb.StatusQuery;
-import dev.kvorum.healing.health.HealthMonitor;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerMethods;
+import dev.kvorum.member.peer.PeerMonitor;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpExchange;
@@ -68,7 +68,7 @@ public final class PeerPort implements HttpHandler {
   private static void announceCaller(PeerMethods starting, String urls) {
     if (!urls.isEmpty()) {
       StatusQuery query = StatusQuery.newBuilder().addAllCallerPeerUrls(List.of(urls.split(","))).build();
-      starting.call(HealthMonitor.STATUS.name(), query.toByteArray(), Reply.of(status -> {}, why -> {}));
+      starting.call(PeerMonitor.STATUS.name(), query.toByteArray(), Reply.of(status -> {}, why -> {}));
     }
   }
 

@@ -1,4 +1,4 @@
-package dev.kvorum.member.placement;
+package dev.kvorum.member.peer;
 
 /// This member's link to another one.
 ///

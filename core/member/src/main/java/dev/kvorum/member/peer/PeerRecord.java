@@ -1,0 +1,131 @@
+package dev.kvorum.member.peer;
+
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.healingpb.MemberStatus;
+import dev.kvorum.api.placementpb.PlacementReport;
+import dev.kvorum.member.peer.PeerState.Program;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Queue;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Turns the answers of one other member into its [PeerState]. Owned by the loop of the [PeerMonitor].
+final class PeerRecord {
+  private static final int ROUND_TRIPS_KEPT = 16;
+
+  /// The methods of the versions that announce none. Only the later of the two tells its limit of learners.
+  private static final Set<String> METHODS_WITHOUT_LEARNER_LIMIT =
+      Set.of(
+          "activity", "backup", "compare", "defragment-claim", "facts", "join", "lease-details", "space", "status",
+          "timeline", "watchers");
+
+  private static final Set<String> METHODS_WITH_LEARNER_LIMIT =
+      Stream.concat(
+              METHODS_WITHOUT_LEARNER_LIMIT.stream(), Stream.of("placement", "record", "relay-facts", "renew-leases"))
+          .collect(Collectors.toUnmodifiableSet());
+
+  private final long id;
+  private final long clusterId;
+
+  /// Empty until the first answer.
+  private final Queue<Long> roundTrips = new ArrayDeque<>();
+  private Program program = Program.UNKNOWN;
+  private Set<String> methods = Set.of();
+  private @Nullable MemberStatus status;
+  private boolean hasAnswered;
+  private long appliedIndexMax;
+
+  /// The number of the latest question that has ended.
+  private long question;
+
+  private PlacementReport report = PlacementReport.getDefaultInstance();
+  private long askedNanos;
+  private long answeredNanos;
+
+  PeerRecord(long id, long clusterId) {
+    this.id = id;
+    this.clusterId = clusterId;
+  }
+
+  /// @return false if a later question has ended first
+  boolean ended(long number) {
+    boolean isLatest = number > question;
+    question = Math.max(question, number);
+    return isLatest;
+  }
+
+  /// @return whether the running member has given the answer, and no other process at its URL
+  boolean answered(MemberStatus answer) {
+    status = answer;
+    hasAnswered = true;
+    if (countsAsEtcd()) {
+      program = Program.UNKNOWN;
+      report = PlacementReport.getDefaultInstance();
+    }
+    if (answer.getMemberId() != id || answer.getClusterId() != clusterId) {
+      return false;
+    }
+    appliedIndexMax = Math.max(appliedIndexMax, answer.getAppliedIndex());
+    if (answer.getPhase() != MemberStatus.Phase.RUNNING) {
+      return false;
+    }
+    if (answer.getMethodsCount() > 0) {
+      program = Program.KVORUM;
+      methods = Set.copyOf(answer.getMethodsList());
+    } else {
+      program = Program.OLDER_KVORUM;
+      methods = answer.hasLearnersMax() ? METHODS_WITH_LEARNER_LIMIT : METHODS_WITHOUT_LEARNER_LIMIT;
+    }
+    return true;
+  }
+
+  /// @return whether the refusal shows that the member runs, and counts as etcd
+  boolean refused(EtcdException why) {
+    hasAnswered = false;
+    if (why.code() != GrpcCode.UNIMPLEMENTED) {
+      return false;
+    }
+    program = PeerMethods.isNotForwarded(why) ? Program.BEHIND_PROXY : Program.ETCD;
+    methods = Set.of();
+    return true;
+  }
+
+  /// @return false if the answer to a later question has come first
+  boolean reported(PlacementReport latest, long sentNanos, long nowNanos) {
+    if (!roundTrips.isEmpty() && sentNanos - askedNanos < 0) {
+      return false;
+    }
+    report = latest;
+    askedNanos = sentNanos;
+    answeredNanos = nowNanos;
+    roundTrips.add(Math.max(1, nowNanos - sentNanos));
+    if (roundTrips.size() > ROUND_TRIPS_KEPT) {
+      roundTrips.remove();
+    }
+    return true;
+  }
+
+  boolean serves(PeerMethod<?, ?> method) {
+    return methods.contains(method.name());
+  }
+
+  /// Whether the member counts as etcd, and has said so since it was last connected.
+  boolean isStillEtcd(long connectedSinceNanos) {
+    return countsAsEtcd() && connectedSinceNanos != PeerLinks.INACTIVE && askedNanos - connectedSinceNanos >= 0;
+  }
+
+  private boolean countsAsEtcd() {
+    return program == Program.ETCD || program == Program.BEHIND_PROXY;
+  }
+
+  /// @param recentNanos an answer before this time does not show that the link works
+  PeerState state(boolean isConnected, long recentNanos) {
+    boolean isUp = isConnected && !roundTrips.isEmpty() && (answeredNanos - recentNanos >= 0 || countsAsEtcd());
+    Link link = new Link(id, isUp, roundTrips.isEmpty() ? 0 : Collections.min(roundTrips));
+    return new PeerState(link, program, methods, status, hasAnswered, report, askedNanos, appliedIndexMax);
+  }
+}
