@@ -56,10 +56,8 @@ func TestAFullStoreWritesAgainByItself(t *testing.T) {
 		t.Fatal(err)
 	}
 	harness.Await(t, "the API server's own compaction", func() error {
-		page := harness.Page(t, members[0].Endpoint(), "/metrics")
-		text := regexp.MustCompile(`(?m)^etcd_debugging_mvcc_compact_revision (.*)$`).FindStringSubmatch(page)[1]
-		if revision, _ := strconv.ParseFloat(text, 64); int64(revision) < recovered.Header.Revision {
-			return fmt.Errorf("the history begins at revision %s", text)
+		if revision := compactRevision(t, members[0]); revision < recovered.Header.Revision {
+			return fmt.Errorf("the history begins at revision %d", revision)
 		}
 		return nil
 	})
@@ -93,6 +91,13 @@ func TestDoctorsCommandEndsTheAlarmOfAFullStore(t *testing.T) {
 	run := harness.Run(time.Minute, "", nil, "env", path, "sh", "-c", finding[1])
 	t.Log(run.Stdout + run.Stderr)
 	store.checkObjectsAndWatch()
+}
+
+func compactRevision(t *testing.T, m *harness.Member) int64 {
+	page := harness.Page(t, m.Endpoint(), "/metrics")
+	text := regexp.MustCompile(`(?m)^etcd_debugging_mvcc_compact_revision (.*)$`).FindStringSubmatch(page)[1]
+	revision, _ := strconv.ParseFloat(text, 64)
+	return int64(revision)
 }
 
 func needsKvorum(t *testing.T) {

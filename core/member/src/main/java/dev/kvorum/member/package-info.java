@@ -1,8 +1,8 @@
 /// One running member of a cluster: start at [Member].
 ///
 /// Nothing here knows a socket or a gRPC type, so that the simulator runs the real member. Packages are by subject, and
-/// each may use those before it: `call` and `config`; `access`, `fair`, `metrics`, `peer` and `host`; then `apply`
-/// (committed entries), `consensus` (the log and raft), `placement` (where the leader belongs), `quota` and
+/// each may use those before it: `call`, `config` and `reserve`; `access`, `fair`, `metrics`, `peer` and `host`; then
+/// `apply` (committed entries), `consensus` (the log and raft), `placement` (where the leader belongs), `quota` and
 /// `maintenance` (the file, and jobs that follow from what is applied); then the client services: `kv`, `watch`,
 /// `lease`, `cluster`, `auth` and `concurrency`. `bootstrap` recovers the data directory at a start, and `corruption`
 /// compares the members' keys.

@@ -60,17 +60,22 @@ class QuotaServerTest {
   }
 
   @Test
-  void locksAndElectionsCannotGrowAFullPrefixButCanLeaveIt() {
+  void locksAndElectionsWorkInAFullPrefixUntilTheirReserveIsUsed() {
     var locks = LockGrpc.newBlockingStub(inspected.root);
     var elections = ElectionGrpc.newBlockingStub(inspected.root);
+    inspected.put("/a/1", "v".repeat(96));
     CampaignRequest campaign = CampaignRequest.newBuilder().setName(bytes("/a/e")).setValue(bytes("1")).build();
-    LockRequest lock = LockRequest.newBuilder().setName(bytes("/a")).build();
     LeaderKey leader = elections.campaign(campaign).getLeader();
     ProclaimRequest.Builder proclaim = ProclaimRequest.newBuilder().setLeader(leader);
+    elections.proclaim(proclaim.setValue(bytes("v".repeat(100))).build());
+    for (int i = 0; i < 15; i++) {
+      locks.lock(LockRequest.newBuilder().setName(bytes("/a/lock" + i)).build());
+    }
 
+    LockRequest lock = LockRequest.newBuilder().setName(bytes("/a/last")).build();
     assertThatThrownBy(() -> locks.lock(lock)).hasMessageEndingWith(FULL + "1 key");
     assertThatThrownBy(() -> elections.campaign(campaign)).hasMessageEndingWith(FULL + "1 key");
-    assertThatThrownBy(() -> elections.proclaim(proclaim.setValue(bytes("v".repeat(100))).build()))
+    assertThatThrownBy(() -> elections.proclaim(proclaim.setValue(bytes("v".repeat(10_000))).build()))
         .hasMessageEndingWith(FULL + "100 bytes");
     elections.proclaim(proclaim.setValue(bytes("2")).build());
     locks.lock(LockRequest.newBuilder().setName(bytes("/other")).build());
@@ -87,7 +92,7 @@ class QuotaServerTest {
     try (HttpClient http = HttpClient.newHttpClient()) {
       assertThat(post(http, "kv/put", put)).startsWith("400 ").contains("quota exceeded");
       assertThat(post(http, "kv/txn", nested)).startsWith("400 ").contains("quota exceeded");
-      assertThat(post(http, "lock/lock", "{\"name\":\"L2E=\"}")).contains("quota exceeded");
+      assertThat(post(http, "lock/lock", "{\"name\":\"L2EvbA==\"}")).startsWith("200 "); // "/a/l"
       assertThat(post(http, "kv/put", "{\"key\":\"L2M=\"}")).startsWith("200 ");
     }
   }

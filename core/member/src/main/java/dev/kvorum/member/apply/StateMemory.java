@@ -4,7 +4,9 @@ import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.MemoryPlan.Part;
 import dev.kvorum.state.RequestCost;
 import dev.kvorum.state.StateMachine;
+import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.request.Request;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +22,7 @@ public final class StateMemory {
 
   private final StateMachine machine;
   private final MemoryBudget memory;
+  private final KeyMemoryReserve reserve = new KeyMemoryReserve();
   private volatile long pendingBytes;
   private volatile boolean crowded;
   /// Whether nothing was written since the last compaction. A compaction keeps the tombstones at its own revision, and
@@ -51,10 +54,10 @@ public final class StateMemory {
     return crowded;
   }
 
-  public boolean hasRoomFor(Request request) {
+  public boolean hasRoomFor(Request request, Supplier<KvView> views) {
     long cost = RequestCost.of(request);
     boolean movesOn = allCompacted && cost <= SMALL_BYTES && !(request instanceof Request.LeaseGrant);
-    return !crowded || cost == 0 || movesOn;
+    return !crowded || cost == 0 || movesOn || reserve.admits(request, views);
   }
 
   /// On the apply loop.
@@ -63,6 +66,7 @@ public final class StateMemory {
     pendingBytes = machine.backend().pendingBytes();
     long bytes = machine.keys().heapBytes() + machine.leases().heapBytes();
     memory.keysTake(bytes);
+    reserve.observe(memory.keyBytesMax(), bytes, machine.keys().compactRevision());
     if (crowded != bytes > memory.keyBytesMax()) {
       crowded = !crowded;
       LOG.atWarn()

@@ -103,7 +103,8 @@ public final class Proposals {
       Consumer<EtcdException> refused) {
     long lagMax =
         config.leases().revokeFirst() && request instanceof Request.LeaseRevoke ? 2 * APPLY_LAG_MAX : APPLY_LAG_MAX;
-    if (raftLoop.status().committed() - applyLoop.appliedIndex() > lagMax || !memory.hasRoomFor(request)) {
+    if (raftLoop.status().committed() - applyLoop.appliedIndex() > lagMax
+        || !memory.hasRoomFor(request, state::view)) {
       refused.accept(EtcdException.of(EtcdError.TOO_MANY_REQUESTS));
       return;
     }

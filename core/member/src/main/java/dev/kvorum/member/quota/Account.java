@@ -2,21 +2,30 @@ package dev.kvorum.member.quota;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
+import dev.kvorum.member.reserve.Purpose;
 import dev.kvorum.state.keys.KeySums;
 import dev.kvorum.state.keys.KvView;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What one prefix holds, and what is reserved in it. Owned by the [QuotaLoop], but any thread may use the quota and
 /// read the status.
 final class Account {
   private static final long REFUSING_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long RESERVE_KEYS_MIN = 32;
+  private static final long RESERVE_BYTES_MIN = 64 << 10;
+
+  /// With history, each put counts with its whole value, which can have 1.5 MiB.
+  private static final long RESERVE_HISTORY_BYTES_MIN = 4 << 20;
 
   private final Map<Bytes, PendingKey> pending = new HashMap<>();
   private final AtomicLong refusals = new AtomicLong();
+  private final Reserve keyReserve = new Reserve(RESERVE_KEYS_MIN);
+  private final Reserve byteReserve;
   private volatile PrefixQuota quota;
   private volatile Usage used = Usage.NONE;
   private Usage reserved = Usage.NONE;
@@ -29,6 +38,7 @@ final class Account {
 
   Account(PrefixQuota quota) {
     this.quota = quota;
+    this.byteReserve = new Reserve(quota.countsHistory() ? RESERVE_HISTORY_BYTES_MIN : RESERVE_BYTES_MIN);
   }
 
   PrefixQuota quota() {
@@ -99,8 +109,28 @@ final class Account {
     }
   }
 
-  @Nullable EtcdException refusal(Usage growth) {
-    return quota.refusal(used.plus(reserved), growth);
+  /// @param purposes is asked only if `growth` exceeds a limit
+  /// @return null if the limits or their reserves have room for `growth`
+  @Nullable EtcdException refusal(Usage growth, Supplier<Purpose> purposes) {
+    PrefixQuota limits = quota;
+    Usage taken = used.plus(reserved);
+    keyReserve.observe(limits.keysMax(), used.keys(), taken.keys());
+    byteReserve.observe(limits.bytesMax(), used.bytes(), taken.bytes());
+    if (!keyReserve.isNeededFor(growth.keys()) && !byteReserve.isNeededFor(growth.bytes())) {
+      return null;
+    }
+    // An empty prefix has nothing to free, so a limit of 0 keeps it empty.
+    Purpose purpose = used.equals(Usage.NONE) ? Purpose.GROWTH : purposes.get();
+    if (!keyReserve.admits(growth.keys(), purpose)) {
+      return limits.keysRefusal();
+    }
+    return byteReserve.admits(growth.bytes(), purpose) ? null : limits.bytesRefusal();
+  }
+
+  /// Call it after [#refusal] has returned null for `growth`.
+  void admit(Usage growth) {
+    keyReserve.spend(growth.keys());
+    byteReserve.spend(growth.bytes());
   }
 
   void countRefusal(long nowNanos) {

@@ -18,7 +18,7 @@ final class PendingKey {
   /// The puts with `ignore_value`, whose size is that of the value before them.
   private int repeats;
 
-  /// Whether a transaction in flight deletes the key, and has been given its room for other keys.
+  /// Whether a transaction in flight deletes or shortens the key, and has been given its room for other keys.
   private boolean isSpent;
 
   private long storedBytes;
@@ -50,6 +50,11 @@ final class PendingKey {
   /// What a deletion frees. History stays, and grows by the key.
   Usage freedByDeletion() {
     return new Usage(storedBytes > 0 ? 1 : 0, countsHistory ? 0 : storedBytes);
+  }
+
+  /// What a shorter value frees. History stays.
+  long bytesFreedBy(Request.Put put) {
+    return countsHistory || put.ignoreValue() ? 0 : Math.max(0, storedBytes - sizeOf(put));
   }
 
   /// @param count 1 when the put is accepted, and -1 when it has ended

@@ -6,7 +6,6 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.state.keys.KeySums;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import org.jspecify.annotations.Nullable;
 
 /// The limits of the keys that begin with `prefix`.
 ///
@@ -39,21 +38,12 @@ public record PrefixQuota(Bytes prefix, long bytesMax, long keysMax, boolean cou
     return new Usage(sums.keys(), countsHistory ? sums.bytes() : sums.liveBytes());
   }
 
-  /// What does not grow is never refused, even in a prefix that is above its limit.
-  ///
-  /// @return null if a prefix with `taken` has room for `growth`
-  @Nullable EtcdException refusal(Usage taken, Usage growth) {
-    if (exceeds(taken.keys(), growth.keys(), keysMax)) {
-      return refusal(keysMax + (keysMax == 1 ? " key" : " keys"));
-    }
-    if (exceeds(taken.bytes(), growth.bytes(), bytesMax)) {
-      return refusal(bytesMax + (countsHistory ? " bytes, history included" : " bytes"));
-    }
-    return null;
+  EtcdException keysRefusal() {
+    return refusal(keysMax + (keysMax == 1 ? " key" : " keys"));
   }
 
-  private static boolean exceeds(long taken, long growth, long max) {
-    return max != NO_LIMIT && growth > 0 && taken + growth > max;
+  EtcdException bytesRefusal() {
+    return refusal(bytesMax + (countsHistory ? " bytes, history included" : " bytes"));
   }
 
   /// Clients repeat `UNAVAILABLE`. They take `RESOURCE_EXHAUSTED` for overload or for the `NOSPACE` alarm, after which

@@ -6,6 +6,7 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.reserve.Purpose;
 import dev.kvorum.state.request.Request;
 import java.util.function.Consumer;
 
@@ -31,7 +32,7 @@ public final class QuotaCheck {
   /// @param propose runs at once, or later on the caller's loop
   public <W extends Request & Request.Op> void admit(
       W write, Caller caller, Reply<Encoded> reply, Consumer<Reply<Encoded>> propose) {
-    Reservation reservation = quotas.reservationOf(write);
+    Reservation reservation = quotas.reservationOf(write, Purpose.isCareful(write));
     if (reservation == null) {
       propose.accept(reply);
       return;
@@ -47,7 +48,7 @@ public final class QuotaCheck {
 
   private <W extends Request & Request.Op> void decide(
       W write, Caller caller, Reply<Encoded> reply, Consumer<Reply<Encoded>> propose) {
-    Reservation reservation = quotas.reservationOf(write);
+    Reservation reservation = quotas.reservationOf(write, Purpose.isCareful(write));
     // A caller without the permission learns nothing about the quota, and takes none of its room.
     EtcdError forbidden = admission.refusal(write, caller);
     if (forbidden != null) {

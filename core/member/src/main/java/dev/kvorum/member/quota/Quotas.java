@@ -72,8 +72,8 @@ public final class Quotas {
   }
 
   /// Null if no quota can refuse `write`.
-  @Nullable Reservation reservationOf(Request.Op write) {
-    return Reservation.of(table, write);
+  @Nullable Reservation reservationOf(Request.Op write, boolean mayUseReserve) {
+    return Reservation.of(table, write, mayUseReserve);
   }
 
   /// Only after [#set].

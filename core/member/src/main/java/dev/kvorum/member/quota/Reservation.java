@@ -2,6 +2,7 @@ package dev.kvorum.member.quota;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
+import dev.kvorum.member.reserve.Purpose;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.request.Request;
 import dev.kvorum.state.request.Request.Op;
@@ -19,37 +20,42 @@ import org.jspecify.annotations.Nullable;
 /// Only the apply knows which branches of a transaction run. So the growth is that of the largest path, and the room of
 /// all puts is reserved.
 ///
-/// The deletion of a single key makes room for the puts on its path, if no other write in flight names that key.
-/// Otherwise many transactions could count on one deletion, or a put could bring the key back.
+/// The deletion of a single key, or a shorter value, makes room for the puts on its path, if no other write in flight
+/// names that key. Otherwise many transactions could count on one deletion, or a put could bring the key back.
 final class Reservation {
   private final AccountTable table;
   private final List<Op> ops;
+  private final boolean mayUseReserve;
 
   /// The puts of all branches. The order makes the choice between two full quotas the same each time.
   private final Map<Account, List<Request.Put>> puts = new LinkedHashMap<>();
 
-  private final Set<Place> putPlaces = new HashSet<>();
+  private final Map<Place, Integer> putCounts = new HashMap<>();
   private final Set<Place> spent = new HashSet<>();
   private final List<Runnable> releases = new ArrayList<>();
   private int size;
+
+  /// A key whose room is given away has less room for other writes, so shorter values count only if that is needed.
+  private boolean countsShorterValues;
 
   private record Place(Account account, Bytes key) {}
 
   /// The quota that has no room.
   record Refusal(Account account, EtcdException error) {}
 
-  private Reservation(AccountTable table, Op write) {
+  private Reservation(AccountTable table, Op write, boolean mayUseReserve) {
     this.table = table;
     this.ops = List.of(write);
+    this.mayUseReserve = mayUseReserve;
     collect(write);
   }
 
   /// Null if no put of `write` is under a quota that refuses.
-  static @Nullable Reservation of(AccountTable table, Op write) {
+  static @Nullable Reservation of(AccountTable table, Op write, boolean mayUseReserve) {
     if (table.all().isEmpty() || write instanceof Request.Put put && table.of(put.key()).isEmpty()) {
       return null;
     }
-    Reservation reservation = new Reservation(table, write);
+    Reservation reservation = new Reservation(table, write, mayUseReserve);
     return reservation.puts.isEmpty() ? null : reservation;
   }
 
@@ -67,7 +73,7 @@ final class Reservation {
       for (Account account : table.of(put.key())) {
         if (!account.quota().isWarnOnly()) {
           puts.computeIfAbsent(account, first -> new ArrayList<>()).add(put);
-          putPlaces.add(new Place(account, put.key()));
+          putCounts.merge(new Place(account, put.key()), 1, Integer::sum);
         }
       }
     }
@@ -82,16 +88,38 @@ final class Reservation {
   ///
   /// @return null if the room is reserved
   @Nullable Refusal take(KvView view) {
+    Refusal refusal = tryTake(view);
+    if (refusal == null || putCounts.size() == 1) {
+      return refusal;
+    }
+    countsShorterValues = true;
+    spent.clear();
+    return tryTake(view);
+  }
+
+  private @Nullable Refusal tryTake(KvView view) {
     Map<Account, Usage> growth = growthOf(ops, view, spent);
     for (Account account : puts.keySet()) {
-      EtcdException error = account.refusal(growth.getOrDefault(account, Usage.NONE));
+      EtcdException error = account.refusal(growth.getOrDefault(account, Usage.NONE), () -> purposeIn(account, view));
       if (error != null) {
         return new Refusal(account, error);
       }
     }
+    puts.keySet().forEach(account -> account.admit(growth.getOrDefault(account, Usage.NONE)));
     puts.forEach((account, all) -> all.forEach(put -> hold(account, put, view)));
     spent.forEach(place -> spend(place.account(), place.key(), view));
     return null;
+  }
+
+  /// The lowest purpose of the puts that add something to `account`.
+  private Purpose purposeIn(Account account, KvView view) {
+    if (!mayUseReserve) {
+      return Purpose.GROWTH;
+    }
+    return puts.getOrDefault(account, List.of()).stream()
+        .filter(put -> !account.pendingOf(put.key(), view).growthOf(put).equals(Usage.NONE))
+        .map(put -> Purpose.of(put, view.sizeOf(put.key(), 0) > 0))
+        .reduce(Purpose.COMPACTION, Purpose::lower);
   }
 
   private void hold(Account account, Request.Put put, KvView view) {
@@ -112,12 +140,12 @@ final class Reservation {
     releases.clear();
   }
 
-  /// @param deleted the keys that this path may have deleted already; it gains those of `branch`
+  /// @param deleted the keys that this path may have deleted or shortened already; it gains those of `branch`
   private Map<Account, Usage> growthOf(List<Op> branch, KvView view, Set<Place> deleted) {
     Map<Account, Usage> growth = new HashMap<>();
     for (Op op : branch) {
       switch (op) {
-        case Request.Put put -> addPut(put, view, growth);
+        case Request.Put put -> addPut(put, view, deleted, growth);
         case Request.DeleteRange delete -> addDeletion(delete, view, deleted, growth);
         case Request.Txn txn -> {
           Set<Place> inFailure = new HashSet<>(deleted);
@@ -131,10 +159,14 @@ final class Reservation {
     return growth;
   }
 
-  private void addPut(Request.Put put, KvView view, Map<Account, Usage> growth) {
+  private void addPut(Request.Put put, KvView view, Set<Place> deleted, Map<Account, Usage> growth) {
     for (Account account : table.of(put.key())) {
       if (puts.containsKey(account)) {
-        growth.merge(account, account.pendingOf(put.key(), view).growthOf(put), Usage::plus);
+        Place place = new Place(account, put.key());
+        PendingKey writes = account.pendingOf(put.key(), view);
+        long freed = countsShorterValues && writes.isIdle() ? writes.bytesFreedBy(put) : 0;
+        boolean makesRoom = freed > 0 && putCounts.getOrDefault(place, 0) == 1 && deleted.add(place);
+        growth.merge(account, makesRoom ? new Usage(0, -freed) : writes.growthOf(put), Usage::plus);
       }
     }
   }
@@ -145,7 +177,7 @@ final class Reservation {
     }
     for (Account account : table.of(delete.key())) {
       Place place = new Place(account, delete.key());
-      if (puts.containsKey(account) && !putPlaces.contains(place)) {
+      if (puts.containsKey(account) && !putCounts.containsKey(place)) {
         PendingKey writes = account.pendingOf(delete.key(), view);
         if (writes.isIdle() && deleted.add(place)) {
           growth.merge(account, Usage.NONE.minus(writes.freedByDeletion()), Usage::plus);

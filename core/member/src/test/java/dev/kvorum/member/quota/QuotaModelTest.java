@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Random writes are accepted, and then applied or dropped in a random order. The member has no quotas itself, and only
-/// applies the writes that a separate [Quotas] accepts.
+/// applies the writes that a separate [Quotas] accepts. They may not use the reserve, so that each limit is exact.
 class QuotaModelTest {
   private static final List<String> KEYS = List.of("a1", "a2", "a3", "ab1", "ab2", "ab3", "b1", "b2", "c");
   private static final PrefixQuota[] QUOTAS = {
@@ -123,6 +123,15 @@ class QuotaModelTest {
   }
 
   @Test
+  void theRoomOfAValueThatATransactionShortensIsGivenOnce() {
+    apply(put("ab1", 60));
+    assertThat(offer(txn(put("ab1", 10), put("ab2", 51)))).isFalse();
+    assertThat(offer(txn(put("ab1", 10), put("ab2", 50)))).isTrue();
+    assertThat(offer(txn(put("ab1", 10), put("ab3", 50)))).isFalse();
+    assertThat(offer(put("ab1", 60))).isFalse();
+  }
+
+  @Test
   void aLongerValueAlsoCountsForThePutsInFlightThatWouldRepeatIt() {
     apply(put("b1", 10));
     for (int i = 0; i < 4; i++) {
@@ -146,7 +155,7 @@ class QuotaModelTest {
   }
 
   private boolean offer(Op write) {
-    Reservation reservation = quotas.reservationOf(write);
+    Reservation reservation = quotas.reservationOf(write, false);
     CompletableFuture<Boolean> isReserved = new CompletableFuture<>();
     if (reservation != null) {
       quotas.loop().tryReserve(reservation, Reply.of(isReserved::complete, isReserved::completeExceptionally));

@@ -57,6 +57,15 @@ final class Writes {
     return new Request.Txn(List.of(isAbsent), List.of(then), List.of(otherwise));
   }
 
+  /// With a condition that holds.
+  static Request.Txn guarded(Op write) {
+    return ifAbsent("absent", write, Request.Range.of(bytes("absent"), Bytes.EMPTY));
+  }
+
+  static Request.Put leased(Request.Put put, long lease) {
+    return new Request.Put(put.key(), put.value(), lease, false, false, false);
+  }
+
   static CompletableFuture<byte[]> send(LiveMember live, Op write) {
     KvService kv = live.member.kv();
     return LiveMember.call(
