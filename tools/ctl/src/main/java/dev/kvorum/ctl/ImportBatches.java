@@ -28,9 +28,11 @@ final class ImportBatches {
     this.transaction = transaction;
   }
 
-  static void run(ImportEntries entries, long bytesMax, Transaction transaction) throws ToolException, IOException {
+  static void run(List<ImportEntries> parts, long bytesMax, Transaction transaction) throws ToolException, IOException {
     ImportBatches batches = new ImportBatches(bytesMax, transaction);
-    entries.forEach(batches::add);
+    for (ImportEntries part : parts) {
+      part.forEach(batches::add);
+    }
     while (!batches.batch.isEmpty()) {
       batches.send();
     }

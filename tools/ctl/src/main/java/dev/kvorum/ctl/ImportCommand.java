@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /// `import`: reads the whole file, compares it with the server, and only then writes the differences.
 final class ImportCommand {
@@ -24,24 +25,25 @@ final class ImportCommand {
     Path directory = UndoCommands.temporaryDirectory(call.terminal());
     try (Session session = TransferCommands.open(call);
         Etcd etcd = TransferCommands.client(call, session);
-        ImportEntries writes = new ImportEntries(directory)) {
+        ImportEntries shrinking = new ImportEntries(directory);
+        ImportEntries growing = new ImportEntries(directory)) {
       if (session.display().format() != Display.Format.SIMPLE) {
         throw session.display().unsupported();
       }
       boolean isDryRun = call.truth("dry-run");
       int bytesMax = session.settings().sendBytesMax();
-      ImportPlanner planner = new ImportPlanner(etcd.keys(), writes, isDryRun ? call.out() : null);
+      ImportPlanner planner = new ImportPlanner(etcd.keys(), shrinking, growing, isDryRun ? call.out() : null);
       ImportWriter writer = new ImportWriter(etcd.keys());
       try (ImportEntries entries = new ImportEntries(directory)) {
         read(call, bytesMax, entries);
-        ImportBatches.run(entries, bytesMax, planner::compare);
+        ImportBatches.run(List.of(entries), bytesMax, planner::compare);
         writer.requireFit(planner.largest());
       } catch (ToolException | IOException | RequestException e) {
         call.err().line("Nothing was written.");
         throw e;
       }
       if (!isDryRun) {
-        write(call, writes, bytesMax, writer);
+        write(call, planner, bytesMax, writer);
       }
       call.out().line((isDryRun ? "Dry run: " : "Imported: ") + planner.summary());
     } catch (RequestException e) {
@@ -68,13 +70,13 @@ final class ImportCommand {
     }
   }
 
-  private static void write(Invocation call, ImportEntries writes, int bytesMax, ImportWriter writer)
+  private static void write(Invocation call, ImportPlanner planner, int bytesMax, ImportWriter writer)
       throws ToolException, IOException {
-    String total = " of " + UndoDisplay.keyCount(writes.size());
+    String total = " of " + UndoDisplay.keyCount(planner.writeCount());
     call.err().flush();
     try (Interruption _ = Interruption.reachesThisThread();
         Progress _ = Progress.show(call.terminal(), () -> "written " + writer.written() + total)) {
-      ImportBatches.run(writes, bytesMax, writer::write);
+      ImportBatches.run(planner.writes(), bytesMax, writer::write);
     } catch (ToolException | IOException | RequestException e) {
       String more = writer.unconfirmed() == 0 ? "" : ", and possibly " + writer.unconfirmed() + " more";
       call.err().line("Stopped after writing " + writer.written() + total + more + ". The command can be repeated.");

@@ -18,18 +18,30 @@ import org.jspecify.annotations.Nullable;
 /// Compares the entries of an import with the server's keys, and collects those that must be written.
 final class ImportPlanner {
   private final Keys keys;
-  private final ImportEntries writes;
+  private final ImportEntries shrinking;
+  private final ImportEntries growing;
   private final @Nullable Output preview;
   private long added;
   private long unchanged;
   private long leased;
   private @Nullable Entry largest;
 
+  /// @param shrinking gets the values that are not longer than the stored ones, and `growing` the other writes
   /// @param preview where to show each change; null for nowhere
-  ImportPlanner(Keys keys, ImportEntries writes, @Nullable Output preview) {
+  ImportPlanner(Keys keys, ImportEntries shrinking, ImportEntries growing, @Nullable Output preview) {
     this.keys = keys;
-    this.writes = writes;
+    this.shrinking = shrinking;
+    this.growing = growing;
     this.preview = preview;
+  }
+
+  /// In the order in which to write them. If the result fits a quota, each step towards it does.
+  List<ImportEntries> writes() {
+    return List.of(shrinking, growing);
+  }
+
+  long writeCount() {
+    return shrinking.size() + growing.size();
   }
 
   /// The largest write, or null if there is none.
@@ -39,7 +51,7 @@ final class ImportPlanner {
 
   String summary() {
     String leases = leased == 0 ? "" : " (" + leased + " with a lease, which stays)";
-    return added + " added, " + (writes.size() - added) + " changed, " + unchanged + " unchanged" + leases;
+    return added + " added, " + (writeCount() - added) + " changed, " + unchanged + " unchanged" + leases;
   }
 
   /// Reads single keys, because the range between them can be large, or closed to the user.
@@ -61,7 +73,8 @@ final class ImportPlanner {
       throw entry.error("has a lease and another value; remove it from the file, or delete it from the server");
     }
     added += stored == null ? 1 : 0;
-    writes.add(entry);
+    boolean grows = stored == null || entry.value().size() > stored.value().size();
+    (grows ? growing : shrinking).add(entry);
     if (largest == null || entry.requestBytes() > largest.requestBytes()) {
       largest = entry;
     }

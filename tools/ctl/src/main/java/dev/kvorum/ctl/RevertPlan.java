@@ -8,6 +8,8 @@ import java.util.function.Consumer;
 
 /// The writes that `revert` has shown. They are stored, because the server may compact their source while the user
 /// reads the plan.
+///
+/// The writes that add nothing come first. So if the result fits a quota, each step towards it does.
 final class RevertPlan implements AutoCloseable {
   private final Spool spool;
   private long size;
@@ -23,18 +25,28 @@ final class RevertPlan implements AutoCloseable {
     return size;
   }
 
-  void add(Write write) throws IOException {
-    spool.add(write.key()).add(write.modRevision()).add(write.isDeletion() ? 1 : 0);
+  /// @param grows whether it creates the key or makes its value longer
+  void add(Write write, boolean grows) throws IOException {
+    spool.add(grows ? 1 : 0).add(write.key()).add(write.modRevision()).add(write.isDeletion() ? 1 : 0);
     spool.add(write.value()).add(write.lease());
     size++;
   }
 
   /// Call it after the last [#add].
   void forEach(Consumer<Write> visitor) throws IOException {
+    forEach(false, visitor);
+    forEach(true, visitor);
+  }
+
+  private void forEach(boolean growing, Consumer<Write> visitor) throws IOException {
     DataInputStream in = spool.read();
     for (long i = 0; i < size; i++) {
-      visitor.accept(
-          new Write(Spool.readBytes(in), in.readLong(), in.readLong() == 1, Spool.readBytes(in), in.readLong()));
+      boolean grows = in.readLong() == 1;
+      Write write =
+          new Write(Spool.readBytes(in), in.readLong(), in.readLong() == 1, Spool.readBytes(in), in.readLong());
+      if (grows == growing) {
+        visitor.accept(write);
+      }
     }
   }
 

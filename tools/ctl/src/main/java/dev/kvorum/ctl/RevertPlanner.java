@@ -129,9 +129,10 @@ final class RevertPlanner {
     }
     if (wanted == null) {
       deletions++;
-      plan.add(new RevertPlan.Write(key, modRevision, true, Bytes.EMPTY, 0));
+      plan.add(new RevertPlan.Write(key, modRevision, true, Bytes.EMPTY, 0), false);
     } else {
-      plan.add(new RevertPlan.Write(key, modRevision, false, wanted.value(), wanted.lease()));
+      boolean grows = current == null || wanted.value().size() > current.value().size();
+      plan.add(new RevertPlan.Write(key, modRevision, false, wanted.value(), wanted.lease()), grows);
     }
   }
 
