@@ -78,6 +78,7 @@ record Options(
     }
     return text
         + """
+          twin          other people's clients meet the same faults on etcd and here; see bin/trial twin --help
 
           --members N         members of the cluster, where that is free
           --times N           how often the harm is done, or the number of restored revisions, seeds or minutes

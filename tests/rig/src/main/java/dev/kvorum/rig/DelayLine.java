@@ -8,26 +8,24 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/// Writes bytes to a stream after a fixed delay. Many writes are in flight at once, as on a long cable.
+/// Writes bytes to a stream in order, each after its delay. Many writes are in flight at once, as on a long cable.
 final class DelayLine implements AutoCloseable {
   /// The limit of bytes in flight, like TCP's window. It allows 200 MB/s at a round trip of 40 ms.
   private static final int WINDOW_BYTES = 4 << 20;
 
   private final OutputStream out;
-  private final long delayNanos;
   private final Semaphore window = new Semaphore(WINDOW_BYTES);
   private final ExecutorService writer =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("relay").factory());
   private volatile @Nullable IOException failure;
 
-  DelayLine(OutputStream out, long delayNanos) {
+  DelayLine(OutputStream out) {
     this.out = out;
-    this.delayNanos = delayNanos;
   }
 
   /// @throws IOException if this write or an earlier write has failed
-  void write(byte[] buffer, int count) throws IOException {
-    if (delayNanos == 0) {
+  void write(byte[] buffer, int count, long delayNanos) throws IOException {
+    if (delayNanos == 0 && window.availablePermits() == WINDOW_BYTES) {
       out.write(buffer, 0, count);
       return;
     }

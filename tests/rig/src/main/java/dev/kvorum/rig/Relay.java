@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// port, or hides the server's crashes. TCP's own handshake is not delayed.
 ///
 /// A member also receives Raft messages on connections that it has opened to the other members. Each Raft request names
-/// the caller's relay in the header `X-PeerURLs`. [#throttle] and [#cut] therefore cover these connections too, if all
-/// members have relays and the peers use no TLS. A forwarded lease renewal has no such header, so a follower that is
-/// cut off still reaches the leader with renewals until it notices that it has no leader.
+/// the caller's relay in the header `X-PeerURLs`. [#throttle], [#delay] and [#cut] therefore cover these connections
+/// too, if all members have relays and the peers use no TLS. Other calls, such as a forwarded lease renewal, have no
+/// such header. They are covered only after [#coverConnectionsOf].
 public final class Relay implements AutoCloseable {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private static final int BACKLOG = 1_024;
@@ -37,7 +37,6 @@ public final class Relay implements AutoCloseable {
   private static final Map<Integer, Relay> BY_PORT = new ConcurrentHashMap<>();
 
   private final int serverPort;
-  private final long delayNanos;
   private final UnaryOperator<OutputStream> filter;
   private final ServerSocket listener;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
@@ -45,6 +44,8 @@ public final class Relay implements AutoCloseable {
   private final AtomicInteger crashes = new AtomicInteger();
   /// When the throttled link has carried all bytes that it was given.
   private final AtomicLong idleAtNanos = new AtomicLong(System.nanoTime());
+  private volatile long delayNanos;
+  private volatile @Nullable ChildProcess member;
   private volatile boolean crashing;
   private volatile long bytesPerSecond;
   private volatile CompletableFuture<Boolean> connected = CompletableFuture.completedFuture(true);
@@ -72,6 +73,16 @@ public final class Relay implements AutoCloseable {
     return listener.getLocalPort();
   }
 
+  /// Also covers the connections without the header that the process `member` opens to other relays. Needs Linux.
+  public void coverConnectionsOf(ChildProcess member) {
+    this.member = member;
+  }
+
+  /// Sets the round trip to the server. Between two members, the longer round trip of their relays applies.
+  public void delay(Duration rtt) {
+    delayNanos = rtt.toNanos() / 2;
+  }
+
   /// Limits what the server receives on all connections together. 0 removes the limit.
   public void throttle(long bytesPerSecond) {
     this.bytesPerSecond = bytesPerSecond;
@@ -86,6 +97,11 @@ public final class Relay implements AutoCloseable {
 
   public void reconnect() {
     connected.complete(true);
+  }
+
+  /// Closes the connections from and to the server, so that the data which a cut holds back is lost.
+  public void dropConnections() {
+    sockets.forEach(Relay::close);
   }
 
   /// Runs `crash`, which returns when the server's process has ended. A connection that exists during the crash, or is
@@ -155,6 +171,11 @@ public final class Relay implements AutoCloseable {
       } finally {
         sockets.remove(caller);
         sockets.remove(server);
+        Relay other = origin;
+        if (other != null) {
+          other.sockets.remove(caller);
+          other.sockets.remove(server);
+        }
       }
     }
 
@@ -171,11 +192,10 @@ public final class Relay implements AutoCloseable {
 
     private void forward(InputStream from, OutputStream to, boolean isToServer) throws IOException {
       byte[] buffer = new byte[BUFFER_BYTES];
-      try (DelayLine line = new DelayLine(to, delayNanos)) {
+      try (DelayLine line = new DelayLine(to)) {
         int count = from.read(buffer);
         if (isToServer && count > 0) {
-          Matcher header = CALLER.matcher(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
-          origin = header.find() ? BY_PORT.get(Integer.parseInt(header.group(1))) : null;
+          findOrigin(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
         }
         for (; count >= 0; count = from.read(buffer)) {
           Relay other = origin;
@@ -187,9 +207,33 @@ public final class Relay implements AutoCloseable {
           if (receiver != null) {
             receiver.pace(count);
           }
-          line.write(buffer, count);
+          line.write(buffer, count, other == null ? delayNanos : Math.max(delayNanos, other.delayNanos));
         }
       }
+    }
+
+    private void findOrigin(String request) {
+      Matcher header = CALLER.matcher(request);
+      Relay found = header.find() ? BY_PORT.get(Integer.parseInt(header.group(1))) : relayOfCallingProcess();
+      if (found != null) {
+        found.sockets.add(caller);
+        found.sockets.add(server);
+        origin = found;
+      }
+    }
+
+    private @Nullable Relay relayOfCallingProcess() {
+      if (member == null) {
+        return null;
+      }
+      TcpSocket socket = TcpSocket.find(caller.getPort(), port());
+      for (Relay relay : BY_PORT.values()) {
+        ChildProcess candidate = relay.member;
+        if (socket != null && candidate != null && socket.belongsTo(candidate)) {
+          return relay;
+        }
+      }
+      return null;
     }
 
     private boolean hasCrashed() {
@@ -209,7 +253,7 @@ public final class Relay implements AutoCloseable {
   public void close() {
     BY_PORT.remove(port(), this);
     close(listener);
-    sockets.forEach(Relay::close);
+    dropConnections();
     reconnect();
   }
 }

@@ -9,13 +9,18 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Times are only checked from below, so a slow machine cannot fail these tests.
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -83,6 +88,46 @@ class RelayTest {
     byte[] bytes = new byte[10_000];
     assertThat(transfer(incoming.caller, incoming.server, bytes)).isGreaterThanOrEqualTo(Duration.ofMillis(99));
     assertThat(transfer(outgoing.server, outgoing.caller, bytes)).isGreaterThanOrEqualTo(Duration.ofMillis(99));
+  }
+
+  @Test
+  void aDelayCoversTheConnectionsThatTheMemberHasOpenedAndEndsInOrder() throws IOException {
+    Relay member = connect(Duration.ZERO).relay;
+    Ends outgoing = connectFrom(member);
+    member.delay(Duration.ofMillis(100));
+    assertThat(transfer(outgoing.caller, outgoing.server, new byte[1])).isGreaterThanOrEqualTo(Duration.ofMillis(50));
+    outgoing.caller.getOutputStream().write(1);
+    member.delay(Duration.ZERO);
+    outgoing.caller.getOutputStream().write(2);
+    assertThat(outgoing.server.getInputStream().readNBytes(2)).containsExactly(1, 2);
+  }
+
+  @Test
+  void droppedConnectionsIncludeThoseThatTheMemberHasOpened() throws IOException {
+    Relay member = connect(Duration.ZERO).relay;
+    Ends outgoing = connectFrom(member);
+    member.dropConnections();
+    assertThat(outgoing.server.getInputStream().read()).isEqualTo(-1);
+  }
+
+  @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc")
+  void aConnectionWithoutTheHeaderIsRecognizedByItsProcess(@TempDir Path directory) throws IOException {
+    Relay own = connect(Duration.ZERO).relay;
+    try (ServerSocket listener = new ServerSocket(0, 1, LOOPBACK);
+        Relay other = new Relay(listener.getLocalPort(), Duration.ZERO);
+        ChildProcess member = new ChildProcess("member", directory.resolve("log"))) {
+      own.coverConnectionsOf(member);
+      other.coverConnectionsOf(new ChildProcess("other", directory.resolve("log")));
+      String script = "read; exec 3<>/dev/tcp/127.0.0.1/" + other.port() + "; printf x >&3; read";
+      member.launch(List.of("bash", "-c", script), Map.of());
+      member.process().outputWriter(US_ASCII).append('\n').flush();
+      try (Socket server = listener.accept()) {
+        assertThat(server.getInputStream().read()).isEqualTo('x');
+        own.dropConnections();
+        assertThat(server.getInputStream().read()).isEqualTo(-1);
+      }
+    }
   }
 
   @Test

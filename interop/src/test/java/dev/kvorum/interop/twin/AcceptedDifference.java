@@ -1,0 +1,28 @@
+package dev.kvorum.interop.twin;
+
+import dev.kvorum.interop.twin.Activity.Kind;
+import dev.kvorum.interop.twin.Finding.Harm;
+import java.util.Arrays;
+import java.util.Optional;
+
+/// Findings that are intended. `docs/operating/differences.md` has a row with the name and the reason of each.
+enum AcceptedDifference {
+  SLOWER_START("A JVM starts more slowly, and a member warms up while its cluster can do without it.") {
+    @Override
+    boolean covers(Scenario scenario, Finding finding) {
+      return finding.activity().kind() == Kind.PROCESS && finding.harm() == Harm.LATER_RECOVERY;
+    }
+  };
+
+  final String reason;
+
+  AcceptedDifference(String reason) {
+    this.reason = reason;
+  }
+
+  abstract boolean covers(Scenario scenario, Finding finding);
+
+  static Optional<AcceptedDifference> of(Scenario scenario, Finding finding) {
+    return Arrays.stream(values()).filter(row -> row.covers(scenario, finding)).findFirst();
+  }
+}

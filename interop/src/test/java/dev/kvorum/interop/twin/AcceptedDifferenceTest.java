@@ -1,0 +1,43 @@
+package dev.kvorum.interop.twin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.interop.twin.Activity.Kind;
+import dev.kvorum.interop.twin.Finding.Harm;
+import dev.kvorum.testing.Repository;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class AcceptedDifferenceTest {
+  @Test
+  void theManualHasTheSameRows() throws IOException {
+    List<String> rows =
+        Files.readAllLines(Repository.root().resolve("docs/operating/differences.md")).stream()
+            .dropWhile(line -> !line.equals("## Under faults"))
+            .skip(1)
+            .takeWhile(line -> !line.startsWith("#"))
+            .filter(line -> line.startsWith("| `"))
+            .map(line -> line.replaceFirst("\\| `(.*?)` \\|.*\\| (.*) \\|", "$1: $2"))
+            .toList();
+    assertThat(Arrays.stream(AcceptedDifference.values()).map(row -> Scenario.word(row) + ": " + row.reason))
+        .isEqualTo(rows);
+  }
+
+  @Test
+  void noRowAcceptsALostWatchOrFewerServedPuts() {
+    for (int number = 0; number < 4 * Scenario.PAIRS; number++) {
+      Scenario scenario = Scenario.draw(1, number);
+      for (Library library : Library.values()) {
+        for (int member = Activity.ALL_MEMBERS; member < FaultyCluster.MEMBERS; member++) {
+          Finding lost = new Finding(new Activity(library, member, Kind.WATCH), Harm.LOST, "", false);
+          Finding fewer = new Finding(new Activity(library, member, Kind.PUT), Harm.FEWER_SERVED, "", false);
+          assertThat(AcceptedDifference.of(scenario, lost)).isEmpty();
+          assertThat(AcceptedDifference.of(scenario, fewer)).isEmpty();
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,32 @@
+package dev.kvorum.interop.twin;
+
+import org.jspecify.annotations.Nullable;
+
+/// One thing that is observed on both twins.
+///
+/// @param library null for a member's process
+/// @param member the member's number, or [#ALL_MEMBERS] for an application that has all endpoints
+record Activity(@Nullable Library library, int member, Kind kind) {
+  static final int ALL_MEMBERS = -1;
+
+  enum Kind {
+    PUT,
+    GET,
+    WATCH,
+    LEASE,
+    HELD_LOCK,
+    AWAITED_LOCK,
+    PROCESS
+  }
+
+  /// Such as `jetcd@m1` or `go@all`.
+  String owner() {
+    String endpoint = member == ALL_MEMBERS ? "all" : "m" + member;
+    return library == null ? endpoint : Scenario.word(library) + "@" + endpoint;
+  }
+
+  @Override
+  public String toString() {
+    return owner() + " " + Scenario.word(kind);
+  }
+}

@@ -1,0 +1,164 @@
+package dev.kvorum.interop.twin;
+
+import com.google.protobuf.ByteString;
+import dev.kvorum.api.etcdserverpb.KVGrpc;
+import dev.kvorum.api.etcdserverpb.PutRequest;
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Cluster;
+import dev.kvorum.rig.Conditions;
+import dev.kvorum.rig.Host;
+import dev.kvorum.rig.Node;
+import dev.kvorum.rig.Program;
+import dev.kvorum.rig.SlowDisk;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/// The three members of one twin, and the fault of a scenario.
+final class FaultyCluster implements AutoCloseable {
+  static final int MEMBERS = 3;
+
+  /// The only flags that differ from the defaults. With these, a hundred puts make a snapshot necessary.
+  private static final List<String> SHORT_LOG = List.of("--snapshot-count=50", "--snapshot-catchup-entries=50");
+
+  private static final String SNAPSHOT_BEGINS = "sending database snapshot";
+  private static final Duration FOREVER = Duration.ofDays(1);
+
+  private final Scenario scenario;
+  private final Cluster cluster;
+  private final List<SlowDisk> disks = new ArrayList<>();
+  private final CompletableFuture<Duration> downtime = new CompletableFuture<>();
+  private volatile Duration restart = Duration.ZERO;
+
+  FaultyCluster(Scenario scenario, Path directory) {
+    this.scenario = scenario;
+    for (int i = 0; i < MEMBERS && scenario.fault().hitsDisk(); i++) {
+      disks.add(new SlowDisk(directory.resolve("m" + i)));
+    }
+    cluster =
+        new Cluster(
+            directory,
+            Conditions.NONE.withMemory(scenario.memoryMebibytes()),
+            scenario.fault() == Fault.SNAPSHOT ? SHORT_LOG : List.of(),
+            number -> disks.isEmpty() ? Host.LOOPBACK : disks.get(number).host());
+  }
+
+  void start(Program program) {
+    cluster.found(
+        Collections.nCopies(MEMBERS, program),
+        scenario.fault().hitsLinks() ? node -> node.peerRelay().coverConnectionsOf(node) : _ -> {});
+  }
+
+  void electFirstMember() {
+    if (cluster.leader() != node(0)) {
+      cluster.lead(node(0));
+    }
+  }
+
+  Node node(int number) {
+    return cluster.nodes().get(number);
+  }
+
+  /// How long the members were down, from their exit until they served.
+  CompletableFuture<Duration> downtime() {
+    return downtime;
+  }
+
+  /// Returns when the fault is over.
+  ///
+  /// @param leastDowntime keeps etcd down for as long as its twin. A slower start is then one finding, and does not
+  ///     hide other findings among its consequences
+  void inflict(CompletableFuture<Duration> leastDowntime) {
+    Duration amount = scenario.fault().amount(scenario.severity());
+    switch (scenario.fault()) {
+      case SLOW_WAL -> delaySyncs(amount, Duration.ZERO, Fault.SLOW_PERIOD);
+      case SLOW_DATABASE -> delaySyncs(Duration.ZERO, amount, Fault.SLOW_PERIOD);
+      case HUNG_WAL -> delaySyncs(FOREVER, Duration.ZERO, amount);
+      case HUNG_DATABASE -> delaySyncs(Duration.ZERO, FOREVER, amount);
+      case DISTANCE -> delayLinks(amount);
+      case PAUSE -> hit(Node::pause, amount, Node::resume);
+      case STOP -> restart(ProcessHandle::destroy, amount, leastDowntime);
+      case KILL -> restart(ProcessHandle::destroyForcibly, amount, leastDowntime);
+      case CUT -> cut(amount);
+      case SNAPSHOT -> {
+        beginSnapshot(node(2));
+        cut(amount);
+        node(2).peerRelay().throttle(0);
+      }
+    }
+  }
+
+  private List<Node> targets() {
+    return scenario.members().stream().map(this::node).toList();
+  }
+
+  private void hit(Consumer<Node> begin, Duration duration, Consumer<Node> end) {
+    targets().forEach(begin);
+    Await.pause(duration.toNanos());
+    targets().forEach(end);
+  }
+
+  private void delaySyncs(Duration wal, Duration database, Duration duration) {
+    scenario.members().forEach(member -> disks.get(member).delay(wal, database));
+    Await.pause(duration.toNanos());
+    disks.forEach(disk -> disk.delay(Duration.ZERO, Duration.ZERO));
+  }
+
+  private void delayLinks(Duration rtt) {
+    hit(node -> node.peerRelay().delay(rtt), Fault.SLOW_PERIOD, node -> node.peerRelay().delay(Duration.ZERO));
+  }
+
+  private void cut(Duration duration) {
+    hit(node -> node.peerRelay().cut(), duration, node -> node.peerRelay().reconnect());
+  }
+
+  private void restart(Consumer<ProcessHandle> signal, Duration pause, CompletableFuture<Duration> leastDowntime) {
+    targets().forEach(node -> signal.accept(node.process().toHandle()));
+    Await.until("the members exit", Await.LONG, () -> targets().stream().allMatch(Node::hasEnded));
+    long exitNanos = System.nanoTime();
+    Await.pause(pause.toNanos());
+    Await.pause(exitNanos + leastDowntime.join().toNanos() - System.nanoTime());
+    long startNanos = System.nanoTime();
+    targets().forEach(Node::start);
+    targets().forEach(node -> node.awaitOutput(Node.READY));
+    restart = Duration.ofNanos(System.nanoTime() - startNanos);
+    downtime.complete(Duration.ofNanos(System.nanoTime() - exitNanos));
+  }
+
+  /// Lets the receiver miss 2 MB of puts, and returns when the leader sends a snapshot over a link of 1 MB/s.
+  private void beginSnapshot(Node receiver) {
+    long snapshots = node(0).logged(SNAPSHOT_BEGINS);
+    receiver.peerRelay().cut();
+    PutRequest.Builder put = PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[16_000]));
+    for (int i = 0; i < 128; i++) {
+      KVGrpc.newFutureStub(node(0).channel()).put(put.setKey(ByteString.copyFromUtf8("filler/" + i)).build());
+      Await.pause(Duration.ofMillis(15).toNanos());
+    }
+    Await.pause(Duration.ofMillis(500).toNanos());
+    receiver.peerRelay().throttle(1_000_000);
+    receiver.peerRelay().dropConnections();
+    receiver.peerRelay().reconnect();
+    Await.until("m0 sends a snapshot", Await.LONG, () -> node(0).logged(SNAPSHOT_BEGINS) > snapshots);
+  }
+
+  Map<Activity, Observation> observations() {
+    Map<Activity, Observation> observations = new LinkedHashMap<>();
+    for (int i = 0; i < MEMBERS; i++) {
+      String loss = node(i).hasEnded() ? "exit status " + node(i).process().exitValue() : null;
+      Duration outage = scenario.members().contains(i) ? restart : Duration.ZERO;
+      observations.put(new Activity(null, i, Activity.Kind.PROCESS), new Observation(loss, 0, 0, outage, Map.of()));
+    }
+    return observations;
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}

@@ -1,0 +1,27 @@
+package dev.kvorum.interop.twin;
+
+/// One way in which an activity has fared worse than on etcd.
+///
+/// @param isAboutMemory whether the activity was refused for memory, and not on etcd
+record Finding(Activity activity, Harm harm, String detail, boolean isAboutMemory) {
+  enum Harm {
+    LOST,
+    ERROR,
+    FEWER_SERVED,
+    LATER_RECOVERY
+  }
+
+  boolean repeats(Finding other) {
+    return activity.equals(other.activity) && harm == other.harm;
+  }
+
+  /// Such as `watch lost`.
+  String sort() {
+    return Scenario.word(activity.kind()) + " " + Scenario.word(harm);
+  }
+
+  @Override
+  public String toString() {
+    return activity.owner() + " " + sort() + ": " + detail;
+  }
+}

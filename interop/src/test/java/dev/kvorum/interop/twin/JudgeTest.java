@@ -1,0 +1,109 @@
+package dev.kvorum.interop.twin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.interop.twin.Activity.Kind;
+import dev.kvorum.interop.twin.Finding.Harm;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class JudgeTest {
+  private static final Activity ACTIVITY = new Activity(Library.ETCD3GW, 1, Kind.WATCH);
+  private static final Observation WELL = served(40);
+  private static final Observation LOST = new Observation("deaf", 40, 0, Duration.ofMinutes(1), Map.of("A", "A"));
+
+  private static Observation served(int count) {
+    return new Observation(null, 40, count, Duration.ZERO, Map.of());
+  }
+
+  private static Observation outage(int millis) {
+    return new Observation(null, 40, 40, Duration.ofMillis(millis), Map.of());
+  }
+
+  /// One command with these replies.
+  private static Recorder recorded(String... replies) {
+    Recorder recorder = new Recorder(_ -> {});
+    Driver.Replies command = recorder.expect();
+    for (String reply : replies) {
+      command.accept(reply.split(" ")[0], reply.split(" ", 2)[1]);
+    }
+    return recorder;
+  }
+
+  private static Observation error(String text) {
+    return recorded("error " + text).observe(null);
+  }
+
+  private static List<Finding> findings(Observation etcd, Observation here) {
+    return Judge.compare(Map.of(ACTIVITY, etcd), Map.of(ACTIVITY, here));
+  }
+
+  private static List<Harm> harms(Observation etcd, Observation here) {
+    return findings(etcd, here).stream().map(Finding::harm).toList();
+  }
+
+  @Test
+  void whatIsEqualOrBetterIsNoFinding() {
+    for (Observation etcd : List.of(WELL, LOST, served(3), outage(9_000), error("Unavailable no leader"))) {
+      assertThat(harms(etcd, etcd)).isEmpty();
+      assertThat(harms(etcd, WELL)).isEmpty();
+    }
+    assertThat(harms(LOST, error("Unavailable no leader"))).isEmpty();
+  }
+
+  @Test
+  void aLossOnlyHereIsOneFinding() {
+    assertThat(findings(WELL, LOST)).map(Finding::toString).containsExactly("etcd3gw@m1 watch lost: deaf");
+  }
+
+  @Test
+  void errorsAreComparedByTheirClass() {
+    assertThat(harms(WELL, error("EmptyResponse"))).containsExactly(Harm.ERROR);
+    assertThat(harms(error("Unavailable reset"), error("Internal reset"))).containsExactly(Harm.ERROR);
+    assertThat(harms(error("Unavailable reset"), error("Unavailable refused"))).isEmpty();
+  }
+
+  @Test
+  void fewerRequestsCountBeyondAFifthOfAll() {
+    assertThat(harms(served(30), served(22))).isEmpty();
+    assertThat(harms(served(30), served(21))).containsExactly(Harm.FEWER_SERVED);
+  }
+
+  @Test
+  void threeRequestsOfAShortRunAreNoise() {
+    assertThat(harms(WELL, new Observation(null, 4, 1, Duration.ZERO, Map.of()))).isEmpty();
+    assertThat(harms(WELL, new Observation(null, 4, 0, Duration.ZERO, Map.of()))).containsExactly(Harm.FEWER_SERVED);
+  }
+
+  @Test
+  void aLongerOutageCountsBeyondThreeSeconds() {
+    assertThat(harms(outage(2_000), outage(5_000))).isEmpty();
+    assertThat(harms(outage(2_000), outage(5_001))).containsExactly(Harm.LATER_RECOVERY);
+  }
+
+  @Test
+  void aRefusalForMemoryIsToldApart() {
+    assertThat(findings(WELL, error("ResourceExhausted etcdserver: too many requests")))
+        .singleElement()
+        .matches(Finding::isAboutMemory);
+    assertThat(findings(WELL, LOST)).noneMatch(Finding::isAboutMemory);
+  }
+
+  @Test
+  void aFindingRepeatsOnlyWithTheSameHarmToTheSameActivity() {
+    List<Finding> slow = findings(WELL, served(3));
+    Activity other = new Activity(Library.ETCD3GW, 2, Kind.WATCH);
+    assertThat(Judge.repeated(slow, findings(WELL, served(9)))).isEqualTo(slow);
+    assertThat(Judge.repeated(slow, findings(WELL, LOST))).isEmpty();
+    assertThat(Judge.repeated(slow, Judge.compare(Map.of(other, WELL), Map.of(other, served(3))))).isEmpty();
+  }
+
+  @Test
+  void missingAndRepeatedEventsAreNoticed() {
+    assertThat(recorded("event 2", "event 4").missingEvents(Set.of(2L, 3L, 4L))).isOne();
+    assertThat(recorded("event 2", "event 2").observe(null).errors()).containsOnlyKeys("RepeatedEvent");
+  }
+}

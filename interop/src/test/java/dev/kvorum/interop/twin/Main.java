@@ -1,0 +1,96 @@
+package dev.kvorum.interop.twin;
+
+import dev.kvorum.rig.Commands;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+
+/// What `bin/trial twin` starts. The first arguments are the repository and the directory of `interop/build-etcd`.
+final class Main {
+  private final List<Integer> found = new ArrayList<>();
+  private final List<Integer> aboutMemory = new ArrayList<>();
+  private final List<Integer> unfinished = new ArrayList<>();
+
+  private Main() {}
+
+  public static void main(String[] arguments) throws IOException {
+    List<String> words = List.of(arguments).subList(2, arguments.length);
+    if (words.contains("--help")) {
+      System.out.print(Options.USAGE);
+      return;
+    }
+    Options options;
+    try {
+      options = Options.parse(Path.of(arguments[0]), Path.of(arguments[1]), words);
+    } catch (IllegalArgumentException e) {
+      System.err.print(e.getMessage() + "\n\n" + Options.USAGE);
+      System.exit(2);
+      return;
+    }
+    System.exit(new Main().run(options) ? 0 : 1);
+  }
+
+  private boolean run(Options options) throws IOException {
+    System.out.println("seed " + options.scenarios().getFirst().seed());
+    Files.createDirectories(options.directory());
+    for (Scenario scenario : options.scenarios()) {
+      System.out.println(scenario);
+      Path directory = Files.createTempDirectory(options.directory(), "twin-" + scenario.number() + "-");
+      if (passes(options.trial(), scenario, directory)) {
+        Commands.run("rm", "-r", directory.toString());
+      } else {
+        System.out.printf("  again: bin/trial twin --seed %d --scenario %d%n", scenario.seed(), scenario.number());
+        System.out.println("  logs and data: " + directory);
+      }
+    }
+    System.out.printf(
+        "%d scenarios; with findings: %s; with refusals for memory: %s; not played to the end: %s%n",
+        options.scenarios().size(), found, aboutMemory, unfinished);
+    return found.isEmpty() && unfinished.isEmpty();
+  }
+
+  private boolean passes(TwinTrial trial, Scenario scenario, Path directory) throws IOException {
+    long startNanos = System.nanoTime();
+    TwinTrial.Result result;
+    try {
+      result = trial.run(scenario, directory);
+    } catch (CompletionException e) {
+      System.out.println("  NOT PLAYED TO THE END: " + e.getCause());
+      unfinished.add(scenario.number());
+      return false;
+    }
+    print(result.accepted(), one -> "accepted as " + Scenario.word(AcceptedDifference.of(scenario, one).orElseThrow()));
+    print(result.unrepeated(), _ -> "not repeated");
+    print(result.findings(), finding -> finding.isAboutMemory() ? "MEMORY" : "FOUND");
+    if (result.findings().stream().anyMatch(Finding::isAboutMemory)) {
+      aboutMemory.add(scenario.number());
+    }
+    if (!result.findings().stream().allMatch(Finding::isAboutMemory)) {
+      found.add(scenario.number());
+    }
+    long seconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
+    System.out.printf("  findings: %d, plays: %d, seconds: %d%n", result.findings().size(), result.plays(), seconds);
+    return result.findings().isEmpty();
+  }
+
+  /// Findings of one sort share a line, which has the detail of the first.
+  private static void print(List<Finding> findings, Function<Finding, String> label) {
+    Map<String, List<Finding>> sorts = new LinkedHashMap<>();
+    for (Finding finding : findings) {
+      String sort = label.apply(finding) + ": " + finding.sort();
+      sorts.computeIfAbsent(sort, _ -> new ArrayList<>()).add(finding);
+    }
+    sorts.forEach(
+        (sort, same) -> {
+          List<String> owners = same.stream().map(finding -> finding.activity().owner()).toList();
+          System.out.printf("  %s: %s (%s)%n", sort, String.join(" ", owners), same.getFirst().detail());
+        });
+  }
+}

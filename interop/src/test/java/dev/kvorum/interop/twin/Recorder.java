@@ -1,0 +1,89 @@
+package dev.kvorum.interop.twin;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Sums up the replies to the commands of one [Activity]. Any thread may call it.
+final class Recorder {
+  private final Consumer<String> log;
+  private final Map<String, String> errors = new HashMap<>();
+  private final Set<Long> revisions = new HashSet<>();
+  private int sent;
+  private int served;
+  private int failed;
+  private long lastSuccessNanos = System.nanoTime();
+  private long outageNanos;
+  private boolean isTiming;
+  private @Nullable String end;
+
+  Recorder(Consumer<String> log) {
+    this.log = log;
+  }
+
+  /// Counts a command, and takes its replies.
+  synchronized Driver.Replies expect() {
+    int number = sent++;
+    return (outcome, text) -> record(number, outcome, text);
+  }
+
+  private synchronized void record(int number, String outcome, String text) {
+    log.accept("#" + number + " " + outcome + " " + text);
+    switch (outcome) {
+      case "ok" -> {
+        served++;
+        endOutage();
+      }
+      case "event" -> {
+        if (!revisions.add(Long.parseLong(text))) {
+          errors.putIfAbsent("RepeatedEvent", "RepeatedEvent of revision " + text);
+        }
+        endOutage();
+      }
+      case "error" -> errors.putIfAbsent(text.split(" ")[0], text);
+      case "ended" -> {
+        failed++;
+        end = end == null ? text : end;
+        errors.putIfAbsent(text.split(" ")[0], text);
+      }
+      default -> throw new IllegalArgumentException(outcome);
+    }
+  }
+
+  private void endOutage() {
+    long now = System.nanoTime();
+    outageNanos = isTiming ? Math.max(outageNanos, now - lastSuccessNanos) : outageNanos;
+    lastSuccessNanos = now;
+  }
+
+  /// Outages count only while this is on.
+  synchronized void timeOutages(boolean isOn) {
+    endOutage();
+    isTiming = isOn;
+  }
+
+  synchronized int served() {
+    return served;
+  }
+
+  synchronized boolean hasAllAnswers() {
+    return served + failed >= sent;
+  }
+
+  /// The text of the first reply `ended`, or null.
+  synchronized @Nullable String end() {
+    return end;
+  }
+
+  synchronized long missingEvents(Set<Long> written) {
+    return written.stream().filter(revision -> !revisions.contains(revision)).count();
+  }
+
+  synchronized Observation observe(@Nullable String loss) {
+    return new Observation(loss, sent, served, Duration.ofNanos(outageNanos), Map.copyOf(errors));
+  }
+}

@@ -1,0 +1,220 @@
+package dev.kvorum.interop.twin;
+
+import com.google.protobuf.ByteString;
+import dev.kvorum.api.etcdserverpb.KVGrpc;
+import dev.kvorum.api.etcdserverpb.LeaseGrpc;
+import dev.kvorum.api.etcdserverpb.LeaseLeasesRequest;
+import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
+import dev.kvorum.api.etcdserverpb.PutRequest;
+import dev.kvorum.api.etcdserverpb.RangeRequest;
+import dev.kvorum.api.mvccpb.KeyValue;
+import dev.kvorum.interop.twin.Activity.Kind;
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Program;
+import dev.kvorum.rig.RigException;
+import io.grpc.Channel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// One cluster with its applications: for each library one at each member, and one with all endpoints.
+final class Twin implements AutoCloseable {
+  private static final Duration CALM = Duration.ofSeconds(1);
+  private static final Duration LEAST_RECOVERY = Duration.ofSeconds(3);
+  private static final Duration LONGEST_RECOVERY = Duration.ofSeconds(20);
+
+  private final Scenario scenario;
+  private final Path directory;
+  private final FaultyCluster cluster;
+  private final PrintStream log;
+  private final List<Driver> drivers = new ArrayList<>();
+  private final List<Application> applications = new ArrayList<>();
+  private int ticks;
+
+  /// @param directory for the members' data and logs, and for `replies.log` with all that the applications see
+  Twin(Scenario scenario, Path directory) throws IOException {
+    this.scenario = scenario;
+    this.directory = Files.createDirectories(directory);
+    cluster = new FaultyCluster(scenario, directory);
+    log = new PrintStream(directory.resolve("replies.log").toFile(), StandardCharsets.UTF_8);
+  }
+
+  private void log(String line) {
+    log.println(Instant.now() + " " + line);
+  }
+
+  void start(Program program, Path root, Path tools) {
+    cluster.start(program);
+    for (Library library : Library.values()) {
+      Driver driver = library.start(root, tools, directory);
+      drivers.add(driver);
+      List<String> urls = new ArrayList<>();
+      for (int member = 0; member < FaultyCluster.MEMBERS; member++) {
+        urls.add(cluster.node(member).clientUrl());
+        applications.add(new Application(library, member, urls.getLast(), driver, this::log));
+      }
+      if (library.takesSeveralEndpoints()) {
+        applications.add(new Application(library, Activity.ALL_MEMBERS, String.join(",", urls), driver, this::log));
+      }
+    }
+    onAll(Application::get);
+    onAll(Application::open);
+  }
+
+  /// Is a step of its own, because the start of the processes can take more time than a short lease has.
+  void prepare() {
+    cluster.electFirstMember();
+    onAll(Application::keepLease);
+    List<KeyValue> keys = keys();
+    applications.forEach(application -> application.awaitLock(keys));
+    Await.until(
+        "the waiters have their leases", Await.LONG, () -> leases() >= Application.LEASES * applications.size());
+    onAll(application -> application.put(1)); // the waiters queue up meanwhile
+  }
+
+  private void onAll(Consumer<Application> step) {
+    applications.forEach(step);
+    Await.until("the applications start", Await.LONG, () -> applications.stream().allMatch(Application::isReady));
+  }
+
+  CompletableFuture<Duration> downtime() {
+    return cluster.downtime();
+  }
+
+  /// Runs the load through the fault, and a steady load until all applications are served again. Then writes a last
+  /// event for each watch, and releases the locks.
+  ///
+  /// @param leastDowntime see [FaultyCluster#inflict]
+  void play(CompletableFuture<Duration> leastDowntime) {
+    try {
+      run(scenario.load(), after(CALM));
+      log("the fault begins");
+      applications.forEach(application -> application.timeOutages(true));
+      CompletableFuture<?> fault =
+          CompletableFuture.runAsync(() -> cluster.inflict(leastDowntime), Thread.ofPlatform().daemon()::start);
+      run(scenario.load(), fault::isDone);
+      fault.join();
+    } finally {
+      downtime().complete(Duration.ZERO); // the other twin must not wait after a failure
+    }
+    log("the fault is over");
+    recover();
+    finish();
+  }
+
+  private void recover() {
+    List<BooleanSupplier> recoveries = new ArrayList<>(List.of(after(LEAST_RECOVERY)));
+    for (Application application : applications) {
+      for (Kind kind : List.of(Kind.PUT, Kind.GET)) {
+        int served = application.served(kind);
+        recoveries.add(() -> application.served(kind) > served);
+      }
+    }
+    BooleanSupplier isLate = after(LONGEST_RECOVERY);
+    run(Load.STEADY, () -> isLate.getAsBoolean() || recoveries.stream().allMatch(BooleanSupplier::getAsBoolean));
+    applications.forEach(application -> application.timeOutages(false));
+  }
+
+  /// A condition that becomes true after `duration`.
+  static BooleanSupplier after(Duration duration) {
+    long endNanos = System.nanoTime() + duration.toNanos();
+    return () -> System.nanoTime() - endNanos >= 0;
+  }
+
+  private void run(Load load, BooleanSupplier isOver) {
+    for (long dueNanos = System.nanoTime(); !isOver.getAsBoolean(); ticks++) {
+      for (int i = 0; i < applications.size(); i++) {
+        load.send(applications.get(i), ticks + i);
+      }
+      dueNanos += Load.TICK.toNanos();
+      Await.pause(dueNanos - System.nanoTime());
+    }
+  }
+
+  private void finish() {
+    log("the load is over");
+    for (Library library : Library.values()) {
+      ByteString key = ByteString.copyFromUtf8(Application.watchedPrefix(library) + "last");
+      ask(channel -> kv(channel).put(PutRequest.newBuilder().setKey(key).build()));
+    }
+    List<KeyValue> keys = keys();
+    for (Application application : applications) {
+      LeaseRevokeRequest release = LeaseRevokeRequest.newBuilder().setID(application.finish(keys)).build();
+      ask(channel -> revoke(channel, release));
+    }
+  }
+
+  private static boolean revoke(Channel channel, LeaseRevokeRequest request) {
+    try {
+      return lease(channel).leaseRevoke(request).hasHeader();
+    } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() != Status.Code.NOT_FOUND) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private List<KeyValue> keys() {
+    ByteString zero = ByteString.copyFrom(new byte[1]);
+    RangeRequest all = RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).build();
+    return ask(channel -> kv(channel).range(all)).getKvsList();
+  }
+
+  private int leases() {
+    LeaseLeasesRequest all = LeaseLeasesRequest.getDefaultInstance();
+    return ask(channel -> lease(channel).leaseLeases(all)).getLeasesCount();
+  }
+
+  private static LeaseGrpc.LeaseBlockingStub lease(Channel channel) {
+    return LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(5, TimeUnit.SECONDS);
+  }
+
+  private static KVGrpc.KVBlockingStub kv(Channel channel) {
+    return KVGrpc.newBlockingStub(channel).withDeadlineAfter(5, TimeUnit.SECONDS);
+  }
+
+  /// Asks the members in turn until one answers.
+  private <T> T ask(Function<Channel, T> request) {
+    BooleanSupplier isLate = after(Await.LONG);
+    for (int attempt = 0; ; attempt++) {
+      try {
+        return request.apply(cluster.node(attempt % FaultyCluster.MEMBERS).channel());
+      } catch (StatusRuntimeException e) {
+        if (isLate.getAsBoolean()) {
+          throw new RigException("the cluster in " + directory + " does not serve: " + e.getMessage());
+        }
+        Await.pause(Load.TICK.toNanos());
+      }
+    }
+  }
+
+  /// After [#play]. Late answers and events can still improve the result.
+  Map<Activity, Observation> observations() {
+    Map<Activity, Observation> observations = cluster.observations();
+    applications.forEach(application -> observations.putAll(application.observations()));
+    return observations;
+  }
+
+  @Override
+  public void close() {
+    log.close();
+    try (cluster) {
+      drivers.forEach(Driver::close);
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package dev.kvorum.interop.twin;
+
+import dev.kvorum.rig.Await;
+import dev.kvorum.rig.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/// Plays scenarios on etcd and on a server. Both run at the same time, so that a busy machine slows both alike.
+///
+/// @param root the repository
+/// @param tools what `interop/build-etcd` has built
+record TwinTrial(Path root, Path tools, Program etcd, Program server) {
+  /// A finding counts if each of this many plays has it.
+  static final int PLAYS = 3;
+
+  /// A busy machine can let a short lease expire before the fault. The play then starts again.
+  private static final int ATTEMPTS = 3;
+
+  /// How long the applications on etcd get for their last answers and events.
+  private static final Duration SETTLING = Duration.ofSeconds(2);
+
+  /// How much longer those on the server get for what has arrived on etcd.
+  private static final Duration EXTRA_WAIT = Duration.ofSeconds(6);
+
+  /// @param findings those that every play had, and that are not accepted
+  /// @param accepted those of the first play that an [AcceptedDifference] covers
+  /// @param unrepeated the other findings of the first play
+  record Result(int plays, List<Finding> findings, List<Finding> accepted, List<Finding> unrepeated) {}
+
+  /// Plays the scenario again as long as a finding repeats.
+  ///
+  /// @param directory gets a directory for each play
+  Result run(Scenario scenario, Path directory) throws IOException {
+    List<Finding> first = new ArrayList<>(play(scenario, directory.resolve("play1")));
+    List<Finding> accepted =
+        first.stream().filter(found -> AcceptedDifference.of(scenario, found).isPresent()).toList();
+    first.removeAll(accepted);
+    List<Finding> findings = List.copyOf(first);
+    int plays = 1;
+    while (!findings.isEmpty() && plays < PLAYS) {
+      findings = Judge.repeated(findings, play(scenario, directory.resolve("play" + ++plays)));
+    }
+    first.removeAll(findings);
+    return new Result(plays, findings, accepted, first);
+  }
+
+  private List<Finding> play(Scenario scenario, Path firstDirectory) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      Path directory = attempt == 1 ? firstDirectory : Path.of(firstDirectory + "-attempt" + attempt);
+      try (Twin reference = new Twin(scenario, directory.resolve("etcd"));
+          Twin subject = new Twin(scenario, directory.resolve("server"))) {
+        try {
+          together(() -> reference.start(etcd, root, tools), () -> subject.start(server, root, tools));
+          together(reference::prepare, subject::prepare);
+        } catch (CompletionException e) {
+          if (attempt == ATTEMPTS) {
+            throw e;
+          }
+          System.out.println("  starting again after: " + e.getCause());
+          continue;
+        }
+        together(
+            () -> reference.play(subject.downtime()),
+            () -> subject.play(CompletableFuture.completedFuture(Duration.ZERO)));
+        return compare(reference, subject, directory.resolve("comparison.txt"));
+      }
+    }
+  }
+
+  /// @param report gets the findings, and all observations of both twins
+  private static List<Finding> compare(Twin reference, Twin subject, Path report) throws IOException {
+    Await.pause(SETTLING.toNanos());
+    Map<Activity, Observation> expected = reference.observations();
+    BooleanSupplier isLate = Twin.after(EXTRA_WAIT);
+    while (true) {
+      Map<Activity, Observation> observed = subject.observations();
+      List<Finding> findings = Judge.compare(expected, observed);
+      if (isLate.getAsBoolean() || findings.stream().noneMatch(TwinTrial::mayPass)) {
+        Stream<String> pairs =
+            observed.keySet().stream()
+                .map(key -> "%s%n  etcd:   %s%n  server: %s".formatted(key, expected.get(key), observed.get(key)));
+        Files.write(report, Stream.concat(findings.stream().map(Finding::toString), pairs).toList());
+        return findings;
+      }
+      Await.pause(Load.TICK.toNanos());
+    }
+  }
+
+  /// Whether a late answer or event can end the finding.
+  private static boolean mayPass(Finding finding) {
+    return switch (finding.activity().kind()) {
+      case PUT, GET -> finding.harm() == Finding.Harm.FEWER_SERVED;
+      case WATCH, AWAITED_LOCK -> finding.harm() == Finding.Harm.LOST;
+      case LEASE, HELD_LOCK, PROCESS -> false;
+    };
+  }
+
+  /// Returns or throws when both have ended.
+  private static void together(Runnable first, Runnable second) {
+    CompletableFuture.allOf(
+            CompletableFuture.runAsync(first, Thread.ofPlatform().daemon()::start),
+            CompletableFuture.runAsync(second, Thread.ofPlatform().daemon()::start))
+        .join();
+  }
+}
