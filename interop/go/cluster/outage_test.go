@@ -15,9 +15,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/client/v3/concurrency"
 	"go.uber.org/zap"
-	"google.golang.org/grpc/codes"
 	health "google.golang.org/grpc/health/grpc_health_v1"
-	"google.golang.org/grpc/status"
 
 	"kvorum.dev/interop/harness"
 )
@@ -189,6 +187,36 @@ func TestWatchesLeaveAMemberThatCannotServe(t *testing.T) {
 	}
 }
 
+func TestWatchesFromNowLeaveAMemberThatLags(t *testing.T) {
+	members, setFailpoint := foundWithFailpoints(t, 1)
+	victim, writer := members[1], members[2].Client(t)
+	first := put(t, victim.Client(t), "other") + 1
+	var watches []clientv3.WatchChan
+	for metricOf(t, victim, "etcd_debugging_mvcc_watch_stream_total") < 3 {
+		watch := clientOfAll(t, members).Watch(t.Context(), "key", clientv3.WithCreatedNotify())
+		<-watch
+		watches = append(watches, watch)
+	}
+
+	setFailpoint("beforeApplyOneEntryNormal", `sleep("500ms")`)
+	var last int64
+	for range 200 { // the victim needs 100 s for them
+		last = put(t, writer, "key")
+	}
+
+	ctx, cancel := context.WithTimeout(t.Context(), 3*tenElectionTimeouts)
+	defer cancel()
+	for _, watch := range watches {
+		if err := follow(ctx, watch, first, last); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if n := metricOf(t, victim, `kvorum_streams_sent_away_total{cause="lagging"}`); n != 3 {
+		t.Errorf("%v streams were sent away", n)
+	}
+	setFailpoint("beforeApplyOneEntryNormal", "off")
+}
+
 func TestAClientWithOneEndpointKeepsItsWatchesAndLocksThroughAnOutage(t *testing.T) {
 	for _, name := range []string{"the WAL hangs", "the quorum is lost"} {
 		t.Run(name, func(t *testing.T) {
@@ -218,6 +246,13 @@ func TestAClientWithOneEndpointKeepsItsWatchesAndLocksThroughAnOutage(t *testing
 			if err != nil {
 				t.Fatal(err)
 			}
+			create := &pb.WatchRequest_CreateRequest{CreateRequest: &pb.WatchCreateRequest{Key: []byte("quiet")}}
+			if err := raw.Send(&pb.WatchRequest{RequestUnion: create}); err != nil {
+				t.Fatal(err)
+			}
+			if created, err := raw.Recv(); !created.GetCreated() {
+				t.Fatal(created, err)
+			}
 			// Neither the quiet watch nor that of the lock could resume from the last revision that it has heard of.
 			put(t, client, "other")
 			if _, err := client.Compact(ctx, put(t, client, "compacted")); err != nil {
@@ -236,16 +271,13 @@ func TestAClientWithOneEndpointKeepsItsWatchesAndLocksThroughAnOutage(t *testing
 			}
 
 			expectHealth(health.HealthCheckResponse_NOT_SERVING)
-			if _, err := raw.Recv(); status.Code(err) != codes.Unavailable || strings.Contains(err.Error(), "no leader") {
-				t.Errorf("a stream has ended with %v", err)
-			}
 			if got, err := client.Get(ctx, "other", clientv3.WithSerializable()); err != nil || got.Count != 1 {
 				t.Errorf("a serializable read: %v, %v", got, err)
 			}
 			if created := <-client.Watch(ctx, "new", clientv3.WithCreatedNotify()); !created.Created {
 				t.Errorf("a new watch: %v", created.Err())
 			}
-			awaitPage(t, own, "/metrics", "\netcd_debugging_mvcc_watcher_total 3\n")
+			awaitPage(t, own, "/metrics", "\netcd_debugging_mvcc_watcher_total 4\n")
 			if metricOf(t, own, `kvorum_member_not_serving{cause="no_leader"}`)+
 				metricOf(t, own, `kvorum_member_not_serving{cause="wal_stalled"}`) != 1 {
 				t.Error("the client has not come back during the outage")
@@ -254,8 +286,11 @@ func TestAClientWithOneEndpointKeepsItsWatchesAndLocksThroughAnOutage(t *testing
 			signalOthers(syscall.SIGCONT)
 			expectHealth(health.HealthCheckResponse_SERVING)
 			revision := putAcrossElections(t, writer, "quiet")
-			if err := follow(ctx, quiet, revision, revision); err != nil {
-				t.Error(err)
+			if got := <-quiet; len(got.Events) == 0 || got.Events[0].Kv.ModRevision > revision {
+				t.Errorf("the first response of the quiet watch: %v, %v", got, got.Err())
+			}
+			if got, err := raw.Recv(); len(got.GetEvents()) == 0 {
+				t.Errorf("the next response of a plain gRPC stream: %v, %v", got, err)
 			}
 			if err := holder.Unlock(ctx); err != nil {
 				t.Fatal(err)

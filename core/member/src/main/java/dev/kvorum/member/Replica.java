@@ -187,6 +187,7 @@ final class Replica {
     this.peers =
         new PeerMonitor(
             boot.clusterId(), links, raftLoop.loop(), world.clock(), config, () -> roster.reachable().others(memberId));
+    raftLoop.observePeers(peers::view);
     this.placement = new Placement(memberId, context, config, raftLoop, new PlacementFacts(this), peers, healingLog);
     peerMethods.answer(PeerMonitor.REPORT, (query, reply) -> placement.report(reply));
     this.watchHub =

@@ -187,26 +187,6 @@ class WatchStreamTest {
   }
 
   @Test
-  void beforeAResumeOnlyWatchersFromBeforeTheCompactionHearOfProgress() throws Exception {
-    TestWatch stream = new TestWatch(live);
-    stream.create(on("quiet").setWatchId(1));
-    stream.created();
-    stream.create(on("busy").setWatchId(2));
-    stream.created();
-    live.put("other", "1");
-    live.put("busy", "1");
-    long revision = stream.next().getHeader().getRevision();
-    live.compact(revision, true);
-
-    stream.session.prepareResume(() -> stream.session.cancel(2));
-
-    WatchResponse progress = stream.next();
-    assertThat(progress.getWatchId()).isEqualTo(1);
-    assertThat(progress.getHeader().getRevision()).isEqualTo(revision);
-    assertThat(stream.next().getCanceled()).isTrue();
-  }
-
-  @Test
   void aDeletionAtTheCompactedRevisionIsStillHeardOf() throws Exception {
     live.put("a", "1");
     live.delete("a");

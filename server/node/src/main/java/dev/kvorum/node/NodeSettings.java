@@ -8,6 +8,7 @@ import dev.kvorum.env.Disks;
 import dev.kvorum.env.store.StoreUrl;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.node.call.RpcDispatcher;
+import dev.kvorum.node.call.SendAway;
 import dev.kvorum.node.log.Rotation;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,7 +59,8 @@ public record NodeSettings(
 
   /// `member`, and etcd's defaults for the rest.
   public static NodeSettings of(MemberConfig member) {
-    RpcDispatcher.Limits calls = new RpcDispatcher.Limits(member.requests().bytesMax(), SLOW_CALL_NANOS, STALL_NANOS);
+    RpcDispatcher.Limits calls =
+        new RpcDispatcher.Limits(member.requests().bytesMax(), SLOW_CALL_NANOS, STALL_NANOS, SendAway.KNOWN);
     return new NodeSettings(member, Auth.DEFAULT, null, null, null, calls, false, true);
   }
 

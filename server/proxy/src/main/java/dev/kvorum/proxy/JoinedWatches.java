@@ -15,7 +15,8 @@ import java.util.Map;
 ///
 /// Only watches from the current revision are shared. A watch from a past revision gets its own upstream watch, and so
 /// does a client that reads too slowly. A client with a token also gets its own, because only the members can check its
-/// permissions and its expiry. When a member is lost, its watch streams end, and the clients reopen them.
+/// permissions and its expiry. When a member is lost, its watch streams end, and the clients reopen them. When
+/// a member sends its clients away, the proxy resumes the watches itself.
 ///
 /// Owned by one loop.
 final class JoinedWatches implements ServerCallHandler<byte[], byte[]> {
@@ -54,7 +55,7 @@ final class JoinedWatches implements ServerCallHandler<byte[], byte[]> {
     Subject subject = new Subject(metadata, keys);
     SharedWatch watch = shared.get(subject);
     if (watch == null) {
-      watch = new SharedWatch(this, keys, call(), rewriting, () -> shared.remove(subject));
+      watch = new SharedWatch(this, keys, rewriting, () -> shared.remove(subject));
       shared.put(subject, watch);
       watch.start(follower.stream().headers());
     }
@@ -63,12 +64,12 @@ final class JoinedWatches implements ServerCallHandler<byte[], byte[]> {
 
   /// Opens a watch for `follower` alone.
   void open(Follower follower, WatchCreateRequest keys) {
-    SharedWatch own = new SharedWatch(this, keys, call(), rewriting, () -> {});
+    SharedWatch own = new SharedWatch(this, keys, rewriting, () -> {});
     own.start(follower.stream().headers());
     own.add(follower);
   }
 
-  private ClientCall<byte[], byte[]> call() {
+  ClientCall<byte[], byte[]> call() {
     return members.call(ForwardedCalls.method(METHOD), CallOptions.DEFAULT);
   }
 

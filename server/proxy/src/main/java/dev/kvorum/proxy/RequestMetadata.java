@@ -1,6 +1,7 @@
 package dev.kvorum.proxy;
 
 import dev.kvorum.node.call.RequestHeaders;
+import dev.kvorum.node.call.SendAway;
 import dev.kvorum.server.http2.HeaderFields;
 import io.grpc.Metadata;
 import java.util.Base64;
@@ -10,7 +11,9 @@ import java.util.Set;
 final class RequestMetadata {
   /// These describe the client's connection. The connection to a member has its own.
   private static final Set<String> TRANSPORT_HEADERS =
-      Set.of("host", "te", "content-type", "content-length", "grpc-timeout", "grpc-encoding", "grpc-accept-encoding");
+      Set.of(
+          "host", "te", "content-type", "content-length", "grpc-timeout", "grpc-encoding", "grpc-accept-encoding",
+          SendAway.RESUMES_HEADER);
 
   private RequestMetadata() {}
 

@@ -6,6 +6,8 @@ import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchProgressRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
+import dev.kvorum.member.host.Outage;
+import dev.kvorum.node.call.SendAway;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -13,6 +15,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One upstream watch and the client watches that share it.
@@ -20,39 +24,52 @@ import org.jspecify.annotations.Nullable;
 /// Owned by the loop of [JoinedWatches].
 final class SharedWatch extends ClientCall.Listener<byte[]> {
   private static final long OF_THE_STREAM = -1;
+  private static final long RESUME_MILLIS = 100;
+  private static final Metadata.Key<String> RESUMES =
+      Metadata.Key.of(SendAway.RESUMES_HEADER, Metadata.ASCII_STRING_MARSHALLER);
 
   private final JoinedWatches watches;
   private final WatchCreateRequest keys;
-  private final ClientCall<byte[], byte[]> member;
   private final Rewriting rewriting;
   private final Runnable whenOver;
   private final List<Follower> followers = new ArrayList<>();
   private final Set<Follower> awaitingProgress = new LinkedHashSet<>();
   /// Has the revision up to which events were delivered; null before the watch is created.
   private @Nullable ResponseHeader header;
+  private ClientCall<byte[], byte[]> member;
+  private final Metadata headers = new Metadata();
+  /// The first revision that was not delivered; 0 until a watch without a start revision is created.
+  private long nextRevision;
   private int joined;
   private boolean waitsForReader;
   private boolean over;
 
-  SharedWatch(
-      JoinedWatches watches,
-      WatchCreateRequest keys,
-      ClientCall<byte[], byte[]> member,
-      Rewriting rewriting,
-      Runnable whenOver) {
+  SharedWatch(JoinedWatches watches, WatchCreateRequest keys, Rewriting rewriting, Runnable whenOver) {
     this.watches = watches;
     this.keys = keys;
-    this.member = member;
+    this.member = watches.call();
+    this.nextRevision = keys.getStartRevision();
     this.rewriting = rewriting;
     this.whenOver = whenOver;
   }
 
-  /// @param headers of the client that opens it
-  void start(Metadata headers) {
+  /// The proxy does not resume a watch with a token, which may have expired, or with fragments, of which some may have
+  /// been delivered.
+  ///
+  /// @param ofClient the headers of the client that opens the watch
+  void start(Metadata ofClient) {
+    headers.merge(ofClient);
+    if (ClientMetadata.of(ofClient).token() == null && !keys.getFragment()) {
+      headers.put(RESUMES, "true");
+    }
+    create();
+  }
+
+  private void create() {
     Metadata passedOn = new Metadata();
     passedOn.merge(headers);
     member.start(this, passedOn);
-    ask(WatchRequest.newBuilder().setCreateRequest(keys).build());
+    ask(WatchRequest.newBuilder().setCreateRequest(keys.toBuilder().setStartRevision(nextRevision)).build());
     member.request(1);
   }
 
@@ -123,8 +140,15 @@ final class SharedWatch extends ClientCall.Listener<byte[]> {
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("a member's answer that is none", e);
     }
+    if (response.getCreated() && header != null) {
+      resumed(response);
+      return;
+    }
     header = reached(response);
-    if (response.getWatchId() == OF_THE_STREAM && !response.getCreated()) {
+    if (!response.getCreated() || nextRevision == 0) {
+      nextRevision = Math.max(nextRevision, header.getRevision() + 1);
+    }
+    if (isOnlyForWaitingFollowers(response)) {
       awaitingProgress.forEach(follower -> follower.tell(response));
       awaitingProgress.clear();
     } else {
@@ -136,6 +160,21 @@ final class SharedWatch extends ClientCall.Listener<byte[]> {
     if (response.getCanceled()) {
       end();
       member.cancel("it has ended", null);
+    } else {
+      readOn();
+    }
+  }
+
+  /// The answer to a request for progress, or the progress that a member reports before it sends the proxy away.
+  private boolean isOnlyForWaitingFollowers(WatchResponse response) {
+    boolean isProgress = response.getEventsCount() == 0 && !response.getCreated() && !response.getCanceled();
+    return isProgress && (response.getWatchId() == OF_THE_STREAM || !keys.getProgressNotify());
+  }
+
+  private void resumed(WatchResponse confirmation) {
+    if (confirmation.getCanceled()) {
+      fail(Status.UNAVAILABLE.withDescription(confirmation.getCancelReason()));
+      member.cancel("it was refused", null);
     } else {
       readOn();
     }
@@ -178,15 +217,36 @@ final class SharedWatch extends ClientCall.Listener<byte[]> {
 
   @Override
   public void onClose(Status status, Metadata trailers) {
-    watches
-        .home()
-        .execute(
-            () -> {
-              if (!over) {
-                end();
-                Status told = status.isOk() ? Status.UNAVAILABLE.withDescription("the member has gone") : status;
-                List.copyOf(followers).forEach(follower -> follower.stream().fail(told));
-              }
-            });
+    watches.home().execute(() -> closed(status));
+  }
+
+  private void closed(Status status) {
+    if (over) {
+      return;
+    }
+    if (headers.containsKey(RESUMES) && isSentAway(status)) {
+      waitsForReader = false;
+      watches.home().schedule(this::resume, RESUME_MILLIS, TimeUnit.MILLISECONDS);
+    } else {
+      fail(status.isOk() ? Status.UNAVAILABLE.withDescription("the member has gone") : status);
+    }
+  }
+
+  /// A damaged member refuses watches for good, so the clients hear of it.
+  private static boolean isSentAway(Status status) {
+    return Stream.of(Outage.values())
+        .anyMatch(outage -> outage != Outage.DAMAGED && outage.refusal().text().equals(status.getDescription()));
+  }
+
+  private void resume() {
+    if (!over) {
+      member = watches.call();
+      create();
+    }
+  }
+
+  private void fail(Status why) {
+    end();
+    List.copyOf(followers).forEach(follower -> follower.stream().fail(why));
   }
 }

@@ -44,6 +44,7 @@ record UpstreamChannel(@Nullable Endpoint place, @Nullable SslContext tls, Manag
         (place == null ? toFile(file) : toPort(place))
             .eventLoopGroup(loops)
             .directExecutor()
+            .userAgent("kvorum-proxy") // members take the plain agent of grpc-java for jetcd
             .idleTimeout(FOREVER_DAYS, TimeUnit.DAYS)
             .disableRetry() // only the client knows whether a retry is safe
             .maxInboundMessageSize(config.traffic().answerBytesMax());

@@ -11,6 +11,7 @@ import dev.kvorum.member.quota.PrefixQuota;
 import dev.kvorum.node.NodeSettings;
 import dev.kvorum.node.QuotaSource;
 import dev.kvorum.node.call.RpcDispatcher;
+import dev.kvorum.node.call.SendAway;
 import dev.kvorum.node.log.Rotation;
 import dev.kvorum.server.config.FeatureGates.Gate;
 import dev.kvorum.server.config.GoPath;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.text.ParseException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +50,9 @@ public final class MemberSettings {
         audit.path().isEmpty() ? null : new NodeSettings.Audit(auditFile(audit), rotation(audit.rotation())),
         config.backup().url().isEmpty() ? null : backupOf(config.backup()),
         config.backend().quotaFile().isEmpty() ? null : quotasOf(config.backend().quotaFile()),
-        new RpcDispatcher.Limits(requestBytesMax(config), config.limits().warningUnaryRequestNanos(), stallNanos),
+        new RpcDispatcher.Limits(
+            requestBytesMax(config), config.limits().warningUnaryRequestNanos(), stallNanos,
+            SendAway.valueOf(config.limits().sendClientsAway().toUpperCase(Locale.ROOT))),
         config.monitoring().extensive(),
         true);
   }

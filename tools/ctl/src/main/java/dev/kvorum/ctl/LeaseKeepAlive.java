@@ -11,6 +11,7 @@ import dev.kvorum.client.rpc.CallOptions;
 import dev.kvorum.client.rpc.CallStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ final class LeaseKeepAlive {
   private static final long FIRST_SECONDS = 5;
   private static final String UNRENEWED =
       "no server has answered a renewal within the lease's TTL; the lease may still exist, but is no longer renewed";
+  private static final CallOptions NOT_RESUMED = new CallOptions(null, Map.of("kvorum-resumes", "false"));
 
   private final Session session;
   private final long id;
@@ -52,7 +54,7 @@ final class LeaseKeepAlive {
   }
 
   private void renewOnce() throws ToolException, WireFormatException, InterruptedException {
-    try (CallStream stream = session.stream("Lease/LeaseKeepAlive", CallOptions.NONE)) {
+    try (CallStream stream = session.stream("Lease/LeaseKeepAlive", NOT_RESUMED)) {
       if (!renew(stream, null)) {
         throw new ToolException(ExitStatus.BAD_CONNECTION, "etcdserver: requested lease not found");
       }

@@ -11,9 +11,11 @@ import dev.kvorum.client.Get;
 import dev.kvorum.client.KeyRange;
 import dev.kvorum.client.KeyValue;
 import dev.kvorum.client.rpc.CallException;
+import dev.kvorum.client.rpc.CallOptions;
 import dev.kvorum.client.rpc.CallStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /// Reads the past changes of a key range from the server, with a watch that ends at a given revision.
@@ -22,6 +24,8 @@ import java.util.function.Predicate;
 /// request is repeated until a response shows the end.
 final class ServerChanges {
   private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(50);
+  private static final CallOptions NOT_RESUMED =
+      new CallOptions(null, Map.of("hasleader", "true", "kvorum-resumes", "false"));
 
   private final Session session;
   private final Etcd etcd;
@@ -42,7 +46,7 @@ final class ServerChanges {
   void read(long from, long to) throws ToolException, IOException, InterruptedException {
     nextRevision = from;
     while (!isStopped && nextRevision <= to) {
-      try (CallStream stream = session.stream("Watch/Watch", Session.WITH_LEADER)) {
+      try (CallStream stream = session.stream("Watch/Watch", NOT_RESUMED)) {
         stream.send(createRequest());
         readUntilCanceled(stream, to);
       } catch (CallException e) {

@@ -14,12 +14,16 @@ import org.jspecify.annotations.Nullable;
 ///    leader for that long, but a Kvorum follower forgets it at once ([FastElection]), just when that leader's clients
 ///    reconnect.
 /// 2. After three, it ends the streams that require a leader, as etcd does.
-/// 3. After four, it has an [Outage]. So has a member that has work waiting and applies no entry for that long.
+/// 3. After four, it has an [Outage]. So has a member that has work waiting and applies no entry for that long,
+///    and one that stays far behind the others ([ApplyLag]).
 ///
-/// Clients are sent away only at the beginning of an outage. Afterwards a client with one endpoint can come back.
+/// Clients are sent away once in an outage, as soon as [OtherVoters] do better. Afterwards a client with one endpoint
+/// can come back. If outages follow each other, a pause that doubles lies between two such times.
 final class Availability {
   private static final int LEADER_LOST_ELECTIONS = 3;
   private static final int OUTAGE_ELECTIONS = 4;
+  private static final int PAUSE_ELECTIONS_MIN = 10;
+  private static final int PAUSE_ELECTIONS_MAX = 160;
 
   /// How long new streams are refused. A client with several endpoints reconnects to this member at once, and picks the
   /// members in turn for its next stream: Go's watch after 1 ms, Go's renewals and jetcd every 500 ms.
@@ -28,10 +32,16 @@ final class Availability {
   private final int electionTicks;
   private final long sendAwayTicks;
   private final Lifecycle lifecycle;
+  private final ApplyLag lag;
   private boolean hasHadLeader;
+  private long ticks;
   private long ticksWithoutLeader;
   private long ticksWithoutProgress;
-  private long outageTicks;
+  /// Whether clients have been sent away in this outage.
+  private boolean hasSentAway;
+  private long sentAwayTick;
+  /// From `sentAwayTick` until clients can be sent away again; 0 before the first time.
+  private long pauseTicks;
   private long applied;
   private volatile boolean expectsLeader;
   private volatile ServingStatus status = ServingStatus.SERVING;
@@ -41,15 +51,15 @@ final class Availability {
   /// @param applied the last entry that the apply loop has finished, even if its turn goes on
   /// @param isLogStalled whether an append to the WAL has been waiting for an election timeout
   /// @param isInstalling whether a snapshot from the leader is being loaded, which takes long and applies no entry
-  /// @param othersAreAQuorum whether the cluster has enough voters to work without this member
   record Observation(
       boolean hasLeader, long committed, long applied, boolean isLogStalled, boolean isInstalling,
-      boolean othersAreAQuorum) {}
+      OtherVoters others) {}
 
   Availability(int electionTicks, long tickNanos, Lifecycle lifecycle) {
     this.electionTicks = electionTicks;
     this.sendAwayTicks = Math.ceilDiv(SEND_AWAY_NANOS, tickNanos);
     this.lifecycle = lifecycle;
+    this.lag = new ApplyLag(electionTicks);
   }
 
   /// Whether there is a leader, or an election that should bring one soon. Any thread.
@@ -73,17 +83,48 @@ final class Availability {
   }
 
   void tick(Observation now) {
+    ticks++;
     countLeaderAbsence(now);
     countStall(now);
+    lag.tick(now.applied(), now.others().appliedIndex());
     Outage outage = hasHadLeader ? outage(now) : null; // a member has no clients before its first leader
-    outageTicks = outage == null ? 0 : outageTicks + 1;
-    boolean sendsAway =
-        outage != null && outageTicks <= sendAwayTicks
-            && (outageTicks == 1 ? now.othersAreAQuorum() : status.sendsClientsAway());
-    if (outage != status.outage() || sendsAway != status.sendsClientsAway()) {
-      status = new ServingStatus(outage, sendsAway);
+    if (outage == null || status.outage() == Outage.LAGGING && outage != Outage.LAGGING) {
+      hasSentAway = false; // a lag can last long, and clients come back meanwhile
+    }
+    boolean othersDoBetter = outage != null && othersDoBetter(outage, now);
+    boolean sendsAway = othersDoBetter && sendsAway();
+    ServingStatus next = new ServingStatus(outage, othersDoBetter, sendsAway);
+    if (!next.equals(status)) {
+      status = next;
       lifecycle.servingChanged();
     }
+  }
+
+  private static boolean othersDoBetter(Outage outage, Observation now) {
+    OtherVoters others = now.others();
+    if (others.appliedIndex() > now.applied()) {
+      return true;
+    }
+    return outage == Outage.NO_LEADER
+        ? others.mayHaveLeader()
+        : others.anyMakesNoReports() && now.committed() > now.applied();
+  }
+
+  /// Goes on with sending clients away, or begins if that is due.
+  private boolean sendsAway() {
+    long elapsedTicks = ticks - sentAwayTick;
+    if (status.sendsClientsAway()) {
+      return elapsedTicks < sendAwayTicks;
+    }
+    if (hasSentAway || elapsedTicks < pauseTicks) {
+      return false;
+    }
+    long pauseTicksMax = (long) PAUSE_ELECTIONS_MAX * electionTicks;
+    boolean isRepeated = pauseTicks > 0 && elapsedTicks < 2 * pauseTicksMax;
+    pauseTicks = isRepeated ? Math.min(2 * pauseTicks, pauseTicksMax) : (long) PAUSE_ELECTIONS_MIN * electionTicks;
+    sentAwayTick = ticks;
+    hasSentAway = true;
+    return true;
   }
 
   private void countLeaderAbsence(Observation now) {
@@ -112,7 +153,7 @@ final class Availability {
       return Outage.NO_LEADER;
     }
     if (ticksWithoutProgress < ticksMax) {
-      return null;
+      return lag.lags() ? Outage.LAGGING : null;
     }
     // When the WAL recovers, the apply loop needs a moment. That is no new cause.
     return now.isLogStalled() || status.outage() == Outage.WAL_STALLED ? Outage.WAL_STALLED : Outage.APPLY_STALLED;

@@ -18,6 +18,7 @@ import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.host.RaftTap;
 import dev.kvorum.member.host.ServingStatus;
 import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.peer.PeerView;
 import dev.kvorum.raft.ConfChange;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
@@ -108,6 +109,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private volatile boolean stopping;
 
   private volatile RaftStatus status;
+  private volatile Supplier<PeerView> peers = () -> PeerView.EMPTY;
 
   /// Sends the state as it is by then to a member that needs more than the log still has.
   @FunctionalInterface
@@ -225,6 +227,11 @@ public final class RaftLoop implements ApplyLoop.Source {
   /// What everyone may know of raft, as of the last Ready. Any thread.
   public RaftStatus status() {
     return status;
+  }
+
+  /// The monitor of peers runs on this loop, so it is created later. Any thread.
+  public void observePeers(Supplier<PeerView> view) {
+    peers = view;
   }
 
   /// See [Availability#expectsLeader]. Any thread.
@@ -494,10 +501,9 @@ public final class RaftLoop implements ApplyLoop.Source {
   }
 
   private Availability.Observation observe() {
-    int others = voters - (node.confState().voters().contains(node.id()) ? 1 : 0);
     return new Availability.Observation(
         node.lead() != 0, node.committed(), applyLoop.progress(), isLogStalled(), applyLoop.isInstalling(),
-        others > voters / 2);
+        OtherVoters.of(peers.get(), node.confState().voters(), node.id()));
   }
 
   /// Whether an append is not durable yet. On this loop.

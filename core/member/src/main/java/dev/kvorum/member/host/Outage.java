@@ -8,6 +8,7 @@ public enum Outage {
   NO_LEADER("no_leader", "this member cannot reach a leader"),
   WAL_STALLED("wal_stalled", "the WAL of this member is stalled"),
   APPLY_STALLED("apply_stalled", "this member does not apply committed entries"),
+  LAGGING("lagging", "this member is far behind the others"),
   DAMAGED("damaged", "the data of this member is damaged");
 
   private final String label;
@@ -29,9 +30,9 @@ public enum Outage {
     return EtcdException.of(GrpcCode.UNAVAILABLE, "etcdserver: " + text);
   }
 
-  /// A member forwards lease renewals without its WAL, and jetcd reports the end of their stream as an error of each
-  /// lease.
+  /// A member forwards lease renewals without its WAL and however far behind it is. jetcd reports the end of their
+  /// stream as an error of each lease.
   public boolean stopsRenewals() {
-    return this != WAL_STALLED;
+    return this != WAL_STALLED && this != LAGGING;
   }
 }

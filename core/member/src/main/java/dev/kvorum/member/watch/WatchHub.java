@@ -348,7 +348,7 @@ public final class WatchHub {
 
   private void delivered(Watcher watcher, int events) {
     watcher.heardFrom = true;
-    watcher.reportedRevision = watcher.cursor - 1;
+    watcher.eventRevision = watcher.cursor - 1;
     metrics.eventsSent(events);
     toFlush.add(watcher.session);
   }
@@ -482,6 +482,7 @@ public final class WatchHub {
     }
     long now = newestRevision();
     Watcher watcher = watcher(session, login, request, id, key, end, now);
+    watcher.createdRevision = now;
     session.watchers.put(id, watcher);
     if (watcher.progressNotify && session.nextProgress == null) {
       scheduleProgress(session);
@@ -578,28 +579,33 @@ public final class WatchHub {
           failpoints.reach(Failpoint.BEFORE_PROGRESS_IF_SYNC);
           if (!session.closed && allCurrent(session)) {
             session.send(responses.progress(-1, revision));
-            session.watchers.values().stream().filter(Objects::nonNull).forEach(one -> one.reportedRevision = revision);
+            session.watchers.values().stream().filter(Objects::nonNull).forEach(one -> one.progressRevision = revision);
           }
         });
   }
 
-  void prepareResume(WatchSession session, Runnable then) {
+  void prepareResume(WatchSession session, ResumingClient client, Runnable then) {
     loop.execute(
         () -> {
           try (KvView view = views.get()) {
+            ResumeCheck check = new ResumeCheck(client, view, revision);
             for (Watcher watcher : session.watchers.values()) {
-              if (watcher != null && watcher.isAt(revision) && watcher.reportedRevision < view.compactRevision()) {
+              if (watcher != null && check.needsProgress(watcher)) {
                 reportProgress(watcher);
               }
             }
+            if (session.closed || !check.allows(session)) {
+              return;
+            }
           }
+          session.isLeaving = true;
           then.run();
         });
   }
 
   private void reportProgress(Watcher watcher) {
     watcher.session.send(responses.progress(watcher.id, revision));
-    watcher.reportedRevision = revision;
+    watcher.progressRevision = revision;
     toFlush.add(watcher.session);
   }
 

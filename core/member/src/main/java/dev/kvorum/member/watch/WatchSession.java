@@ -59,6 +59,8 @@ public final class WatchSession {
   MemoryShares.@Nullable Share memoryShare;
   long nextId;
   boolean closed;
+  /// See [#prepareResume].
+  boolean isLeaving;
   /// Null until a watcher has asked for progress notifications.
   @Nullable Cancellable nextProgress;
 
@@ -120,12 +122,12 @@ public final class WatchSession {
     hub.progress(this);
   }
 
-  /// Queues a progress response for each watcher that could not resume without it, because the last revision that its
-  /// client has heard of is compacted. Other watchers get none: their applications may not expect an empty response.
+  /// Prepares the end of the stream, if `client` can resume all its watchers unnoticed. The session then queues no more
+  /// responses, and the transport must send the queued ones before it ends the stream. Otherwise the stream goes on.
   ///
-  /// @param then runs afterwards, on the watch loop
-  public void prepareResume(Runnable then) {
-    hub.prepareResume(this, then);
+  /// @param then runs on the watch loop, only if the stream is to end
+  public void prepareResume(ResumingClient client, Runnable then) {
+    hub.prepareResume(this, client, then);
   }
 
   /// Whether the transport may read another request. After false, check again after the outlet's signal or a [#poll].
@@ -171,7 +173,7 @@ public final class WatchSession {
   }
 
   void send(Encoded response, long watchId, long firstRevision) {
-    if (closed || dropsResponses.getAsBoolean()) {
+    if (closed || isLeaving || dropsResponses.getAsBoolean()) {
       return;
     }
     room.take(response.size());

@@ -28,8 +28,11 @@ final class Watcher {
   final long startRevision;
   /// The lowest revision not yet delivered.
   long cursor;
-  /// The client knows that it has all events up to this revision, and resumes from there.
-  long reportedRevision;
+  /// The revisions of the confirmation, the last event and the last progress notification; 0 for none. A
+  /// [ResumingClient] derives its position from them.
+  long createdRevision;
+  long eventRevision;
+  long progressRevision;
 
   /// The cursor at which the next response was found too large for a small pass of [CatchUp].
   long largeAtCursor = -1;
@@ -67,7 +70,6 @@ final class Watcher {
     this.progressNotify = progressNotify;
     this.startRevision = startRevision;
     this.cursor = cursor;
-    this.reportedRevision = cursor - 1;
   }
 
   /// Whether a progress notification for `revision` may be sent. As in etcd, not before its start revision.

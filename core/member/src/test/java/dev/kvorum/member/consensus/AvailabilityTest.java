@@ -21,7 +21,9 @@ class AvailabilityTest {
   private long applied;
   private boolean isLogStalled;
   private boolean isInstalling;
-  private boolean othersAreAQuorum = true;
+  private long othersApplied;
+  private boolean othersMayHaveLeader = true;
+  private boolean anyMakesNoReports;
 
   private final class Recorder implements Lifecycle {
     @Override
@@ -43,8 +45,9 @@ class AvailabilityTest {
       if (hasLeader) {
         availability.changed(FOLLOWING, FOLLOWING);
       }
+      OtherVoters others = new OtherVoters(othersApplied, othersMayHaveLeader, anyMakesNoReports);
       availability.tick(
-          new Availability.Observation(hasLeader, committed, applied, isLogStalled, isInstalling, othersAreAQuorum));
+          new Availability.Observation(hasLeader, committed, applied, isLogStalled, isInstalling, others));
     }
   }
 
@@ -80,6 +83,7 @@ class AvailabilityTest {
   void aStalledWalIsAnOutageUntilAnEntryIsApplied() {
     isLogStalled = true;
     committed = 5;
+    othersApplied = 5;
     pass(45);
     isLogStalled = false;
     pass(1);
@@ -92,6 +96,7 @@ class AvailabilityTest {
   @Test
   void aSecondCauseDoesNotSendClientsAwayAgain() {
     committed = 1;
+    othersApplied = 1;
     pass(100);
     hasLeader = false;
     pass(100);
@@ -101,10 +106,11 @@ class AvailabilityTest {
   }
 
   @Test
-  void aSlowMemberServesHoweverFarBehindItIs() {
+  void aSlowMemberServesIfTheOthersAreAsSlow() {
     isLogStalled = true;
     committed = 1_000_000;
     for (; applied < 20; applied++) {
+      othersApplied = applied + 1;
       pass(4 * ELECTION - 1);
     }
 
@@ -121,12 +127,81 @@ class AvailabilityTest {
   }
 
   @Test
-  void clientsStayIfNoOtherMemberCanServeWithoutThisOne() {
-    othersAreAQuorum = false;
+  void clientsStayUntilAnotherMemberIsAhead() {
     isLogStalled = true;
     pass(100);
+    assertThat(availability.status().othersDoBetter()).isFalse();
+    othersApplied = 1;
+    pass(30);
 
-    assertThat(events).containsExactly("40 wal_stalled");
+    assertThat(events).containsExactly("40 wal_stalled", "101 wal_stalled, away", "121 wal_stalled");
+  }
+
+  @Test
+  void clientsStayIfNoMemberHasALeader() {
+    pass(1);
+    hasLeader = false;
+    othersMayHaveLeader = false;
+    pass(100);
+
+    assertThat(events).containsExactly("31 leader lost", "41 no_leader");
+  }
+
+  @Test
+  void etcdIsAssumedToApplyWhatIsCommitted() {
+    anyMakesNoReports = true;
+    isLogStalled = true;
+    pass(50);
+    committed = 1;
+    pass(1);
+
+    assertThat(events).containsExactly("40 wal_stalled", "51 wal_stalled, away");
+  }
+
+  /// The others apply two entries in each tick. This member applies one until it is `lagTicks` behind.
+  private void passBehind(int count, int lagTicks) {
+    for (int i = 0; i < count; i++) {
+      othersApplied += 2;
+      committed = othersApplied;
+      applied = Math.max(applied + 1, othersApplied - 2L * lagTicks);
+      pass(1);
+    }
+  }
+
+  @Test
+  void aMemberThatStaysFarBehindSendsItsClientsAwayOnce() {
+    passBehind(100, 0);
+    passBehind(100, 3 * ELECTION);
+    passBehind(60, 5 * ELECTION);
+    passBehind(40, 0);
+    assertThat(events).isEmpty();
+
+    passBehind(330, 5 * ELECTION);
+    passBehind(100, 2 * ELECTION);
+    passBehind(1, 0);
+
+    assertThat(events).containsExactly("450 lagging, away", "470 lagging", "731 serving");
+  }
+
+  @Test
+  void outagesThatFollowEachOtherSendClientsAwayEverMoreRarely() {
+    for (int i = 0; i < 100; i++) {
+      hasLeader = true;
+      pass(1);
+      hasLeader = false;
+      pass(49);
+    }
+    hasLeader = true;
+    pass(5_000);
+    for (int i = 0; i < 3; i++) {
+      hasLeader = false;
+      pass(49);
+      hasLeader = true;
+      pass(1);
+    }
+
+    assertThat(events.stream().filter(event -> event.endsWith("away")).map(event -> event.split(" ")[0]))
+        .containsExactly("41", "141", "341", "741", "1541", "3141", "4741", "10040", "10140");
   }
 
   @Test

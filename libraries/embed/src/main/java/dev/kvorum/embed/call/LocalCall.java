@@ -155,9 +155,10 @@ final class LocalCall implements Call {
     return method;
   }
 
+  /// The caller is Kvorum's client, as over the network.
   @Override
   public @Nullable String metadata(String name) {
-    return metadata.get(name);
+    return name.equals("user-agent") ? "kvorum" : metadata.get(name);
   }
 
   @Override

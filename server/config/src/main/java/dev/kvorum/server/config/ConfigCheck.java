@@ -40,6 +40,7 @@ final class ConfigCheck {
     check.timing();
     check.advertised();
     check.compactionMode();
+    check.sendClientsAway();
     check.tracing();
     check.gates();
     check.name();
@@ -136,6 +137,14 @@ final class ConfigCheck {
   private void advertised() throws ValueException {
     if (!fromFile && values.isGiven("listen-client-urls") && !values.isGiven("advertise-client-urls")) {
       throw new ValueException(ADVERTISE_REQUIRED);
+    }
+  }
+
+  private void sendClientsAway() throws ValueException {
+    String clients = values.text("send-clients-away");
+    if (!List.of("none", "known", "all").contains(clients)) {
+      throw new ValueException(
+          "unknown send-clients-away " + GoQuote.of(clients), Allowed.hint(values, "send-clients-away"));
     }
   }
 

@@ -206,6 +206,9 @@ final class FlagTable {
     add("max-request-bytes", UINT, "1572864", "Largest request that is accepted.").unit("bytes");
     add("max-concurrent-streams", UINT32, "4294967295", "Streams a client may have open on one connection.");
     add("fair-admission", BOOL, "true", "Share the member fairly between clients, and delay those above their share.");
+    add("send-clients-away", STRING, "known",
+            "Whose streams end when the member cannot serve: none, the clients known to resume them, or all.")
+        .words("none", "known", "all");
     add("grpc-keepalive-min-time", DURATION, "5s", "Shortest time between two pings of a client.");
     add("grpc-keepalive-interval", DURATION, "2h0m0s",
             "Time between two pings of the server on a quiet connection, 0 for none.");

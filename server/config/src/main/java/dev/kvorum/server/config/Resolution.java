@@ -257,7 +257,8 @@ final class Resolution {
         progress,
         values.number("warning-apply-duration"),
         orElse("warning-unary-request-duration", 300_000_000L),
-        values.bool("fair-admission"));
+        values.bool("fair-admission"),
+        values.text("send-clients-away"));
   }
 
   private Compaction compaction() throws ValueException {

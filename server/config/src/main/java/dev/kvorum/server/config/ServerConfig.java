@@ -118,6 +118,7 @@ public record ServerConfig(
   /// What one client or request may take.
   ///
   /// @param maxConcurrentStreams up to 2³²−1
+  /// @param sendClientsAway `none`, `known` or `all`
   public record Limits(
       long maxTxnOps,
       long maxRequestBytes,
@@ -128,7 +129,8 @@ public record ServerConfig(
       long watchProgressNotifyNanos,
       long warningApplyNanos,
       long warningUnaryRequestNanos,
-      boolean fairAdmission) {}
+      boolean fairAdmission,
+      String sendClientsAway) {}
 
   /// @param byRevision true when `retention` counts revisions, false when it is nanoseconds
   /// @param retention 0 turns automatic compaction off

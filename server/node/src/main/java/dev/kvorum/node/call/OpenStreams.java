@@ -3,7 +3,7 @@ package dev.kvorum.node.call;
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.host.Outage;
-import java.util.List;
+import dev.kvorum.member.watch.ResumingClient;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -13,15 +13,25 @@ import org.jspecify.annotations.Nullable;
 /// A stopping server ends each stream with a status that makes the client try another member. A closed connection would
 /// look like a cancellation, which ends a watch permanently.
 ///
-/// A watch on a member that cannot serve would be silent. So streams also end when the member's [ServingStatus] sends
-/// clients away, and the streams of clients that require a leader end when the member has lost its leader.
+/// A watch on a member that cannot serve would be silent. So the streams that [SendAway] chooses also end when the
+/// member sends clients away. As in etcd, the streams of clients that require a leader end when the member has lost its
+/// leader.
 final class OpenStreams {
   private final Set<ServedCall<?>> open = ConcurrentHashMap.newKeySet();
   private final Set<ServedCall<?>> requiringLeader = ConcurrentHashMap.newKeySet();
+  private final SendAway policy;
   private volatile @Nullable EtcdException ending;
 
   /// The outage for which clients are being sent away.
   private volatile @Nullable Outage sendingAway;
+
+  OpenStreams(SendAway policy) {
+    this.policy = policy;
+  }
+
+  SendAway policy() {
+    return policy;
+  }
 
   /// Ends `stream` at once if the server is already stopping, or is sending clients away.
   void add(ServedCall<?> stream, boolean requiresLeader) {
@@ -54,12 +64,14 @@ final class OpenStreams {
 
   /// Ends the streams that `outage` makes useless, and refuses such streams until [#admit].
   ///
-  /// @return the number of ended streams
-  int sendAway(Outage outage) {
+  /// @param whenEnded runs for each stream that ends, on any thread
+  void sendAway(Outage outage, Runnable whenEnded) {
     sendingAway = outage;
-    List<ServedCall<?>> stopped = open.stream().filter(stream -> isStoppedBy(outage, stream)).toList();
-    stopped.forEach(stream -> stream.sendAway(outage.refusal()));
-    return stopped.size();
+    for (ServedCall<?> stream : open) {
+      if (isStoppedBy(outage, stream)) {
+        stream.sendAway(outage == Outage.DAMAGED ? null : clientOf(stream), outage.refusal(), whenEnded);
+      }
+    }
   }
 
   void admit() {
@@ -67,12 +79,17 @@ final class OpenStreams {
   }
 
   /// A snapshot of undamaged data goes on: it may be the backup of a cluster that has lost its quorum.
-  private static boolean isStoppedBy(Outage outage, ServedCall<?> stream) {
+  private boolean isStoppedBy(Outage outage, ServedCall<?> stream) {
     RpcMethod method = stream.endpoint.method();
-    if (method.isRenewal()) {
-      return outage.stopsRenewals();
+    if (method.isHealth()) {
+      return false;
     }
-    return !method.isHealth() && (method.isEndless() || outage == Outage.DAMAGED);
+    boolean isUseless = method.isRenewal() ? outage.stopsRenewals() : method.isEndless();
+    return outage == Outage.DAMAGED || isUseless && clientOf(stream) != null;
+  }
+
+  private @Nullable ResumingClient clientOf(ServedCall<?> stream) {
+    return policy.clientOf(stream.endpoint.method(), stream.call);
   }
 
   /// Ends the present streams and all later ones.

@@ -43,8 +43,12 @@ final class OutageHandler {
   }
 
   /// Go's client logs in before it resumes a watch, and closes the watch if the login fails with one of etcd's errors,
-  /// such as a timeout. It repeats a login that fails with the outage's error.
-  <Q> Rpc.Handler<Q> forLogins(Rpc.Handler<Q> handler) {
+  /// such as a timeout. It repeats a login that fails with the outage's error. Clients that are not sent
+  /// away get etcd's error.
+  <Q> Rpc.Handler<Q> forLogins(RequestHeaders headers, Rpc.Handler<Q> handler) {
+    if (!streams.policy().concerns(headers)) {
+      return handler;
+    }
     return (request, caller, reply) -> handler.call(request, caller, new LoginReply(reply, source.get().outage()));
   }
 
@@ -85,19 +89,19 @@ final class OutageHandler {
     for (Outage each : Outage.values()) {
       outages.labels(each.label()).set(each == outage);
     }
-    health.set(outage == null);
-    if (!status.sendsClientsAway()) {
-      streams.admit();
-    }
+    boolean acts = outage == Outage.DAMAGED || streams.policy() != SendAway.NONE;
+    health.set(!acts || !status.othersDoBetter());
     if (outage == null) {
       LOG.info("the member serves clients again");
     } else if (outage != before.outage()) {
-      int ended = status.sendsClientsAway() ? streams.sendAway(outage) : 0;
-      endedStreams.labels(outage.label()).add(ended);
-      LOG.atWarn()
-          .addKeyValue("cause", outage.label())
-          .addKeyValue("streams-sent-away", ended)
-          .log("the member cannot serve clients");
+      LOG.atWarn().addKeyValue("cause", outage.label()).log("the member cannot serve clients");
+    }
+    if (outage == null || !acts || !status.sendsClientsAway()) {
+      streams.admit();
+    } else if (outage != before.outage() || !before.sendsClientsAway()) {
+      LOG.atInfo().addKeyValue("cause", outage.label()).log("the member sends clients to other members");
+      Counter ended = endedStreams.labels(outage.label());
+      streams.sendAway(outage, () -> ended.add(1));
     }
   }
 }

@@ -53,7 +53,7 @@ public final class RpcDispatcher implements CallHandler {
   /// @param maxRequestBytes `--max-request-bytes`
   /// @param slowNanos unary calls that take longer are logged
   /// @param stallNanos how long a large response waits for a client that does not read
-  public record Limits(int maxRequestBytes, long slowNanos, long stallNanos) {}
+  public record Limits(int maxRequestBytes, long slowNanos, long stallNanos, SendAway sendAway) {}
 
   private record Route(RpcMethod method, Function<Call, ServedCall<?>> newCall) {}
 
@@ -62,8 +62,8 @@ public final class RpcDispatcher implements CallHandler {
     ActivityRecorder recorder = Objects.requireNonNull(member.extension(InspectionServices.class)).recorder();
     this.services =
         new CallServices(
-            member::expectsLeader, member::isPlainLearner, metrics, tracer, new OpenStreams(), new RunningCalls(),
-            new RequestStats(clock, limits.slowNanos(), recorder), member.fairness().memory(),
+            member::expectsLeader, member::isPlainLearner, metrics, tracer, new OpenStreams(limits.sendAway()),
+            new RunningCalls(), new RequestStats(clock, limits.slowNanos(), recorder), member.fairness().memory(),
             limits.maxRequestBytes() + REQUEST_OVERHEAD_BYTES, limits.stallNanos());
     this.memory = member.memory();
     HealthService health = new HealthService();
@@ -80,8 +80,10 @@ public final class RpcDispatcher implements CallHandler {
         Endpoint<Q> endpoint = endpoint(rpc.name(), Type.BIDI_STREAM, rpc.parse());
         route(endpoint, call -> new KeepAliveCall<>(call, endpoint, renewal::call, memory));
       }
-      case Rpc.Unary<Q> login when login.name().equals(LOGIN) ->
-          addUnary(LOGIN, rpc.parse(), outages.forLogins(login::call));
+      case Rpc.Unary<Q> login when login.name().equals(LOGIN) -> {
+        Endpoint<Q> endpoint = endpoint(LOGIN, Type.UNARY, rpc.parse());
+        route(endpoint, call -> new UnaryCall<>(call, endpoint, outages.forLogins(call, login::call)));
+      }
       case Rpc.Unary<Q> unary -> addUnary(rpc.name(), rpc.parse(), unary::call);
       case Rpc.Stream<Q> stream -> addServerStream(rpc.name(), rpc.parse(), stream::call);
       case Rpc.Watch watch -> {

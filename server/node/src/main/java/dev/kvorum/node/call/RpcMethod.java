@@ -45,6 +45,10 @@ public record RpcMethod(String fullName, Type type, boolean isInspection) {
     return fullName.equals("etcdserverpb.Lease/LeaseKeepAlive");
   }
 
+  boolean isWatch() {
+    return fullName.equals("etcdserverpb.Watch/Watch");
+  }
+
   boolean isHealth() {
     return fullName.startsWith(HealthService.NAME);
   }

@@ -12,6 +12,7 @@ import dev.kvorum.member.call.Login;
 import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.call.RequestTrace;
 import dev.kvorum.member.call.Resource;
+import dev.kvorum.member.watch.ResumingClient;
 import dev.kvorum.state.request.Request;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -209,20 +210,32 @@ abstract class ServedCall<Q> implements CallListener {
     call.loop().dispatch(() -> end(why.code(), why.text()));
   }
 
-  /// Ends a stream so that its client resumes it on another connection. Any thread.
-  final void sendAway(EtcdException why) {
-    call.loop()
-        .dispatch(
-            () -> {
-              if (!ended) {
-                call.drainConnection();
-                endForResume(why);
-              }
-            });
+  /// Ends a stream so that its client resumes it on another connection, unless the application would notice. Any
+  /// thread.
+  ///
+  /// @param client null to end the stream in any case
+  /// @param whenEnded runs only if the stream ends for this reason
+  final void sendAway(@Nullable ResumingClient client, EtcdException why, Runnable whenEnded) {
+    Runnable finish =
+        () -> {
+          if (!ended) {
+            whenEnded.run();
+            call.drainConnection();
+            end(why.code(), why.text());
+          }
+        };
+    call.loop().dispatch(client == null ? finish : () -> endForResumeIfOpen(client, finish));
   }
 
-  void endForResume(EtcdException why) {
-    end(why.code(), why.text());
+  private void endForResumeIfOpen(ResumingClient client, Runnable finish) {
+    if (!ended) {
+      endForResume(client, finish);
+    }
+  }
+
+  /// Runs `finish` on the call's loop when `client` has what it needs to resume the stream, or never.
+  void endForResume(ResumingClient client, Runnable finish) {
+    finish.run();
   }
 
   final void end(GrpcCode code, String text) {

@@ -1,10 +1,10 @@
 package dev.kvorum.node.call;
 
 import dev.kvorum.api.Encoded;
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.member.rpc.Rpc;
+import dev.kvorum.member.watch.ResumingClient;
 import dev.kvorum.member.watch.WatchSession;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,6 +42,8 @@ final class WatchCall extends ServedCall<WatchRequest> {
   private int unsentBytes;
   /// Whether a request has been asked for and has not been handled yet.
   private boolean reading;
+  /// Ends the stream of a client that is sent away.
+  private Runnable whenDrained = () -> {};
 
   WatchCall(Call call, Endpoint<WatchRequest> endpoint, Rpc.Watch watch) {
     super(call, endpoint);
@@ -123,6 +125,7 @@ final class WatchCall extends ServedCall<WatchRequest> {
       }
       Encoded response = session.poll();
       if (response == null) {
+        whenDrained.run();
         break;
       }
       send(response);
@@ -167,16 +170,18 @@ final class WatchCall extends ServedCall<WatchRequest> {
     }
   }
 
-  /// The watch loop may hang on the disk, too.
+  /// The watch loop may hang on the disk, too. Only an exact client can leave without its answer.
   @Override
-  void endForResume(EtcdException why) {
-    Runnable finish =
+  void endForResume(ResumingClient client, Runnable finish) {
+    if (client == ResumingClient.EXACT) {
+      call.loop().schedule(PREPARE_RESUME_NANOS, finish);
+    }
+    Runnable whenPrepared =
         () -> {
+          whenDrained = finish;
           drain();
-          end(why.code(), why.text());
         };
-    call.loop().schedule(PREPARE_RESUME_NANOS, finish);
-    Objects.requireNonNull(session).prepareResume(() -> call.loop().execute(finish));
+    Objects.requireNonNull(session).prepareResume(client, () -> call.loop().execute(whenPrepared));
   }
 
   /// A status in the middle of a message would look like a broken stream.

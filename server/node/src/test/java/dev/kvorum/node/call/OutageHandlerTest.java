@@ -13,6 +13,7 @@ import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.rpc.Rpc;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -21,16 +22,31 @@ class OutageHandlerTest {
   private static final String RENEWALS = "etcdserverpb.Lease/LeaseKeepAlive";
   private static final String SNAPSHOT = "etcdserverpb.Maintenance/Snapshot";
   private static final String DRAIN = "drain connection";
+  private static final String WATCH = "etcdserverpb.Watch/Watch";
+  private static final Map<String, String> GO = Map.of("user-agent", "grpc-go/1.83.2", "client-api-version", "3.7");
 
-  private final CallServices services = ScriptedCall.services(() -> true);
   private final HealthService health = new HealthService();
   private ServingStatus status = ServingStatus.SERVING;
-  private final OutageHandler handler =
-      new OutageHandler(() -> status, health, services.streams(), new EtcdMetrics().registry());
+  private Map<String, String> headers = GO;
+  private CallServices services;
+  private OutageHandler handler;
+
+  OutageHandlerTest() {
+    use(SendAway.KNOWN);
+  }
+
+  private void use(SendAway policy) {
+    services = ScriptedCall.services(() -> true, policy);
+    handler = new OutageHandler(() -> status, health, services.streams(), new EtcdMetrics().registry());
+  }
 
   private void become(@Nullable Outage outage, boolean sendsClientsAway) {
-    status = new ServingStatus(outage, sendsClientsAway);
+    status = new ServingStatus(outage, outage != null, sendsClientsAway);
     handler.update();
+  }
+
+  private List<String> watchHealth() {
+    return open(HealthService.NAME + "/Watch", (_, caller, reply) -> health.watch("", caller, reply));
   }
 
   private List<String> open(String method) {
@@ -39,6 +55,7 @@ class OutageHandlerTest {
 
   private List<String> open(String method, Rpc.StreamHandler<byte[]> serve) {
     ScriptedCall call = new ScriptedCall();
+    call.headers.putAll(headers);
     Endpoint<byte[]> endpoint =
         new Endpoint<>(new RpcMethod(method, RpcMethod.Type.SERVER_STREAM), bytes -> bytes, services);
     ScriptedCall.ask(new ServerStreamCall<>(call, endpoint, serve));
@@ -51,14 +68,14 @@ class OutageHandlerTest {
 
   @Test
   void endlessStreamsEndOnceAndCanComeBack() {
-    List<String> before = open(OBSERVE);
+    List<String> before = open(WATCH);
     List<String> renewals = open(RENEWALS);
     List<String> backup = open(SNAPSHOT);
 
     become(Outage.NO_LEADER, true);
-    List<String> early = open(OBSERVE);
+    List<String> early = open(WATCH);
     become(Outage.NO_LEADER, false);
-    List<String> late = open(OBSERVE);
+    List<String> late = open(WATCH);
     become(Outage.WAL_STALLED, false);
     become(null, false);
 
@@ -70,10 +87,75 @@ class OutageHandlerTest {
   }
 
   @Test
+  void anUnknownClientKeepsItsStreamsAndGetsTheErrorsOfEtcdUntilThereIsDamage() {
+    headers = Map.of("user-agent", "grpc-python/1.70.0");
+    List<List<String>> streams = new ArrayList<>(List.of(open(WATCH), open(RENEWALS)));
+    Rpc.Handler<String> logins = (_, _, _) -> {};
+
+    become(Outage.NO_LEADER, true);
+    streams.add(open(WATCH));
+
+    assertThat(streams).allMatch(List::isEmpty);
+    assertThat(handler.forLogins(headers::get, logins)).isSameAs(logins);
+    become(Outage.DAMAGED, true);
+    assertThat(streams).containsOnly(List.of(DRAIN, closed(Outage.DAMAGED)));
+  }
+
+  @Test
+  void noKnownClientResumesObserve() {
+    List<String> observe = open(OBSERVE);
+
+    become(Outage.NO_LEADER, true);
+
+    assertThat(observe).isEmpty();
+  }
+
+  @Test
+  void withAllEveryEndlessStreamEnds() {
+    use(SendAway.ALL);
+    headers = Map.of();
+    List<List<String>> streams = List.of(open(WATCH), open(RENEWALS), open(OBSERVE));
+
+    become(Outage.NO_LEADER, true);
+
+    assertThat(streams).containsOnly(List.of(DRAIN, closed(Outage.NO_LEADER)));
+  }
+
+  @Test
+  void withNoneOnlyDamageEndsStreamsAndChangesTheHealth() {
+    use(SendAway.NONE);
+    List<String> watch = open(WATCH);
+    List<String> healthChanges = watchHealth();
+
+    become(Outage.NO_LEADER, true);
+    assertThat(watch).isEmpty();
+    assertThat(healthChanges).hasSize(1);
+
+    become(Outage.DAMAGED, true);
+    assertThat(watch).containsExactly(DRAIN, closed(Outage.DAMAGED));
+    assertThat(healthChanges).hasSize(2);
+  }
+
+  @Test
+  void anOutageDisturbsNoClientUntilOthersDoBetter() {
+    List<String> watch = open(WATCH);
+    List<String> healthChanges = watchHealth();
+
+    status = new ServingStatus(Outage.WAL_STALLED, false, false);
+    handler.update();
+    assertThat(watch).isEmpty();
+    assertThat(healthChanges).hasSize(1);
+
+    become(Outage.WAL_STALLED, true);
+    assertThat(watch).containsExactly(DRAIN, closed(Outage.WAL_STALLED));
+    assertThat(healthChanges).hasSize(2);
+  }
+
+  @Test
   void aLoginThatTimesOutInAnOutageNamesTheOutage() {
     List<Reply<Encoded>> waiting = new ArrayList<>();
     List<String> errors = new ArrayList<>();
-    Rpc.Handler<String> logins = handler.forLogins((_, _, reply) -> waiting.add(reply));
+    Rpc.Handler<String> logins = handler.forLogins(GO::get, (_, _, reply) -> waiting.add(reply));
     Runnable login = () -> logins.call("", Caller.LOCAL, Reply.of(_ -> {}, why -> errors.add(why.text())));
     EtcdException timeout = EtcdException.of(EtcdError.TIMEOUT);
     EtcdException wrongPassword = EtcdException.of(EtcdError.AUTH_FAILED);
@@ -114,7 +196,7 @@ class OutageHandlerTest {
 
   @Test
   void aWatchOfTheHealthHearsEachChangeAndNeverEnds() {
-    List<String> watch = open(HealthService.NAME + "/Watch", (_, caller, reply) -> health.watch("", caller, reply));
+    List<String> watch = watchHealth();
 
     become(Outage.NO_LEADER, true);
     become(Outage.NO_LEADER, false);

@@ -35,9 +35,13 @@ final class ScriptedCall implements Call, CallLoop {
   private final CallAccount account = new CallAccount(new MemoryBudget(1 << 20), 0);
 
   static CallServices services(BooleanSupplier hasLeader) {
+    return services(hasLeader, SendAway.KNOWN);
+  }
+
+  static CallServices services(BooleanSupplier hasLeader, SendAway sendAway) {
     return new CallServices(
         hasLeader, () -> false, new RpcMetrics(new EtcdMetrics(), false, STILL::nanos), CallTracer.NONE,
-        new OpenStreams(), new RunningCalls(),
+        new OpenStreams(sendAway), new RunningCalls(),
         new RequestStats(STILL, 1, new ActivityRecorder(STILL, Runnable::run, 1, () -> 0)),
         new Fairness(true, STILL, new MemoryBudget(1)).memory(), 100, 1);
   }

@@ -129,7 +129,20 @@ class HealthTest {
     hangWithAPutWaiting(stage, leader(stage));
 
     assertThat(stage.within(6 * SECOND, () -> lone.serving().outage() != null)).isTrue();
-    assertThat(lone.serving()).isEqualTo(new ServingStatus(Outage.WAL_STALLED, false));
+    assertThat(lone.serving()).isEqualTo(new ServingStatus(Outage.WAL_STALLED, false, false));
+  }
+
+  @Test
+  void noMemberSendsItsClientsAwayWhenAllLogsHang() {
+    Stage stage = serving(3);
+    List<Member> members = stage.cluster.nodes().stream().map(HealthTest::member).toList();
+
+    followers(stage).forEach(follower -> follower.hangLog(40 * SECOND));
+    hangWithAPutWaiting(stage, leader(stage));
+
+    assertThat(stage.within(10 * SECOND, () -> members.stream().anyMatch(one -> one.serving().othersDoBetter())))
+        .isFalse();
+    assertThat(members).allMatch(one -> one.serving().outage() != null);
   }
 
   @Test

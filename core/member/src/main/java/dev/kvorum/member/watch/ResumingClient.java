@@ -1,0 +1,43 @@
+package dev.kvorum.member.watch;
+
+/// A client that opens its watches again when their stream ends with `Unavailable`. The clients differ in the revision
+/// from which they resume.
+public enum ResumingClient {
+  /// Resumes after the last revision that it has heard of, and hides progress notifications that its application has
+  /// not asked for. Kvorum's client, `etcdctl` and `grpc-proxy` do so.
+  EXACT,
+
+  /// Go's `clientv3`. Until its first event, a watch without a start revision resumes *at* the revision of its
+  /// creation. The application gets every progress notification. Source: `serveSubstream` in `watch.go`.
+  GO,
+
+  /// Like [#GO], but it may resume *at* the revision of a progress notification, as 3.5.0 does.
+  GO_BEFORE_3_6,
+
+  /// Resumes *at* the revision of the creation, even if the start revision is lower, and *at* the revision of a
+  /// progress notification. The application gets every progress notification. Source: `WatchImpl` of 0.7.7 and 0.8.7.
+  JETCD;
+
+  /// The start revision with which the client creates `watcher` again, once it has read all responses.
+  long resumeRevision(Watcher watcher) {
+    long start = watcher.startRevision;
+    long created = watcher.createdRevision;
+    long event = watcher.eventRevision;
+    long progress = watcher.progressRevision;
+    if (event > progress) {
+      return event + 1;
+    }
+    if (progress == 0) {
+      return switch (this) {
+        case EXACT -> start == 0 ? created + 1 : start;
+        case GO, GO_BEFORE_3_6 -> start == 0 ? created : start;
+        case JETCD -> Math.max(start, created);
+      };
+    }
+    return switch (this) {
+      case EXACT, GO -> progress + 1;
+      case GO_BEFORE_3_6 -> progress;
+      case JETCD -> Math.max(event == 0 ? created : event + 1, progress);
+    };
+  }
+}

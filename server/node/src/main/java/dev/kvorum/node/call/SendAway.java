@@ -1,0 +1,65 @@
+package dev.kvorum.node.call;
+
+import dev.kvorum.member.watch.ResumingClient;
+import org.jspecify.annotations.Nullable;
+
+/// Which clients a member that cannot serve sends to other members: `--send-clients-away`. Damage ends every stream,
+/// whatever this says.
+public enum SendAway {
+  /// As in etcd.
+  NONE,
+  /// The clients that are known to resume their watches and lease renewals.
+  KNOWN,
+  /// The operator knows that every client resumes every stream.
+  ALL;
+
+  /// With `true`, a client promises to be [ResumingClient#EXACT]. With `false`, it asks to be treated as unknown.
+  public static final String RESUMES_HEADER = "kvorum-resumes";
+
+  /// @return null if the stream must not be ended
+  @Nullable ResumingClient clientOf(RpcMethod method, RequestHeaders headers) {
+    return switch (this) {
+      case NONE -> null;
+      case ALL -> ResumingClient.EXACT;
+      case KNOWN -> {
+        ResumingClient client = recognize(headers);
+        // jetcd always requires a leader for renewals. No known client resumes `Observe`.
+        boolean resumes =
+            method.isRenewal() ? client != ResumingClient.JETCD || headers.requiresLeader() : method.isWatch();
+        yield resumes ? client : null;
+      }
+    };
+  }
+
+  /// Whether some streams of this client can be ended.
+  boolean concerns(RequestHeaders headers) {
+    return this == ALL || this == KNOWN && recognize(headers) != null;
+  }
+
+  /// HTTP/2 proxies pass these headers on, and the end of the stream back. The JSON gateway has no such headers.
+  private static @Nullable ResumingClient recognize(RequestHeaders headers) {
+    String promise = headers.metadata(RESUMES_HEADER);
+    if (promise != null) {
+      return promise.equals("true") ? ResumingClient.EXACT : null;
+    }
+    String agent = headers.metadata("user-agent");
+    String version = headers.metadata("client-api-version");
+    if (agent == null) {
+      return null;
+    }
+    if (agent.equals("kvorum")) {
+      return ResumingClient.EXACT;
+    }
+    if (version == null) {
+      return agent.startsWith("grpc-java-netty/") ? ResumingClient.JETCD : null;
+    }
+    // Only clientv3 adds the version to the headers of grpc-go. An application can put its name before the agent.
+    if (!agent.contains("grpc-go/")) {
+      return null;
+    }
+    return switch (version) {
+      case "3.3", "3.4", "3.5" -> ResumingClient.GO_BEFORE_3_6;
+      default -> ResumingClient.GO;
+    };
+  }
+}
