@@ -7,7 +7,7 @@ confirmScaleDownTo: 0
 # The number of read replicas, from 0 to 15. They have their own service, and share all other values with the voters.
 # The first number restarts the voters. Later changes do not. To lower it, remove the members with etcdctl first.
 readReplicas: null
-# Whether `helm upgrade` looks at the running pods, and refuses a change that would cost the quorum.
+# Whether `helm upgrade` looks at the running pods, and refuses a change that could cost the quorum.
 upgradeChecks: true
 
 # The name of the StatefulSet and of the client service. By default, it is derived from the release name.
@@ -100,11 +100,11 @@ resources:
   limits:
     memory: 1Gi
 
-# The pause between two pods of a rolling update, in which cached DNS records of the old pod expire. Set it to the time
-# for which your DNS caches a record. Before Kubernetes 1.34, a voter is not ready until this long after its start.
+# A voter is not ready until this long after its start. A rolling update or a drain therefore pauses between two pods,
+# while cached DNS records of the old pod expire. Set it to the time for which your DNS caches a record.
 minReadySeconds: 30
 
-# Each is "preferred" or "required".
+# Each is "preferred" or "required". Required zones need nodes in at least three zones.
 spread:
   zones: preferred
   nodes: preferred
@@ -133,6 +133,11 @@ service:
 
 podDisruptionBudget:
   enabled: true
+
+# Makes a rolling update wait while any voter is not ready. Recommended. It needs Kubernetes 1.34, and the right to create
+# a ValidatingAdmissionPolicy and its binding, which belong to no namespace.
+admissionPolicy:
+  enabled: false
 
 # Only members may reach the peer port.
 networkPolicy:

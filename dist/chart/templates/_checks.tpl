@@ -9,6 +9,9 @@
     {{- end -}}
   {{- end -}}
   {{- include "kvorum.checkBackup" (default dict .Values.backup) -}}
+  {{- if and (default dict .Values.admissionPolicy).enabled (semverCompare "<1.34.0-0" .Capabilities.KubeVersion.Version) -}}
+    {{- fail "admissionPolicy needs Kubernetes 1.34 or newer" -}}
+  {{- end -}}
   {{- $prefixes := dict -}}
   {{- range .Values.quotas -}}
     {{- $hex := hasKey . "prefix" | ternary (printf "%x" (get . "prefix")) (get . "prefix-hex" | lower) -}}
@@ -79,7 +82,7 @@
   {{- range $ordinal := until $old -}}
     {{- $pod := lookup "v1" "Pod" $set.metadata.namespace (printf "%s-%d" $set.metadata.name $ordinal) -}}
     {{- range dig "status" "conditions" list $pod -}}
-      {{- if and (eq .type "Ready") (eq .status "True") -}}
+      {{- if and (eq .type "Ready") (eq .status "True") (not $pod.metadata.deletionTimestamp) -}}
         {{- $ready = append $ready $ordinal -}}
       {{- end -}}
     {{- end -}}
@@ -90,9 +93,8 @@
         "and set confirmScaleDownTo=" $new) -}}
   {{- end -}}
   {{- /* With parallel pod management, a rolling update does not wait for pods with lower ordinals. */ -}}
-  {{- $quorum := div (min $old $new) 2 | add1 -}}
-  {{- if and (eq (len $ready) $quorum) (ge (int (last $ready)) $quorum) -}}
-    {{- fail (print "only the pods " $ready " of " $set.metadata.name " are ready, so a restart would cost the quorum. "
+  {{- if and $ready (ge (int (last $ready)) (len $ready)) -}}
+    {{- fail (print "only the pods " $ready " of " $set.metadata.name " are ready, so a restart could cost the quorum. "
         "Wait for the other pods, or set upgradeChecks=false") -}}
   {{- end -}}
 {{- end -}}

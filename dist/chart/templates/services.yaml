@@ -10,7 +10,7 @@ metadata:
   {{- end }}
 spec:
   type: {{ if .IsReadReplica }}ClusterIP{{ else }}{{ .Values.service.type }}{{ end }}
-  {{- if and (include "kvorum.delaysReadiness" .) (eq (int .Values.replicas) 1) }}
+  {{- if and (not .IsReadReplica) (eq (int .Values.replicas) 1) }}
   # The only member serves long before its first readiness probe.
   publishNotReadyAddresses: true
   {{- end }}

@@ -4,14 +4,6 @@
 {{- end -}}
 {{- include "kvorum.statefulSet" . }}
 
-{{- /*
-The next restart must wait until all members can resolve a pod's new address. Before Kubernetes 1.34, a rolling update
-of parallel pods ignores the field minReadySeconds, so there a voter's readiness probe begins that much later.
-*/}}
-{{- define "kvorum.delaysReadiness" -}}
-  {{- if and (not .IsReadReplica) (semverCompare "<1.34.0-0" .Capabilities.KubeVersion.Version) }}true{{ end -}}
-{{- end }}
-
 {{- define "kvorum.statefulSet" -}}
 {{- $name := include "kvorum.name" . -}}
 {{- $selector := include "kvorum.selector" . | fromYaml -}}
@@ -37,8 +29,11 @@ spec:
   serviceName: {{ include "kvorum.setName" . }}-members
   # No member becomes ready without the others.
   podManagementPolicy: Parallel
-  {{- if not (include "kvorum.delaysReadiness" .) }}
+  {{- if .IsReadReplica }}
   minReadySeconds: {{ int .Values.minReadySeconds }}
+  {{- else if (default dict .Values.admissionPolicy).enabled }}
+  # The controller then repeats a refused deletion soon after a pod has become ready, and not only after its backoff.
+  minReadySeconds: 2
   {{- end }}
   selector:
     matchLabels: {{- toYaml $selector | nindent 6 }}
@@ -71,6 +66,10 @@ spec:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
           whenUnsatisfiable: {{ eq .Values.spread.zones "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
+          {{- if and (eq .Values.spread.zones "required") (not .IsReadReplica) }}
+          # The skew counts only zones that have nodes. With fewer than three, one zone would get a majority.
+          minDomains: 3
+          {{- end }}
           labelSelector:
             matchLabels: {{- toYaml $selector | nindent 14 }}
       affinity:
@@ -150,7 +149,9 @@ spec:
           # /readyz fails on a learner, unless it is a read replica.
           readinessProbe:
             httpGet: {path: /readyz, port: metrics}
-            {{- if include "kvorum.delaysReadiness" . }}
+            {{- if not .IsReadReplica }}
+            # The next voter may stop only when all members can resolve this pod's new address. A disruption budget
+            # ignores the StatefulSet's minReadySeconds, and so does an update of parallel pods before Kubernetes 1.34.
             initialDelaySeconds: {{ int .Values.minReadySeconds }}
             {{- end }}
             periodSeconds: 2

@@ -19,6 +19,7 @@ type manifest struct {
 		SecurityContext               struct{ RunAsUser, RunAsGroup, FSGroup int }
 		Containers, InitContainers    []container
 		Volumes                       []volume
+		TopologySpreadConstraints     []object // only for the scheduler's test
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"time"
 
 	"kvorum.dev/interop/harness"
 )
@@ -24,9 +23,6 @@ type node struct {
 	started int             // the number of pods so far, each with a new address
 
 	beforeTermination func(*pod) // may be nil
-
-	// New pods claim to have been ready for so long. The controller then does not wait for minReadySeconds.
-	backdating time.Duration
 }
 
 func startNode(api *apiServer) *node {
@@ -81,7 +77,7 @@ func (n *node) start(m manifest) {
 	name := m.Metadata.Name
 	n.api.Create(core+"/pods/"+name+"/binding", object{"metadata": object{"name": name}, "target": object{"name": "node"}})
 	n.started++
-	n.pods[name] = startPod(n.api, m, podNetwork+strconv.Itoa(1+n.started), mounts, n.backdating)
+	n.pods[name] = startPod(n.api, m, podNetwork+strconv.Itoa(1+n.started), mounts)
 }
 
 // prepare returns the directory of a volume, or "" if its claim is missing. The files belong to root and the fsGroup.

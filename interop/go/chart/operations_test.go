@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"kvorum.dev/interop/harness"
-	"sigs.k8s.io/yaml"
 )
 
 // oddName is as long as Helm allows, and is no valid name of a service.
@@ -25,7 +24,7 @@ func TestInstallLostVolumeRollingUpdateAndScalingToFive(t *testing.T) {
 
 		r.step("pod 0 loses its volume")
 		r.loseVolume(0)
-		refused(t, r.upgrade("podLabels.update=early"), "a restart would cost the quorum")
+		refused(t, r.upgrade("podLabels.update=early"), "a restart could cost the quorum")
 		healed := r.awaitRollout(3)
 		if healed[0] == founders[0] || !slices.Equal(healed[1:], founders[1:]) {
 			t.Fatalf("only pod 0 should have a new ID: %x, then %x", founders, healed)
@@ -55,21 +54,6 @@ func TestInstallLostVolumeRollingUpdateAndScalingToFive(t *testing.T) {
 
 // If all members have new addresses within the time of a DNS cache, no member may reach another.
 func TestARollingUpdateWaitsForDNSCaches(t *testing.T) {
-	checkPauses(t, func(r *release, values string) { harness.Succeeded(t, r.upgrade(values)) })
-}
-
-func TestARollingUpdateWaitsForDNSCachesBeforeKubernetes134(t *testing.T) {
-	checkPauses(t, func(r *release, values string) {
-		r.backdating = time.Hour
-		var set struct{ Spec object }
-		text := harness.Succeeded(t, helm(t, r.api.Kubeconfig, "template", r.name, chartDir(), "--kube-version=1.33",
-			"--show-only=templates/statefulset.yaml", "--set=clusterDomain="+clusterDomain+","+values))
-		harness.Must(t, yaml.Unmarshal([]byte(text), &set))
-		r.api.Patch(inGroup("apps")+"/statefulsets/"+r.statefulSet().Metadata.Name, object{"spec": object{"template": set.Spec["template"]}})
-	})
-}
-
-func checkPauses(t *testing.T, update func(r *release, values string)) {
 	withRelease(t, "kvorum", func(r *release) {
 		const pause = 20 * time.Second // longer than a start
 		r.install("replicas=3")
@@ -84,7 +68,7 @@ func checkPauses(t *testing.T, update func(r *release, values string)) {
 			}
 			previous = p.Metadata.Name
 		}
-		update(r, "podLabels.update=second,minReadySeconds="+strconv.Itoa(int(pause.Seconds())))
+		harness.Succeeded(t, r.upgrade("podLabels.update=second,minReadySeconds="+strconv.Itoa(int(pause.Seconds()))))
 		r.awaitRollout(3)
 		if previous != r.podName(0) {
 			t.Fatalf("the update has ended with %q", previous)
@@ -172,10 +156,7 @@ func TestScalingFromOneToFiveAndDownToThree(t *testing.T) {
 	})
 }
 
-func (r *release) evict(ordinal int) error {
-	eviction := object{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": object{"name": r.podName(ordinal)}}
-	return r.api.Call("POST", r.pod(ordinal).path()+"/eviction", eviction, nil)
-}
+func (r *release) evict(ordinal int) error { return r.api.evict(r.podName(ordinal)) }
 
 // restartContainer waits for an expected exit, and starts the container again in the same pod.
 func (r *release) restartContainer(p *pod) {

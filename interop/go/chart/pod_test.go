@@ -19,8 +19,6 @@ type pod struct {
 	mounts  []any
 	sandbox *exec.Cmd // holds the network namespace
 
-	backdating time.Duration // see node
-
 	process  *harness.Process
 	prober   *prober
 	ready    bool      // as reported to the API server
@@ -28,9 +26,9 @@ type pod struct {
 	deadline time.Time // the end of the grace period, once the pod terminates
 }
 
-func startPod(api *apiServer, m manifest, ip string, mounts []any, backdating time.Duration) *pod {
+func startPod(api *apiServer, m manifest, ip string, mounts []any) *pod {
 	t := api.t
-	p := &pod{manifest: m, api: api, ip: ip, dir: t.TempDir(), sandbox: exec.Command("sleep", "infinity"), backdating: backdating}
+	p := &pod{manifest: m, api: api, ip: ip, dir: t.TempDir(), sandbox: exec.Command("sleep", "infinity")}
 	p.sandbox.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET}
 	harness.Must(t, p.sandbox.Start())
 	sh(t, `ip link add name "pod$1" type veth peer name eth0 netns "$1"; ip link set "pod$1" master pods up
@@ -70,7 +68,7 @@ func (p *pod) startContainer() {
 
 func (p *pod) report(ready bool) {
 	p.ready = ready
-	condition := object{"type": "Ready", "status": "False", "lastTransitionTime": time.Now().Add(-p.backdating).Format(time.RFC3339)}
+	condition := object{"type": "Ready", "status": "False", "lastTransitionTime": time.Now().Format(time.RFC3339)}
 	if ready {
 		condition["status"] = "True"
 	}

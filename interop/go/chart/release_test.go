@@ -56,7 +56,7 @@ func (r *release) upgrade(values string) harness.Outcome {
 
 type statefulSet struct {
 	Metadata metadata
-	Status   struct{ ObservedGeneration, UpdatedReplicas, ReadyReplicas int }
+	Status   struct{ ObservedGeneration, UpdatedReplicas, ReadyReplicas, AvailableReplicas int }
 }
 
 func (r *release) statefulSet() statefulSet {

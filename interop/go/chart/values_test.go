@@ -28,6 +28,7 @@ func TestTheChartPassesLint(t *testing.T) {
 	harness.Succeeded(t, helm(t, os.DevNull, "lint", "--strict", chartDir()))
 	harness.Succeeded(t, helm(t, os.DevNull, "lint", "--strict", chartDir(), allValues))
 	harness.Succeeded(t, helm(t, os.DevNull, "lint", "--strict", chartDir(), allValues, "--set=readReplicas=2"))
+	harness.Succeeded(t, helm(t, os.DevNull, "lint", "--strict", chartDir(), "--set=admissionPolicy.enabled=true", "--kube-version=1.34"))
 }
 
 func TestAPodRunsOnlyTheServerOfThisVersion(t *testing.T) {
@@ -50,13 +51,35 @@ func TestAPodRunsOnlyTheServerOfThisVersion(t *testing.T) {
 	}
 }
 
-func TestAVotersReadinessIsDelayedOnlyBeforeKubernetes134(t *testing.T) {
-	for version, want := range map[string]int{"1.25": 45, "1.33.9-eks-1": 45, "1.34.0-gke.1": 0, "1.37": 0} {
+// A disruption budget counts a pod as soon as it is ready, so only the probe can make a drain pause.
+func TestAVotersReadinessIsDelayedOnEveryKubernetes(t *testing.T) {
+	for _, version := range []string{"1.25", "1.33.9-eks-1", "1.34.0-gke.1", "1.37"} {
 		probe := podTemplate(t, "--set=minReadySeconds=45", "--kube-version="+version).Spec.Containers[0].ReadinessProbe
-		if probe.InitialDelaySeconds != want {
+		if probe.InitialDelaySeconds != 45 {
 			t.Errorf("on Kubernetes %s, the readiness probe is %+v", version, probe)
 		}
 	}
+}
+
+func TestRequiredZonesAreAtLeastThree(t *testing.T) {
+	// Kubernetes refuses minDomains in a constraint that is only preferred.
+	for zones, want := range map[string]float64{"required": 3, "preferred": 0} {
+		constraint := podTemplate(t, "--set=spread.zones="+zones).Spec.TopologySpreadConstraints[0]
+		if got, _ := constraint["minDomains"].(float64); got != want {
+			t.Errorf("with %s zones, the constraint is %v", zones, constraint)
+		}
+	}
+}
+
+func TestOnlyTheAdmissionPolicyNeedsRightsBeyondTheNamespace(t *testing.T) {
+	const group = "admissionregistration.k8s.io"
+	if strings.Contains(harness.Succeeded(t, template(t)), group) {
+		t.Error("the default values have an admission policy")
+	}
+	if !strings.Contains(harness.Succeeded(t, template(t, "--set=admissionPolicy.enabled=true", "--kube-version=1.34")), group) {
+		t.Error("there is no admission policy")
+	}
+	refused(t, template(t, "--set=admissionPolicy.enabled=true", "--kube-version=1.33"), "needs Kubernetes 1.34")
 }
 
 func TestOnlyALoneMemberGetsClientsBeforeItsDelayedReadiness(t *testing.T) {
@@ -67,7 +90,7 @@ func TestOnlyALoneMemberGetsClientsBeforeItsDelayedReadiness(t *testing.T) {
 				PublishNotReadyAddresses bool
 			}
 		}
-		services := harness.Succeeded(t, template(t, "--set=replicas="+replicas, "--kube-version=1.33", "--show-only=templates/services.yaml"))
+		services := harness.Succeeded(t, template(t, "--set=replicas="+replicas, "--show-only=templates/services.yaml"))
 		harness.Must(t, yaml.Unmarshal([]byte(services), &first))
 		if first.Spec.ClusterIP == "None" || first.Spec.PublishNotReadyAddresses != want {
 			t.Errorf("with %s replicas, the service is %+v", replicas, first.Spec)
@@ -76,7 +99,7 @@ func TestOnlyALoneMemberGetsClientsBeforeItsDelayedReadiness(t *testing.T) {
 }
 
 func TestOptionalValuesMayBeNull(t *testing.T) {
-	nulls := "readReplicas=null,backup=null,podLabels=null,podAnnotations=null,extraArgs=null,image.tag=null,persistence.storageClass=null,tls.peer.issuerRef=null"
+	nulls := "readReplicas=null,admissionPolicy=null,backup=null,podLabels=null,podAnnotations=null,extraArgs=null,image.tag=null,persistence.storageClass=null,tls.peer.issuerRef=null"
 	if got, want := harness.Succeeded(t, template(t, "--set", nulls)), harness.Succeeded(t, template(t)); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
@@ -138,7 +161,7 @@ func TestKubernetesCreatesPodsForAllValuesAndOddNames(t *testing.T) {
 		api := startAPIServer(t)
 		names := []string{"true", "123", strings.Repeat("x", 45), oddName, oddName[:52] + "y"}
 		for _, name := range names {
-			harness.Succeeded(t, helm(t, api.Kubeconfig, "install", name, chartDir(), allValues, "--set=readReplicas=7"))
+			harness.Succeeded(t, helm(t, api.Kubeconfig, "install", name, chartDir(), allValues, "--set=readReplicas=7,admissionPolicy.enabled=true"))
 		}
 		for _, set := range list[statefulSet](api, inGroup("apps")+"/statefulsets") {
 			harness.Await(t, "the last pod", func() error { return api.Call("GET", core+"/pods/"+set.Metadata.Name+"-6", nil, nil) })

@@ -42,6 +42,7 @@ type APIServer struct {
 
 	tb     testing.TB
 	token  string
+	user   string // impersonated, unless it is empty
 	client *http.Client
 }
 
@@ -98,6 +99,12 @@ func Launch(tb testing.TB, name string, flags ...string) *harness.Process {
 	return process
 }
 
+// As returns the same server, for requests in the name of another user.
+func (a APIServer) As(user string) *APIServer {
+	a.user = user
+	return &a
+}
+
 // StatusError is an answer with a status of 300 or more.
 type StatusError struct {
 	Code    int
@@ -121,6 +128,9 @@ func (a *APIServer) Open(ctx context.Context, method, path string, body Object) 
 		return nil, err
 	}
 	request.Header.Set("Authorization", "Bearer "+a.token)
+	if a.user != "" {
+		request.Header.Set("Impersonate-User", a.user)
+	}
 	if method == "PATCH" {
 		request.Header.Set("Content-Type", "application/merge-patch+json")
 	}
