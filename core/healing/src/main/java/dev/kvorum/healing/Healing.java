@@ -5,9 +5,11 @@ import dev.kvorum.healing.health.HealthMonitor;
 import dev.kvorum.healing.join.DeletionCheck;
 import dev.kvorum.healing.join.JoinService;
 import dev.kvorum.healing.join.Promotion;
+import dev.kvorum.healing.join.StaleList;
 import dev.kvorum.healing.join.StatusService;
 import dev.kvorum.healing.join.Withdrawal;
 import dev.kvorum.healing.log.LeaderCheck;
+import dev.kvorum.healing.log.LogOffers;
 import dev.kvorum.healing.log.OwnOutline;
 import dev.kvorum.healing.space.SpaceRecovery;
 import dev.kvorum.member.Extension;
@@ -17,6 +19,7 @@ import dev.kvorum.member.bootstrap.OriginalMark;
 import dev.kvorum.member.bootstrap.Startup;
 import dev.kvorum.member.cluster.ReadReplicas;
 import dev.kvorum.raft.Entry;
+import dev.kvorum.raft.EntryType;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.keys.Changes;
 import dev.kvorum.wal.SnapStore;
@@ -62,6 +65,7 @@ public final class Healing implements Extension, ReadReplicas {
     }
     if (isAutomatic) {
       leaderCheck.start(health);
+      new LogOffers(local, outline, leaderCheck).start();
       new Promotion(local, actions, health).start();
     }
     if (isAutomatic && local.startCheck() != Startup.Check.ALL_COPIES) {
@@ -102,6 +106,9 @@ public final class Healing implements Extension, ReadReplicas {
     if (isAutomatic) {
       outline.applied(entry);
     }
+    if (entry.type() == EntryType.CONF_CHANGE) {
+      recordStaleList();
+    }
   }
 
   @Override
@@ -109,6 +116,7 @@ public final class Healing implements Extension, ReadReplicas {
     if (isAutomatic) {
       outline.complete();
     }
+    recordStaleList();
     if (local.startCheck() == Startup.Check.ALL_COPIES) {
       local.storage().diskLoop().execute(this::renewMark);
     }
@@ -119,6 +127,24 @@ public final class Healing implements Extension, ReadReplicas {
     comparison.stateReplaced();
     if (isAutomatic) {
       outline.complete();
+    }
+    recordStaleList();
+  }
+
+  /// The membership is published when the apply loop has finished its task.
+  private void recordStaleList() {
+    if (isAutomatic) {
+      local.loop().execute(() -> local.storage().diskLoop().execute(this::writeStaleList));
+    }
+  }
+
+  private void writeStaleList() {
+    try {
+      if (local.isReady()) {
+        new StaleList(local.world().disk(), local.config()).record(local.state().membership().members());
+      }
+    } catch (IOException e) {
+      LOG.atWarn().addKeyValue("error", e.toString()).log("failed to record which listed members are gone");
     }
   }
 

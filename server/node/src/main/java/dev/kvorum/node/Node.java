@@ -6,6 +6,7 @@ import dev.kvorum.backup.start.AutoRestore;
 import dev.kvorum.env.World;
 import dev.kvorum.healing.Healing;
 import dev.kvorum.healing.join.AutoStart;
+import dev.kvorum.healing.join.ForcedStart;
 import dev.kvorum.healing.join.StartupLinks;
 import dev.kvorum.inspect.InspectionServices;
 import dev.kvorum.member.Extension;
@@ -95,6 +96,14 @@ public final class Node implements AutoCloseable {
   public static Node start(NodeSettings settings, NodeEnvironment environment, FirstStart firstStart)
       throws IOException {
     return launch(settings, environment, event -> {}, backup -> Startup.of(firstStart));
+  }
+
+  /// The same for a member with peers, which it asks whether a `--force-new-cluster` is left over.
+  public static Node start(
+      NodeSettings settings, NodeEnvironment environment, FirstStart firstStart, StartupLinks links)
+      throws IOException {
+    Startup startup = ForcedStart.around(links, force -> Startup.of(firstStart, force));
+    return launch(settings, environment, event -> {}, backup -> startup);
   }
 
   /// The same for a member that finds its own way into its cluster. Blocks until it has one.

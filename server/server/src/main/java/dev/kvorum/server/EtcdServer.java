@@ -200,15 +200,16 @@ public final class EtcdServer {
             world, environment.budget(), environment.hashing(), metrics, links, tracer, onHalt::halted,
             tls.certificates(world.loops().workers(), environment.peers()));
     Node node;
-    if (settings.member().healing().autoJoin()) {
-      // The start can take any time, so probes and scrapes are answered meanwhile.
-      StartupPages pages = new StartupPages(metrics.registry(), world.loops().workers());
-      listeners.metrics().serve(tls::http, ClientServices.httpOnly(config, environment.budget(), pages));
-      try (PeerClient client = new PeerClient(environment.peers().next(), dialling)) {
-        node = Node.start(settings, nodeEnvironment, new HttpStartupLinks(port, client), pages::show);
+    try (PeerClient client = new PeerClient(environment.peers().next(), dialling)) {
+      HttpStartupLinks startupLinks = new HttpStartupLinks(port, client);
+      if (settings.member().healing().autoJoin()) {
+        // The start can take any time, so probes and scrapes are answered meanwhile.
+        StartupPages pages = new StartupPages(metrics.registry(), world.loops().workers());
+        listeners.metrics().serve(tls::http, ClientServices.httpOnly(config, environment.budget(), pages));
+        node = Node.start(settings, nodeEnvironment, startupLinks, pages::show);
+      } else {
+        node = Node.start(settings, nodeEnvironment, firstStart.apply(dialling), startupLinks);
       }
-    } else {
-      node = Node.start(settings, nodeEnvironment, firstStart.apply(dialling));
     }
     port.open(node.member().peers());
     return node;

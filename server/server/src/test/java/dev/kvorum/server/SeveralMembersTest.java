@@ -187,6 +187,60 @@ class SeveralMembersTest {
     mustHave(server("b"), "key");
   }
 
+  @Test
+  void aLeftOverForceNewClusterKeepsAClusterWithAQuorum() throws Exception {
+    Map<String, String> urls = found(3);
+    ServerConfig forcing = config("m0", urlOf("m0", urls), "--force-new-cluster");
+    stopAll();
+    start(forcing);
+    awaitReady();
+    Map<String, String> grown = new LinkedHashMap<>(Map.of("m0", urlOf("m0", urls)));
+    grown.put("added", freeUrl());
+    cluster(server("m0")).memberAdd(MemberAddRequest.newBuilder().addPeerURLs(urlOf("added", grown)).build());
+    start(
+        config("added", urlOf("added", grown), "--initial-cluster-state=existing", "--initial-cluster=" + text(grown)));
+    server("added").whenReady().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    server("added").serveClients();
+
+    removed("m0").stop();
+    start(forcing).whenReady().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+
+    assertThat(server("m0").member().membership().members()).hasSize(2);
+    put(server("added"), "key");
+
+    stopAll();
+    start(config("m0", urlOf("m0", urls), "--force-new-cluster", "--heartbeat-interval=10", "--election-timeout=100"));
+    awaitReady();
+    assertThat(server("m0").member().membership().members()).hasSize(1);
+    mustHave(server("m0"), "key");
+  }
+
+  @Test
+  void aSelfHealingMemberCatchesUpAfterItHasMissedAChangeOfAddresses() throws Exception {
+    Map<String, String> urls = new LinkedHashMap<>(Map.of("m0", freeUrl(), "m1", freeUrl(), "m2", freeUrl()));
+    String list = "--initial-cluster=" + text(urls);
+    urls.forEach((name, url) -> start(config(name, url, list)));
+    awaitReady();
+    removed("m2").stop();
+    for (String name : List.of("m0", "m1")) {
+      urls.put(name, freeUrl());
+      MemberUpdateRequest.Builder update = MemberUpdateRequest.newBuilder().setID(server(name).member().memberId());
+      put(server(name), "before the move"); // waits for a leader
+      cluster(server(name)).memberUpdate(update.addPeerURLs(urlOf(name, urls)).build());
+    }
+    servers.values().forEach(server -> put(server, "key"));
+    stopAll();
+
+    urls.forEach((name, url) -> start(config(name, url, list, "--self-heal")));
+
+    awaitReady();
+    mustHave(server("m2"), "key");
+  }
+
+  private void stopAll() {
+    List.copyOf(servers.keySet()).forEach(name -> removed(name).stop());
+  }
+
   /// Has a learner join the first member.
   private EtcdServer learner(Map<String, String> urls) throws Exception {
     String name = "m" + urls.size();

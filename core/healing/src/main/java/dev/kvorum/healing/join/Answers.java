@@ -29,6 +29,11 @@ record Answers(List<Answer> others, @Nullable MemberStatus atOwnUrl) {
       return failure != null && PeerMethods.isNotForwarded(failure);
     }
 
+    /// Whether this is the address of one of `members`.
+    boolean isOf(List<ClusterMember> members) {
+      return Statuses.memberAt(members, urls) != null;
+    }
+
     String describe() {
       return String.join(",", urls) + " " + (failure == null ? state() : "does not answer (" + failure.text() + ")");
     }
@@ -63,17 +68,17 @@ record Answers(List<Answer> others, @Nullable MemberStatus atOwnUrl) {
 
   /// The answer of one of `members` that runs etcd, or null. A list can also hold addresses of former members.
   @Nullable Answer etcdAmong(List<ClusterMember> members) {
-    return find(answer -> answer.isEtcd() && Statuses.memberAt(members, answer.urls()) != null);
+    return find(answer -> answer.isEtcd() && answer.isOf(members));
   }
 
   /// Without the read replicas, except for one at the URL of a voter among `members`.
   Answers withoutReadReplicas(List<ClusterMember> members) {
-    Predicate<Answer> counts =
-        answer -> {
-          ClusterMember listed = Statuses.memberAt(members, answer.urls());
-          return !answer.status().getIsReadReplica() || (listed != null && !listed.isLearner());
-        };
-    return new Answers(others.stream().filter(counts).toList(), atOwnUrl);
+    List<ClusterMember> voters = members.stream().filter(member -> !member.isLearner()).toList();
+    return without(answer -> answer.status().getIsReadReplica() && !answer.isOf(voters));
+  }
+
+  Answers without(Predicate<Answer> condition) {
+    return new Answers(others.stream().filter(condition.negate()).toList(), atOwnUrl);
   }
 
   Set<Long> clusterIds() {

@@ -7,6 +7,7 @@ import dev.kvorum.healing.join.StartRules.Decision;
 import dev.kvorum.member.bootstrap.Bootstrap;
 import dev.kvorum.member.bootstrap.DamageRemedy;
 import dev.kvorum.member.bootstrap.DamagedDataException;
+import dev.kvorum.member.bootstrap.ForceCheck;
 import dev.kvorum.member.bootstrap.MemberDirectory;
 import dev.kvorum.member.bootstrap.MemberDirectory.State;
 import dev.kvorum.member.bootstrap.Origin;
@@ -30,15 +31,18 @@ public final class AutoStart {
   private final World world;
   private final MemberConfig config;
   private final HealingLog log;
+  private final ForceCheck force;
   private final StartupPeers peers;
   private final MemberDirectory directory;
   private final Restoration restoration;
 
   private AutoStart(
-      World world, MemberConfig config, StartupLinks links, @Nullable RestoreSource backup, HealingLog log) {
+      World world, MemberConfig config, StartupLinks links, @Nullable RestoreSource backup, HealingLog log,
+      ForceCheck force) {
     this.world = world;
     this.config = config;
     this.log = log;
+    this.force = force;
     this.peers = new StartupPeers(links, config, world.clock(), log);
     this.directory = new MemberDirectory(world.disk(), config);
     this.restoration = new Restoration(world.disk(), config, backup, log);
@@ -47,7 +51,8 @@ public final class AutoStart {
   /// @param links the other members get answers through them from the beginning of the start
   /// @param backup what the members restore when all of them are empty; null to found an empty cluster then
   public static Startup through(StartupLinks links, @Nullable RestoreSource backup) {
-    return (world, config, log) -> new AutoStart(world, config, links, backup, log).run();
+    return ForcedStart.around(
+        links, force -> (world, config, log) -> new AutoStart(world, config, links, backup, log, force).run());
   }
 
   private Startup.Result run() throws IOException {
@@ -66,9 +71,9 @@ public final class AutoStart {
 
   /// @return null if the member has no data
   private Startup.@Nullable Result resume() throws IOException {
-    Bootstrap boot = Bootstrap.resumeIfAny(world, config, log);
+    Bootstrap boot = Bootstrap.resumeIfAny(world, config, log, force);
     if (boot != null) {
-      return finish(boot, !config.cluster().forceNew());
+      return finish(boot, !boot.forced());
     }
     if (!(directory.read() instanceof State.Empty)) {
       new OwnData(world.disk(), config).discardUnusedLog();
@@ -94,10 +99,14 @@ public final class AutoStart {
       boolean isCopy = isRolledBack || !(directory.read() instanceof State.Original);
       MemberStatus.Builder status =
           Statuses.of(config, MemberStatus.Phase.CHECKING).setClusterId(own.clusterId()).setMemberId(own.memberId());
+      own.members().forEach(member -> status.addAllStoredPeerUrls(member.peerUrlsOrNone()));
       peers.announce(isOwn ? status.setIsCopy(isCopy).setLog(own.outline()) : status);
-      Answers answers = peers.askAll(other -> StartRules.isLeaderOf(own.clusterId(), other));
+      Answers answers =
+          peers.askAll(
+              other -> StartRules.isLeaderOf(own.clusterId(), other),
+              other -> StartRules.isOutsider(config, own, other));
       isRolledBack |= own.isRolledBack(answers);
-      if (!StartRules.haveAllToldTheirLogs(own, answers)) {
+      if (!StartRules.haveAllToldTheirLogs(config, own, answers)) {
         completeSinceNanos = world.clock().nanos();
       }
       long completeNanos = world.clock().nanos() - completeSinceNanos;
@@ -161,12 +170,13 @@ public final class AutoStart {
     } else if (!restoration.isInstalled()) {
       log.report(HealingStep.FOUNDED, "all listed members are empty", "this member starts as " + identity);
     }
-    return finish(Bootstrap.run(world, config, () -> origin, log), false);
+    return finish(Bootstrap.run(world, config, () -> origin, log, force), false);
   }
 
   private Startup.Result finish(Bootstrap boot, boolean needsCheck) throws IOException {
     try {
-      Startup.Check check = needsCheck ? check(OwnLog.of(boot, world.disk(), config)) : Startup.Check.SETTLED;
+      Startup.Check unchecked = boot.forced() ? Startup.Check.FORCED : Startup.Check.SETTLED;
+      Startup.Check check = needsCheck ? check(OwnLog.of(boot, world.disk(), config)) : unchecked;
       directory.candidateId().clear(); // the ID must not outlive the WAL as that of a candidate
       if (check != Startup.Check.ALL_COPIES) { // these stay copies until they have a leader
         new OriginalMark(world.disk(), config).create();

@@ -17,6 +17,7 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.peer.RemoteCluster;
 import dev.kvorum.state.membership.ClusterMember;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +79,7 @@ final class Candidate {
             .setOnlyRestores(offered == MayFound.RESTORED);
     peers.announce(restoreObstacle == null ? status : status.setRestoreObstacle(restoreObstacle));
     restoreObstacle = null;
-    Answers answers = peers.askAll(other -> false);
+    Answers answers = peers.askAll(other -> false, other -> false);
     // A candidate holds no lock. An operator or another process may have put good data in its place.
     State state = directory.read();
     if (!(isDamaged ? state instanceof State.Damaged : state instanceof State.Empty)) {
@@ -164,10 +165,15 @@ final class Candidate {
     return response.hasObstacle() ? response.getObstacle() : null;
   }
 
-  /// Every running member must have the entry, unless it [abstains][EntryRules#abstains].
+  /// Every running member must have the entry, unless it [abstains][EntryRules#abstains], or is a read replica that the
+  /// voters do not list.
   private Origin.@Nullable Addition addedByOperator(Answers answers, boolean isLeaderless) throws IOException {
     Origin.Addition added = null;
-    for (Answers.Answer answer : answers.others()) {
+    Comparator<Answers.Answer> replicasLast = Comparator.comparing(answer -> answer.status().getIsReadReplica());
+    for (Answers.Answer answer : answers.others().stream().sorted(replicasLast).toList()) {
+      if (added != null && answer.status().getIsReadReplica() && !answer.isOf(added.cluster().members())) {
+        continue;
+      }
       if (answer.isEtcd() || answer.status().getPhase() == MemberStatus.Phase.RUNNING) {
         RemoteCluster cluster = peers.ask(answer.urls(), (peer, reply) -> peer.members(Caller.LOCAL, reply));
         boolean isReadReplica = answer.status().getIsReadReplica();

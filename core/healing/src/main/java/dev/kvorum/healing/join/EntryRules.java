@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param id the ID that the member offers
 /// @param ownClusterId the cluster that the member's damaged data belongs to, or 0
+/// @param answers the rules drop those of outsiders
 /// @param emptyNanos for how long the [#emptyMembers] have been the same, and no call has been missed
 record EntryRules(
     MemberConfig config, long id, long ownClusterId, MayFound mayFound, Answers answers, long emptyNanos) {
@@ -58,6 +59,30 @@ record EntryRules(
 
     /// No leader can add the member. It may take an ID from `etcdctl member add`; see [#addedByOperator].
     record LookForAddedId(boolean isLeaderless, Obstacle otherwise) implements Decision {}
+  }
+
+  EntryRules {
+    answers = withoutFormerMembers(withoutFormerReplicas(answers), config.advertised().peer());
+  }
+
+  /// A read replica keeps its cluster when the voters are restored. It cannot continue that cluster, and counts only
+  /// against a founding.
+  private static Answers withoutFormerReplicas(Answers answers) {
+    Set<Long> ofVoters = answers.without(answer -> answer.status().getIsReadReplica()).clusterIds();
+    return answers.without(
+        answer ->
+            answer.status().getIsReadReplica()
+                && !ofVoters.isEmpty()
+                && !ofVoters.contains(answer.status().getClusterId()));
+  }
+
+  /// The machine of a removed member can serve another cluster, and still be listed. It does not count beside a leader
+  /// that expects this member, unless it expects this member too.
+  private static Answers withoutFormerMembers(Answers answers, List<String> ownUrls) {
+    Answers.Answer leader = answers.find(a -> a.status().hasRecord() && Statuses.lists(a.status(), ownUrls));
+    return leader == null
+        ? answers
+        : answers.without(a -> !a.isOf(Statuses.members(leader.status())) && !Statuses.mayList(a.status(), ownUrls));
   }
 
   Decision decide() {
@@ -115,6 +140,8 @@ record EntryRules(
       return new Decision.Wait(Obstacles.noVoters(answers));
     } else if (mayFound == MayFound.NONE) {
       return noCluster;
+    } else if (!config.advertised().peer().stream().sorted().toList().equals(listed.get(config.name()))) {
+      return new Decision.Wait(Obstacles.notListed(config));
     } else if (empty.size() != listed.size()) {
       return new Decision.Wait(Obstacles.notAllEmpty(answers.describe()));
     } else if (!config.name().equals(listed.firstKey())) {

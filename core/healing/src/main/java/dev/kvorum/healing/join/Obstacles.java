@@ -46,6 +46,13 @@ final class Obstacles {
             + " with --initial-cluster-state=auto");
   }
 
+  static Obstacle notListed(MemberConfig config) {
+    return of(
+        "no cluster answers, and --initial-cluster does not list this member as " + config.name() + "="
+            + String.join(",", config.advertised().peer()),
+        "start the other members, or correct --initial-cluster");
+  }
+
   static Obstacle noLeader(String answers) {
     return of("the cluster exists, but no leader answers: " + answers, RECOVER);
   }
@@ -71,7 +78,8 @@ final class Obstacles {
   static Obstacle unconfirmedCopy(MemberConfig config, String answers) {
     return of(
         "the data directory is a copy, which may lack acknowledged writes, and no leader confirms it: " + answers,
-        "start the other members. If the copy is current, or the best data there is, remove the directory "
+        "start the other members, and take removed members out of --initial-cluster. If the copy is current, or the"
+            + " best data there is, remove the directory "
             + config.createdAtDir()
             + ". If the member still waits, stop all members and start them again");
   }

@@ -24,9 +24,10 @@ import java.util.stream.Stream;
 ///
 /// @param removedIds includes removals that are committed and not applied yet
 /// @param isOnlyVoter and no change of the members waits in the log
+/// @param formerAddresses see [StaleList#read]
 record OwnLog(
     long clusterId, long memberId, LogOutline outline, boolean hasSnapshot, List<ClusterMember> members,
-    List<Long> removedIds, boolean isOnlyVoter) {
+    List<Long> removedIds, boolean isOnlyVoter, List<List<String>> formerAddresses) {
 
   static OwnLog of(Bootstrap boot, Disk disk, MemberConfig config) throws IOException {
     MemoryLog log = boot.log();
@@ -48,11 +49,16 @@ record OwnLog(
         boot.clusterId(), boot.memberId(), LogOutlines.of(boot.node().log(), earlier, applied),
         boot.snapshotIndex() > 0, membership.members(),
         Stream.concat(membership.removedIds().stream(), removals).toList(),
-        voters.equals(List.of(boot.memberId())) && changes.isEmpty());
+        voters.equals(List.of(boot.memberId())) && changes.isEmpty(),
+        new StaleList(disk, config).read(membership.members()));
   }
 
   boolean isVoter() {
-    return members.stream().anyMatch(member -> member.id() == memberId && !member.isLearner());
+    return voters().stream().anyMatch(member -> member.id() == memberId);
+  }
+
+  List<ClusterMember> voters() {
+    return members.stream().filter(member -> !member.isLearner()).toList();
   }
 
   long lastIndex() {

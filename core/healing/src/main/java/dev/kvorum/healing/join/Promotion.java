@@ -6,6 +6,7 @@ import dev.kvorum.healing.health.ClusterHealth;
 import dev.kvorum.healing.health.HealthMonitor;
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
+import dev.kvorum.member.bootstrap.Startup;
 import dev.kvorum.state.membership.ClusterMember;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +62,7 @@ public final class Promotion {
     return (isUnknown || isPlaceTaken(now))
         && local.raft().lead() == 0
         && now.etcdMembers().isEmpty()
-        && !local.config().cluster().forceNew();
+        && local.startCheck() != Startup.Check.FORCED;
   }
 
   /// Whether a leader of a later term does not list this member. Its copy can be newer than those that the others have

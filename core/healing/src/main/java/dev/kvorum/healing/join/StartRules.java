@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// function.
 ///
 /// @param isCopy whether the data directory is a copy, or was rolled back
+/// @param answers the rules drop those of [outsiders][#isOutsider]
 /// @param waitedNanos since the member first asked the others
 /// @param completeNanos for how long [#haveAllToldTheirLogs] has been true
 record StartRules(
@@ -35,6 +36,29 @@ record StartRules(
 
     /// The data must not be used.
     record Outdated(String why) implements Decision {}
+  }
+
+  StartRules {
+    answers = withoutOutsiders(config, own, answers);
+  }
+
+  private static Answers withoutOutsiders(MemberConfig config, OwnLog own, Answers answers) {
+    return answers.without(answer -> isOutsider(config, own, answer));
+  }
+
+  /// Whether `answer` comes from a cluster that cannot compete with this member's. That is a read replica that a
+  /// restore of the voters has left behind, or a listed machine that serves another cluster since its removal.
+  static boolean isOutsider(MemberConfig config, OwnLog own, Answers.Answer answer) {
+    MemberStatus status = answer.status();
+    boolean isOtherCluster = status.getClusterId() != 0 && status.getClusterId() != own.clusterId();
+    if (isOtherCluster && status.getIsReadReplica()) {
+      return !answer.isOf(own.voters());
+    }
+    // `--force-new-cluster` keeps the cluster ID.
+    boolean hasParted = status.getRecord().getIsRemoved() && own.removedIds().contains(status.getMemberId());
+    return (isOtherCluster || hasParted)
+        && !answer.isOf(own.members())
+        && !Statuses.mayList(status, config.advertised().peer());
   }
 
   Decision decide() {
@@ -113,7 +137,7 @@ record StartRules(
   }
 
   private boolean listsOwnUrl(MemberStatus status) {
-    return Statuses.memberAt(Statuses.members(status), config.advertised().peer()) != null;
+    return Statuses.lists(status, config.advertised().peer());
   }
 
   /// The only voter needs no other member to lead, so the others must have had time to call it.
@@ -142,8 +166,8 @@ record StartRules(
   }
 
   /// Listed members count too, because a copy may be older than their addition. An older Kvorum tells no log.
-  static boolean haveAllToldTheirLogs(OwnLog own, Answers answers) {
-    return answers.withoutReadReplicas(own.members()).statuses()
+  static boolean haveAllToldTheirLogs(MemberConfig config, OwnLog own, Answers answers) {
+    return counted(own, withoutOutsiders(config, own, answers)).statuses()
         .allMatch(status -> status.getClusterId() == own.clusterId() && (status.hasLog() || status.getIsCopy()));
   }
 
@@ -151,11 +175,10 @@ record StartRules(
   /// needs every vote, so the newest log of all wins. Among copies alone, any log may win after a while, because the
   /// newest may list members that no other copy knows.
   private boolean mayVoteWithCopy() {
-    if (config.cluster().isReadReplica() || !haveAllToldTheirLogs(own, answers)) {
+    if (config.cluster().isReadReplica() || !haveAllToldTheirLogs(config, own, answers)) {
       return false;
     }
-    long voters = own.members().stream().filter(member -> !member.isLearner()).count();
-    boolean isNeeded = counted().statuses().filter(this::startsFirst).count() <= voters / 2;
+    boolean isNeeded = counted().statuses().filter(this::startsFirst).count() <= own.voters().size() / 2;
     return areAllCopies()
         ? isNeeded || completeNanos >= ELECTION_WAIT * config.raft().electionNanos()
         : isNeeded && areAllVoters();
@@ -192,9 +215,31 @@ record StartRules(
         && members.stream().allMatch(member -> !member.isLearner() && isAccountedFor(member));
   }
 
-  /// The answers that count towards a quorum of copies.
   private Answers counted() {
-    return answers.withoutReadReplicas(own.members());
+    return counted(own, answers);
+  }
+
+  /// The answers that count towards a quorum of copies.
+  ///
+  /// A silent address of a former member may have joined again since the copy was made. It is left out only if all
+  /// voters are copies and outnumber such addresses, so that no majority can have newer data.
+  private static Answers counted(OwnLog own, Answers answers) {
+    Answers all = answers.withoutReadReplicas(own.members()).without(answer -> isVacant(own, answer));
+    Answers present = all.without(answer -> answer.failure() != null && own.formerAddresses().contains(answer.urls()));
+    int silent = all.others().size() - present.others().size();
+    return silent < own.voters().size() && present.statuses().allMatch(MemberStatus::getIsCopy) ? present : all;
+  }
+
+  /// Whether `answer` shows that no other member is at its address. The process there is empty or removed, or the only
+  /// voter has moved away from there.
+  private static boolean isVacant(OwnLog own, Answers.Answer answer) {
+    if (own.isOnlyVoter() && answer.isOf(own.voters())) {
+      return answer.failure() != null && !answer.isEtcd();
+    }
+    MemberStatus status = answer.status();
+    boolean isEmpty = status.getPhase() == MemberStatus.Phase.CANDIDATE && !status.getIsDamaged();
+    boolean isRemoved = status.getClusterId() == own.clusterId() && own.removedIds().contains(status.getMemberId());
+    return own.isVoter() && !answer.isOf(own.members()) && (isEmpty || isRemoved);
   }
 
   private boolean isAccountedFor(ClusterMember member) {

@@ -96,7 +96,9 @@ final class StartupPeers {
   /// Asks all known members for their status, and the leader for its record of the announced ID.
   ///
   /// @param isDecisive after such an answer, the remaining members get only one more heartbeat interval
-  Answers askAll(Predicate<MemberStatus> isDecisive) throws InterruptedIOException {
+  /// @param isOutsider such an answer is not decisive, and the members that it names are not asked
+  Answers askAll(Predicate<MemberStatus> isDecisive, Predicate<Answers.Answer> isOutsider)
+      throws InterruptedIOException {
     List<List<String>> asked = List.copyOf(addresses);
     List<CompletableFuture<Answers.Answer>> pending = asked.stream().map(this::askStatus).toList();
     CompletableFuture<Answers.Answer> own = askStatus(config.advertised().peer());
@@ -105,7 +107,7 @@ final class StartupPeers {
     for (CompletableFuture<Answers.Answer> future : pending) {
       future.thenAccept(
           answer -> {
-            if (isDecisive.test(answer.status())) {
+            if (isDecisive.test(answer.status()) && !isOutsider.test(answer)) {
               decided.complete(null);
             }
           });
@@ -119,7 +121,7 @@ final class StartupPeers {
     }
     Answers answers = new Answers(others, own.isDone() && own.join().failure() == null ? own.join().status() : null);
     // The leader may be missing from this member's list.
-    answers.statuses()
+    answers.without(isOutsider).statuses()
         .map(Statuses::members)
         .forEach(members -> members.forEach(member -> learn(member.peerUrlsOrNone())));
     return answers;

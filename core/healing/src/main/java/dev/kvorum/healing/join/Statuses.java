@@ -40,6 +40,19 @@ final class Statuses {
         listed.getId(), listed.getPeerUrlsList(), listed.getIsLearner(), listed.getName(), listed.getClientUrlsList());
   }
 
+  /// Whether the running member with `status` has a member at one of `peerUrls`.
+  static boolean lists(MemberStatus status, List<String> peerUrls) {
+    return memberAt(members(status), peerUrls) != null;
+  }
+
+  /// The same for a member in any phase. True if it does not tell its members.
+  static boolean mayList(MemberStatus status, List<String> peerUrls) {
+    List<String> stored = status.getStoredPeerUrlsList();
+    return status.getMembersCount() > 0
+        ? lists(status, peerUrls)
+        : stored.isEmpty() || !Collections.disjoint(stored, peerUrls);
+  }
+
   /// The member that has one of `peerUrls`, or null.
   static @Nullable ClusterMember memberAt(List<ClusterMember> members, List<String> peerUrls) {
     return members.stream()

@@ -2,6 +2,7 @@ package dev.kvorum.healing.log;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.healingpb.LogOffer;
 import dev.kvorum.api.healingpb.LogOutline;
 import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.api.healingpb.StatusQuery;
@@ -23,16 +24,23 @@ import org.jspecify.annotations.Nullable;
 ///
 /// That costs a round trip in each election. The check therefore ends when all voters have been seen ready in one term,
 /// because none of them can then hold another history. On a read replica it never ends, because the voters can be
-/// stopped and restored while the replica runs. Thread-safe.
+/// stopped and restored while the replica runs.
+///
+/// This member asks for the other's outline. If it cannot call that member, it gets the outline from [LogOffers].
+/// Thread-safe.
 public final class LeaderCheck {
   /// Messages of further senders and terms are dropped. Raft repeats them.
   private static final int PENDING_MAX = 16;
+
+  private static final String UNREACHABLE =
+      "the member waits for that member to call. If this lasts, check the DNS, the firewall and the peer certificates";
 
   private final MemberView local;
   private final MemberActions actions;
   private final OwnOutline outline;
   private final Set<Claim> pending = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Claim admittedLeader;
+  private volatile Message.@Nullable Vote lastVote;
   private volatile boolean hasEnded;
   private volatile boolean isSaidToBeRemoved;
 
@@ -100,6 +108,9 @@ public final class LeaderCheck {
     if (claim.equals(admittedLeader) || !(leads || message instanceof Message.Vote)) {
       return true;
     }
+    if (message instanceof Message.Vote vote) {
+      lastVote = vote;
+    }
     if (pending.size() < PENDING_MAX && pending.add(claim)) {
       ask(claim, 0, status -> compare(claim, message, status), why -> failed(claim, message, why));
     }
@@ -123,9 +134,7 @@ public final class LeaderCheck {
     } else {
       outline.read(
           own -> {
-            // Raft rejects such a candidate itself. Without pre-vote, no election ends unless it learns the term.
-            boolean isOlderCandidate = !claim.leads() && LogOutlines.compareAge(other, own) < 0;
-            if (isOlderCandidate || LogOutlines.conflict(own, other) == null) {
+            if (isAdmissible(claim, own, other)) {
               admit(claim, held);
             } else {
               refuse(claim, own, other);
@@ -134,13 +143,39 @@ public final class LeaderCheck {
     }
   }
 
+  private static boolean isAdmissible(Claim claim, LogOutline own, LogOutline other) {
+    // Raft rejects such a candidate itself. Without pre-vote, no election ends unless it learns the term.
+    boolean isOlderCandidate = !claim.leads() && LogOutlines.compareAge(other, own) < 0;
+    return isOlderCandidate || LogOutlines.conflict(own, other) == null;
+  }
+
+  /// A leader repeats its messages. A candidate asks only once in a term, so its request is delivered now.
+  void offered(LogOffer offer) {
+    LogOutline other = offer.getLog();
+    if (hasEnded || other.getRunsCount() == 0 || other.getTerm() < local.raft().term()) {
+      return;
+    }
+    Claim claim = new Claim(offer.getFrom(), other.getTerm(), other.getIsLeader());
+    Message.Vote vote = lastVote;
+    outline.read(
+        own -> {
+          if (!isAdmissible(claim, own, other)) {
+            reportConflict(claim, own, other);
+          } else if (claim.leads()) {
+            admittedLeader = claim;
+          } else if (vote != null && vote.from() == claim.from() && vote.term() == claim.term()) {
+            actions.deliver(vote);
+          }
+        });
+  }
+
   private void failed(Claim claim, Message held, EtcdException why) {
     if (why.code() == GrpcCode.UNIMPLEMENTED) {
       admit(claim, held);
       return;
     }
     pending.remove(claim);
-    reportWait(claim, "its peer URL gives no answer", "check the DNS, the firewall and the peer certificates");
+    reportWait(claim, "its peer URL gives no answer", UNREACHABLE);
   }
 
   private void admit(Claim claim, Message held) {
@@ -153,10 +188,7 @@ public final class LeaderCheck {
 
   /// If a quorum follows the other member, this member restarts, and its start finds the directory outdated.
   private void refuse(Claim claim, LogOutline own, LogOutline other) {
-    reportWait(
-        claim,
-        LogOutlines.conflict(own, other) + ", so one of the two may run on a copy from another history",
-        "start all members. Those whose data the majority does not continue are then outdated");
+    reportConflict(claim, own, other);
     if (!claim.leads()) {
       pending.remove(claim);
       return;
@@ -172,6 +204,13 @@ public final class LeaderCheck {
           }
         },
         why -> pending.remove(claim));
+  }
+
+  private void reportConflict(Claim claim, LogOutline own, LogOutline other) {
+    reportWait(
+        claim,
+        LogOutlines.conflict(own, other) + ", so one of the two may run on a copy from another history",
+        "start all members. Those whose data the majority does not continue are then outdated");
   }
 
   /// A member with a leader has only refused a member that Raft would refuse, too.

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -115,6 +116,42 @@ class EntryRulesTest {
       assertThat(EntryRules.addedByOperator(config, cluster, true) != null)
           .isEqualTo(entry.equals(added) && others == 1);
     }
+  }
+
+  /// Members 1 to 3 are the cluster, and member 2 leads. Address 4 is no member's.
+  @Test
+  void anotherClusterAtAnotherAddressBlocksAJoinOnlyIfItsVotersMayExpectThisMember() {
+    MemberStatus.Builder leader = running(2, voters(3)).setRecord(LeaderRecord.newBuilder().setTerm(5));
+    for (boolean isReplica : List.of(false, true)) {
+      for (List<ClusterMember> members : List.of(List.of(voter(4)), voters(4), List.<ClusterMember>of())) {
+        MemberStatus.Builder other = running(4, members).setClusterId(OTHER_CLUSTER).setIsReadReplica(isReplica);
+        Answers answers = new Answers(List.of(answer(4, other), answer(2, leader)), null);
+
+        Decision decision = new EntryRules(config(1, 4), ID, 0, MayFound.NONE, answers, LONG_NANOS).decide();
+
+        assertThat(decision.equals(new Decision.AskLeader(urls(2))))
+            .as("%s, replica: %s", members, isReplica)
+            .isEqualTo(isReplica || members.size() == 1);
+      }
+    }
+  }
+
+  @Test
+  void aMemberDoesNotJoinARemovedMemberThatHasForcedItsOwnCluster() {
+    LeaderRecord record = LeaderRecord.getDefaultInstance();
+    Answers.Answer forced = answer(4, running(4, List.of(voter(4))).setRecord(record));
+    Answers answers = new Answers(List.of(forced, answer(2, running(2, voters(3)).setRecord(record))), null);
+
+    assertThat(new EntryRules(config(1, 4), ID, 0, MayFound.NONE, answers, LONG_NANOS).decide())
+        .isEqualTo(new Decision.AskLeader(urls(2)));
+  }
+
+  @Test
+  void aMemberThatIsListedAtAnotherAddressFoundsNothing() {
+    MemberConfig moved = config(1, 1).withAdvertised(urls(7), List.of());
+
+    assertThat(founds(new EntryRules(moved, ID, 0, MayFound.EMPTY, new Answers(List.of(), null), LONG_NANOS)))
+        .isFalse();
   }
 
   private static boolean founds(EntryRules rules) {

@@ -254,7 +254,7 @@ class ReadReplicaRulesTest {
 
   private static StartRules.Decision startCopy(
       MemberConfig config, List<ClusterMember> members, List<Answers.Answer> others) {
-    OwnLog own = new OwnLog(CLUSTER, 1, log(10), false, members, List.of(), false);
+    OwnLog own = new OwnLog(CLUSTER, 1, log(10), false, members, List.of(), false, List.of());
     return new StartRules(config, own, true, new Answers(others, null), LONG_NANOS, 0).decide();
   }
 

@@ -6,6 +6,7 @@ import static dev.kvorum.healing.join.TestMembers.answer;
 import static dev.kvorum.healing.join.TestMembers.config;
 import static dev.kvorum.healing.join.TestMembers.failure;
 import static dev.kvorum.healing.join.TestMembers.running;
+import static dev.kvorum.healing.join.TestMembers.urls;
 import static dev.kvorum.healing.join.TestMembers.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -46,7 +47,7 @@ class StartRulesTest {
   @ValueSource(ints = {1, 2, 3, 4, 5})
   void outdatedDataNeverVotesAndCurrentDataIsNeverGivenUp(int size) {
     MemberConfig config = config(1, size);
-    OwnLog own = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(size), List.of(), size == 1);
+    OwnLog own = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(size), List.of(), size == 1, List.of());
     for (List<Other> others : Combinations.of(List.of(Other.values()), size - 1)) {
       List<Other> leaders = others.stream().filter(Other::isLeader).toList();
       if (leaders.size() > 1) {
@@ -104,7 +105,8 @@ class StartRulesTest {
       others.add(answer(i + 1L, status));
     }
     others.remove(self);
-    OwnLog own = new OwnLog(CLUSTER, self + 1L, log(5, ends.get(self)), false, voters(size), List.of(), size == 1);
+    OwnLog own =
+        new OwnLog(CLUSTER, self + 1L, log(5, ends.get(self)), false, voters(size), List.of(), size == 1, List.of());
     MemberConfig config = config(self + 1L, size);
     return new StartRules(config, own, copies.get(self), new Answers(others, null), LONG_NANOS, completeNanos).decide();
   }
@@ -115,8 +117,8 @@ class StartRulesTest {
     MemberStatus.Builder second = running(2, voters(3)).setLog(log(5, 10));
     MemberStatus.Builder replaced = running(9, voters(3)).setIsCopy(true).setLog(log(4, 7));
     Answers answers = new Answers(List.of(answer(2, second), answer(3, replaced)), null);
-    OwnLog newer = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(3), List.of(9L), false);
-    OwnLog unaware = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(3), List.of(), false);
+    OwnLog newer = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(3), List.of(9L), false, List.of());
+    OwnLog unaware = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(3), List.of(), false, List.of());
 
     assertThat(new StartRules(config(1, 3), newer, true, answers, LONG_NANOS, 0).decide())
         .isInstanceOf(Decision.Start.class);
@@ -126,9 +128,9 @@ class StartRulesTest {
 
   @Test
   void aMemberBehindAProxyDoesNotConfirmACopy() {
-    OwnLog own = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(2), List.of(), false);
+    OwnLog own = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(2), List.of(), false, List.of());
     EtcdException refusal = EtcdException.of(GrpcCode.UNIMPLEMENTED, PeerMethods.NOT_FORWARDED);
-    Answers.Answer hidden = new Answers.Answer(TestMembers.urls(2), MemberStatus.getDefaultInstance(), refusal);
+    Answers.Answer hidden = new Answers.Answer(urls(2), MemberStatus.getDefaultInstance(), refusal);
     Answers answers = new Answers(List.of(hidden), null);
 
     assertThat(new StartRules(config(1, 2), own, true, answers, 0, 0).decide()).isInstanceOf(Decision.Wait.class);
@@ -137,7 +139,7 @@ class StartRulesTest {
 
   @Test
   void aRemovedMemberStartsToHearOfThatUnlessItIsACopy() {
-    OwnLog own = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(2), List.of(), false);
+    OwnLog own = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(2), List.of(), false, List.of());
     MemberStatus.Builder leader = running(2, List.of(TestMembers.voter(2)));
     leader.setRecord(LeaderRecord.newBuilder().setIsRemoved(true));
     Answers answers = new Answers(List.of(answer(2, leader)), null);
@@ -150,7 +152,7 @@ class StartRulesTest {
   @ParameterizedTest
   @ValueSource(ints = {3, 4})
   void theDirectoryOfAnotherMemberIsNamedAsSuch(int self) {
-    OwnLog own = new OwnLog(CLUSTER, 2, log(5, 10), false, voters(3), List.of(), false);
+    OwnLog own = new OwnLog(CLUSTER, 2, log(5, 10), false, voters(3), List.of(), false, List.of());
     Answers answers = answers(List.of(self == 3 ? Other.SILENT : Other.FOLLOWER));
     Decision decision = new StartRules(config(self, 4), own, false, answers, LONG_NANOS, 0).decide();
     assertThat(decision.toString()).containsPattern("belongs to another member: to .*m2.*, not to m" + self);
@@ -158,10 +160,107 @@ class StartRulesTest {
 
   @Test
   void aMemberLetsTheOthersElectALeaderFirst() {
-    OwnLog own = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(3), List.of(), false);
+    OwnLog own = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(3), List.of(), false, List.of());
     Answers answers = answers(List.of(Other.FOLLOWER, Other.FOLLOWER));
 
     assertThat(new StartRules(config(1, 3), own, false, answers, 0, 0).decide()).isEqualTo(new Decision.Wait(null));
+  }
+
+  /// What runs at the listed address of a removed member.
+  private enum Former {
+    SILENT, ETCD, EMPTY, DAMAGED, REMOVED, FORCED, OTHER_CLUSTER, OTHER_CLUSTER_STARTING, OLD_REPLICA,
+    /// These may have this member, or a newer log.
+    OTHER_CLUSTER_WITH_THIS_URL, OLDER_RELEASE_STARTING, ADDED_AGAIN
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void anOriginalWaitsOnlyForAListedClusterThatMayExpectIt(int size) {
+    for (List<Former> formers : Combinations.of(List.of(Former.values()), 2)) {
+      boolean isExpected =
+          formers.contains(Former.OTHER_CLUSTER_WITH_THIS_URL) || formers.contains(Former.OLDER_RELEASE_STARTING);
+
+      assertThat(afterShrinking(size, formers, false, true))
+          .as("%s", formers)
+          .isInstanceOf(size == 1 && isExpected ? Decision.Wait.class : Decision.Start.class);
+    }
+  }
+
+  /// The voters are all copies.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void copiesStartWithoutFormerMembersOnlyIfTheseCannotBeAMajorityWithNewerData(int size) {
+    List<Former> unknown =
+        List.of(Former.DAMAGED, Former.OTHER_CLUSTER_WITH_THIS_URL, Former.OLDER_RELEASE_STARTING, Former.ADDED_AGAIN);
+    for (List<Former> formers : Combinations.of(List.of(Former.values()), 2)) {
+      int silent = Collections.frequency(formers, Former.SILENT) + Collections.frequency(formers, Former.ETCD);
+      for (boolean areRecorded : List.of(false, true)) {
+        boolean starts = Collections.disjoint(formers, unknown) && (silent == 0 || (areRecorded && silent < size));
+
+        assertThat(afterShrinking(size, formers, true, areRecorded))
+            .as("%s, recorded: %s", formers, areRecorded)
+            .isInstanceOf(starts ? Decision.Start.class : Decision.Wait.class);
+      }
+    }
+  }
+
+  /// The original may lag, and member 3 may have joined again. Only one of three members has then lost data.
+  @Test
+  void aCopyBesideAnOriginalWaitsForASilentFormerMember() {
+    OwnLog own = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(2), List.of(3L), false, List.of(urls(3)));
+    Answers.Answer original = answer(2, running(2, voters(2)).setLog(log(5, 10)));
+    Answers answers = new Answers(List.of(original, failure(3, GrpcCode.UNAVAILABLE)), null);
+
+    assertThat(new StartRules(config(1, 3), own, true, answers, LONG_NANOS, LONG_NANOS).decide())
+        .isInstanceOf(Decision.Wait.class);
+  }
+
+  @Test
+  void theOnlyVoterStartsOnACopyAtANewAddressUnlessItsOriginalRuns() {
+    MemberConfig moved = config(1, 1).withAdvertised(urls(7), List.of());
+    OwnLog own = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(1), List.of(), true, List.of());
+    Answers silent = new Answers(List.of(failure(1, GrpcCode.UNAVAILABLE)), null);
+    Answers original = new Answers(List.of(answer(1, running(1, voters(1)))), null);
+
+    assertThat(new StartRules(moved, own, true, silent, LONG_NANOS, 0).decide()).isInstanceOf(Decision.Start.class);
+    assertThat(new StartRules(moved, own, true, original, LONG_NANOS, 0).decide()).isInstanceOf(Decision.Wait.class);
+  }
+
+  private static Decision afterShrinking(int size, List<Former> formers, boolean isCopy, boolean areRecorded) {
+    List<Answers.Answer> others = new ArrayList<>();
+    for (long n = 2; n <= size; n++) {
+      others.add(answer(n, checking(CLUSTER, n).setIsCopy(isCopy).setLog(log(5, 10))));
+    }
+    List<Long> removed = List.of(size + 1L, size + 2L);
+    removed.forEach(n -> others.add(answerOf(formers.get(removed.indexOf(n)), n)));
+    List<List<String>> recorded = areRecorded ? removed.stream().map(TestMembers::urls).toList() : List.of();
+    OwnLog own = new OwnLog(CLUSTER, 1, log(5, 10), false, voters(size), removed, size == 1, recorded);
+    MemberConfig config = config(1, size + 2);
+    return new StartRules(config, own, isCopy, new Answers(others, null), LONG_NANOS, LONG_NANOS).decide();
+  }
+
+  private static MemberStatus.Builder checking(long clusterId, long id) {
+    return MemberStatus.newBuilder().setPhase(MemberStatus.Phase.CHECKING).setClusterId(clusterId).setMemberId(id);
+  }
+
+  private static Answers.Answer answerOf(Former former, long n) {
+    MemberStatus.Builder alone = running(n, List.of(TestMembers.voter(n)));
+    MemberStatus.Builder withThisUrl = running(n, voters((int) n)).setLog(log(5, 9));
+    MemberStatus.Builder candidate = MemberStatus.newBuilder().setPhase(MemberStatus.Phase.CANDIDATE);
+    return switch (former) {
+      case SILENT -> failure(n, GrpcCode.UNAVAILABLE);
+      case ETCD -> failure(n, GrpcCode.UNIMPLEMENTED);
+      case EMPTY -> answer(n, candidate);
+      case DAMAGED -> answer(n, candidate.setIsDamaged(true));
+      case REMOVED -> answer(n, withThisUrl);
+      case FORCED -> answer(n, alone.setRecord(LeaderRecord.newBuilder().setIsRemoved(true)));
+      case OTHER_CLUSTER -> answer(n, alone.setClusterId(OTHER_CLUSTER).setRecord(LeaderRecord.newBuilder()));
+      case OTHER_CLUSTER_STARTING -> answer(n, checking(OTHER_CLUSTER, n).addAllStoredPeerUrls(urls(n)));
+      case OLD_REPLICA -> answer(n, withThisUrl.setClusterId(OTHER_CLUSTER).setIsReadReplica(true));
+      case OTHER_CLUSTER_WITH_THIS_URL -> answer(n, checking(OTHER_CLUSTER, n).addAllStoredPeerUrls(urls(1)));
+      case OLDER_RELEASE_STARTING -> answer(n, checking(OTHER_CLUSTER, n));
+      case ADDED_AGAIN -> answer(n, withThisUrl.setMemberId(n + 10).setLog(log(5, 20)));
+    };
   }
 
   private static LogOutline log(long term, long lastIndex) {

@@ -8,6 +8,7 @@ import dev.kvorum.member.bootstrap.MemberDirectory.State;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.Lifecycle;
+import dev.kvorum.member.peer.RemoteCluster;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.HardState;
@@ -42,6 +43,7 @@ import org.slf4j.LoggerFactory;
 /// @param snapshotTerm the term of that entry
 /// @param joined the members of the cluster that this one founds or joins, as it was told; empty at a later start
 /// @param fresh true when this start created the log
+/// @param forced true when this start applied `--force-new-cluster`
 public record Bootstrap(
     StateMachine machine,
     Wal wal,
@@ -53,17 +55,19 @@ public record Bootstrap(
     long snapshotIndex,
     long snapshotTerm,
     List<ClusterMember> joined,
-    boolean fresh) {
+    boolean fresh,
+    boolean forced) {
   private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
   private static final Logger RAFT_LOG = LoggerFactory.getLogger("raft");
 
   /// For a tool, where only the log hears of healing steps.
   public static Bootstrap run(World world, MemberConfig config, FirstStart firstStart) throws IOException {
-    return run(world, config, firstStart, new HealingLog(world.clock(), new Lifecycle() {}));
+    return run(world, config, firstStart, new HealingLog(world.clock(), new Lifecycle() {}), ForceCheck.ALWAYS);
   }
 
   /// @param firstStart asked when there is no log, or one that holds nothing
-  public static Bootstrap run(World world, MemberConfig config, FirstStart firstStart, HealingLog healing)
+  public static Bootstrap run(
+      World world, MemberConfig config, FirstStart firstStart, HealingLog healing, ForceCheck force)
       throws IOException {
     Disk disk = world.disk();
     boolean hasLog = hasLog(new MemberDirectory(disk, config));
@@ -96,7 +100,7 @@ public record Bootstrap(
         disk.rename(snapStore.databaseFile(start.index()), config.dbFile());
         machine = Database.open(world, config, healing);
       }
-      return restart(world, config, snapStore, machine, start, firstStart);
+      return restart(world, config, snapStore, machine, start, firstStart, force);
     } catch (IOException | RuntimeException e) {
       if (machine != null) {
         machine.close();
@@ -132,14 +136,14 @@ public record Bootstrap(
   }
 
   /// Like [#run], but returns null instead of making a first start.
-  public static @Nullable Bootstrap resumeIfAny(World world, MemberConfig config, HealingLog healing)
+  public static @Nullable Bootstrap resumeIfAny(World world, MemberConfig config, HealingLog healing, ForceCheck force)
       throws IOException {
     FirstStart none =
         () -> {
           throw new NoDataException();
         };
     try {
-      return run(world, config, none, healing);
+      return run(world, config, none, healing, force);
     } catch (NoDataException e) {
       if (world.disk().exists(config.dbFile())) {
         try (StateMachine machine = Database.open(world, config, healing)) {
@@ -223,7 +227,8 @@ public record Bootstrap(
     node.bootstrap(founder.peers());
     logIdentity(founder, "starting local member");
     return new Bootstrap(
-        machine, wal, snapStore, node, log, founder.memberId(), founder.clusterId(), 0, 0, founder.members(), true);
+        machine, wal, snapStore, node, log, founder.memberId(), founder.clusterId(), 0, 0, founder.members(), true,
+        false);
   }
 
   private static void logIdentity(Origin origin, String message) {
@@ -241,14 +246,14 @@ public record Bootstrap(
     logIdentity(addition, "joining an existing cluster");
     return new Bootstrap(
         machine, wal, snapStore, node, log, addition.memberId(), addition.clusterId(), 0, 0,
-        addition.cluster().members(), true);
+        addition.cluster().members(), true, false);
   }
 
   // ---- A restart ----
 
   private static Bootstrap restart(
       World world, MemberConfig config, SnapStore snapStore, StateMachine machine, WalSnapshot start,
-      FirstStart firstStart)
+      FirstStart firstStart, ForceCheck force)
       throws IOException {
     Wal.Opened log = takeOver(world, config, machine, start);
     try {
@@ -256,7 +261,7 @@ public record Bootstrap(
       if (start.index() == 0 && holdsNothing) {
         return beginAgain(world, config, snapStore, machine, log, firstStart);
       }
-      return resume(world, config, snapStore, machine, start, log);
+      return resume(world, config, snapStore, machine, start, log, force);
     } catch (IOException | RuntimeException e) {
       log.wal().close();
       throw e;
@@ -303,7 +308,8 @@ public record Bootstrap(
   }
 
   private static Bootstrap resume(
-      World world, MemberConfig config, SnapStore snapStore, StateMachine machine, WalSnapshot start, Wal.Opened log)
+      World world, MemberConfig config, SnapStore snapStore, StateMachine machine, WalSnapshot start, Wal.Opened log,
+      ForceCheck force)
       throws IOException {
     long self = log.metadata().nodeId();
     long clusterId = log.metadata().clusterId();
@@ -319,7 +325,8 @@ public record Bootstrap(
     if (Ownership.isOfOtherMember(config, self, members)) {
       LOG.warn(Ownership.describe(config, self, members));
     }
-    if (config.cluster().forceNew()) {
+    boolean isForced = config.cluster().forceNew() && force.allows(self, new RemoteCluster(clusterId, members));
+    if (isForced) {
       directory.markForced();
       LoneMember lone = new LoneMember(self, machine.membership().view(), machine.backend().committedIndex());
       LoneMember.Forced forced = lone.force(hardState, entries);
@@ -347,7 +354,9 @@ public record Bootstrap(
     memory.setHardState(hardState);
     memory.append(entries);
     RawNode node = new RawNode(raftConfig(world, config, self, memory));
-    return new Bootstrap(machine, log.wal(), snapStore, node, memory, self, clusterId, start.index(), start.term(), List.of(), false);
+    return new Bootstrap(
+        machine, log.wal(), snapStore, node, memory, self, clusterId, start.index(), start.term(), List.of(), false,
+        isForced);
   }
 
   /// A crash may come between the record of a received snapshot and the moment its db takes the old one's place.

@@ -67,8 +67,18 @@ public record MemberDirectory(Disk disk, MemberConfig config) {
     return new NumberMarker(disk, config.memberDir(), "backup-history-");
   }
 
+  /// Exists if the previous start had `--force-new-cluster`. The number is a hash of the peer URLs of that start.
+  public NumberMarker forceFlag() {
+    return new NumberMarker(disk, config.memberDir(), "force-flag-");
+  }
+
+  /// A hash of the addresses in `--initial-cluster` that had no member while this member last served.
+  public NumberMarker staleList() {
+    return new NumberMarker(disk, config.memberDir(), "stale-list-");
+  }
+
   /// Call this before `--force-new-cluster` changes the log. The old cluster may still run and write its backup.
-  void markForced() throws IOException {
+  public void markForced() throws IOException {
     if (backupHistoryId().first() != 0) {
       create(BACKUP_FORCED);
     }

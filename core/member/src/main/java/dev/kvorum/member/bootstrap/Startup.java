@@ -19,6 +19,8 @@ public interface Startup {
     NONE,
     /// A leader has confirmed the directory, or no confirmation is needed.
     SETTLED,
+    /// `--force-new-cluster` has removed them.
+    FORCED,
     /// No leader has answered, so the directory may still turn out to be outdated.
     NO_LEADER,
     /// The same, and all members start on copies of their directories.
@@ -36,6 +38,10 @@ public interface Startup {
 
   /// etcd's start.
   static Startup of(FirstStart firstStart) {
-    return (world, config, log) -> new Result(Bootstrap.run(world, config, firstStart, log), Check.NONE);
+    return of(firstStart, ForceCheck.ALWAYS);
+  }
+
+  static Startup of(FirstStart firstStart, ForceCheck force) {
+    return (world, config, log) -> new Result(Bootstrap.run(world, config, firstStart, log, force), Check.NONE);
   }
 }

@@ -1,5 +1,9 @@
 package dev.kvorum.server.config;
 
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,9 +30,32 @@ final class HealingFlags {
         values.number("hash-compare-interval"));
   }
 
-  /// Checked at every start, so that a mistake does not first show when the data is lost. Members recognize each other
-  /// by the text of their URLs.
-  static void requireListed(ServerConfig config) throws ValueException {
+  /// A member with data starts with any list, as in etcd. It warns, so that a mistake does not first show when the data
+  /// is lost.
+  static void checkListed(ServerConfig config, List<Note> notes) throws ValueException {
+    try {
+      requireListed(config);
+    } catch (ValueException e) {
+      if (!hasLog(config.walDir())) {
+        throw e;
+      }
+      notes.add(
+          Note.warn(
+              "correct --initial-cluster, or this member will not start after a loss of its data",
+              "error", String.valueOf(e.getMessage())));
+    }
+  }
+
+  private static boolean hasLog(Path walDir) {
+    try (DirectoryStream<Path> segments = Files.newDirectoryStream(walDir, "*.wal")) {
+      return segments.iterator().hasNext();
+    } catch (IOException missingOrUnreadable) {
+      return false;
+    }
+  }
+
+  /// Members recognize each other by the text of their URLs.
+  private static void requireListed(ServerConfig config) throws ValueException {
     Map<String, List<GoUrl>> cluster = config.bootstrap().cluster();
     List<GoUrl> own = config.listeners().advertisePeer();
     if (!Set.copyOf(own).equals(Set.copyOf(cluster.getOrDefault(config.name(), List.of())))) {

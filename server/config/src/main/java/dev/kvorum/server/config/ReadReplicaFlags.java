@@ -34,7 +34,7 @@ final class ReadReplicaFlags {
   }
 
   /// The list may name the replica only as `etcdctl member add` prints it, with `--initial-cluster-state=existing`.
-  static void checkList(ServerConfig config) throws ValueException {
+  static void checkList(ServerConfig config, List<Note> notes) throws ValueException {
     Map<String, List<GoUrl>> cluster = config.bootstrap().cluster();
     List<GoUrl> own = config.listeners().advertisePeer();
     boolean hasOther = cluster.values().stream().anyMatch(urls -> Collections.disjoint(urls, own));
@@ -47,7 +47,7 @@ final class ReadReplicaFlags {
           "--read-replica contradicts --initial-cluster, which lists this member as a founder",
           "list only the voters, or set --initial-cluster-state=existing");
     } else if (hasSelf) {
-      HealingFlags.requireListed(config);
+      HealingFlags.checkListed(config, notes);
     }
   }
 }

@@ -50,9 +50,9 @@ final class Resolution {
     resolution.defaultDataDir();
     ServerConfig config = resolution.config();
     if (config.healing().readReplica()) {
-      ReadReplicaFlags.checkList(config);
+      ReadReplicaFlags.checkList(config, notes);
     } else if (config.healing().autoJoin()) {
-      HealingFlags.requireListed(config);
+      HealingFlags.checkListed(config, notes);
     }
     return config;
   }

@@ -373,7 +373,7 @@ public final class SimLinks implements PeerLinks {
         scheduler.after(
             clock.simulated(timeoutNanos),
             () -> ifListening(() -> once.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "no answer in time"))));
-    if (!network.isSilent(address) && (network.listener(address) == null || network.isCut(self, address))) {
+    if (!network.isSilent(address) && (network.listener(address) == null || !network.canDial(self, address))) {
       scheduler.after(
           network.delay(),
           () -> ifListening(() -> once.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "out of reach"))));

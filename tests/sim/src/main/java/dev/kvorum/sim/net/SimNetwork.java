@@ -27,6 +27,7 @@ public final class SimNetwork {
   private final TreeSet<Pair> lastingCuts = new TreeSet<>();
   private final Map<Long, Long> slow = new TreeMap<>();
   private final TreeSet<Long> silent = new TreeSet<>();
+  private final TreeSet<Long> notDialling = new TreeSet<>();
   private final TreeSet<Long> losingNextDatabase = new TreeSet<>();
   private final Map<Pair, Long> lastArrival = new TreeMap<>();
   private final Map<Pair, Long> sinceNanos = new TreeMap<>();
@@ -100,6 +101,16 @@ public final class SimNetwork {
   /// Nothing goes from `from` to `to` any more.
   public void cut(long from, long to) {
     cut(cuts, from, to);
+  }
+
+  /// The process at `address` opens no connection until [#heal]. Its calls fail. Raft messages pass in both directions,
+  /// on the connections that the others open.
+  public void blockDials(long address) {
+    notDialling.add(address);
+  }
+
+  boolean canDial(long from, long to) {
+    return !notDialling.contains(from) && !isCut(from, to);
   }
 
   /// A cut that only [#mendLastingCuts] ends, so it outlasts the other faults.
@@ -176,6 +187,7 @@ public final class SimNetwork {
     cuts.clear();
     slow.clear();
     silent.clear();
+    notDialling.clear();
     scheduler.trace().event(scheduler.now(), "network", "heals", 0, 0);
   }
 

@@ -8,6 +8,7 @@ import dev.kvorum.member.Member;
 import dev.kvorum.member.config.HealingOptions;
 import dev.kvorum.member.host.HealingEvent;
 import dev.kvorum.member.host.HealingStep;
+import dev.kvorum.sim.client.MemberOperator;
 import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -75,6 +76,17 @@ final class HealingStage {
         cluster.nodes().stream().filter(node -> !some.contains(node)).map(Node::address).toList());
   }
 
+  /// Removes the member, and switches its machine off for good. The lists of the others stay as they are.
+  void remove(Node node) {
+    MemberOperator operator = new MemberOperator(cluster, stage.random.split());
+    for (int i = 0; i < 20 && voters().contains(node.id()); i++) {
+      stage.scheduler.spawn(null, "operator", () -> operator.remove(node.id()));
+      stage.pass(SECOND);
+    }
+    node.remove();
+    await(() -> health.isHealthy() && cluster.leader() != null);
+  }
+
   void quarantine(Node node) {
     cluster.ledger().damaged(node.id());
     memberOf(node).damage().found("a finding of the test");
@@ -102,7 +114,7 @@ final class HealingStage {
   /// All machines become voters that serve the original value, and no judge has a finding.
   void assertHeals() {
     awaitHealth();
-    for (Node node : cluster.nodes()) {
+    for (Node node : cluster.members()) {
       assertThat(readCanary(node)).contains(Canary.VALUE);
     }
     assertThat(cluster.finding()).isNull();

@@ -169,6 +169,25 @@ class ReadReplicaTest {
   }
 
   @Test
+  void aReplicaOfAFormerClusterDoesNotKeepAVoterFromJoining() {
+    Node replica = join(1).getFirst();
+    run.cluster.judgeOnly(Set.of("starts", "runs", "nothing throws")); // there are two clusters
+    run.isolate(List.of(replica));
+    voters.forEach(node -> run.volume(node).wipe());
+    run.await(() -> voters.stream().allMatch(Node::isReady));
+    run.cluster.network().heal();
+    Node wiped = voters.getFirst();
+
+    run.isolate(voters.subList(1, 3)); // so that it hears of the replica first
+    run.volume(wiped).wipe();
+    run.stage.pass(3 * SECOND);
+    run.cluster.network().heal();
+
+    run.await(() -> wiped.isReady() && !memberOf(wiped).isLearner());
+    assertThat(memberOf(wiped).clusterId()).isEqualTo(memberOf(voters.getLast()).clusterId());
+  }
+
+  @Test
   void aReplicaDoesNotStartOnTheDirectoryOfAVoter() {
     Node voter = run.follower(0);
     voter.makeReadReplica();
