@@ -201,7 +201,7 @@ func TestWatchesFromNowLeaveAMemberThatLags(t *testing.T) {
 	setFailpoint("beforeApplyOneEntryNormal", `sleep("500ms")`)
 	var last int64
 	for range 200 { // the victim needs 100 s for them
-		last = put(t, writer, "key")
+		last = putAcrossElections(t, writer, "key")
 	}
 
 	ctx, cancel := context.WithTimeout(t.Context(), 3*tenElectionTimeouts)
