@@ -407,10 +407,10 @@ public final class Member {
 
   // ---- Stopping ----
 
-  /// Transfers leadership before a planned stop, if this member leads, to avoid an election timeout. `done` runs on any
-  /// loop, at once or within the request timeout.
+  /// Before a planned stop, passes the leadership, the proposals of other members and the remaining TTLs to another
+  /// member. `done` runs on any thread, within [MemberConfig#handOverNanosMax].
   public void handOver(Runnable done) {
-    replica.raftLoop.handOver(done);
+    replica.raftLoop.handOver(replica.leaseKeeper::awaitFetch, done);
   }
 
   /// Stops the loops and closes the files. Acknowledged writes are already durable. A second call does nothing.

@@ -211,10 +211,10 @@ public final class Main {
     return ending;
   }
 
-  /// Ends the process if stopping the server and running `last` takes more than `millis` after the clients have gone.
+  /// Ends the process if stopping the server and running `last` takes more than `millis` after the handover.
   private static void stopInTime(EtcdServer server, Ending ending, long millis, Runnable last) {
     List<Thread> deadlines = new ArrayList<>();
-    deadlines.add(endInTime(ending, TimeUnit.NANOSECONDS.toMillis(server.drainNanosMax()) + millis));
+    deadlines.add(endInTime(ending, TimeUnit.NANOSECONDS.toMillis(server.waitNanosMax()) + millis));
     server.stop(() -> deadlines.add(endInTime(ending, millis)));
     last.run();
     deadlines.forEach(Thread::interrupt);

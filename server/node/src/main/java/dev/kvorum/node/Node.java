@@ -51,9 +51,6 @@ import org.slf4j.LoggerFactory;
 public final class Node implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-  /// Longer than a leadership transfer normally takes, and short enough for a supervisor that waits for the stop.
-  private static final long TRANSFER_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
-
   /// After this time, a disk counts as stuck and its files stay locked.
   private static final long STOP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -230,12 +227,8 @@ public final class Node implements AutoCloseable {
   /// next node from starting.
   @Override
   public synchronized void close() {
-    if (!closed) {
-      closed = true;
-      calls.endStreams();
-      transferLeadership();
-      end(member, tracer, audit);
-    }
+    handOver();
+    closeWithoutTransfer();
   }
 
   /// Like [#close], for a caller that has transferred leadership itself, or stops the whole cluster.
@@ -262,13 +255,18 @@ public final class Node implements AutoCloseable {
     return closed;
   }
 
-  /// Saves the other members an election.
-  private void transferLeadership() {
+  /// Ends the open streams, and waits for [Member#handOver], which saves the other members an election. The node must
+  /// be closed next.
+  public synchronized void handOver() {
+    if (closed) {
+      return;
+    }
+    calls.endStreams();
     boolean interrupted = Thread.interrupted();
     CountDownLatch done = new CountDownLatch(1);
     member.handOver(done::countDown);
     try {
-      if (!done.await(TRANSFER_NANOS, TimeUnit.NANOSECONDS)) {
+      if (!done.await(member.config().handOverNanosMax(), TimeUnit.NANOSECONDS)) {
         LOG.warn("leadership transfer failed; another member is about to be elected");
       }
     } catch (InterruptedException e) {

@@ -320,8 +320,8 @@ public final class EtcdServer {
 
   /// Like [#stop()].
   ///
-  /// @param afterClients runs when the clients are gone, after [#drainNanosMax] at the latest
-  public void stop(Runnable afterClients) {
+  /// @param beforeClosing runs when the clients are gone and another member leads, after [#waitNanosMax] at the latest
+  public void stop(Runnable beforeClosing) {
     boolean interrupted = Thread.interrupted();
     closingLine("closing etcd server");
     try {
@@ -334,8 +334,9 @@ public final class EtcdServer {
     listeners.clients().connections().cutAll();
     listeners.metrics().refuse();
     listeners.metrics().connections().cutAll();
-    afterClients.run();
-    node.close();
+    node.handOver();
+    beforeClosing.run();
+    node.closeWithoutTransfer();
     interrupted |= Thread.interrupted();
     stopPeers();
     closingLine("closed etcd server");
@@ -355,9 +356,14 @@ public final class EtcdServer {
     }
   }
 
+  /// How long a stop waits for clients and for other members.
+  public long waitNanosMax() {
+    return drainNanosMax() + member.config().handOverNanosMax();
+  }
+
   /// How long a stop waits for the calls of clients: the request timeout, as in etcd. The calls of a member that was
   /// removed or killed cannot complete.
-  public long drainNanosMax() {
+  private long drainNanosMax() {
     return node.isClosed() || whenRemoved().isDone() ? 0 : member.config().requestTimeoutNanos();
   }
 

@@ -115,7 +115,7 @@ class EtcdServerTest {
       channel.shutdownNow();
       logger.detachAppender(lines);
     }
-    // a stop also warns when the raft loop does not get to run for 400 ms
+    // a stop also warns when the raft loop does not get to run for four election timeouts
     assertThat(lines.list)
         .filteredOn(line -> Tier.current() == Tier.LONG || !line.getMessage().startsWith("leadership transfer failed"))
         .filteredOn(line -> !line.getMessage().equals("the member cannot serve clients")) // its apply loop is held

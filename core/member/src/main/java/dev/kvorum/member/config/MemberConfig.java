@@ -91,6 +91,11 @@ public record MemberConfig(
     return REQUEST_NANOS + 2 * raft.electionNanos();
   }
 
+  /// The longest time that a leader takes to hand over before a stop. It needs about six round trips.
+  public long handOverNanosMax() {
+    return Math.min(4 * raft.electionNanos(), requestTimeoutNanos());
+  }
+
   // ---- Changes ----
 
   public MemberConfig withWalDir(Path value) {

@@ -85,6 +85,10 @@ final class CostlyProposals {
     return others.isEmpty() ? null : new Message.Propose(message.to(), message.from(), others);
   }
 
+  boolean holdsAny() {
+    return !held.isEmpty();
+  }
+
   private boolean isActive() {
     return config.requests().isFair() && node.isLeader();
   }

@@ -61,6 +61,10 @@ final class ForwardedProposals {
     }
   }
 
+  boolean holdsAny() {
+    return !held.isEmpty();
+  }
+
   void tick() {
     if (!held.isEmpty() && ++heldTicks >= ticksMax) {
       clear();

@@ -19,6 +19,8 @@ public final class LeaderTransfers {
   private final Loop loop;
   private final LeadershipLog log;
   private volatile @Nullable Successors successors;
+  private volatile long plannedTerm;
+  private volatile Message.@Nullable TimeoutNow invitation;
   private boolean isResigning;
 
   /// Chooses the next leader when this one cannot go on. Called on the raft loop; 0 means that no voter is in reach.
@@ -50,8 +52,7 @@ public final class LeaderTransfers {
             return;
           }
           long begun = clock.nanos();
-          log.transferring(target);
-          node.transferLeader(target);
+          begin(target);
           Runnable finished =
               () -> {
                 log.transferred(target, clock.nanos() - begun);
@@ -59,6 +60,31 @@ public final class LeaderTransfers {
               };
           awaitLeader(target, begun + config.requestTimeoutNanos(), finished, refused);
         });
+  }
+
+  /// Begins a planned transfer. Raft gives it up after an election timeout.
+  void begin(long target) {
+    plannedTerm = node.term();
+    log.transferring(target);
+    node.transferLeader(target);
+  }
+
+  /// Whether this member has begun its last planned transfer in `term`. A resignation is not planned. Any thread.
+  public boolean wasPlannedIn(long term) {
+    return term != 0 && plannedTerm == term;
+  }
+
+  /// The leader asks this member to take over.
+  void invited(Message.TimeoutNow message) {
+    if (message.term() >= node.term()) {
+      invitation = message;
+    }
+  }
+
+  /// The leader of the term just before `term`, if it has asked this member to take over, or else 0. Any thread.
+  public long predecessorIn(long term) {
+    Message.TimeoutNow last = invitation;
+    return last != null && last.term() == term - 1 ? last.from() : 0;
   }
 
   private void awaitLeader(long target, long deadlineNanos, Runnable done, Consumer<EtcdException> refused) {
@@ -75,14 +101,8 @@ public final class LeaderTransfers {
     return node.isTransferringLeadership();
   }
 
-  void beforeStop(boolean isSoleVoter, Runnable done) {
-    long target = node.isLeader() && !isSoleVoter ? Objects.requireNonNull(successors).forStop() : 0;
-    if (target == 0) {
-      log.transferSkipped(node.lead(), isSoleVoter);
-      done.run();
-    } else {
-      transferTo(target, done, why -> done.run());
-    }
+  long successorForStop() {
+    return Objects.requireNonNull(successors).forStop();
   }
 
   /// For a leader whose disk hangs. A transfer is quicker than an election, which follows if the transfer fails.

@@ -79,6 +79,11 @@ record LeadershipLog(long memberId) {
                 : "skipped leadership transfer; local server is not leader");
   }
 
+  /// No warning, because it is what happens when all members stop at once.
+  void handOverEnded(String why) {
+    own(LOG.atInfo()).addKeyValue("reason", why).log("stopping without waiting further for the next leader");
+  }
+
   void resigning(long stalledNanos) {
     own(LOG.atWarn())
         .addKeyValue("took", Duration.ofNanos(stalledNanos))

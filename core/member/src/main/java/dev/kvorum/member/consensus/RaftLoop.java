@@ -92,6 +92,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final Availability availability;
   private final LeadershipLog leadershipLog;
   private final LeaderTransfers transfers;
+  private final PlannedStop plannedStop;
   private final RepeatedAcks repeatedAcks = new RepeatedAcks();
   private final Loop loop;
   private final Consumer<List<Message.StorageAppend>> whenDurable;
@@ -174,6 +175,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     this.standby = new Standby(node, links, world.clock());
     this.fastElection = new FastElection(node, config.raft(), loop, links, standby, config.cluster().isReadReplica());
     this.readIndex = new ReadIndex(world.clock(), config, this, applyLoop, ids, context.meters());
+    this.plannedStop = new PlannedStop(node, config, world.clock(), loop, links, transfers, readIndex, leadershipLog);
   }
 
   public void start(LeaderTransfers.Successors successors) {
@@ -364,10 +366,15 @@ public final class RaftLoop implements ApplyLoop.Source {
   }
 
   private void step(Message message) {
+    if (!plannedStop.admits(message)) {
+      return;
+    }
     if (message instanceof Message.VoteRequest request) {
       fastElection.asked(request);
     } else if (message instanceof Message.HeartbeatResponse) {
       heartbeats.answered(message.from());
+    } else if (message instanceof Message.TimeoutNow invitation) {
+      transfers.invited(invitation);
     }
     if (!(message instanceof Message.Append append)) {
       node.step(message);
@@ -404,14 +411,13 @@ public final class RaftLoop implements ApplyLoop.Source {
     return transfers;
   }
 
-  /// Hands leadership to a successor, if this member has it. Then runs `done`, whether or not that worked. Any thread;
-  /// answered on this loop.
-  public void handOver(Runnable done) {
-    if (stopping) {
-      done.run(); // after a failure, or a stop before this one
+  /// Begins the [PlannedStop], and runs `done` at its end, whether or not it has worked. Any thread.
+  public void handOver(PlannedStop.Fetch fetch, Runnable done) {
+    if (stopping || !started) {
+      done.run(); // after a failure or an earlier stop, or before this member takes part
       return;
     }
-    loop.execute(() -> transfers.beforeStop(soleVoter, done));
+    loop.execute(() -> plannedStop.begin(soleVoter, fetch, done));
   }
 
   /// When each member last answered a heartbeat of this leader. On this loop.
@@ -489,6 +495,7 @@ public final class RaftLoop implements ApplyLoop.Source {
           tick();
           standby.check();
           forwarded.tick();
+          plannedStop.tick();
           receivers.tick(log.firstIndex());
           availability.tick(observe());
           readIndex.tick(isLogStalled());
@@ -544,6 +551,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     }
     campaignIfWanted();
     ownRemoval.handOver();
+    plannedStop.advance(forwarded.holdsAny() || costly.holdsAny());
     readIndex.begin();
     while (node.hasReady()) {
       if (node.isLeader()) {
@@ -671,6 +679,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   public void stop() {
     stopping = true;
     loop.execute(readIndex::stop);
+    loop.execute(plannedStop::end);
     loop.stop();
   }
 

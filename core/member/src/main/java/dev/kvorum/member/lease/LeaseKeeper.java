@@ -5,15 +5,23 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Failpoint;
 import dev.kvorum.env.World;
 import dev.kvorum.member.apply.ApplyLoop;
+import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Login;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.consensus.LeaderTransfers;
 import dev.kvorum.member.consensus.Proposals;
+import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.consensus.ReadIndex;
 import dev.kvorum.member.metrics.Meters;
+import dev.kvorum.member.peer.PeerApi;
+import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.peer.PeerMethods;
+import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.state.Effect;
 import dev.kvorum.state.lease.LeaseClock;
 import dev.kvorum.state.lease.LeaseExpiry;
+import dev.kvorum.state.lease.RemainingTtl;
 import dev.kvorum.state.lease.Renewal;
 import dev.kvorum.state.request.Request;
 import java.time.Duration;
@@ -36,6 +44,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// The same round shows that renewals can be taken. It is therefore asked for at each scan while there are leases, and
 /// [LeaseClock] leaves out the time in which none came back.
+///
+/// A new leader gives each lease its whole TTL. After a planned transfer, it then fetches the remaining TTLs from the
+/// leader before it ([TtlOffer], [TtlFetch]), and shortens the leases that it has not renewed.
 public final class LeaseKeeper {
   /// In place of a TTL: the lease has run out, but is not revoked yet. The next leader could still give it new time, so
   /// the renewal must be tried again.
@@ -43,6 +54,10 @@ public final class LeaseKeeper {
 
   private static final Logger LOG = LoggerFactory.getLogger(LeaseKeeper.class);
   private static final int SHORT_TASK_LEASES_MAX = 16;
+
+  /// For so many election timeouts, questions for a TTL wait for a predecessor that does not answer.
+  private static final int FETCH_ELECTIONS = 2;
+
   private static final long SCAN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final World world;
@@ -50,9 +65,13 @@ public final class LeaseKeeper {
   private final ApplyLoop applyLoop;
   private final Proposals proposals;
   private final ReadIndex readIndex;
+  private final LeaderTransfers transfers;
+  private final PeerLinks links;
   private final Meters meters;
   private final LeaseClock time;
   private final LeaseClients clients = new LeaseClients();
+  private final TtlOffer offer;
+  private @Nullable TtlFetch fetch;
   private LeaseExpiry expiry;
   /// Who asked before this member could know.
   private final List<Early> early = new ArrayList<>();
@@ -68,14 +87,18 @@ public final class LeaseKeeper {
       MemberConfig config,
       ApplyLoop applyLoop,
       Proposals proposals,
-      ReadIndex readIndex,
+      RaftLoop raftLoop,
+      PeerLinks links,
       Meters meters,
       LeaseExpiry expiry) {
     this.world = world;
     this.config = config;
     this.applyLoop = applyLoop;
     this.proposals = proposals;
-    this.readIndex = readIndex;
+    this.readIndex = raftLoop.readIndex();
+    this.transfers = raftLoop.transfers();
+    this.links = links;
+    this.offer = new TtlOffer(applyLoop, transfers, config.requestTimeoutNanos());
     this.meters = meters;
     this.time = new LeaseClock(2 * SCAN_NANOS + config.raft().electionNanos()); // who takes longer leads no more
     this.expiry = expiry;
@@ -83,6 +106,10 @@ public final class LeaseKeeper {
 
   public void start() {
     applyLoop.loop().execute(this::scheduleScan);
+  }
+
+  void serve(PeerMethods methods) {
+    methods.answer(TtlPages.METHOD, offer::answer);
   }
 
   LeaseExpiry expiry() {
@@ -109,6 +136,7 @@ public final class LeaseKeeper {
   public void replaced(LeaseExpiry fresh) {
     expiry = fresh;
     clients.clear();
+    offer.withdraw(); // the snapshot may hide grants
   }
 
   public void handle(Effect effect) {
@@ -118,6 +146,7 @@ public final class LeaseKeeper {
           time.start(world.clock().nanos());
         }
         meters.leaseGranted(granted.ttlSeconds());
+        offer.granted(granted.id());
         expiry.granted(granted.id(), granted.ttlSeconds(), 0, now());
       }
       case Effect.LeaseRevoked revoked -> {
@@ -138,18 +167,72 @@ public final class LeaseKeeper {
     leadership = inTerm;
     time.start(world.clock().nanos());
     expiry.promote(now(), config.raft().electionNanos());
+    long predecessor = transfers.predecessorIn(inTerm);
+    if (predecessor != 0 && expiry.size() > 0) {
+      fetchFrom(predecessor);
+    }
+    serveEarly();
+  }
+
+  private void fetchFrom(long predecessor) {
+    Runnable onEnd =
+        () -> {
+          fetch = null;
+          serveEarly();
+        };
+    long timeoutNanos = FETCH_ELECTIONS * config.raft().electionNanos();
+    fetch = new TtlFetch(world.clock(), applyLoop.loop(), links, predecessor, timeoutNanos, this::adopt, onEnd);
+    // the published index lacks the grants of this turn
+    long appliedIndex = Math.max(applyLoop.appliedIndex(), applyLoop.machine().applier().appliedIndex());
+    fetch.ask(new TtlPages.Query(leadership - 1, appliedIndex, 0));
+  }
+
+  /// Each lease keeps an election timeout, in which the clients of a leader that stops reach another member.
+  private void adopt(List<RemainingTtl> ttls) {
+    long nowNanos = now();
+    for (RemainingTtl ttl : ttls) {
+      expiry.shorten(ttl.id(), nowNanos, Math.max(ttl.nanos(), config.raft().electionNanos()));
+    }
+  }
+
+  /// Runs `done` when `successor` has fetched the remaining TTLs, or will not. A leader tells no TTL before that, so
+  /// any answer to such a question shows it, also one from etcd. Any thread.
+  public void awaitFetch(long successor, Runnable done) {
+    PeerQuestion<PeerApi.LeaseTimes> question = (peer, reply) -> peer.leaseTimeToLive(Caller.LOCAL, 0, false, reply);
+    applyLoop.loop().execute(
+        () -> {
+          if (expiry.size() == 0) {
+            done.run();
+          } else {
+            links.ask(successor, question, config.handOverNanosMax(), Reply.of(times -> done.run(), why -> done.run()));
+          }
+        });
+  }
+
+  private void serveEarly() {
     List<Early> asked = List.copyOf(early);
     early.clear();
     asked.forEach(one -> confirm(applyLoop.loop(), one.then(), one.refuse()));
   }
 
+  /// Like [#whenPrimary], and after the fetch of the remaining TTLs: a lease must not end before the time that a client
+  /// was told.
+  void whenTtlsKnown(Runnable then, Consumer<EtcdException> refuse) {
+    whenPrimary(applyLoop.loop(), () -> afterFetch(then, refuse), refuse);
+  }
+
+  private void afterFetch(Runnable then, Consumer<EtcdException> refuse) {
+    if (fetch == null) {
+      then.run();
+    } else {
+      early.add(new Early(() -> afterFetch(then, refuse), refuse, world.clock().nanos() + config.requestTimeoutNanos()));
+    }
+  }
+
   /// Runs `then` while this member is the one who knows: now, or once it has begun to lead and applied all before its
   /// term, and in either case once that is [#confirm]ed. A client that comes in between must not hear that its lease is
   /// gone.
-  void whenPrimary(Runnable then, Consumer<EtcdException> refuse) {
-    whenPrimary(applyLoop.loop(), then, refuse);
-  }
-
+  ///
   /// @param home the apply loop, or [ApplyLoop#shortTasks] if `then` is short
   private void whenPrimary(Executor home, Runnable then, Consumer<EtcdException> refuse) {
     if (retired) {
@@ -193,6 +276,14 @@ public final class LeaseKeeper {
   }
 
   public void demote() {
+    if (expiry.isPrimary() && transfers.wasPlannedIn(leadership)) {
+      time.renewable(world.clock().nanos()); // a stall that lasts until now does not count
+      offer.keep(leadership, expiry.remaining(now()));
+    }
+    if (fetch != null) {
+      fetch.cancel();
+      fetch = null;
+    }
     expiry.demote();
     List<Early> asked = List.copyOf(early);
     early.clear();

@@ -98,6 +98,7 @@ public final class LeaseService {
   /// Starts to answer the calls that only Kvorum's members make.
   public void serve(PeerMethods methods) {
     methods.answer(RenewalBatch.METHOD, this::renewBatchForPeer);
+    keeper.serve(methods);
   }
 
   public void grant(LeaseGrantRequest request, Caller caller, Reply<Encoded> reply) {
@@ -287,7 +288,7 @@ public final class LeaseService {
 
   /// @param room says whether an answer of so many bytes may be made
   private void timeToLiveHere(long id, boolean keys, LongPredicate room, Reply<PeerApi.LeaseTimes> reply) {
-    keeper.whenPrimary(() -> timeToLiveNow(id, keys, room, reply), reply::refuse);
+    keeper.whenTtlsKnown(() -> timeToLiveNow(id, keys, room, reply), reply::refuse);
   }
 
   private void timeToLiveNow(long id, boolean withKeys, LongPredicate room, Reply<PeerApi.LeaseTimes> reply) {

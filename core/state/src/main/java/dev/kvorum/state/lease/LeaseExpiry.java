@@ -50,6 +50,8 @@ public final class LeaseExpiry {
     long expiryNanos = FOREVER;
     /// Whether a checkpoint was due, and is not applied yet: it would outlive a renewal.
     boolean checkpointing;
+    /// Whether the expiry is the one that [LeaseExpiry#promote] has assumed, and no renewal has promised.
+    boolean isAssumed;
     /// Its node in [LeaseExpiry#deadlines], and in [LeaseExpiry#checkpoints]; made when first needed.
     EntryHeap.@Nullable Node deadline;
     EntryHeap.@Nullable Node checkpoint;
@@ -133,6 +135,7 @@ public final class LeaseExpiry {
     primary = true;
     Entry[] all = all();
     for (Entry entry : all) {
+      entry.isAssumed = true;
       entry.expiryNanos = after(nowNanos, entry.spanSeconds(), extendNanos);
     }
     if (all.length >= REVOKE_RATE) {
@@ -168,6 +171,22 @@ public final class LeaseExpiry {
       windowEnd = plus(base, (long) delay);
       entry.expiryNanos = after(nowNanos, entry.spanSeconds(), plus(extendNanos, (long) delay));
     }
+  }
+
+  /// Lets a lease end `remainingNanos` from now, if that is earlier than [#promote] has assumed. A lease that was
+  /// renewed or granted since then keeps its expiry.
+  public void shorten(long id, long nowNanos, long remainingNanos) {
+    Entry entry = entries.get(id);
+    if (primary && entry != null && entry.isAssumed) {
+      end(entry, Math.min(entry.expiryNanos, plus(nowNanos, remainingNanos)));
+    }
+  }
+
+  /// The time that each lease has left, for the next leader's [#shorten]. Call it before [#demote].
+  public List<RemainingTtl> remaining(long nowNanos) {
+    List<RemainingTtl> all = new ArrayList<>(entries.size());
+    entries.forEach(entry -> all.add(new RemainingTtl(entry.id, plus(entry.expiryNanos, -nowNanos))));
+    return all;
   }
 
   /// This member does not lead any more: nothing expires here.
@@ -224,6 +243,7 @@ public final class LeaseExpiry {
   }
 
   private void end(Entry entry, long expiryNanos) {
+    entry.isAssumed = false;
     entry.expiryNanos = expiryNanos;
     EntryHeap.Node node = node(entry);
     if (node.timeNanos() > expiryNanos) {

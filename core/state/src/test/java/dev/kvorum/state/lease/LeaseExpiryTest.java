@@ -41,6 +41,35 @@ class LeaseExpiryTest {
   }
 
   @Test
+  void onlyAnExpiryThatNobodyWasPromisedIsShortened() {
+    for (long id = 1; id <= 4; id++) {
+      expiry.granted(id, 60, 0, 0);
+    }
+    expiry.promote(0, SECOND);
+    expiry.renew(2, 0);
+    expiry.revoked(3);
+    expiry.granted(3, 60, 0, 0);
+
+    for (long id : List.of(1L, 2L, 3L, 5L)) {
+      expiry.shorten(id, 0, 5 * SECOND);
+    }
+    expiry.shorten(4, SECOND, Long.MAX_VALUE);
+
+    assertThat(expiry.remaining(0))
+        .containsExactlyInAnyOrder(
+            new RemainingTtl(1, 5 * SECOND), new RemainingTtl(2, 60 * SECOND), new RemainingTtl(3, 60 * SECOND),
+            new RemainingTtl(4, 61 * SECOND));
+    assertThat(expired(5)).containsExactly(1L);
+  }
+
+  @Test
+  void theLongestTtlDoesNotOverflowWhenItIsPassedOn() {
+    expiry.granted(1, Leases.TTL_MAX_SECONDS, 0, 0);
+    expiry.promote(Long.MAX_VALUE / 2, 0);
+    assertThat(expiry.remaining(-SECOND)).containsExactly(new RemainingTtl(1, Long.MAX_VALUE));
+  }
+
+  @Test
   void anExpiredLeaseIsReportedAgainUntilItIsRevoked() {
     expiry.promote(0, 0);
     expiry.granted(1, 5, 0, 0);

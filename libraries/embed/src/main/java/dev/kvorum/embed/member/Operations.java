@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// What an application does to a cluster: each operation gives commands and waits for their effect. Thread-safe, but
 /// not for commands.
 public final class Operations {
-  /// As long as `bin/etcd` waits at its stop.
-  private static final long TRANSFER_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
-
   private final HostedCluster cluster;
   private final ClusterScheduler scheduler;
   private final Quorum quorum;
@@ -151,21 +149,18 @@ public final class Operations {
   /// A leader hands over first, which saves the others an election.
   public void stop(HostedMember hosted) throws IOException, InterruptedException {
     AtomicBoolean hasEnded = new AtomicBoolean(true);
+    AtomicLong waitNanos = new AtomicLong();
     command(
         () -> {
           Member member = hosted.member();
           if (member != null && cluster.members().size() > 1 && quorum.leader() == hosted) {
             hasEnded.set(false);
+            waitNanos.set(member.config().handOverNanosMax());
             member.handOver(() -> hasEnded.set(true));
           }
         });
-    scheduler.waitUntil(() -> hasEnded.get() || isLeaderOtherThan(hosted), TRANSFER_NANOS);
+    scheduler.waitUntil(hasEnded::get, waitNanos.get());
     command(hosted::stop);
-  }
-
-  private boolean isLeaderOtherThan(HostedMember member) {
-    HostedMember leader = quorum.leader();
-    return leader != null && leader != member;
   }
 
   public void kill(HostedMember member) throws IOException, InterruptedException {

@@ -28,6 +28,7 @@ import dev.kvorum.sim.Excuse;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.net.SimLinks;
 import dev.kvorum.sim.world.LatentDisk;
+import dev.kvorum.sim.world.Promise;
 import dev.kvorum.sim.world.Scheduler;
 import dev.kvorum.sim.world.SimClock;
 import dev.kvorum.sim.world.SimHost;
@@ -42,6 +43,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -581,8 +583,23 @@ public final class Node {
     disk.restart(survival, random);
   }
 
-  /// A planned stop.
+  /// A clean stop without a transfer.
   void stop() {
+    stopAfter(running -> {});
+  }
+
+  /// As `SIGTERM`. `then` runs when the member has handed over.
+  void terminate(Runnable then) {
+    stopAfter(
+        running -> {
+          Promise<Boolean> done = new Promise<>(scheduler);
+          running.handOver(() -> done.keep(true));
+          done.await(config.handOverNanosMax());
+          then.run();
+        });
+  }
+
+  private void stopAfter(Consumer<Member> first) {
     SimHost process = host;
     Member running = member;
     if (phase != Phase.UP || running == null || process == null) {
@@ -593,6 +610,7 @@ public final class Node {
         process,
         process.name() + "/stop",
         () -> {
+          first.accept(running);
           try {
             running.stop(STOP_NANOS);
           } catch (IOException | RuntimeException e) {

@@ -103,10 +103,7 @@ public final class Trouble {
         node.losePowerAfter(random.nextInt(1 << random.nextInt(9)));
         comeBack(node);
       }
-      case 7 -> {
-        node.stop();
-        comeBack(node);
-      }
+      case 7 -> terminate(node);
       case 8 -> {
         if (random.nextInt(4) == 0) {
           cluster.stall(STALL_NANOS_MIN + random.nextLong(3 * STALL_NANOS_MIN));
@@ -377,6 +374,14 @@ public final class Trouble {
     Survival drawn = all[random.nextInt(all.length)];
     // sectors torn inside are not what etcd's log can stand: it trusts a sector to be written wholly or not at all
     return drawn == Survival.RANDOM_TORN ? Survival.RANDOM : drawn;
+  }
+
+  private void terminate(Node node) {
+    if (node.phase() == Node.Phase.UP) {
+      node.terminate(() -> comeBack(node));
+    } else {
+      comeBack(node);
+    }
   }
 
   private void comeBack(Node node) {

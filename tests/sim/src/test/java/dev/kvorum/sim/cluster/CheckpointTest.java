@@ -8,6 +8,7 @@ import dev.kvorum.sim.client.KvClient;
 import dev.kvorum.sim.client.TransferClient;
 import dev.kvorum.sim.model.Answer;
 import dev.kvorum.state.request.Request;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /// Three members, a lease of some minutes, and a change of leader.
@@ -21,7 +22,7 @@ class CheckpointTest {
   }
 
   /// A key on a lease of 400 s, and a new leader after 310.
-  private void play(boolean leaseCheckpoint) {
+  private void play(boolean leaseCheckpoint, boolean isPlanned) {
     stage = new Stage(1, Scenarios.quiet(leaseCheckpoint));
     Cluster cluster = stage.cluster;
     TransferClient transfers = new TransferClient(cluster, stage.random.split());
@@ -29,6 +30,13 @@ class CheckpointTest {
     ask(new Request.LeaseGrant(400, 7));
     ask(new Request.Put(KEY, KEY, 7, false, false, false));
     stage.pass(310 * SECOND - stage.scheduler.now());
+    if (!isPlanned) {
+      Node old = Objects.requireNonNull(cluster.leader());
+      Objects.requireNonNull(old.host()).pause(5 * SECOND);
+      stage.pass(6 * SECOND);
+      assertThat(cluster.leader()).isNotNull().isNotSameAs(old);
+      return;
+    }
     Node heir = cluster.nodes().stream().filter(node -> node != cluster.leader()).findFirst().orElseThrow();
     assertThat(stage.on(() -> transfers.insist(heir, 60 * SECOND))).isTrue();
   }
@@ -42,15 +50,23 @@ class CheckpointTest {
 
   @Test
   void theTimeALeaseHasLeftSurvivesAChangeOfLeader() {
-    play(true);
+    play(true, false);
     assertThat(isThere(399)).isTrue();
     assertThat(isThere(430)).isFalse();
+  }
+
+  /// The checkpoint alone, which is 10 s old, would keep the lease for longer.
+  @Test
+  void aPlannedTransferPassesOnLessTimeThanTheLastCheckpoint() {
+    play(true, true);
+    assertThat(isThere(399)).isTrue();
+    assertThat(isThere(405)).isFalse();
   }
 
   /// etcd's default.
   @Test
   void withoutCheckpointsANewLeaderGivesItAllItsTimeAgain() {
-    play(false);
+    play(false, false);
     assertThat(isThere(700)).isTrue();
     assertThat(isThere(730)).isFalse();
   }
