@@ -44,6 +44,7 @@ import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.PeerMonitor;
 import dev.kvorum.member.peer.PeerService;
+import dev.kvorum.member.peer.PeerView;
 import dev.kvorum.member.placement.Placement;
 import dev.kvorum.member.quota.Quotas;
 import dev.kvorum.member.watch.WatchHub;
@@ -151,7 +152,7 @@ final class Replica {
     this.raftLoop =
         new RaftLoop(
             context, config, boot.node(), boot.log(), logLoop, applyLoop, snapshotSending, ids, waiters,
-            jobs.memory(), fairness, state::view, this::haltRaft);
+            jobs.memory(), backendLoop.progress(), fairness, state::view, this::peerView, this::haltRaft);
 
     this.headers = new Headers(boot.clusterId(), memberId, () -> raftLoop.status().term());
     this.proposals = new Proposals(config, ids, waiters, raftLoop, applyLoop, jobs.memory(), times, state, fairness);
@@ -187,7 +188,6 @@ final class Replica {
     this.peers =
         new PeerMonitor(
             boot.clusterId(), links, raftLoop.loop(), world.clock(), config, () -> roster.reachable().others(memberId));
-    raftLoop.observePeers(peers::view);
     this.placement = new Placement(memberId, context, config, raftLoop, new PlacementFacts(this), peers, healingLog);
     peerMethods.answer(PeerMonitor.REPORT, (query, reply) -> placement.report(reply));
     this.watchHub =
@@ -261,6 +261,10 @@ final class Replica {
   /// Whether clients may be served. Any thread.
   boolean isReady() {
     return ready;
+  }
+
+  private PeerView peerView() {
+    return peers.view();
   }
 
   boolean hasHalted() {

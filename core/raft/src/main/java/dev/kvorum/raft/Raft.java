@@ -36,11 +36,14 @@ final class Raft {
   private RaftState state = RaftState.FOLLOWER;
   private @Nullable SoftState softState;
 
-  /// Ticks since the last word from the leader; on a leader, since it last counted its quorum.
+  /// Ticks since the last word from the leader; on a leader, since its last election timeout.
   private int electionElapsed;
 
   private int heartbeatElapsed;
   private int electionTimeout;
+
+  /// On a leader, the election timeouts in a row that have ended without the answers of a quorum.
+  private int timeoutsWithoutQuorum;
 
   private final ArrayList<Message> messages = new ArrayList<>();
   private final ArrayList<Message> messagesAfterAppend = new ArrayList<>();
@@ -197,6 +200,7 @@ final class Raft {
     lead = 0;
     electionElapsed = 0;
     heartbeatElapsed = 0;
+    timeoutsWithoutQuorum = 0;
     electionTimeout = config.electionTicks() + random.nextInt(config.electionTicks());
     tracker.resetVotes();
     tracker.reset(id, log.lastIndex());
@@ -217,29 +221,30 @@ final class Raft {
 
   // ---- time
 
-  void tick() {
+  void tick(int graceTicks) {
     if (isLeader()) {
-      tickLeader();
+      tickLeader(graceTicks / config.electionTicks());
     } else {
       electionElapsed++;
-      if (electionElapsed >= electionTimeout && isPromotable()) {
+      int timeout = electionTimeout + (state == RaftState.CANDIDATE ? graceTicks : 0);
+      if (electionElapsed >= timeout && isPromotable()) {
         electionElapsed = 0;
         elections.onHup();
       }
     }
   }
 
-  private void tickLeader() {
+  private void tickLeader(int graceTimeouts) {
     heartbeatElapsed++;
     electionElapsed++;
     if (electionElapsed >= config.electionTicks()) {
       electionElapsed = 0;
-      if (rules.checkQuorum()) {
+      if (rules.checkQuorum() && (tracker.isQuorumActive(id) || ++timeoutsWithoutQuorum > graceTimeouts)) {
+        timeoutsWithoutQuorum = 0;
         replication.onCheckQuorum();
       }
       if (isLeader()) {
-        // A transfer that takes longer than an election timeout is given up (Raft thesis §3.10).
-        transfers.abort();
+        transfers.onElectionTimeout(graceTimeouts);
       }
     }
     if (isLeader() && heartbeatElapsed >= config.heartbeatTicks()) {

@@ -65,7 +65,13 @@ public final class RawNode {
 
   /// One unit of time passed.
   public void tick() {
-    raft.tick();
+    raft.tick(0);
+  }
+
+  /// Like [#tick()], but a candidate waits `graceTicks` longer for votes. So does a leader for its quorum and for
+  /// the end of a transfer, in whole election timeouts.
+  public void tick(int graceTicks) {
+    raft.tick(graceTicks);
   }
 
   /// Starts an election now.
@@ -76,6 +82,13 @@ public final class RawNode {
   /// Ends a rehearsal ([Message.PreVote]) of this node, if it is at one: its user would have another win.
   public void giveWay() {
     if (raft.state() == RaftState.PRE_CANDIDATE) {
+      raft.becomeFollower(raft.term(), 0);
+    }
+  }
+
+  /// A leader becomes a follower without a leader, so the others elect one when they miss its heartbeats.
+  public void stepDown() {
+    if (raft.isLeader()) {
       raft.becomeFollower(raft.term(), 0);
     }
   }

@@ -10,6 +10,7 @@ import dev.kvorum.raft.tracker.Progress;
 final class Transfers {
   private final Raft raft;
   private long transferee;
+  private int timeouts;
 
   Transfers(Raft raft) {
     this.raft = raft;
@@ -22,6 +23,13 @@ final class Transfers {
 
   void abort() {
     transferee = 0;
+  }
+
+  /// A transfer that takes longer than an election timeout is given up (Raft thesis §3.10).
+  void onElectionTimeout(int graceTimeouts) {
+    if (transferee != 0 && ++timeouts > graceTimeouts) {
+      abort();
+    }
   }
 
   void onTransferLeader(Message.TransferLeader message) {
@@ -72,6 +80,7 @@ final class Transfers {
     // It has one election timeout from now on.
     raft.restartElectionTimer();
     transferee = target;
+    timeouts = 0;
     if (member.match() == raft.log.lastIndex()) {
       sendTimeoutNow(target);
       raft.info(

@@ -18,6 +18,7 @@ import dev.kvorum.sim.client.SpaceClient;
 import dev.kvorum.sim.client.TransferClient;
 import dev.kvorum.sim.client.WatchClient;
 import dev.kvorum.sim.cluster.Cluster;
+import dev.kvorum.sim.cluster.CommonFaultRun;
 import dev.kvorum.sim.cluster.CopiedVolumes;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.cluster.Scenario;
@@ -59,6 +60,7 @@ public final class Simulation {
   private static final int BACKUP_ONE_IN = 3;
   private static final int COPIES_ONE_IN = 2;
   private static final int CUTS_ONE_IN = 3;
+  private static final int COMMON_FAULT_ONE_IN = 3;
   private static final int LATE_READERS = 10;
   private static final int LATE_WRITERS = 2;
   private static final long LATE_PAUSE_NANOS = 20_000_000;
@@ -201,6 +203,9 @@ public final class Simulation {
       if (finding == null) {
         finding = simulation.starvation();
       }
+      if (finding == null) {
+        finding = simulation.commonFault();
+      }
     } catch (Finding.Found found) {
       finding = Objects.requireNonNullElse(simulation.cluster.finding(), found.finding());
     } catch (RuntimeException | Error e) {
@@ -257,6 +262,17 @@ public final class Simulation {
     Cluster calm = StarvationRun.play(scenario, random.split(), trace);
     calm.counts().keySet().forEach(cluster::countOnce);
     return calm.finding();
+  }
+
+  private @Nullable Finding commonFault() {
+    if (random.nextInt(COMMON_FAULT_ONE_IN) > 0) {
+      return null;
+    }
+    Cluster hit = new Cluster(new Scheduler(random.split(), trace), random.split(), scenario.withoutFaults(random));
+    Logs.to(trace, hit.scheduler());
+    new CommonFaultRun(hit, CommonFaultRun.Plan.draw(random), random.split()).play();
+    hit.counts().keySet().forEach(cluster::countOnce);
+    return hit.finding();
   }
 
   private @Nullable Finding acts() {

@@ -20,6 +20,7 @@ final class AppendTimes {
   private final Deque<Durable> uncommitted = new ArrayDeque<>();
 
   private volatile @Nullable Long oldestPending;
+  private long durableCount;
 
   private record Durable(long firstIndex, long lastIndex, long nanos) {}
 
@@ -41,6 +42,7 @@ final class AppendTimes {
       }
       uncommitted.add(new Durable(first, entries.getLast().index(), pendingNanos()));
     }
+    durableCount++;
     pending.poll();
     oldestPending = pending.peek();
   }
@@ -57,6 +59,10 @@ final class AppendTimes {
       uncommitted.removeFirst();
     }
     return new CommitTime(clock.nanos(), longest);
+  }
+
+  long durableCount() {
+    return durableCount;
   }
 
   boolean hasPending() {

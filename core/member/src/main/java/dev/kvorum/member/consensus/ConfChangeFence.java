@@ -79,6 +79,18 @@ final class ConfChangeFence {
     }
   }
 
+  /// Like [#pass], but heartbeats and their answers do not wait, so that a slow sync causes no election. Such a
+  /// heartbeat tells of no commit.
+  void passKeepingLeader(Message message) {
+    if (closed && message instanceof Message.Heartbeat beat) {
+      carryOut.accept(new Message.Heartbeat(beat.to(), beat.from(), beat.term(), 0, beat.context()));
+    } else if (message instanceof Message.HeartbeatResponse) {
+      carryOut.accept(message);
+    } else {
+      pass(message);
+    }
+  }
+
   void durable(List<Message.StorageAppend> done) {
     if (closed && awaited != null && done.contains(awaited)) {
       closed = false;

@@ -2,19 +2,23 @@ package dev.kvorum.member.consensus;
 
 import dev.kvorum.env.Cancellable;
 import dev.kvorum.env.Loop;
+import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.config.RaftOptions;
 import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.peer.PeerState;
+import dev.kvorum.member.peer.PeerView;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.RaftState;
 import dev.kvorum.raft.RawNode;
+import java.util.function.Supplier;
 
 /// Starts an election early when a follower's leader is gone.
 ///
 /// Plain Raft campaigns after a random one to two election timeouts. The peer links detect an ended process at once,
 /// and a silent leader after one timeout. The followers then forget their leader, so that they grant each other
-/// pre-votes, and campaign in the order of their IDs. A follower that is asked for its vote gives that candidate time
-/// to win, because a split vote would make all wait for Raft's own timeout. That timeout keeps running. Owned by the
-/// raft loop.
+/// pre-votes, and campaign in the order of their priorities, and then of their IDs. A follower that is asked for its
+/// vote gives that candidate time to win, because a split vote would make all wait for Raft's own timeout. That timeout
+/// runs on after the follower's first turn. Owned by the raft loop.
 final class FastElection {
   /// The delay between the campaigns of two followers. It exceeds the time to win, and the skew in detecting the loss.
   private static final int TURN_TICKS = 3;
@@ -23,28 +27,38 @@ final class FastElection {
   private final RaftOptions options;
   private final Loop loop;
   private final PeerLinks links;
+  private final Supplier<PeerView> peers;
   private final Standby standby;
+  private final Stalls stalls;
   private final boolean isReadReplica;
   private Cancellable turn = () -> {};
+  private boolean awaitsFirstTurn;
   private boolean anotherStands;
 
-  FastElection(RawNode node, RaftOptions options, Loop loop, PeerLinks links, Standby standby, boolean isReadReplica) {
+  FastElection(
+      RawNode node, MemberConfig config, Loop loop, PeerLinks links, Supplier<PeerView> peers, Standby standby,
+      Stalls stalls) {
     this.node = node;
-    this.options = options;
+    this.options = config.raft();
     this.loop = loop;
     this.links = links;
+    this.peers = peers;
     this.standby = standby;
-    this.isReadReplica = isReadReplica;
+    this.stalls = stalls;
+    this.isReadReplica = config.cluster().isReadReplica();
   }
 
   /// Gives up a silent leader at the earliest tick at which Raft's random timeout could fire. A learner has no such
   /// timeout and keeps its leader, but the clients of a read replica must learn that it is cut off.
-  void beforeTick() {
+  ///
+  /// @return false while Raft's timeout must not let this member campaign out of turn
+  boolean allowsTick() {
     if (node.silentTicks() + 1 == options.electionTicks() && isVoter()) {
       gone(node.lead());
     } else if (isReadReplica && node.silentTicks() >= options.electionTicks() && node.lead() != 0 && !isVoter()) {
       node.forgetLeader();
     }
+    return node.lead() != 0 || !awaitsFirstTurn;
   }
 
   private boolean isVoter() {
@@ -72,19 +86,30 @@ final class FastElection {
     if (isVoter()) {
       turn.cancel();
       anotherStands = false;
-      long rank = standby.isActive() ? Long.MAX_VALUE : node.id(); // a member in standby campaigns last
-      long before = node.confState().voters().stream().filter(id -> id < rank && id != member).count();
+      awaitsFirstTurn = true;
+      boolean isLast = standby.isActive();
+      long before =
+          node.confState().voters().stream().filter(id -> id != member && (isLast || campaignsEarlier(id))).count();
       long turnNanos = before * TURN_TICKS * options.tickNanos();
       // a short delay lets the other followers detect the loss, too
       standIn(options.tickNanos() / 4 + turnNanos, options.electionNanos() / 2 + turnNanos, options.electionTicks());
     }
   }
 
+  /// All voters must use the same order, and an older Kvorum knows only the IDs.
+  private boolean campaignsEarlier(long id) {
+    PeerView view = peers.get();
+    boolean ignoresPriorities =
+        node.confState().voters().stream().anyMatch(one -> view.of(one).program() == PeerState.Program.OLDER_KVORUM);
+    int order = ignoresPriorities ? 0 : Long.compare(view.of(id).lastReport().getPriority(), options.leaderPriority());
+    return id != node.id() && (order > 0 || (order == 0 && id < node.id()));
+  }
+
   /// Notes another member's vote request. A candidate with a shorter log cannot get this member's vote.
   void asked(Message.VoteRequest request) {
     if (request.lastIndex() >= node.lastIndex()) {
       anotherStands = true;
-      if (request.from() < node.id()) {
+      if (campaignsEarlier(request.from())) {
         node.giveWay();
       }
     }
@@ -99,7 +124,12 @@ final class FastElection {
         loop.schedule(
             nanos,
             () -> {
+              awaitsFirstTurn = false;
               if (node.lead() != 0 || triesLeft == 0) {
+                return;
+              }
+              if (stalls.isSyncing()) { // it may be the sync of a vote
+                standIn(againNanos, againNanos, triesLeft);
                 return;
               }
               if (!anotherStands && node.state() != RaftState.CANDIDATE) {

@@ -65,8 +65,9 @@ final class ForwardedProposals {
     return !held.isEmpty();
   }
 
-  void tick() {
-    if (!held.isEmpty() && ++heldTicks >= ticksMax) {
+  /// @param graceTicks see [Stalls#graceTicks]
+  void tick(int graceTicks) {
+    if (!held.isEmpty() && ++heldTicks >= ticksMax + graceTicks) {
       clear();
     }
   }

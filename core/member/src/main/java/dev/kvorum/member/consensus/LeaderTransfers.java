@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Moves the leadership to another member: on request, at a stop, and when the disk hangs. Owned by the raft loop.
+/// Moves the leadership to another member: on request, at a stop, and away from a stall. Owned by the raft loop.
 public final class LeaderTransfers {
   private final RawNode node;
   private final MemberConfig config;
@@ -21,13 +21,10 @@ public final class LeaderTransfers {
   private volatile @Nullable Successors successors;
   private volatile long plannedTerm;
   private volatile Message.@Nullable TimeoutNow invitation;
-  private boolean isResigning;
 
   /// Chooses the next leader when this one cannot go on. Called on the raft loop; 0 means that no voter is in reach.
   public interface Successors {
     long forStop();
-
-    long forHungDisk();
   }
 
   LeaderTransfers(RawNode node, MemberConfig config, Clock clock, Loop loop, LeadershipLog log) {
@@ -62,7 +59,7 @@ public final class LeaderTransfers {
         });
   }
 
-  /// Begins a planned transfer. Raft gives it up after an election timeout.
+  /// Begins a planned transfer. Raft gives it up after an election timeout, or later if syncs are slow.
   void begin(long target) {
     plannedTerm = node.term();
     log.transferring(target);
@@ -97,32 +94,23 @@ public final class LeaderTransfers {
     }
   }
 
+  /// Begins the transfer of a stalled leader. It passes on no TTLs, because this member may have missed renewals.
+  public void resign(long target) {
+    plannedTerm = 0;
+    log.transferring(target);
+    node.transferLeader(target);
+  }
+
+  /// For a stalled leader whose transfer has failed. The election that follows takes longer than a transfer.
+  public void stepDown() {
+    node.stepDown();
+  }
+
   public boolean isTransferring() {
     return node.isTransferringLeadership();
   }
 
   long successorForStop() {
     return Objects.requireNonNull(successors).forStop();
-  }
-
-  /// For a leader whose disk hangs. A transfer is quicker than an election, which follows if the transfer fails.
-  void resign(long pendingAppendNanos) {
-    if (!isResigning) {
-      isResigning = true;
-      log.resigning(pendingAppendNanos);
-      long target = Objects.requireNonNull(successors).forHungDisk();
-      if (target != 0) {
-        node.transferLeader(target);
-      }
-    }
-  }
-
-  void endResignation() {
-    isResigning = false;
-  }
-
-  /// A leader that resigns must be silent, because its followers elect no other while they hear it.
-  boolean withholds(Message message) {
-    return isResigning && (message instanceof Message.Heartbeat || message instanceof Message.Append);
   }
 }

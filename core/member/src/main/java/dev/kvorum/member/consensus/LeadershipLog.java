@@ -84,12 +84,6 @@ record LeadershipLog(long memberId) {
     own(LOG.atInfo()).addKeyValue("reason", why).log("stopping without waiting further for the next leader");
   }
 
-  void resigning(long stalledNanos) {
-    own(LOG.atWarn())
-        .addKeyValue("took", Duration.ofNanos(stalledNanos))
-        .log("the disk of this leader hangs; it stops leading");
-  }
-
   private LoggingEventBuilder own(LoggingEventBuilder line) {
     return line.addKeyValue("local-member-id", MemberIds.toHex(memberId));
   }

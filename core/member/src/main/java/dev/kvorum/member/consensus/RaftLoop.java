@@ -8,6 +8,7 @@ import dev.kvorum.env.Invariant;
 import dev.kvorum.env.Loop;
 import dev.kvorum.env.World;
 import dev.kvorum.member.apply.ApplyLoop;
+import dev.kvorum.member.apply.CommitProgress;
 import dev.kvorum.member.apply.Halt;
 import dev.kvorum.member.apply.StateMemory;
 import dev.kvorum.member.apply.Waiters;
@@ -97,6 +98,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final Loop loop;
   private final Consumer<List<Message.StorageAppend>> whenDurable;
   private final AppendTimes appends;
+  private final Stalls stalls;
 
   /// The leader that has got the proposals in Raft, and its term.
   private long proposedLead;
@@ -110,7 +112,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private volatile boolean stopping;
 
   private volatile RaftStatus status;
-  private volatile Supplier<PeerView> peers = () -> PeerView.EMPTY;
+  private final Supplier<PeerView> peers;
 
   /// Sends the state as it is by then to a member that needs more than the log still has.
   @FunctionalInterface
@@ -130,8 +132,10 @@ public final class RaftLoop implements ApplyLoop.Source {
       RequestIds ids,
       Waiters waiters,
       StateMemory stateMemory,
+      CommitProgress commits,
       Fairness fairness,
       Supplier<KvView> views,
+      Supplier<PeerView> peers,
       Halt halt) {
     this.world = context.world();
     this.config = config;
@@ -143,8 +147,10 @@ public final class RaftLoop implements ApplyLoop.Source {
     this.lifecycle = context.lifecycle();
     this.tap = context.tap();
     this.snapshots = snapshots;
+    this.peers = peers;
     this.waiters = waiters;
     this.appends = new AppendTimes(world.clock());
+    this.stalls = new Stalls(config.raft(), node, appends, applyLoop, commits, stateMemory);
     this.availability = new Availability(config.raft().electionTicks(), config.raft().tickNanos(), lifecycle);
     this.leadershipLog = new LeadershipLog(node.id());
     this.timeoutCause = new TimeoutCause(config, node, links);
@@ -173,7 +179,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     // longer than a transfer that fails
     this.forwarded = new ForwardedProposals(node, backlog, context.memory(), 2 * electionTicks);
     this.standby = new Standby(node, links, world.clock());
-    this.fastElection = new FastElection(node, config.raft(), loop, links, standby, config.cluster().isReadReplica());
+    this.fastElection = new FastElection(node, config, loop, links, peers, standby, stalls);
     this.readIndex = new ReadIndex(world.clock(), config, this, applyLoop, ids, context.meters());
     this.plannedStop = new PlannedStop(node, config, world.clock(), loop, links, transfers, readIndex, leadershipLog);
   }
@@ -229,11 +235,6 @@ public final class RaftLoop implements ApplyLoop.Source {
   /// What everyone may know of raft, as of the last Ready. Any thread.
   public RaftStatus status() {
     return status;
-  }
-
-  /// The monitor of peers runs on this loop, so it is created later. Any thread.
-  public void observePeers(Supplier<PeerView> view) {
-    peers = view;
   }
 
   /// See [Availability#expectsLeader]. Any thread.
@@ -475,9 +476,6 @@ public final class RaftLoop implements ApplyLoop.Source {
   }
 
   private void send(Message message) {
-    if (transfers.withholds(message)) {
-      return;
-    }
     if (!node.isLeader()) {
       world.failpoints().reach(Failpoint.RAFT_BEFORE_FOLLOWER_SEND);
     }
@@ -494,11 +492,11 @@ public final class RaftLoop implements ApplyLoop.Source {
         () -> {
           tick();
           standby.check();
-          forwarded.tick();
+          forwarded.tick(stalls.graceTicks());
           plannedStop.tick();
           receivers.tick(log.firstIndex());
           availability.tick(observe());
-          readIndex.tick(isLogStalled());
+          readIndex.tick(isLogStalled(), stalls.isCommitLate());
           waiters.refuseLate(timeoutCause);
           proposals.tick(voters);
           changes.tick();
@@ -528,15 +526,17 @@ public final class RaftLoop implements ApplyLoop.Source {
     return appends.pendingNanos() > config.raft().electionNanos();
   }
 
-  /// A leader whose disk hangs stops its clock and resigns. Otherwise its heartbeats would keep it the leader of a
-  /// cluster that cannot commit.
+  /// On this loop.
+  public Stalls stalls() {
+    return stalls;
+  }
+
+  /// A member's own sync does not run down its election timer. Its leader may be waiting for a disk that is as slow, and
+  /// its vote or its request for votes may not have left yet.
   private void tick() {
-    if (!isLogStalled() || soleVoter || !node.isLeader()) {
-      transfers.endResignation();
-      fastElection.beforeTick();
-      node.tick();
-    } else {
-      transfers.resign(appends.pendingNanos());
+    stalls.tick();
+    if (node.isLeader() || (!stalls.isSyncing() && fastElection.allowsTick())) {
+      node.tick(stalls.graceTicks());
     }
   }
 
@@ -601,10 +601,19 @@ public final class RaftLoop implements ApplyLoop.Source {
           save(append.before(candidacy), ready.mustSync(), decides);
           candidacy = new ArrayList<>();
         }
-        default -> fence.pass(message);
+        default -> pass(message);
       }
     }
     Invariant.check(candidacy.isEmpty(), "votes asked for in a term that goes to no log");
+  }
+
+  /// A leader whose WAL hangs behind the fence cannot hand over. It falls silent, so that the others elect another.
+  private void pass(Message message) {
+    if (stalls.isWalHung()) {
+      fence.pass(message);
+    } else {
+      fence.passKeepingLeader(message);
+    }
   }
 
   /// A new commit index alone needs no sync. If no earlier append is under way either, the responses go out at once, and

@@ -47,6 +47,7 @@ public final class ReadIndex {
   private final RequestIds ids;
   private final Meters meters;
   private final List<Reader> waitingForLog = new ArrayList<>();
+  private final List<Reader> waitingForDatabase = new ArrayList<>();
   private List<Reader> gathering = new ArrayList<>();
   /// The rounds without an answer, oldest first.
   private final ArrayDeque<Round> rounds = new ArrayDeque<>();
@@ -54,6 +55,7 @@ public final class ReadIndex {
   private List<Reader> interrupted = List.of();
   private long interruptedNanos;
   private boolean isBeginScheduled;
+  private boolean isCommitLate;
   private volatile boolean logStalled;
 
   private record Round(Bytes id, long sentNanos, List<Reader> readers) {}
@@ -90,8 +92,8 @@ public final class ReadIndex {
     home.execute(() -> gather(reader, false));
   }
 
-  /// Like [#await], for a health check: it also waits for the append that is under way, however short, and the request
-  /// timeout includes the wait for the apply loop.
+  /// Like [#await], for a health check: it also waits for the append that is under way, however short, and for a commit
+  /// of the database that has taken an election timeout. The request timeout includes the wait for the apply loop.
   public void probe(Executor home, Runnable healthy, Consumer<EtcdException> refuse) {
     AtomicBoolean answered = new AtomicBoolean();
     Consumer<Runnable> once =
@@ -118,7 +120,9 @@ public final class ReadIndex {
   }
 
   private void enqueue(Reader reader, boolean isProbe) {
-    if (logStalled || (isProbe && raftLoop.isAppending())) {
+    if (isProbe && isCommitLate) {
+      waitingForDatabase.add(reader);
+    } else if (logStalled || (isProbe && raftLoop.isAppending())) {
       waitingForLog.add(reader);
     } else {
       gathering.add(reader);
@@ -185,11 +189,17 @@ public final class ReadIndex {
     return id.size() == Long.BYTES ? new BigInteger(1, id.array()) : BigInteger.ZERO;
   }
 
-  void tick(boolean isLogStalled) {
+  void tick(boolean isLogStalled, boolean isCommitLateNow) {
     logStalled = isLogStalled;
+    isCommitLate = isCommitLateNow;
+    if (!isCommitLate) {
+      waitingForDatabase.forEach(probe -> enqueue(probe, true));
+      waitingForDatabase.clear();
+    }
     long now = clock.nanos();
     refuseInterrupted(now);
     refuseLate(waitingForLog, now);
+    refuseLate(waitingForDatabase, now);
     refuseLate(gathering, now);
     boolean hadReaders = hasReadersInRounds();
     rounds.forEach(round -> refuseLate(round.readers(), now));
@@ -255,6 +265,8 @@ public final class ReadIndex {
     interrupted = List.of();
     all.addAll(waitingForLog);
     waitingForLog.clear();
+    all.addAll(waitingForDatabase);
+    waitingForDatabase.clear();
     gathering = new ArrayList<>();
     all.forEach(reader -> reader.refuse(EtcdError.STOPPED));
   }

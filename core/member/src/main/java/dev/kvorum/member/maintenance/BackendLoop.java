@@ -6,6 +6,7 @@ import dev.kvorum.env.CorruptionException;
 import dev.kvorum.env.Failpoint;
 import dev.kvorum.env.Loop;
 import dev.kvorum.env.World;
+import dev.kvorum.member.apply.CommitProgress;
 import dev.kvorum.member.apply.DiskFailure;
 import dev.kvorum.member.apply.Halt;
 import dev.kvorum.member.config.MemberConfig;
@@ -38,6 +39,7 @@ public final class BackendLoop {
   private final MemberConfig config;
   private final Meters meters;
   private final Loop loop;
+  private final CommitProgress progress = new CommitProgress();
   private Backend backend;
   private @Nullable Defragmenting defragmenting;
   private Checksums.@Nullable Listener checksumListener;
@@ -92,10 +94,12 @@ public final class BackendLoop {
   ///
   /// @param owner the backend of `batch`. If a snapshot has replaced it, the snapshot already contains the changes.
   public void write(Backend owner, WriteBatch batch, Consumer<BackendCommit> committed) {
+    progress.begin();
     onDisk(
         "commit to the backend",
         () -> {
           if (owner != backend) {
+            progress.end();
             return;
           }
           long begun = world.clock().nanos();
@@ -103,8 +107,13 @@ public final class BackendLoop {
           writtenNanos = begun;
           BackendCommit commit = backend.write(batch, new CommitTimes(world.clock(), meters));
           meters.backendCommitted(world.clock().nanos() - begun);
+          progress.end();
           committed.accept(commit);
         });
+  }
+
+  public CommitProgress progress() {
+    return progress;
   }
 
   /// Deletes the next batch of compacted revisions, then calls `stepped` on this loop. Does nothing if another backend

@@ -7,9 +7,8 @@ import dev.kvorum.api.placementpb.PlacementReport;
 import dev.kvorum.member.peer.PeerState.Program;
 import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.List;
 import java.util.Queue;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,15 +17,15 @@ final class PeerRecord {
   private static final int ROUND_TRIPS_KEPT = 16;
 
   /// The methods of the versions that announce none. Only the later of the two tells its limit of learners.
-  private static final Set<String> METHODS_WITHOUT_LEARNER_LIMIT =
-      Set.of(
+  private static final List<String> METHODS_WITHOUT_LEARNER_LIMIT =
+      List.of(
           "activity", "backup", "compare", "defragment-claim", "facts", "join", "lease-details", "space", "status",
           "timeline", "watchers");
 
-  private static final Set<String> METHODS_WITH_LEARNER_LIMIT =
+  private static final List<String> METHODS_WITH_LEARNER_LIMIT =
       Stream.concat(
               METHODS_WITHOUT_LEARNER_LIMIT.stream(), Stream.of("placement", "record", "relay-facts", "renew-leases"))
-          .collect(Collectors.toUnmodifiableSet());
+          .toList();
 
   private final long id;
   private final long clusterId;
@@ -34,7 +33,7 @@ final class PeerRecord {
   /// Empty until the first answer.
   private final Queue<Long> roundTrips = new ArrayDeque<>();
   private Program program = Program.UNKNOWN;
-  private Set<String> methods = Set.of();
+  private List<String> methods = List.of();
   private @Nullable MemberStatus status;
   private boolean hasAnswered;
   private long appliedIndexMax;
@@ -75,7 +74,7 @@ final class PeerRecord {
     }
     if (answer.getMethodsCount() > 0) {
       program = Program.KVORUM;
-      methods = Set.copyOf(answer.getMethodsList());
+      methods = answer.getMethodsList();
     } else {
       program = Program.OLDER_KVORUM;
       methods = answer.hasLearnersMax() ? METHODS_WITH_LEARNER_LIMIT : METHODS_WITHOUT_LEARNER_LIMIT;
@@ -90,7 +89,7 @@ final class PeerRecord {
       return false;
     }
     program = PeerMethods.isNotForwarded(why) ? Program.BEHIND_PROXY : Program.ETCD;
-    methods = Set.of();
+    methods = List.of();
     return true;
   }
 

@@ -2,7 +2,7 @@ package dev.kvorum.member.peer;
 
 import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.api.placementpb.PlacementReport;
-import java.util.Set;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// What the [PeerMonitor] knows of one other member. A member that is out of reach counts as what it was when it last
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param askedNanos when the question for `lastReport` was sent, so the report is at most that old
 /// @param appliedIndexMax the highest that the member has told this process. Its log was durable that far.
 public record PeerState(
-    Link link, Program program, Set<String> methods, @Nullable MemberStatus status, boolean hasAnswered,
+    Link link, Program program, List<String> methods, @Nullable MemberStatus status, boolean hasAnswered,
     PlacementReport lastReport, long askedNanos, long appliedIndexMax) {
 
   /// What the member runs.
@@ -32,7 +32,7 @@ public record PeerState(
 
   static PeerState unknown(long id) {
     return new PeerState(
-        new Link(id, false, 0), Program.UNKNOWN, Set.of(), null, false, PlacementReport.getDefaultInstance(), 0, 0);
+        new Link(id, false, 0), Program.UNKNOWN, List.of(), null, false, PlacementReport.getDefaultInstance(), 0, 0);
   }
 
   public long id() {

@@ -2,14 +2,17 @@ package dev.kvorum.member.placement;
 
 import dev.kvorum.api.placementpb.Fitness;
 import dev.kvorum.api.placementpb.PlacementReport;
+import dev.kvorum.api.placementpb.Waits;
 import dev.kvorum.env.Clock;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.RaftLoop;
+import dev.kvorum.member.consensus.Stalls;
 import dev.kvorum.member.consensus.SyncTotals;
 import dev.kvorum.member.host.MemberContext;
 import dev.kvorum.member.peer.Link;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerMonitor;
+import dev.kvorum.member.peer.PeerState;
 import dev.kvorum.member.placement.PlacementRules.Circumstance;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MembershipView;
@@ -22,6 +25,7 @@ import java.util.Set;
 /// the raft loop.
 final class Observer {
   private final long memberId;
+  private final Clock clock;
   private final MemberConfig config;
   private final RaftLoop raftLoop;
   private final PeerLinks links;
@@ -33,7 +37,7 @@ final class Observer {
   Observer(
       long memberId, MemberContext context, MemberConfig config, RaftLoop raftLoop, OwnState own,
       PeerMonitor monitor, TransferHistory history) {
-    Clock clock = context.world().clock();
+    this.clock = context.world().clock();
     this.memberId = memberId;
     this.config = config;
     this.raftLoop = raftLoop;
@@ -54,6 +58,7 @@ final class Observer {
             .setAppliedIndex(own.appliedIndex())
             .addAllReachedIds(monitor.view().links().stream().filter(Link::isUp).map(Link::to).toList())
             .setIsClusterMixed(monitor.view().anyLacks(PeerMonitor.REPORT))
+            .setWaits(raftLoop.stalls().recent())
             .setSyncs(syncs.count())
             .setSyncNanos(syncs.nanos())
             .setSyncBytes(syncs.bytes());
@@ -64,7 +69,7 @@ final class Observer {
   private Fitness fitness() {
     if (own.needsReplacement()) {
       return Fitness.DAMAGED;
-    } else if (raftLoop.isLogStalled()) {
+    } else if (raftLoop.stalls().present() != null) {
       return Fitness.HUNG;
     } else if (!own.isReady()) {
       return Fitness.UNKNOWN;
@@ -110,7 +115,7 @@ final class Observer {
           }
         });
     Voter leader = voter(ClusterMember.voter(memberId, List.of()), report.build());
-    long failedTarget = history.failedTarget(raftLoop.status().term());
+    long failedTarget = history.unfinished(raftLoop.status().term()).getTargetId();
     return new PlacementRules(membership.members(), leader, followers, circumstances(membership), failedTarget);
   }
 
@@ -119,7 +124,27 @@ final class Observer {
     reached.add(member.id());
     return new Voter(
         member, report.getFitness(), report.getPriority(), reached, speeds.isCaughtUp(report),
-        speeds.diskOf(member.id()), member.id() == memberId ? 0 : links.activeSinceNanos(member.id()));
+        speeds.diskOf(member.id()), member.id() == memberId ? ownWaits() : waitsOf(member.id()),
+        member.id() == memberId ? 0 : links.activeSinceNanos(member.id()));
+  }
+
+  private Waits ownWaits() {
+    Stalls.Stall stall = raftLoop.stalls().present();
+    return raftLoop.stalls().recent().toBuilder().setLongestNanos(stall == null ? 0 : stall.nanos()).build();
+  }
+
+  /// The follower may have been stalled ever since its report.
+  private Waits waitsOf(long follower) {
+    PeerState peer = monitor.view().of(follower);
+    if (!peer.report().hasWaits()) {
+      return raftLoop.stalls().acknowledgementsOf(follower);
+    }
+    Waits reported = peer.report().getWaits();
+    long ageNanos = clock.nanos() - peer.askedNanos();
+    return Waits.newBuilder()
+        .setWalNanos(reported.getWalNanos() + ageNanos)
+        .setLongestNanos(reported.getLongestNanos() + ageNanos)
+        .build();
   }
 
   private Set<Circumstance> circumstances(MembershipView membership) {

@@ -9,6 +9,7 @@ import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.LeaderTransfers;
 import dev.kvorum.member.consensus.RaftLoop;
+import dev.kvorum.member.consensus.Stalls;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.HealingStep;
 import dev.kvorum.member.host.MemberContext;
@@ -17,9 +18,11 @@ import dev.kvorum.member.placement.PlacementRules.Decision;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -86,18 +89,9 @@ public final class Placement implements LeaderTransfers.Successors, PeerMonitor.
 
   @Override
   public long forStop() {
-    return chooseSuccessor(Reason.STOP, "it was stopped");
-  }
-
-  @Override
-  public long forHungDisk() {
-    return chooseSuccessor(Reason.HUNG_DISK, "its disk hung");
-  }
-
-  private long chooseSuccessor(Reason reason, String why) {
     long target = observer.rules().successor().map(Voter::id).orElse(0L);
     if (target != 0) {
-      record(target, reason, why);
+      record(target, Reason.STOP, "it was stopped");
     }
     return target;
   }
@@ -112,6 +106,9 @@ public final class Placement implements LeaderTransfers.Successors, PeerMonitor.
   @Override
   public void reported(PlacementReport report) {
     observer.take(report);
+    if (raftLoop.status().leader() && raftLoop.stalls().present() != null) {
+      follow(observer.rules().decide()); // at the next round, the report would be too old to show anything
+    }
   }
 
   private String origin() {
@@ -128,13 +125,33 @@ public final class Placement implements LeaderTransfers.Successors, PeerMonitor.
       }
       case Decision.Move move -> {
         boolean isBusy = isMoving || raftLoop.transfers().isTransferring();
-        if (hasBeenDue(move) && history.allows(move.reason()) && !isBusy) {
+        if (move.reason() == Reason.HUNG_DISK) {
+          leaveStall(move);
+        } else if (hasBeenDue(move) && history.allows(move.reason()) && !isBusy) {
           begin(move);
         }
         String when = history.allows(move.reason()) || isMoving ? "soon" : "after a pause between transfers";
         yield " It hands over to " + move.target().describe() + " " + when + " (" + move.reason().label() + ").";
       }
     };
+  }
+
+  /// The target is known to be fast, so a transfer that takes an election timeout has failed.
+  private void leaveStall(Decision.Move move) {
+    LeaderTransfers leadership = raftLoop.transfers();
+    if (history.unfinished(raftLoop.status().term()).getReason().equals(Reason.HUNG_DISK.label())) {
+      if (history.ageNanos(Reason.HUNG_DISK) >= config.raft().electionNanos()) {
+        leadership.stepDown();
+      }
+    } else if (history.allows(Reason.HUNG_DISK) && !leadership.isTransferring()) {
+      Stalls.Stall stall = Objects.requireNonNull(raftLoop.stalls().present());
+      LOG.atWarn()
+          .addKeyValue("part", stall.part())
+          .addKeyValue("took", Duration.ofNanos(stall.nanos()))
+          .log("the disk of this leader hangs; it stops leading");
+      record(move.target().id(), move.reason(), move.why());
+      leadership.resign(move.target().id());
+    }
   }
 
   private boolean hasBeenDue(Decision.Move move) {

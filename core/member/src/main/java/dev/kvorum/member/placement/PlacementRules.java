@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Decides where the leader belongs. A pure function.
 ///
@@ -23,6 +24,9 @@ import java.util.stream.Collectors;
 record PlacementRules(
     List<ClusterMember> members, Voter leader, List<Voter> followers, Set<Circumstance> circumstances,
     long failedTarget) {
+  /// How many times as long as another member the leader must wait, before that member counts as doing better.
+  private static final int STALL_FACTOR = 4;
+
   enum Circumstance {
     /// A member runs etcd or an older Kvorum.
     MIXED_CLUSTER,
@@ -44,7 +48,10 @@ record PlacementRules(
   }
 
   Decision decide() {
-    if (leader.fitness() == Fitness.DAMAGED) {
+    Optional<Decision> stalled = forStall();
+    if (stalled.isPresent()) {
+      return stalled.get();
+    } else if (leader.fitness() == Fitness.DAMAGED) {
       return best(voter -> hasSoundData(voter) || isStarting(voter))
           .<Decision>map(target -> new Move(target.member(), Reason.DAMAGE, "its data was damaged or deleted"))
           .orElse(new Stay("its data is damaged or deleted, but it reaches no healthy voter"));
@@ -59,6 +66,24 @@ record PlacementRules(
   /// For a leader that cannot go on, whatever the others are like.
   Optional<Voter> successor() {
     return best(any -> true);
+  }
+
+  /// A transfer helps only if the target does far better, and has a quorum of working WALs to commit with.
+  private Optional<Decision> forStall() {
+    long tolerableNanos = leader.waits().getLongestNanos() / STALL_FACTOR;
+    long working =
+        Stream.concat(Stream.of(leader), followers.stream())
+            .filter(voter -> voter.waits().getWalNanos() <= tolerableNanos)
+            .count();
+    if (tolerableNanos == 0 || 2 * working <= members.stream().filter(member -> !member.isLearner()).count()) {
+      return Optional.empty();
+    }
+    return best(voter -> canTakeOver(voter) && voter.waits().getLongestNanos() <= tolerableNanos)
+        .map(target -> new Move(target.member(), Reason.HUNG_DISK, "it was stalled"));
+  }
+
+  private static boolean canTakeOver(Voter voter) {
+    return voter.fitness() == Fitness.NO_REPORTS || isStarting(voter) || (hasSoundData(voter) && voter.isCaughtUp());
   }
 
   private Optional<Decision> forCutLink() {

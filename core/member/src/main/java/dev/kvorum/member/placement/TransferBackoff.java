@@ -5,11 +5,8 @@ package dev.kvorum.member.placement;
 /// Members adopt each other's counts. If the cause follows the leader, as its own load can, the transfers of the whole
 /// cluster therefore become rare.
 final class TransferBackoff {
-  /// After this many pauses without a transfer, the count starts again.
+  /// After this many pauses without a transfer, and the memory of the reason, the count starts again.
   private static final int RESET_PAUSES = 4;
-
-  /// But not before this many election timeouts.
-  private static final int RESET_ELECTIONS_MIN = 1_800;
 
   private final Reason reason;
   private final long electionNanos;
@@ -40,7 +37,7 @@ final class TransferBackoff {
   }
 
   int count(long nowNanos) {
-    return ageNanos(nowNanos) < Math.max(RESET_PAUSES * pauseNanos(), RESET_ELECTIONS_MIN * electionNanos) ? count : 0;
+    return ageNanos(nowNanos) < Math.max(RESET_PAUSES * pauseNanos(), reason.memory * electionNanos) ? count : 0;
   }
 
   long ageNanos(long nowNanos) {

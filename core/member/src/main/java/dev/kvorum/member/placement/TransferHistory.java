@@ -36,6 +36,11 @@ final class TransferHistory {
     return backoff(reason).allows(clock.nanos());
   }
 
+  /// Of the last transfer for `reason`.
+  long ageNanos(Reason reason) {
+    return backoff(reason).ageNanos(clock.nanos());
+  }
+
   long pauseNanos(Reason reason) {
     return backoff(reason).pauseNanos();
   }
@@ -52,9 +57,9 @@ final class TransferHistory {
     return succeeded.getTargetId() == leader && succeeded.getTerm() == term ? succeeded : Transfer.getDefaultInstance();
   }
 
-  /// The target of a transfer that has not ended `term`, or 0.
-  long failedTarget(long term) {
-    return begun.getTerm() == term + 1 ? begun.getTargetId() : 0;
+  /// The transfer that this member has begun in `term`, and that has not ended that term. Empty if there is none.
+  Transfer unfinished(long term) {
+    return begun.getTerm() == term + 1 ? begun : Transfer.getDefaultInstance();
   }
 
   void addTo(PlacementReport.Builder report, RaftStatus raft) {

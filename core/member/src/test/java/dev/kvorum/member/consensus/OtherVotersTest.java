@@ -11,7 +11,6 @@ import dev.kvorum.member.peer.Link;
 import dev.kvorum.member.peer.PeerState;
 import dev.kvorum.member.peer.PeerView;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +19,7 @@ class OtherVotersTest {
     PlacementReport report =
         PlacementReport.newBuilder().setFitness(fitness).setAppliedIndex(applied).addAllReachedIds(List.of(reached))
             .build();
-    return new PeerState(new Link(id, true, 1), PeerState.Program.KVORUM, Set.of(), null, true, report, 0, applied);
+    return new PeerState(new Link(id, true, 1), PeerState.Program.KVORUM, List.of(), null, true, report, 0, applied);
   }
 
   /// As member 1 sees it.

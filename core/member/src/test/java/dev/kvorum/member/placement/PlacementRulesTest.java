@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.placementpb.Fitness;
+import dev.kvorum.api.placementpb.Waits;
 import dev.kvorum.member.placement.PlacementRules.Circumstance;
 import dev.kvorum.member.placement.PlacementRules.Decision;
 import dev.kvorum.state.membership.ClusterMember;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -26,6 +28,7 @@ class PlacementRulesTest {
   private final Map<Long, Long> priorities = new HashMap<>();
   private final Map<Long, Fitness> fitness = new HashMap<>();
   private final Map<Long, DiskSpeed> disks = new HashMap<>();
+  private final Map<Long, Waits> waits = new HashMap<>();
   private final Set<Circumstance> circumstances = EnumSet.noneOf(Circumstance.class);
   private final Set<Long> behind = new HashSet<>();
   private int pattern;
@@ -47,7 +50,8 @@ class PlacementRulesTest {
         members.stream().map(ClusterMember::id).filter(to -> to == id || (pattern & bit(id, to)) == 0).collect(toSet());
     return new Voter(
         members.get((int) id - 1), fitness.getOrDefault(id, Fitness.HEALTHY), priorities.getOrDefault(id, 0L), reached,
-        !behind.contains(id), disks.getOrDefault(id, new DiskSpeed.Similar()), id);
+        !behind.contains(id), disks.getOrDefault(id, new DiskSpeed.Similar()),
+        waits.getOrDefault(id, Waits.getDefaultInstance()), id);
   }
 
   private PlacementRules rules(long leader) {
@@ -125,6 +129,42 @@ class PlacementRulesTest {
     assertThat(settle(1)).isEqualTo(1);
 
     behind.remove(3L);
+    assertThat(rules(1).decide()).isInstanceOfSatisfying(
+        Decision.Move.class, move -> assertThat(move.target().id()).isEqualTo(3));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "only the leader's WAL,            4000/4000, 0/0,       0/0,       2",
+    "all WALs,                         4000/4000, 1100/1100, 1100/1100, 0",
+    "the WALs of a majority,           4000/4000, 4000/4000, 0/0,       0",
+    "the leader's WAL and a database,  4000/4000, 0/4000,    0/0,       3",
+    "the leader's database and a WAL,  0/4000,    4000/4000, 0/0,       3",
+    "all databases,                    0/4000,    0/4000,    0/4000,    0",
+    "a stall that has ended,           4000/0,    0/0,       0/0,       0"
+  })
+  void aStalledLeaderGivesWayOnlyToMembersThatDoFarBetter(
+      String stalled, String first, String second, String third, long target) {
+    circumstances.addAll(List.of(Circumstance.MIXED_CLUSTER, Circumstance.SENDING_SNAPSHOT));
+    waits.putAll(Map.of(1L, waits(first), 2L, waits(second), 3L, waits(third)));
+
+    long chosen = rules(1).decide() instanceof Decision.Move move ? move.target().id() : 0;
+
+    assertThat(chosen).as(stalled).isEqualTo(target);
+  }
+
+  private static Waits waits(String walAndLongest) {
+    String[] nanos = walAndLongest.split("/");
+    return Waits.newBuilder().setWalNanos(Long.parseLong(nanos[0])).setLongestNanos(Long.parseLong(nanos[1])).build();
+  }
+
+  @Test
+  void aStalledLeaderGivesWayToEtcdButNotToAMemberThatIsBehind() {
+    waits.put(1L, waits("4000/4000"));
+    behind.addAll(List.of(2L, 3L));
+    assertThat(rules(1).decide()).isInstanceOf(Decision.Stay.class);
+
+    fitness.put(3L, Fitness.NO_REPORTS);
     assertThat(rules(1).decide()).isInstanceOfSatisfying(
         Decision.Move.class, move -> assertThat(move.target().id()).isEqualTo(3));
   }

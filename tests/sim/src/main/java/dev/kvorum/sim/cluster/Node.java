@@ -530,6 +530,14 @@ public final class Node {
     }
   }
 
+  /// The next sync of its database takes about this much longer.
+  public void hangDatabase(long nanos) {
+    LatentDisk view = latent;
+    if (view != null) {
+      view.hangDatabase(nanos);
+    }
+  }
+
   /// Each sync of this process takes so much longer.
   public void slowSyncs(long nanos) {
     LatentDisk view = latent;

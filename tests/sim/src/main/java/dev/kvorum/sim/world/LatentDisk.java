@@ -1,6 +1,7 @@
 package dev.kvorum.sim.world;
 
 import dev.kvorum.env.Disk;
+import dev.kvorum.env.Disk.OpenMode;
 import dev.kvorum.env.DiskFile;
 import dev.kvorum.env.InvariantViolation;
 import dev.kvorum.simdisk.PowerLoss;
@@ -24,6 +25,7 @@ public final class LatentDisk implements Disk {
   private final List<DiskFile.Mapping> mappings = new ArrayList<>();
   private Witness witness = Witness.NONE;
   private long hangNanos;
+  private long databaseHangNanos;
   private long slowNanos;
   private boolean stalls = true;
 
@@ -84,6 +86,11 @@ public final class LatentDisk implements Disk {
   /// The next sync of the log takes so much longer.
   public void hangLog(long nanos) {
     hangNanos = nanos;
+  }
+
+  /// The next sync of the database takes about this much longer.
+  public void hangDatabase(long nanos) {
+    databaseHangNanos = nanos;
   }
 
   /// Every sync takes about this much longer.
@@ -304,11 +311,14 @@ public final class LatentDisk implements Disk {
     }
 
     private long hang() {
-      if (!path().toString().endsWith(".wal")) {
-        return 0;
+      long hangs = 0;
+      if (path().toString().endsWith(".wal")) {
+        hangs = hangNanos;
+        hangNanos = 0;
+      } else if (path().endsWith("db")) {
+        hangs = databaseHangNanos;
+        databaseHangNanos = 0;
       }
-      long hangs = hangNanos;
-      hangNanos = 0;
       return hangs;
     }
 

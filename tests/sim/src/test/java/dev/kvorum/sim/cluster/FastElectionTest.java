@@ -60,6 +60,28 @@ class FastElectionTest {
   }
 
   @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+  void theVoterWithTheNextPriorityFollowsALostLeader(long seed) {
+    long[] priorities = {0, 0, 0, 0, 9};
+    int next = (int) (seed % 4);
+    priorities[next] = 5;
+    PlacementStage placed = new PlacementStage(seed, priorities);
+    Node preferred = placed.nodes.getLast();
+    placed.awaitLeader(preferred, 60 * SECOND);
+    placed.stage.pass(SECOND);
+
+    if (seed <= 4) {
+      preferred.kill();
+    } else {
+      cutOffLeader(placed.cluster);
+    }
+
+    List<Node> others = placed.nodes.subList(0, 4);
+    assertThat(placed.stage.within(SECOND * 5 / 4, () -> others.stream().anyMatch(Stage::leads))).isTrue();
+    assertThat(Stage.leads(others.get(next))).isTrue();
+  }
+
+  @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
   void aShorterSilenceCostsNobodyHisLeader(long seed) {
     Stage stage = led(seed, 3);

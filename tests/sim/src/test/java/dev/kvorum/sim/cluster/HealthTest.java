@@ -90,6 +90,20 @@ class HealthTest {
   }
 
   @Test
+  void aMemberWhoseDatabaseHangsIsNotHealthyUntilTheCommitEnds() {
+    Stage stage = serving(3);
+    Node follower = followers(stage).getFirst();
+
+    follower.hangDatabase(40 * SECOND);
+    stage.ask(follower, Request.Put.of(KEY, KEY));
+    stage.pass(2 * SECOND);
+
+    assertThat(probe(stage, follower, true)).isEqualTo(TIMED_OUT);
+    assertThat(read(stage, follower)).isEqualTo(OK);
+    assertThat(Stream.generate(() -> probe(stage, follower, true)).limit(10)).endsWith(OK);
+  }
+
+  @Test
   void aShortWaitForTheLogDelaysNoRead() {
     Stage stage = serving(1);
     hangWithAPutWaiting(stage, leader(stage));

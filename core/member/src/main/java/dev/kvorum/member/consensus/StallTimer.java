@@ -1,0 +1,37 @@
+package dev.kvorum.member.consensus;
+
+/// Counts the ticks for which some work has made no progress. A pause of the whole process is therefore no stall.
+final class StallTimer {
+  private final int memoryTicksMax;
+  private boolean hadWork;
+  private long position;
+  private int ticks;
+  private int recentTicks;
+  private int memoryTicks;
+
+  StallTimer(int memoryTicksMax) {
+    this.memoryTicksMax = memoryTicksMax;
+  }
+
+  /// @param newPosition changes with each step of the work
+  void tick(boolean hasWork, long newPosition) {
+    ticks = hasWork && hadWork && newPosition == position ? ticks + 1 : 0;
+    hadWork = hasWork;
+    position = newPosition;
+    if (ticks >= recentTicks || --memoryTicks <= 0) {
+      recentTicks = ticks;
+      memoryTicks = Math.min(2 * ticks, memoryTicksMax);
+    }
+  }
+
+  /// Of the present stall.
+  int ticks() {
+    return ticks;
+  }
+
+  /// Of the longest recent stall, which counts for twice its length after its end. Equally slow members do not stall at
+  /// the same moments, so the one that has just finished must not look fast.
+  int recentTicks() {
+    return recentTicks;
+  }
+}

@@ -1,0 +1,173 @@
+package dev.kvorum.sim.cluster;
+
+import static dev.kvorum.sim.cluster.Stage.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.api.Encoded;
+import dev.kvorum.api.etcdserverpb.MemberUpdateRequest;
+import dev.kvorum.env.Bytes;
+import dev.kvorum.member.Member;
+import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.call.Reply;
+import dev.kvorum.state.request.Request;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A leader gives way if others do better, and only then.
+class StalledMembersTest {
+  private static final Bytes KEY = Bytes.utf8("k");
+  private static final long FOR_EVER = 600 * SECOND;
+
+  private static void put(PlacementStage placed, Node node) {
+    Member member = HealingStage.memberOf(node);
+    placed.stage.scheduler.spawn(
+        null, "put", () -> member.kv().put(Request.Put.of(KEY, KEY), Caller.LOCAL, Reply.of(_ -> {}, _ -> {})));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SLOW_SYNCS, 3, 1200, false", "SLOW_SYNCS, 5, 1200, false", "SLOW_SYNCS, 2, 1200, false",
+    "SLOW_SYNCS, 3, 1200, true", "SLOW_SYNCS, 5, 1400, true", "SLOW_SYNCS, 3, 400, true",
+    "HUNG_WAL, 3, 8000, false", "HUNG_DATABASE, 3, 8000, false", "STALLED_APPLY, 3, 8000, false",
+    "PAUSE, 3, 8000, false"
+  })
+  void aFaultOfAllMembersStopsNoProgress(CommonFault fault, int members, long millis, boolean killsLeader) {
+    CommonFaultRun.Plan plan = new CommonFaultRun.Plan(fault, millis * 1_000_000, killsLeader);
+    for (long seed = 1; seed <= 3; seed++) {
+      Stage stage = new Stage(seed, Scenarios.quiet(members, false));
+
+      new CommonFaultRun(stage.cluster, plan, stage.random).play();
+
+      assertThat(stage.cluster.finding()).as("seed " + seed).isNull();
+    }
+  }
+
+  /// The database is written behind, so its stall delays no request while there is memory.
+  @ParameterizedTest
+  @CsvSource({"HUNG_WAL, 1800", "STALLED_APPLY, 1800", "HUNG_DATABASE, 6000"})
+  void aStalledLeaderHandsOverOnce(CommonFault fault, long withinMillis) {
+    PlacementStage placed = new PlacementStage(1, 0, 0, 0);
+    Node stalled = placed.leader();
+    long term = placed.term();
+
+    fault.hit(stalled, FOR_EVER);
+    put(placed, placed.follower(0));
+
+    assertThat(placed.stage.within(withinMillis * 1_000_000, () -> !Stage.leads(stalled))).isTrue();
+    placed.stage.pass(20 * SECOND);
+    assertThat(placed.term()).isEqualTo(term + 1);
+    placed.end();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"HUNG_WAL", "HUNG_DATABASE", "STALLED_APPLY"})
+  void aStalledLeaderStaysIfAllAreStalled(CommonFault fault) {
+    PlacementStage placed = new PlacementStage(1, 0, 0, 0);
+
+    placed.nodes.forEach(node -> fault.hit(node, FOR_EVER));
+    put(placed, placed.leader());
+    placed.stage.pass(30 * SECOND);
+
+    assertThat(placed.transfers()).isZero();
+    placed.end();
+  }
+
+  @Test
+  void aHungLeaderStaysIfTheOthersCannotCommitWithoutIt() {
+    PlacementStage placed = new PlacementStage(1, 0, 0, 0);
+    long term = placed.term();
+
+    List.of(placed.leader(), placed.follower(0)).forEach(node -> node.hangLog(FOR_EVER));
+    put(placed, placed.leader());
+    placed.stage.pass(30 * SECOND);
+
+    assertThat(placed.transfers()).isZero();
+    assertThat(placed.term()).isEqualTo(term);
+    placed.end();
+  }
+
+  @Test
+  void aHungLeaderHandsOverWhenTheOthersHaveRecovered() {
+    PlacementStage placed = new PlacementStage(1, 0, 0, 0);
+    Node hung = placed.leader();
+
+    placed.nodes.forEach(node -> node.hangLog(node == hung ? FOR_EVER : 20 * SECOND));
+    put(placed, hung);
+
+    assertThat(placed.stage.within(10 * SECOND, () -> !Stage.leads(hung))).isFalse();
+    assertThat(placed.stage.within(26 * SECOND, () -> !Stage.leads(hung))).isTrue();
+    placed.end();
+  }
+
+  /// The load of a leader can be what stalls its disk.
+  @Test
+  void transfersBecomeRareIfTheStallFollowsTheLeader() {
+    PlacementStage placed = new PlacementStage(1, 0, 0, 0);
+
+    for (int i = 0; i < 240; i++) {
+      placed.nodes.forEach(node -> node.slowSyncs(Stage.leads(node) ? 3 * SECOND : 0));
+      put(placed, placed.nodes.getFirst());
+      placed.stage.pass(SECOND / 2);
+    }
+
+    assertThat(placed.transfers()).isBetween(3, 11);
+    placed.end();
+  }
+
+  @Test
+  void aLeaderWhoseWalHangsStillStepsDownWithoutAQuorum() {
+    PlacementStage placed = new PlacementStage(1, 0, 0, 0);
+    Node leader = placed.leader();
+    leader.hangLog(FOR_EVER);
+    placed.cut(leader, placed.follower(0));
+    placed.cut(leader, placed.follower(1));
+
+    put(placed, leader);
+
+    assertThat(placed.stage.within(8 * SECOND, () -> !Stage.leads(leader))).isTrue();
+    placed.end();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void aTransferOnSlowDisksTakesOneTerm(long seed) {
+    PlacementStage placed = new PlacementStage(seed, 0, 0, 0);
+    long term = placed.term();
+    Node target = placed.follower(0);
+    placed.nodes.forEach(node -> node.slowSyncs(4 * SECOND / 5));
+    for (int i = 0; i < 60; i++) {
+      placed.stage.scheduler.after(i * SECOND / 4, () -> put(placed, placed.nodes.getFirst()));
+    }
+    placed.stage.pass(5 * SECOND);
+
+    placed.moveLeader(target);
+
+    assertThat(placed.term()).isEqualTo(term + 1);
+    placed.end();
+  }
+
+  @Test
+  void aChangeOfMembersOnSlowDisksCostsNoElection() {
+    PlacementStage placed = new PlacementStage(1, 0, 0, 0);
+    long term = placed.term();
+    placed.nodes.forEach(node -> node.slowSyncs(2 * SECOND));
+    Member leader = HealingStage.memberOf(placed.leader());
+    Node follower = placed.follower(0);
+    MemberUpdateRequest update =
+        MemberUpdateRequest.newBuilder().setID(follower.id()).addAllPeerURLs(Node.urls(follower.name())).build();
+    List<String> answers = new ArrayList<>();
+    Reply<Encoded> reply = Reply.of(_ -> answers.add("ok"), why -> answers.add(why.text()));
+
+    placed.stage.scheduler.spawn(null, "operator", () -> leader.cluster().memberUpdate(update, Caller.LOCAL, reply));
+    placed.stage.pass(15 * SECOND);
+
+    assertThat(answers).containsExactly("ok");
+    assertThat(placed.term()).isEqualTo(term);
+    placed.end();
+  }
+}
