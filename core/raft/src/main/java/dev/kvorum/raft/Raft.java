@@ -223,7 +223,7 @@ final class Raft {
 
   void tick(int graceTicks) {
     if (isLeader()) {
-      tickLeader(graceTicks / config.electionTicks());
+      tickLeader(graceTicks);
     } else {
       electionElapsed++;
       int timeout = electionTimeout + (state == RaftState.CANDIDATE ? graceTicks : 0);
@@ -234,17 +234,18 @@ final class Raft {
     }
   }
 
-  private void tickLeader(int graceTimeouts) {
+  private void tickLeader(int graceTicks) {
     heartbeatElapsed++;
     electionElapsed++;
     if (electionElapsed >= config.electionTicks()) {
       electionElapsed = 0;
+      int graceTimeouts = graceTicks / config.electionTicks();
       if (rules.checkQuorum() && (tracker.isQuorumActive(id) || ++timeoutsWithoutQuorum > graceTimeouts)) {
         timeoutsWithoutQuorum = 0;
         replication.onCheckQuorum();
       }
       if (isLeader()) {
-        transfers.onElectionTimeout(graceTimeouts);
+        transfers.onElectionTimeout(2 * graceTicks / config.electionTicks());
       }
     }
     if (isLeader() && heartbeatElapsed >= config.heartbeatTicks()) {

@@ -68,8 +68,8 @@ public final class RawNode {
     raft.tick(0);
   }
 
-  /// Like [#tick()], but a candidate waits `graceTicks` longer for votes. So does a leader for its quorum and for
-  /// the end of a transfer, in whole election timeouts.
+  /// Like [#tick()], but a candidate waits `graceTicks` longer for votes. So does a leader for its quorum, in whole
+  /// election timeouts. A transfer gets twice as much, because its target must catch up and then campaign.
   public void tick(int graceTicks) {
     raft.tick(graceTicks);
   }

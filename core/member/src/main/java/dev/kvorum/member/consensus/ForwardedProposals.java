@@ -65,9 +65,9 @@ final class ForwardedProposals {
     return !held.isEmpty();
   }
 
-  /// @param graceTicks see [Stalls#graceTicks]
+  /// @param graceTicks see [RawNode#tick(int)]
   void tick(int graceTicks) {
-    if (!held.isEmpty() && ++heldTicks >= ticksMax + graceTicks) {
+    if (!held.isEmpty() && ++heldTicks >= ticksMax + 2 * graceTicks) {
       clear();
     }
   }

@@ -134,7 +134,7 @@ class StalledMembersTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
   void aTransferOnSlowDisksTakesOneTerm(long seed) {
     PlacementStage placed = new PlacementStage(seed, 0, 0, 0);
     long term = placed.term();
