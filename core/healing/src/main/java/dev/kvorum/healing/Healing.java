@@ -1,7 +1,7 @@
 package dev.kvorum.healing;
 
 import dev.kvorum.healing.compare.HashComparison;
-import dev.kvorum.healing.health.HealthMonitor;
+import dev.kvorum.healing.health.HealthReader;
 import dev.kvorum.healing.join.DeletionCheck;
 import dev.kvorum.healing.join.JoinService;
 import dev.kvorum.healing.join.Promotion;
@@ -36,7 +36,7 @@ public final class Healing implements Extension, ReadReplicas {
 
   private final MemberView local;
   private final MemberActions actions;
-  private final HealthMonitor health;
+  private final HealthReader health;
   private final OwnOutline outline;
   private final LeaderCheck leaderCheck;
   private final HashComparison comparison;
@@ -48,7 +48,7 @@ public final class Healing implements Extension, ReadReplicas {
     this.local = local;
     this.actions = actions;
     this.isAutomatic = local.startCheck() != Startup.Check.NONE;
-    this.health = new HealthMonitor(local);
+    this.health = new HealthReader(local);
     this.outline = new OwnOutline(local);
     this.leaderCheck = new LeaderCheck(local, actions, outline);
     this.comparison = new HashComparison(local, actions);

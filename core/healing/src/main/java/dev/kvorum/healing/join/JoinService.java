@@ -8,7 +8,7 @@ import dev.kvorum.api.healingpb.JoinResponse;
 import dev.kvorum.api.healingpb.Obstacle;
 import dev.kvorum.env.Invariant;
 import dev.kvorum.healing.health.ClusterHealth;
-import dev.kvorum.healing.health.HealthMonitor;
+import dev.kvorum.healing.health.HealthReader;
 import dev.kvorum.healing.join.JoinRules.Decision;
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
@@ -31,7 +31,7 @@ public final class JoinService {
 
   private final MemberView local;
   private final MemberActions actions;
-  private final HealthMonitor health;
+  private final HealthReader health;
   private final AgreementCheck agreement;
   private final Map<RequestKey, JoinResponse> results = new HashMap<>();
 
@@ -46,7 +46,7 @@ public final class JoinService {
     }
   }
 
-  public JoinService(MemberView local, MemberActions actions, HealthMonitor health) {
+  public JoinService(MemberView local, MemberActions actions, HealthReader health) {
     this.local = local;
     this.actions = actions;
     this.health = health;

@@ -3,7 +3,7 @@ package dev.kvorum.healing.join;
 import dev.kvorum.api.healingpb.JoinRequest;
 import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.healing.health.ClusterHealth;
-import dev.kvorum.healing.health.HealthMonitor;
+import dev.kvorum.healing.health.HealthReader;
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.bootstrap.Startup;
@@ -18,10 +18,10 @@ public final class Promotion {
 
   private final MemberView local;
   private final MemberActions actions;
-  private final HealthMonitor health;
+  private final HealthReader health;
   private final JoinClient leader;
 
-  public Promotion(MemberView local, MemberActions actions, HealthMonitor health) {
+  public Promotion(MemberView local, MemberActions actions, HealthReader health) {
     this.local = local;
     this.actions = actions;
     this.health = health;

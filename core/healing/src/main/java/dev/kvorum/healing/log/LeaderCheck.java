@@ -7,7 +7,7 @@ import dev.kvorum.api.healingpb.LogOutline;
 import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.api.healingpb.StatusQuery;
 import dev.kvorum.healing.health.ClusterHealth;
-import dev.kvorum.healing.health.HealthMonitor;
+import dev.kvorum.healing.health.HealthReader;
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.call.Reply;
@@ -54,7 +54,7 @@ public final class LeaderCheck {
   }
 
   /// On the apply loop.
-  public void start(HealthMonitor health) {
+  public void start(HealthReader health) {
     ClusterHealth now = health.now();
     if (isSaidToBeRemoved && isRemovalConfirmed(now)) {
       actions.retire();

@@ -8,7 +8,7 @@ import dev.kvorum.env.ByteSize;
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.GoDuration;
 import dev.kvorum.healing.health.ClusterHealth;
-import dev.kvorum.healing.health.HealthMonitor;
+import dev.kvorum.healing.health.HealthReader;
 import dev.kvorum.healing.space.DefragmentationPolicy.Attempt;
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
@@ -35,14 +35,14 @@ final class AutoDefragmenter {
 
   private final MemberView local;
   private final MemberActions actions;
-  private final HealthMonitor health;
+  private final HealthReader health;
   private final Clock clock;
   private final DefragmentationPolicy policy;
   private final DefragmentationLock lock;
   private boolean isAsking;
   private int unansweredClaims;
 
-  AutoDefragmenter(MemberView local, MemberActions actions, HealthMonitor health) {
+  AutoDefragmenter(MemberView local, MemberActions actions, HealthReader health) {
     this.local = local;
     this.actions = actions;
     this.health = health;

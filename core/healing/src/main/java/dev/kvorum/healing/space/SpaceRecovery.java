@@ -1,7 +1,7 @@
 package dev.kvorum.healing.space;
 
 import dev.kvorum.healing.health.ClusterHealth;
-import dev.kvorum.healing.health.HealthMonitor;
+import dev.kvorum.healing.health.HealthReader;
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.state.alarm.AlarmType;
@@ -15,7 +15,7 @@ public final class SpaceRecovery {
   private static final int COMPACTION_CHECKS = 3;
 
   private final MemberView local;
-  private final HealthMonitor health;
+  private final HealthReader health;
   private final AutoDefragmenter defragmenter;
   private final QuotaCheck quota;
   private final AlarmClearer corrupt;
@@ -25,7 +25,7 @@ public final class SpaceRecovery {
 
   private long alarmChecks;
 
-  public SpaceRecovery(MemberView local, MemberActions actions, HealthMonitor health) {
+  public SpaceRecovery(MemberView local, MemberActions actions, HealthReader health) {
     this.local = local;
     this.health = health;
     BooleanSupplier mayAct = () -> health.now().allowsMaintenance();

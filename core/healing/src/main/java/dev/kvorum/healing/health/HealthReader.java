@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 
 /// Reads the [ClusterHealth] from what the member's monitor of peers has published. Any thread, but callbacks run on
 /// the apply loop.
-public record HealthMonitor(MemberView local) {
+public record HealthReader(MemberView local) {
   public ClusterHealth now() {
     MembershipView membership = local.state().membership();
     Map<Long, MemberStatus> statuses = new HashMap<>();
