@@ -12,6 +12,16 @@ enum AcceptedDifference {
     boolean covers(Scenario scenario, Finding finding) {
       return finding.activity().kind() == Kind.PROCESS && finding.harm() == Harm.LATER_RECOVERY;
     }
+  },
+  JETCD_REPORTS_A_RESUME("A member that cannot serve ends jetcd's streams, so that they resume on a member that can.") {
+    @Override
+    boolean covers(Scenario scenario, Finding finding) {
+      return finding.activity().library() == Library.JETCD
+          && finding.activity().kind() != Kind.PUT
+          && finding.activity().kind() != Kind.GET
+          && finding.harm() == Harm.ERROR
+          && finding.detail().matches("UNAVAILABLE etcdserver: [^;]*this member[^;]*");
+    }
   };
 
   final String reason;

@@ -27,6 +27,17 @@ class AcceptedDifferenceTest {
   }
 
   @Test
+  void onlyJetcdMayHearThatAMemberHasEndedItsStream() {
+    String text = "UNAVAILABLE etcdserver: this member cannot reach a leader";
+    for (Library library : Library.values()) {
+      Finding finding = new Finding(new Activity(library, 1, Kind.WATCH), Harm.ERROR, text, false);
+      assertThat(AcceptedDifference.of(Scenario.draw(1, 0), finding).isPresent()).isEqualTo(library == Library.JETCD);
+    }
+    Finding more = new Finding(new Activity(Library.JETCD, 1, Kind.WATCH), Harm.ERROR, "EmptyResponse; " + text, false);
+    assertThat(AcceptedDifference.of(Scenario.draw(1, 0), more)).isEmpty();
+  }
+
+  @Test
   void noRowAcceptsALostWatchOrFewerServedPuts() {
     for (int number = 0; number < 4 * Scenario.PAIRS; number++) {
       Scenario scenario = Scenario.draw(1, number);

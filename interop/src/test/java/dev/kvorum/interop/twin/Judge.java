@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// Compares the observations of two twins. It has no state, and does no I/O.
 final class Judge {
@@ -24,16 +26,28 @@ final class Judge {
   static List<Finding> compare(Map<Activity, Observation> etcd, Map<Activity, Observation> here) {
     List<Finding> findings = new ArrayList<>();
     here.forEach(
-        (activity, own) -> findings.addAll(compare(activity, Objects.requireNonNull(etcd.get(activity)), own)));
+        (activity, own) -> {
+          Observation twin = Objects.requireNonNull(etcd.get(activity));
+          findings.addAll(compare(activity, twin, own, twin.errors().isEmpty() ? Set.of() : errorsOf(etcd, activity)));
+        });
     return findings;
   }
 
-  private static List<Finding> compare(Activity activity, Observation etcd, Observation here) {
+  /// The classes of error that activities of this library and kind have got at any member. If an activity fails on both
+  /// twins, then its error depends on which member wins an election.
+  private static Set<String> errorsOf(Map<Activity, Observation> twin, Activity activity) {
+    return twin.entrySet().stream()
+        .filter(other -> other.getKey().library() == activity.library() && other.getKey().kind() == activity.kind())
+        .flatMap(other -> other.getValue().errors().keySet().stream())
+        .collect(Collectors.toSet());
+  }
+
+  private static List<Finding> compare(Activity activity, Observation etcd, Observation here, Set<String> knownErrors) {
     if (etcd.loss() != null) {
       return List.of(); // nothing is worse than that
     }
     Map<String, String> errors = new TreeMap<>(here.errors());
-    errors.keySet().removeAll(etcd.errors().keySet());
+    errors.keySet().removeAll(knownErrors);
     boolean isAboutMemory = wasRefusedForMemory(here) && !wasRefusedForMemory(etcd);
     if (here.loss() != null) {
       return List.of(new Finding(activity, Harm.LOST, here.loss(), isAboutMemory));
@@ -60,8 +74,10 @@ final class Judge {
     return observation.errors().values().stream().anyMatch(text -> text.contains("too many requests"));
   }
 
-  /// The findings of `earlier` that are in `later`, too.
+  /// The findings of `earlier` that are in `later`, too. A finding is about memory only if it is so in both.
   static List<Finding> repeated(List<Finding> earlier, List<Finding> later) {
-    return earlier.stream().filter(finding -> later.stream().anyMatch(finding::repeats)).toList();
+    return earlier.stream()
+        .flatMap(first -> later.stream().filter(first::repeats).map(second -> first.isAboutMemory() ? second : first))
+        .toList();
   }
 }

@@ -67,6 +67,15 @@ class JudgeTest {
   }
 
   @Test
+  void anActivityThatFailsOnBothMayGetTheErrorOfAnotherMemberOfEtcd() {
+    Activity other = new Activity(Library.ETCD3GW, 2, Kind.WATCH);
+    Observation unavailable = error("Unavailable no leader");
+    Map<Activity, Observation> here = Map.of(ACTIVITY, unavailable);
+    assertThat(Judge.compare(Map.of(ACTIVITY, error("DeadlineExceeded"), other, unavailable), here)).isEmpty();
+    assertThat(Judge.compare(Map.of(ACTIVITY, WELL, other, unavailable), here)).hasSize(1);
+  }
+
+  @Test
   void fewerRequestsCountBeyondAFifthOfAll() {
     assertThat(harms(served(30), served(22))).isEmpty();
     assertThat(harms(served(30), served(21))).containsExactly(Harm.FEWER_SERVED);
@@ -86,10 +95,11 @@ class JudgeTest {
 
   @Test
   void aRefusalForMemoryIsToldApart() {
-    assertThat(findings(WELL, error("ResourceExhausted etcdserver: too many requests")))
-        .singleElement()
-        .matches(Finding::isAboutMemory);
-    assertThat(findings(WELL, LOST)).noneMatch(Finding::isAboutMemory);
+    List<Finding> refused = findings(WELL, error("ResourceExhausted etcdserver: too many requests"));
+    List<Finding> failed = findings(WELL, error("Unavailable no leader"));
+    assertThat(Judge.repeated(refused, refused)).map(Finding::isAboutMemory).containsExactly(true);
+    assertThat(Judge.repeated(refused, failed)).map(Finding::isAboutMemory).containsExactly(false);
+    assertThat(Judge.repeated(failed, refused)).map(Finding::isAboutMemory).containsExactly(false);
   }
 
   @Test

@@ -24,6 +24,7 @@ record Options(TwinTrial trial, List<Scenario> scenarios, Path directory) {
         --seed N            draws the scenarios
         --scenario N        the number of the first scenario (0)
         --times N           how many scenarios (60; 1 with --scenario or a selection)
+        --plays N           how many plays of a scenario must have a finding (5)
         --server PATH       the server on trial (bin/etcd); "etcd" plays etcd against itself
         --etcd PATH         the server to compare with (that of interop/build-etcd)
         --directory PATH    for data and logs, kept when something is found (build/trial)
@@ -66,12 +67,13 @@ record Options(TwinTrial trial, List<Scenario> scenarios, Path directory) {
     Program etcd = program(given.remove("--etcd"), tools.resolve("etcd"));
     String path = given.remove("--server");
     Program server = "etcd".equals(path) ? etcd : program(path, root.resolve("bin/etcd"));
+    int plays = number(given, "--plays", 1, TwinTrial.PLAYS);
     String directory = given.remove("--directory");
     if (!given.isEmpty()) {
       throw new IllegalArgumentException("not understood: " + String.join(" ", given.keySet()));
     }
     return new Options(
-        new TwinTrial(root, tools, etcd, server),
+        new TwinTrial(root, tools, etcd, server, plays),
         scenarios,
         directory == null ? root.resolve("build/trial") : Path.of(directory).toAbsolutePath());
   }

@@ -18,9 +18,11 @@ import java.util.stream.Stream;
 ///
 /// @param root the repository
 /// @param tools what `interop/build-etcd` has built
-record TwinTrial(Path root, Path tools, Program etcd, Program server) {
-  /// A finding counts if each of this many plays has it.
-  static final int PLAYS = 3;
+/// @param playsMax a finding counts if each of this many plays has it
+record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsMax) {
+  /// Where chance decides, such as who wins an election, a quarter of the plays have a false finding. Five plays in a
+  /// row have it once in a thousand times.
+  static final int PLAYS = 5;
 
   /// A busy machine can let a short lease expire before the fault. The play then starts again.
   private static final int ATTEMPTS = 3;
@@ -46,10 +48,10 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server) {
     first.removeAll(accepted);
     List<Finding> findings = List.copyOf(first);
     int plays = 1;
-    while (!findings.isEmpty() && plays < PLAYS) {
+    while (!findings.isEmpty() && plays < playsMax) {
       findings = Judge.repeated(findings, play(scenario, directory.resolve("play" + ++plays)));
     }
-    first.removeAll(findings);
+    findings.forEach(finding -> first.removeIf(finding::repeats));
     return new Result(plays, findings, accepted, first);
   }
 

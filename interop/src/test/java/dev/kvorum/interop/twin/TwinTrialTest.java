@@ -29,8 +29,9 @@ class TwinTrialTest {
   }
 
   private List<Finding> findings(Program server, Scenario scenario) throws IOException {
-    TwinTrial trial = new TwinTrial(Repository.root(), RealPrograms.directory(), RealPrograms.etcd(), server);
-    return trial.run(scenario, directory).findings();
+    return new TwinTrial(Repository.root(), RealPrograms.directory(), RealPrograms.etcd(), server, TwinTrial.PLAYS)
+        .run(scenario, directory)
+        .findings();
   }
 
   @Test
