@@ -30,6 +30,9 @@ final class FaultyCluster implements AutoCloseable {
   private static final String SNAPSHOT_BEGINS = "sending database snapshot";
   private static final Duration FOREVER = Duration.ofDays(1);
 
+  /// A member that takes longer counts as lost. This bounds [AcceptedDifference#SLOWER_START].
+  private static final Duration RESTART_LIMIT = Duration.ofSeconds(20);
+
   private final Scenario scenario;
   private final Cluster cluster;
   private final List<SlowDisk> disks = new ArrayList<>();
@@ -150,8 +153,9 @@ final class FaultyCluster implements AutoCloseable {
   Map<Activity, Observation> observations() {
     Map<Activity, Observation> observations = new LinkedHashMap<>();
     for (int i = 0; i < MEMBERS; i++) {
-      String loss = node(i).hasEnded() ? "exit status " + node(i).process().exitValue() : null;
       Duration outage = scenario.members().contains(i) ? restart : Duration.ZERO;
+      String late = outage.compareTo(RESTART_LIMIT) > 0 ? "its restart took " + outage.toSeconds() + " s" : null;
+      String loss = node(i).hasEnded() ? "exit status " + node(i).process().exitValue() : late;
       observations.put(new Activity(null, i, Activity.Kind.PROCESS), new Observation(loss, 0, 0, outage, Map.of()));
     }
     return observations;

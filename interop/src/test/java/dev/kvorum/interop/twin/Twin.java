@@ -44,6 +44,7 @@ final class Twin implements AutoCloseable {
   private final List<Driver> drivers = new ArrayList<>();
   private final List<Application> applications = new ArrayList<>();
   private int ticks;
+  private long latenessNanos;
 
   /// @param directory for the members' data and logs, and for `replies.log` with all that the applications see
   Twin(Scenario scenario, Path directory) throws IOException {
@@ -142,7 +143,13 @@ final class Twin implements AutoCloseable {
       }
       dueNanos += Load.TICK.toNanos();
       Await.pause(dueNanos - System.nanoTime());
+      latenessNanos = Math.max(latenessNanos, System.nanoTime() - dueNanos);
     }
+  }
+
+  /// How far the load has fallen behind its schedule at most. It shows that processors were lacking.
+  Duration lateness() {
+    return Duration.ofNanos(latenessNanos);
   }
 
   private void finish() {

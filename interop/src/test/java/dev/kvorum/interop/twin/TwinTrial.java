@@ -27,6 +27,8 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
   /// A busy machine can let a short lease expire before the fault. The play then starts again.
   private static final int ATTEMPTS = 3;
 
+  private static final Duration LATENESS_LIMIT = Duration.ofMillis(500);
+
   /// How long the applications on etcd get for their last answers and events.
   private static final Duration SETTLING = Duration.ofSeconds(2);
 
@@ -73,6 +75,9 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
         together(
             () -> reference.play(subject.downtime()),
             () -> subject.play(CompletableFuture.completedFuture(Duration.ZERO)));
+        if (subject.lateness().compareTo(LATENESS_LIMIT) > 0) {
+          System.out.println("  the machine is too busy: the load was " + subject.lateness().toMillis() + " ms late");
+        }
         return compare(reference, subject, directory.resolve("comparison.txt"));
       }
     }
