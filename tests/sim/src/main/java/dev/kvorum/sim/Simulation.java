@@ -128,7 +128,7 @@ public final class Simulation {
       watchers.add(new WatchClient(cluster, root.split(), memory, i, scenario.keys()));
     }
     boolean leadersHang = scenario.extras().pausesLeaders() || scenario.extras().leavesBehind();
-    int leaseClients = random.nextInt(3) + (leadersHang ? 2 : 0);
+    int leaseClients = random.nextInt(3) + (leadersHang || scenario.extras().movesLeader() ? 2 : 0);
     for (int i = 0; i < leaseClients; i++) {
       new LeaseClient(cluster, root.split(), memory, i).begin();
     }
