@@ -136,7 +136,7 @@ final class FaultyCluster implements AutoCloseable {
 
   /// Lets the receiver miss 2 MB of puts, and returns when the leader sends a snapshot over a link of 1 MB/s.
   private void beginSnapshot(Node receiver) {
-    long snapshots = node(0).logged(SNAPSHOT_BEGINS);
+    long snapshots = snapshotsBegun();
     receiver.peerRelay().cut();
     PutRequest.Builder put = PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[16_000]));
     for (int i = 0; i < 128; i++) {
@@ -147,7 +147,12 @@ final class FaultyCluster implements AutoCloseable {
     receiver.peerRelay().throttle(1_000_000);
     receiver.peerRelay().dropConnections();
     receiver.peerRelay().reconnect();
-    Await.until("m0 sends a snapshot", Await.LONG, () -> node(0).logged(SNAPSHOT_BEGINS) > snapshots);
+    Await.until("the leader sends a snapshot", Await.LONG, () -> snapshotsBegun() > snapshots);
+  }
+
+  private long snapshotsBegun() {
+    Await.pause(Load.TICK.toNanos()); // it reads all logs
+    return cluster.nodes().stream().mapToLong(node -> node.logged(SNAPSHOT_BEGINS)).sum();
   }
 
   Map<Activity, Observation> observations() {
