@@ -51,9 +51,6 @@ public final class ReadIndex {
   private List<Reader> gathering = new ArrayList<>();
   /// The rounds without an answer, oldest first.
   private final ArrayDeque<Round> rounds = new ArrayDeque<>();
-  /// The readers of the round that was oldest when the leader was lost, and that time.
-  private List<Reader> interrupted = List.of();
-  private long interruptedNanos;
   private boolean isBeginScheduled;
   private boolean isCommitLate;
   private volatile boolean logStalled;
@@ -197,7 +194,6 @@ public final class ReadIndex {
       waitingForDatabase.clear();
     }
     long now = clock.nanos();
-    refuseInterrupted(now);
     refuseLate(waitingForLog, now);
     refuseLate(waitingForDatabase, now);
     refuseLate(gathering, now);
@@ -230,25 +226,12 @@ public final class ReadIndex {
     late.forEach(reader -> reader.refuse(EtcdError.TIMEOUT));
   }
 
-  /// All readers wait for a new round. As in etcd, those of the oldest round fail if the leader is lost, so that their
-  /// clients can try another member. But they first give a new leader half an election timeout.
+  /// All readers wait for a new round, as long as their time lasts. Many clients do not repeat a read that is refused.
   void leaderChanged(long leader) {
     if (leader == 0 && !rounds.isEmpty()) {
-      interrupted = rounds.removeFirst().readers();
-      interruptedNanos = clock.nanos();
-    } else if (leader != 0) {
-      gathering.addAll(interrupted);
-      interrupted = List.of();
+      meters.readIndexFailed();
     }
     endRounds();
-  }
-
-  private void refuseInterrupted(long now) {
-    if (!interrupted.isEmpty() && now - interruptedNanos >= config.raft().electionNanos() / 2) {
-      meters.readIndexFailed();
-      interrupted.forEach(reader -> reader.refuse(EtcdError.LEADER_CHANGED));
-      interrupted = List.of();
-    }
   }
 
   /// Returns the readers of all rounds to those that gather.
@@ -261,8 +244,6 @@ public final class ReadIndex {
   void stop() {
     endRounds();
     List<Reader> all = gathering;
-    all.addAll(interrupted);
-    interrupted = List.of();
     all.addAll(waitingForLog);
     waitingForLog.clear();
     all.addAll(waitingForDatabase);

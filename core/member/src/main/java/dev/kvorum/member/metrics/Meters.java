@@ -48,7 +48,7 @@ public interface Meters {
   /// A round of reads was not confirmed in time.
   default void readIndexSlow() {}
 
-  /// A round of reads has failed, because the leader changed.
+  /// A round of reads has failed, because the leader was lost.
   default void readIndexFailed() {}
 
   /// Whether a database from the leader is taking the place of this member's.

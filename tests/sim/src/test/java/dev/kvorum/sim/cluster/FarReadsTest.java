@@ -4,7 +4,6 @@ import static dev.kvorum.sim.cluster.Stage.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.Encoded;
-import dev.kvorum.api.EtcdError;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
@@ -19,6 +18,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Linearizable reads in a cluster whose members are 40 ms apart.
@@ -97,14 +97,14 @@ class FarReadsTest {
     assertThat(answers).hasSize(100).containsOnly(OK);
   }
 
-  @Test
-  void withoutANextLeaderOnlyTheReadsOfTheOldestRoundFailEarly() {
+  @ParameterizedTest
+  @CsvSource({"4, " + OK, "30, etcdserver: request timed out"})
+  void readsWaitForTheQuorumAsLongAsTheirTimeLasts(int pauseSeconds, String answer) {
     cluster.nodes().stream().filter(node -> node != follower)
-        .forEach(node -> Objects.requireNonNull(node.host()).pause(30 * SECOND));
+        .forEach(node -> Objects.requireNonNull(node.host()).pause(pauseSeconds * SECOND));
     readEveryMillisecond(follower, 100);
-    stage.within(5 * SECOND, () -> !answers.isEmpty());
-    stage.pass(MILLISECOND);
+    stage.pass(8 * SECOND);
 
-    assertThat(answers).containsExactly(EtcdError.LEADER_CHANGED.message());
+    assertThat(answers).hasSize(100).containsOnly(answer);
   }
 }
