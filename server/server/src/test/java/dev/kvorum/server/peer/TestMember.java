@@ -2,12 +2,15 @@ package dev.kvorum.server.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.World;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.member.host.MemberContext;
@@ -18,6 +21,7 @@ import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.raft.Message;
 import dev.kvorum.server.TestServer;
 import dev.kvorum.server.net.EventLoops;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -78,8 +82,15 @@ final class TestMember implements AutoCloseable {
 
   private static PeerApi called(Map<String, PeerService> others, String url) {
     PeerService other = others.get(url);
-    assertThat(other).as(url).isNotNull();
-    return other;
+    if (other != null) {
+      return other;
+    }
+    InvocationHandler refusing =
+        (proxy, method, arguments) -> {
+          ((Reply<?>) arguments[arguments.length - 1]).refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "not started"));
+          return null;
+        };
+    return (PeerApi) Proxy.newProxyInstance(PeerApi.class.getClassLoader(), new Class<?>[] {PeerApi.class}, refusing);
   }
 
   private PeerLinks noting(PeerLinks links, Consumer<PeerService> started) {
