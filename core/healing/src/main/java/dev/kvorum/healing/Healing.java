@@ -41,6 +41,9 @@ public final class Healing implements Extension, ReadReplicas {
   private final LeaderCheck leaderCheck;
   private final HashComparison comparison;
 
+  /// Owned by the disk loop.
+  private final StaleList staleList;
+
   /// Whether the member was started with `--initial-cluster-state=auto` or `--self-heal`.
   private final boolean isAutomatic;
 
@@ -51,6 +54,7 @@ public final class Healing implements Extension, ReadReplicas {
     this.health = new HealthReader(local);
     this.outline = new OwnOutline(local);
     this.leaderCheck = new LeaderCheck(local, actions, outline);
+    this.staleList = new StaleList(local.world().disk(), local.config());
     this.comparison = new HashComparison(local, actions);
   }
 
@@ -141,7 +145,7 @@ public final class Healing implements Extension, ReadReplicas {
   private void writeStaleList() {
     try {
       if (local.isReady()) {
-        new StaleList(local.world().disk(), local.config()).record(local.state().membership().members());
+        staleList.record(local.state().membership().members());
       }
     } catch (IOException e) {
       LOG.atWarn().addKeyValue("error", e.toString()).log("failed to record which listed members are gone");

@@ -62,7 +62,7 @@ record EntryRules(
   }
 
   EntryRules {
-    answers = withoutFormerMembers(withoutFormerReplicas(answers), config.advertised().peer());
+    answers = withoutFormerMembers(withoutFormerReplicas(answers), config);
   }
 
   /// A read replica keeps its cluster when the voters are restored. It cannot continue that cluster, and counts only
@@ -77,9 +77,17 @@ record EntryRules(
   }
 
   /// The machine of a removed member can serve another cluster, and still be listed. It does not count beside a leader
-  /// that expects this member, unless it expects this member too.
-  private static Answers withoutFormerMembers(Answers answers, List<String> ownUrls) {
-    Answers.Answer leader = answers.find(a -> a.status().hasRecord() && Statuses.lists(a.status(), ownUrls));
+  /// that expects this member, unless it expects this member too. A leader without another listed member proves
+  /// nothing: it may be that of a cluster which the operator has replaced.
+  private static Answers withoutFormerMembers(Answers answers, MemberConfig config) {
+    List<String> ownUrls = config.advertised().peer();
+    List<String> otherUrls =
+        config.cluster().initial().values().stream().flatMap(List::stream).filter(url -> !ownUrls.contains(url))
+            .toList();
+    Answers.Answer leader =
+        answers.find(
+            a -> a.status().hasRecord() && Statuses.lists(a.status(), ownUrls)
+                && Statuses.lists(a.status(), otherUrls));
     return leader == null
         ? answers
         : answers.without(a -> !a.isOf(Statuses.members(leader.status())) && !Statuses.mayList(a.status(), ownUrls));

@@ -7,17 +7,37 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.MemberIds;
 import java.io.IOException;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/// Remembers which addresses of `--initial-cluster` belong to no member, as after a removal.
+/// Remembers which addresses of `--initial-cluster` have lost their member.
 ///
 /// A copy of the directory can then tell these from the addresses of members that were added after the copy was made.
-public record StaleList(Disk disk, MemberConfig config) {
+public final class StaleList {
+  private final Disk disk;
+  private final MemberConfig config;
+
+  /// The listed addresses that are known to have had a member. Null until the first [#record].
+  private @Nullable Set<List<String>> occupied;
+
+  public StaleList(Disk disk, MemberConfig config) {
+    this.disk = disk;
+    this.config = config;
+  }
+
+  /// Records nothing while a listed address has not had a member yet, because that member may still join.
+  ///
   /// @param members those of a member that serves
   public void record(List<ClusterMember> members) throws IOException {
+    if (occupied == null) {
+      occupied = new LinkedHashSet<>(read(members));
+    }
     List<List<String>> stale = withoutMember(members);
-    if (stale.isEmpty()) {
+    config.cluster().initial().values().stream().filter(urls -> !stale.contains(urls)).forEach(occupied::add);
+    if (stale.isEmpty() || !occupied.containsAll(stale)) {
       marker().clear();
     } else if (marker().first() != hash(stale) && disk.isDirectory(config.memberDir())) {
       marker().write(hash(stale));

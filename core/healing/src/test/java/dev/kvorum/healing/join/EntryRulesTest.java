@@ -146,6 +146,19 @@ class EntryRulesTest {
         .isEqualTo(new Decision.AskLeader(urls(2)));
   }
 
+  /// The listed members 2 and 3 are a restored cluster. The old leader 8 has called this member.
+  @Test
+  void aMemberDoesNotJoinAnUnlistedClusterBesideTheListedOne() {
+    LeaderRecord record = LeaderRecord.getDefaultInstance();
+    List<ClusterMember> old = List.of(voter(1), voter(8), voter(9));
+    Answers.Answer oldLeader = answer(8, running(8, old).setClusterId(OTHER_CLUSTER).setRecord(record));
+    Answers.Answer listed = answer(2, running(2, List.of(voter(2), voter(3))).setRecord(record));
+    Answers answers = new Answers(List.of(listed, oldLeader), null);
+
+    assertThat(new EntryRules(config(1, 3), ID, 0, MayFound.NONE, answers, LONG_NANOS).decide())
+        .isInstanceOf(Decision.Wait.class);
+  }
+
   @Test
   void aMemberThatIsListedAtAnotherAddressFoundsNothing() {
     MemberConfig moved = config(1, 1).withAdvertised(urls(7), List.of());
