@@ -14,6 +14,12 @@
     {{- $_ := set $secrets $port ($tls.secretName | default (printf "%s-%s-tls" $name $port)) -}}
   {{- end -}}
 {{- end -}}
+{{- /* Voters that were placed without a least number of zones have their volumes there, and must be able to return. */ -}}
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- $wasPlaced := false -}}
+{{- range dig "spec" "template" "spec" "topologySpreadConstraints" list $running -}}
+  {{- $wasPlaced = and (eq .whenUnsatisfiable "DoNotSchedule") (not .minDomains) -}}
+{{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -66,7 +72,7 @@ spec:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
           whenUnsatisfiable: {{ eq .Values.spread.zones "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
-          {{- if and (eq .Values.spread.zones "required") (not .IsReadReplica) }}
+          {{- if and (eq .Values.spread.zones "required") (not .IsReadReplica) (not $wasPlaced) }}
           # The skew counts only zones that have nodes. With fewer than three, one zone would get a majority.
           minDomains: 3
           {{- end }}

@@ -185,6 +185,9 @@ func TestAnInstallationOfTheLastReleaseCanBeUpgraded(t *testing.T) {
 		r.start(ordinal)
 	}
 	harness.Succeeded(t, r.helm("upgrade", "--reuse-values", "--set=admissionPolicy.enabled=true"))
+	if manifest := harness.Succeeded(t, helm(t, r.Kubeconfig, "get", "manifest", "kvorum")); strings.Contains(manifest, "minDomains") {
+		t.Error("the voters may be in two zones, and could not be scheduled again")
+	}
 }
 
 func TestWithRequiredZonesNoZoneGetsAMajority(t *testing.T) {
