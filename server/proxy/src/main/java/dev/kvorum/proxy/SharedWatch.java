@@ -120,6 +120,10 @@ final class SharedWatch extends ClientCall.Listener<byte[]> {
   /// Requests a progress notification for `follower`.
   void askForProgress(Follower follower) {
     awaitingProgress.add(follower);
+    requestProgress();
+  }
+
+  private void requestProgress() {
     ask(WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()).build());
   }
 
@@ -175,9 +179,12 @@ final class SharedWatch extends ClientCall.Listener<byte[]> {
     if (confirmation.getCanceled()) {
       fail(Status.UNAVAILABLE.withDescription(confirmation.getCancelReason()));
       member.cancel("it was refused", null);
-    } else {
-      readOn();
+      return;
     }
+    if (!awaitingProgress.isEmpty()) {
+      requestProgress(); // the last member has not answered
+    }
+    readOn();
   }
 
   /// While a watch catches up, the member's headers are ahead of its events.
