@@ -96,11 +96,13 @@ public final class Stalls {
     return Waits.newBuilder().setWalNanos(nanos(wal.recentTicks())).setLongestNanos(nanos(longest)).build();
   }
 
-  /// What this leader can tell of a member that reports no stalls.
+  /// What this leader can tell of a member that reports no stalls. One that needs a snapshot cannot take over.
   public Waits acknowledgementsOf(long id) {
     StallTimer timer = acknowledgements.get(id);
     long nanos = timer == null ? 0 : nanos(timer.recentTicks());
-    return Waits.newBuilder().setWalNanos(nanos).setLongestNanos(nanos).build();
+    Progress.View member = node.status().progress().get(id);
+    boolean needsSnapshot = member != null && member.state() == ProgressState.SNAPSHOT;
+    return Waits.newBuilder().setWalNanos(nanos).setLongestNanos(needsSnapshot ? Long.MAX_VALUE : nanos).build();
   }
 
   /// Whether a sync of the WAL has lasted for the whole last tick.
@@ -119,7 +121,7 @@ public final class Stalls {
   }
 
   /// Whether a sync of the WAL has outlasted the longest grace.
-  boolean isWalHung() {
+  public boolean isWalHung() {
     return wal.ticks() >= GRACE_ELECTIONS_MAX * options.electionTicks();
   }
 

@@ -165,6 +165,9 @@ final class Observer {
     if (!history.allows(Reason.SLOW_DISK)) {
       all.add(Circumstance.AFTER_SLOW_DISK);
     }
+    if (raftLoop.stalls().isWalHung()) {
+      all.add(Circumstance.WAL_HUNG);
+    }
     if (config.healing().selfHeal()) {
       all.add(Circumstance.SELF_HEALING);
     }

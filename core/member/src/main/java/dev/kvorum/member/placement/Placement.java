@@ -139,12 +139,14 @@ public final class Placement implements LeaderTransfers.Successors, PeerMonitor.
   /// The target is known to be fast, so a transfer that takes an election timeout has failed.
   private void leaveStall(Decision.Move move) {
     LeaderTransfers leadership = raftLoop.transfers();
-    if (history.unfinished(raftLoop.status().term()).getReason().equals(Reason.HUNG_DISK.label())) {
-      if (history.ageNanos(Reason.HUNG_DISK) >= config.raft().electionNanos()) {
+    Stalls.Stall stall = Objects.requireNonNull(raftLoop.stalls().present());
+    long ageNanos = history.ageNanos(Reason.HUNG_DISK);
+    boolean hasResigned = history.unfinished(raftLoop.status().term()).getReason().equals(Reason.HUNG_DISK.label());
+    if (hasResigned && ageNanos <= stall.nanos()) { // and not during an earlier stall
+      if (ageNanos >= config.raft().electionNanos()) {
         leadership.stepDown();
       }
     } else if (history.allows(Reason.HUNG_DISK) && !leadership.isTransferring()) {
-      Stalls.Stall stall = Objects.requireNonNull(raftLoop.stalls().present());
       LOG.atWarn()
           .addKeyValue("part", stall.part())
           .addKeyValue("took", Duration.ofNanos(stall.nanos()))

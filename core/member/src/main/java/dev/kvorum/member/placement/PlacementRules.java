@@ -37,6 +37,8 @@ record PlacementRules(
     CHOSEN_BY_OPERATOR,
     /// Leadership has recently left a slow disk, which may be that of the preferred member.
     AFTER_SLOW_DISK,
+    /// The leader's WAL has hung for so long that a transfer is worth trying without full evidence.
+    WAL_HUNG,
     SELF_HEALING
   }
 
@@ -68,14 +70,17 @@ record PlacementRules(
     return best(any -> true);
   }
 
-  /// A transfer helps only if the target does far better, and has a quorum of working WALs to commit with.
+  /// A transfer helps only if the target does far better, and has a quorum of working WALs to commit with. The
+  /// target may reach voters that the leader does not.
   private Optional<Decision> forStall() {
     long tolerableNanos = leader.waits().getLongestNanos() / STALL_FACTOR;
     long working =
         Stream.concat(Stream.of(leader), followers.stream())
             .filter(voter -> voter.waits().getWalNanos() <= tolerableNanos)
             .count();
-    if (tolerableNanos == 0 || 2 * working <= members.stream().filter(member -> !member.isLearner()).count()) {
+    long voters = members.stream().filter(member -> !member.isLearner()).count();
+    long outOfReach = circumstances.contains(Circumstance.WAL_HUNG) ? voters - 1 - followers.size() : 0;
+    if (tolerableNanos == 0 || 2 * (working + outOfReach) <= voters) {
       return Optional.empty();
     }
     return best(voter -> canTakeOver(voter) && voter.waits().getLongestNanos() <= tolerableNanos)

@@ -153,6 +153,18 @@ class PlacementRulesTest {
     assertThat(chosen).as(stalled).isEqualTo(target);
   }
 
+  @Test
+  void aLeaderWhoseWalHangsForLongCountsOnTheVotersThatItDoesNotReach() {
+    circumstances.add(Circumstance.MIXED_CLUSTER);
+    pattern = bit(1, 3);
+    waits.put(1L, waits("4000/4000"));
+    assertThat(rules(1).decide()).isInstanceOf(Decision.Stay.class);
+
+    circumstances.add(Circumstance.WAL_HUNG);
+    assertThat(rules(1).decide()).isInstanceOfSatisfying(
+        Decision.Move.class, move -> assertThat(move.target().id()).isEqualTo(2));
+  }
+
   private static Waits waits(String walAndLongest) {
     String[] nanos = walAndLongest.split("/");
     return Waits.newBuilder().setWalNanos(Long.parseLong(nanos[0])).setLongestNanos(Long.parseLong(nanos[1])).build();

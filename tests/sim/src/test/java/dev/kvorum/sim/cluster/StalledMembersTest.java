@@ -9,6 +9,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.call.Reply;
+import dev.kvorum.raft.Message;
 import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,6 +102,31 @@ class StalledMembersTest {
 
     assertThat(placed.stage.within(10 * SECOND, () -> !Stage.leads(hung))).isFalse();
     assertThat(placed.stage.within(26 * SECOND, () -> !Stage.leads(hung))).isTrue();
+    placed.end();
+  }
+
+  @Test
+  void aFailedTransferDoesNotMakeTheLeaderStepDownAtALaterStall() {
+    PlacementStage placed = new PlacementStage(1, 0, 0, 0);
+    Node leader = placed.leader();
+    List<Message> offers = new ArrayList<>();
+    placed.cluster.network().onSend(message -> {
+      if (message instanceof Message.TimeoutNow && offers.add(message) && offers.size() == 1) {
+        placed.cluster.network().cut(message.from(), message.to());
+        placed.stage.scheduler.after(SECOND / 1_000, placed.cluster.network()::heal);
+      }
+    });
+    CommonFault.STALLED_APPLY.hit(leader, 19 * SECOND / 10);
+    put(placed, leader);
+    placed.stage.pass(30 * SECOND);
+    assertThat(offers).hasSize(1);
+    assertThat(placed.leader()).isSameAs(leader);
+
+    leader.hangLog(FOR_EVER);
+    put(placed, leader);
+
+    assertThat(placed.stage.within(2 * SECOND, () -> !Stage.leads(leader))).isTrue();
+    assertThat(offers).hasSize(2);
     placed.end();
   }
 
