@@ -88,7 +88,11 @@ public final class CommonFaultRun {
 
   /// An election takes the candidate's sync and then a voter's. The limit leaves time for a second try.
   private void replaceLeader() {
-    Objects.requireNonNull(cluster.leader()).kill();
+    Node killed = Objects.requireNonNull(cluster.leader());
+    List<Long> others = cluster.nodes().stream().filter(node -> node != killed).map(Node::address).toList();
+    killed.kill();
+    // its next process has a fast disk, and must stay away
+    scheduler.after(SECOND / 200, () -> cluster.network().partition(List.of(killed.address()), others));
     await("a leader is elected", 2 * SECOND + 6 * plan.nanos(), () -> cluster.leader() != null);
   }
 
