@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Compares the observations of two twins. It has no state, and does no I/O.
 final class Judge {
@@ -28,7 +29,8 @@ final class Judge {
     here.forEach(
         (activity, own) -> {
           Observation twin = Objects.requireNonNull(etcd.get(activity));
-          findings.addAll(compare(activity, twin, own, twin.errors().isEmpty() ? Set.of() : errorsOf(etcd, activity)));
+          Set<String> knownErrors = twin.errors().isEmpty() ? Set.of() : errorsOf(etcd, activity);
+          findings.addAll(compare(activity, twin, own, knownErrors, outageOf(etcd, activity)));
         });
     return findings;
   }
@@ -36,13 +38,25 @@ final class Judge {
   /// The classes of error that activities of this library and kind have got at any member. If an activity fails on both
   /// twins, then its error depends on which member wins an election.
   private static Set<String> errorsOf(Map<Activity, Observation> twin, Activity activity) {
-    return twin.entrySet().stream()
-        .filter(other -> other.getKey().library() == activity.library() && other.getKey().kind() == activity.kind())
-        .flatMap(other -> other.getValue().errors().keySet().stream())
-        .collect(Collectors.toSet());
+    return similar(twin, activity).flatMap(other -> other.errors().keySet().stream()).collect(Collectors.toSet());
   }
 
-  private static List<Finding> compare(Activity activity, Observation etcd, Observation here, Set<String> knownErrors) {
+  /// A watch with all endpoints runs at one member, which can be another one on each twin. So the worst member counts.
+  private static Duration outageOf(Map<Activity, Observation> twin, Activity activity) {
+    if (activity.kind() == Activity.Kind.WATCH && activity.member() == Activity.ALL_MEMBERS) {
+      return similar(twin, activity).map(Observation::outage).max(Duration::compareTo).orElseThrow();
+    }
+    return Objects.requireNonNull(twin.get(activity)).outage();
+  }
+
+  private static Stream<Observation> similar(Map<Activity, Observation> twin, Activity activity) {
+    return twin.entrySet().stream()
+        .filter(other -> other.getKey().library() == activity.library() && other.getKey().kind() == activity.kind())
+        .map(Map.Entry::getValue);
+  }
+
+  private static List<Finding> compare(
+      Activity activity, Observation etcd, Observation here, Set<String> knownErrors, Duration etcdOutage) {
     if (etcd.loss() != null) {
       return List.of(); // nothing is worse than that
     }
@@ -61,9 +75,9 @@ final class Judge {
           Harm.FEWER_SERVED,
           "%d of %d, on etcd %d of %d".formatted(here.served(), here.sent(), etcd.served(), etcd.sent()));
     }
-    if (here.outage().compareTo(etcd.outage().plus(OUTAGE_MARGIN)) > 0) {
+    if (here.outage().compareTo(etcdOutage.plus(OUTAGE_MARGIN)) > 0) {
       harms.put(
-          Harm.LATER_RECOVERY, "%d ms, on etcd %d ms".formatted(here.outage().toMillis(), etcd.outage().toMillis()));
+          Harm.LATER_RECOVERY, "%d ms, on etcd %d ms".formatted(here.outage().toMillis(), etcdOutage.toMillis()));
     }
     return harms.entrySet().stream()
         .map(harm -> new Finding(activity, harm.getKey(), harm.getValue(), isAboutMemory))

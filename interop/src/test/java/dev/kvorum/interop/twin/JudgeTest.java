@@ -55,6 +55,16 @@ class JudgeTest {
   }
 
   @Test
+  void aWatchWithAllEndpointsIsComparedWithTheWorstMember() {
+    Activity one = new Activity(Library.JETCD, 0, Activity.Kind.WATCH);
+    Activity all = new Activity(Library.JETCD, Activity.ALL_MEMBERS, Activity.Kind.WATCH);
+    Map<Activity, Observation> etcd = Map.of(one, outage(10_000), all, outage(2_000));
+
+    assertThat(Judge.compare(etcd, Map.of(all, outage(6_000)))).isEmpty();
+    assertThat(Judge.compare(etcd, Map.of(all, outage(14_000)))).hasSize(1);
+  }
+
+  @Test
   void aLossOnlyHereIsOneFinding() {
     assertThat(findings(WELL, LOST)).map(Finding::toString).containsExactly("etcd3gw@m1 watch lost: deaf");
   }
