@@ -521,8 +521,8 @@ public final class RaftLoop implements ApplyLoop.Source {
     return appends.pendingNanos();
   }
 
-  /// Whether an append has been waiting for an election timeout. Any thread.
-  public boolean isLogStalled() {
+  /// Whether an append has been waiting for an election timeout.
+  private boolean isLogStalled() {
     return appends.pendingNanos() > config.raft().electionNanos();
   }
 

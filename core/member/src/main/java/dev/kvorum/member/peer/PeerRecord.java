@@ -61,7 +61,7 @@ final class PeerRecord {
   boolean answered(MemberStatus answer) {
     status = answer;
     hasAnswered = true;
-    if (countsAsEtcd()) {
+    if (program.countsAsEtcd()) {
       program = Program.UNKNOWN;
       report = PlacementReport.getDefaultInstance();
     }
@@ -114,16 +114,15 @@ final class PeerRecord {
 
   /// Whether the member counts as etcd, and has said so since it was last connected.
   boolean isStillEtcd(long connectedSinceNanos) {
-    return countsAsEtcd() && connectedSinceNanos != PeerLinks.INACTIVE && askedNanos - connectedSinceNanos >= 0;
-  }
-
-  private boolean countsAsEtcd() {
-    return program == Program.ETCD || program == Program.BEHIND_PROXY;
+    return program.countsAsEtcd()
+        && connectedSinceNanos != PeerLinks.INACTIVE
+        && askedNanos - connectedSinceNanos >= 0;
   }
 
   /// @param recentNanos an answer before this time does not show that the link works
   PeerState state(boolean isConnected, long recentNanos) {
-    boolean isUp = isConnected && !roundTrips.isEmpty() && (answeredNanos - recentNanos >= 0 || countsAsEtcd());
+    boolean isUp =
+        isConnected && !roundTrips.isEmpty() && (answeredNanos - recentNanos >= 0 || program.countsAsEtcd());
     Link link = new Link(id, isUp, roundTrips.isEmpty() ? 0 : Collections.min(roundTrips));
     return new PeerState(link, program, methods, status, hasAnswered, report, askedNanos, appliedIndexMax);
   }

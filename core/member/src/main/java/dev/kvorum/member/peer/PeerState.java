@@ -27,7 +27,11 @@ public record PeerState(
     BEHIND_PROXY,
     /// A Kvorum that does not announce its methods.
     OLDER_KVORUM,
-    KVORUM
+    KVORUM;
+
+    boolean countsAsEtcd() {
+      return this == ETCD || this == BEHIND_PROXY;
+    }
   }
 
   static PeerState unknown(long id) {
@@ -41,7 +45,7 @@ public record PeerState(
 
   /// Whether no [PeerMethod] reaches the member.
   public boolean countsAsEtcd() {
-    return program == Program.ETCD || program == Program.BEHIND_PROXY;
+    return program.countsAsEtcd();
   }
 
   /// Whether the member is known to serve `method`.
