@@ -2,6 +2,8 @@ package dev.kvorum.member.lease;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.placementpb.TtlPage;
+import dev.kvorum.api.placementpb.TtlQuery;
 import dev.kvorum.env.Failpoint;
 import dev.kvorum.env.World;
 import dev.kvorum.member.apply.ApplyLoop;
@@ -21,7 +23,6 @@ import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.state.Effect;
 import dev.kvorum.state.lease.LeaseClock;
 import dev.kvorum.state.lease.LeaseExpiry;
-import dev.kvorum.state.lease.RemainingTtl;
 import dev.kvorum.state.lease.Renewal;
 import dev.kvorum.state.request.Request;
 import java.time.Duration;
@@ -109,7 +110,7 @@ public final class LeaseKeeper {
   }
 
   void serve(PeerMethods methods) {
-    methods.answer(TtlPages.METHOD, offer::answer);
+    methods.answer(TtlOffer.METHOD, offer::answer);
   }
 
   LeaseExpiry expiry() {
@@ -184,14 +185,14 @@ public final class LeaseKeeper {
     fetch = new TtlFetch(world.clock(), applyLoop.loop(), links, predecessor, timeoutNanos, this::adopt, onEnd);
     // the published index lacks the grants of this turn
     long appliedIndex = Math.max(applyLoop.appliedIndex(), applyLoop.machine().applier().appliedIndex());
-    fetch.ask(new TtlPages.Query(leadership - 1, appliedIndex, 0));
+    fetch.ask(TtlQuery.newBuilder().setTerm(leadership - 1).setAppliedIndex(appliedIndex).build());
   }
 
   /// Each lease keeps an election timeout, in which the clients of a leader that stops reach another member.
-  private void adopt(List<RemainingTtl> ttls) {
+  private void adopt(TtlPage page) {
     long nowNanos = now();
-    for (RemainingTtl ttl : ttls) {
-      expiry.shorten(ttl.id(), nowNanos, Math.max(ttl.nanos(), config.raft().electionNanos()));
+    for (TtlPage.Lease lease : page.getLeasesList()) {
+      expiry.shorten(lease.getId(), nowNanos, Math.max(lease.getRemainingNanos(), config.raft().electionNanos()));
     }
   }
 

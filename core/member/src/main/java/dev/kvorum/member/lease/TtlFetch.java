@@ -1,14 +1,11 @@
 package dev.kvorum.member.lease;
 
-import com.google.protobuf.BytesValue;
+import dev.kvorum.api.placementpb.TtlPage;
+import dev.kvorum.api.placementpb.TtlQuery;
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.Loop;
 import dev.kvorum.member.call.Reply;
-import dev.kvorum.member.lease.TtlPages.Page;
-import dev.kvorum.member.lease.TtlPages.Query;
 import dev.kvorum.member.peer.PeerLinks;
-import dev.kvorum.state.lease.RemainingTtl;
-import java.util.List;
 import java.util.function.Consumer;
 
 /// Fetches the [TtlOffer] of the leader before this member, page by page. Owned by the apply loop.
@@ -21,13 +18,13 @@ final class TtlFetch {
   private final PeerLinks links;
   private final long predecessor;
   private final long deadlineNanos;
-  private final Consumer<List<RemainingTtl>> adopt;
+  private final Consumer<TtlPage> adopt;
   private final Runnable onEnd;
   private boolean isActive = true;
 
   /// @param onEnd runs after the last page or a failure, unless the fetch is cancelled
   TtlFetch(
-      Clock clock, Loop loop, PeerLinks links, long predecessor, long timeoutNanos, Consumer<List<RemainingTtl>> adopt,
+      Clock clock, Loop loop, PeerLinks links, long predecessor, long timeoutNanos, Consumer<TtlPage> adopt,
       Runnable onEnd) {
     this.clock = clock;
     this.loop = loop;
@@ -38,14 +35,14 @@ final class TtlFetch {
     this.onEnd = onEnd;
   }
 
-  void ask(Query query) {
+  void ask(TtlQuery query) {
     long leftNanos = deadlineNanos - clock.nanos();
     if (leftNanos <= 0) {
       end();
       return;
     }
-    Reply<BytesValue> reply = Reply.on(loop, answer -> answered(query, Page.decode(answer)), why -> end());
-    links.ask(predecessor, TtlPages.METHOD.question(query.encode()), leftNanos, reply);
+    Reply<TtlPage> reply = Reply.on(loop, page -> answered(query, page), why -> end());
+    links.ask(predecessor, TtlOffer.METHOD.question(query), leftNanos, reply);
   }
 
   /// Answers that are still to come are ignored.
@@ -53,13 +50,13 @@ final class TtlFetch {
     isActive = false;
   }
 
-  private void answered(Query query, Page page) {
+  private void answered(TtlQuery query, TtlPage page) {
     if (!isActive) {
       return;
     }
-    adopt.accept(page.ttls());
-    if (page.next() > query.offset()) {
-      ask(new Query(query.term(), query.appliedIndex(), page.next()));
+    adopt.accept(page);
+    if (page.getNextOffset() > query.getOffset()) {
+      ask(query.toBuilder().setOffset(page.getNextOffset()).build());
     } else {
       end();
     }

@@ -1,11 +1,11 @@
 package dev.kvorum.member.lease;
 
-import com.google.protobuf.BytesValue;
+import dev.kvorum.api.placementpb.TtlPage;
+import dev.kvorum.api.placementpb.TtlQuery;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.consensus.LeaderTransfers;
-import dev.kvorum.member.lease.TtlPages.Page;
-import dev.kvorum.member.lease.TtlPages.Query;
+import dev.kvorum.member.peer.PeerMethod;
 import dev.kvorum.state.lease.RemainingTtl;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +16,12 @@ import java.util.Set;
 /// They are read when the member stops leading, so no renewal is acknowledged after that. They do not run down, so the
 /// time of the transfer counts against no lease.
 final class TtlOffer {
+  static final PeerMethod<TtlQuery, TtlPage> METHOD =
+      new PeerMethod<>("lease-ttls", TtlQuery.parser(), TtlPage.parser());
+
+  /// A lease takes up to 22 bytes, and an answer between members may hold 1 MiB.
+  private static final int PAGE_LEASES_MAX = 32_768;
+
   private final ApplyLoop applyLoop;
   private final LeaderTransfers transfers;
   private final long keepNanos;
@@ -58,24 +64,27 @@ final class TtlOffer {
 
   /// Answers when this member has applied what the successor had: it has stopped leading then, and has seen each grant
   /// that the successor had seen. Any thread.
-  void answer(BytesValue request, Reply<BytesValue> reply) {
-    Query query = Query.decode(request);
-    if (query == null || !transfers.wasPlannedIn(query.term())) {
-      reply.complete(Page.EMPTY.encode()); // at once, because a leader that has resigned may apply nothing
+  void answer(TtlQuery query, Reply<TtlPage> reply) {
+    if (transfers.wasPlannedIn(query.getTerm())) {
+      Runnable answer = () -> reply.complete(page(query));
+      applyLoop.whenApplied(query.getAppliedIndex(), applyLoop.loop(), answer, reply::refuse);
     } else {
-      Runnable answer = () -> reply.complete(page(query).encode());
-      applyLoop.whenApplied(query.appliedIndex(), applyLoop.loop(), answer, reply::refuse);
+      reply.complete(TtlPage.getDefaultInstance()); // at once, because a leader that has resigned may apply nothing
     }
   }
 
-  private Page page(Query query) {
-    if (query.term() != term || query.offset() >= ttls.size()) {
-      return Page.EMPTY;
+  private TtlPage page(TtlQuery query) {
+    int from = query.getOffset();
+    if (query.getTerm() != term || from < 0 || from >= ttls.size()) {
+      return TtlPage.getDefaultInstance();
     }
-    int from = (int) query.offset();
-    int to = Math.min(from + TtlPages.LEASES_MAX, ttls.size());
-    return new Page(
-        to == ttls.size() ? 0 : to,
-        ttls.subList(from, to).stream().filter(ttl -> !grantedSince.contains(ttl.id())).toList());
+    int to = Math.min(from + PAGE_LEASES_MAX, ttls.size());
+    TtlPage.Builder page = TtlPage.newBuilder().setNextOffset(to == ttls.size() ? 0 : to);
+    for (RemainingTtl ttl : ttls.subList(from, to)) {
+      if (!grantedSince.contains(ttl.id())) {
+        page.addLeases(TtlPage.Lease.newBuilder().setId(ttl.id()).setRemainingNanos(ttl.nanos()));
+      }
+    }
+    return page.build();
   }
 }
