@@ -152,7 +152,7 @@ class CoordinationTest {
   private static void lock(LiveMember live, Caller caller) throws InterruptedException {
     Member member = live.member;
     call(member.leases()::grant, LeaseGrantRequest.newBuilder().setID(7).setTTL(600).build(), caller);
-    LockService locks = new LockService(member.kv(), member.leases(), member.watches());
+    LockService locks = new LockService(member.kv(), member.leases(), member.watches(), member.turns());
     call(locks::lock, LockRequest.newBuilder().setName(bytes("job")).setLease(7).build(), caller);
   }
 

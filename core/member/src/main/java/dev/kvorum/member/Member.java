@@ -19,6 +19,7 @@ import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.cluster.ClusterService;
 import dev.kvorum.member.cluster.DowngradeService;
 import dev.kvorum.member.cluster.ReadReplicas;
+import dev.kvorum.member.concurrency.Turns;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.ReadIndex;
 import dev.kvorum.member.fair.Fairness;
@@ -68,6 +69,7 @@ public final class Member {
   private final MemoryBudget memory;
   private final Replica replica;
   private final Admission admission;
+  private final Turns turns = new Turns();
   private final AuditListener audit;
   private final Failpoints failpoints;
   private final KvService kv;
@@ -406,6 +408,10 @@ public final class Member {
   }
 
   // ---- Stopping ----
+
+  public Turns turns() {
+    return turns;
+  }
 
   /// Before a planned stop, passes the leadership, the proposals of other members and the remaining TTLs to another
   /// member. `done` runs on any thread, within [MemberConfig#handOverNanosMax].

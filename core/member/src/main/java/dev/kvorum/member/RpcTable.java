@@ -169,13 +169,13 @@ public final class RpcTable {
 
   /// Their reads and writes are checked with the caller's permissions.
   private void locks(Member member) {
-    var locks = new LockService(member.kv(), member.leases(), member.watches());
+    var locks = new LockService(member.kv(), member.leases(), member.watches(), member.turns());
     unary("v3lockpb.Lock/Lock", SIGNED_IN, LockRequest::parseFrom, locks::lock);
     unary("v3lockpb.Lock/Unlock", BY_CONTENT, UnlockRequest::parseFrom, locks::unlock);
   }
 
   private void elections(Member member) {
-    var elections = new ElectionService(member.kv(), member.leases(), member.watches());
+    var elections = new ElectionService(member.kv(), member.leases(), member.watches(), member.turns());
     unary("v3electionpb.Election/Campaign", SIGNED_IN, CampaignRequest::parseFrom, elections::campaign);
     unary("v3electionpb.Election/Proclaim", SIGNED_IN, ProclaimRequest::parseFrom, elections::proclaim);
     unary("v3electionpb.Election/Leader", BY_CONTENT, LeaderRequest::parseFrom, elections::leader);

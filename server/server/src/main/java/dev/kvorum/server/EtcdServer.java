@@ -48,6 +48,9 @@ import org.slf4j.LoggerFactory;
 public final class EtcdServer {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
 
+  /// At a stop, how long a call may still wait for a lock or an election. The member takes no new calls meanwhile.
+  private static final long LAST_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
   /// At a stop, how long a client may be silent after its last response before its connection is closed, as in etcd.
   private static final long LAST_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -374,6 +377,8 @@ public final class EtcdServer {
     listeners.clientHttp().refuse();
     Connections connections = listeners.clients().connections(); // with those of clientHttp
     connections.drain();
+    node.calls().running().awaitNone(Math.min(LAST_TURN_NANOS, drainNanosMax()));
+    member.turns().stop();
     node.calls().running().awaitNone(deadline - System.nanoTime());
     node.calls().endStreams();
     connections.awaitClosed(LAST_SILENCE_NANOS, Math.max(deadline - System.nanoTime(), LAST_STATUS_NANOS));

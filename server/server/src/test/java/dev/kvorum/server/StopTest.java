@@ -17,8 +17,12 @@ import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
+import dev.kvorum.api.mvccpb.KeyValue;
+import dev.kvorum.api.v3electionpb.CampaignRequest;
 import dev.kvorum.api.v3electionpb.ElectionGrpc;
 import dev.kvorum.api.v3electionpb.LeaderRequest;
+import dev.kvorum.api.v3lockpb.LockGrpc;
+import dev.kvorum.api.v3lockpb.LockRequest;
 import dev.kvorum.env.Bytes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -185,6 +189,25 @@ class StopTest {
       assertThat(withoutAnswers.readAll()).contains("graceful_stop");
     }
     assertThatThrownBy(observe::read).hasMessageStartingWith("UNAVAILABLE");
+  }
+
+  @Test
+  void callsThatWaitForALockOrAnElectionEndAndLeaveNoKey() throws Exception {
+    LockRequest lock = LockRequest.newBuilder().setName(KEY).build();
+    ByteString held = LockGrpc.newBlockingStub(channel).lock(lock).getKey();
+    awaitRunning(0);
+    var waiter = LockGrpc.newFutureStub(channel).lock(lock);
+    var candidate = ElectionGrpc.newFutureStub(channel).campaign(CampaignRequest.newBuilder().setName(KEY).build());
+    awaitRunning(2);
+
+    server.stop();
+
+    assertThatThrownBy(waiter::get).hasRootCauseMessage("UNAVAILABLE: etcdserver: server stopped");
+    assertThatThrownBy(candidate::get).hasRootCauseMessage("UNAVAILABLE: etcdserver: server stopped");
+    close();
+    start();
+    RangeRequest all = RangeRequest.newBuilder().setKey(KEY).setRangeEnd(ByteString.copyFromUtf8("l")).build();
+    assertThat(KVGrpc.newBlockingStub(channel).range(all).getKvsList()).map(KeyValue::getKey).containsExactly(held);
   }
 
   @Test

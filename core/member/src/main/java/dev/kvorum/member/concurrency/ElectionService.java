@@ -38,10 +38,12 @@ public final class ElectionService {
 
   private final InnerCalls calls;
   private final WatchHub watches;
+  private final Turns turns;
 
-  public ElectionService(KvService kv, LeaseService leases, WatchHub watches) {
+  public ElectionService(KvService kv, LeaseService leases, WatchHub watches, Turns turns) {
     this.calls = new InnerCalls(kv, leases);
     this.watches = watches;
+    this.turns = turns;
   }
 
   /// Responds when the caller becomes the leader. A cancelled call withdraws the candidate.
@@ -95,7 +97,7 @@ public final class ElectionService {
       elected.run();
       return;
     }
-    new Turn(calls, watches, caller, place, NOT_LEADER, header -> elected.run(), reply).await();
+    new Turn(calls, watches, turns, caller, place, NOT_LEADER, header -> elected.run(), reply).await();
   }
 
   /// Changes the leader's value.

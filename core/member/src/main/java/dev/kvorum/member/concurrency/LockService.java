@@ -26,10 +26,12 @@ public final class LockService {
 
   private final InnerCalls calls;
   private final WatchHub watches;
+  private final Turns turns;
 
-  public LockService(KvService kv, LeaseService leases, WatchHub watches) {
+  public LockService(KvService kv, LeaseService leases, WatchHub watches, Turns turns) {
     this.calls = new InnerCalls(kv, leases);
     this.watches = watches;
+    this.turns = turns;
   }
 
   /// Responds when the caller has the lock. A cancelled call deletes the caller's key.
@@ -49,7 +51,8 @@ public final class LockService {
       answer(place, joined.header(), caller, reply);
       return;
     }
-    new Turn(calls, watches, caller, place, EXPIRED, header -> answer(place, header, caller, reply), reply).await();
+    new Turn(calls, watches, turns, caller, place, EXPIRED, header -> answer(place, header, caller, reply), reply)
+        .await();
   }
 
   private void answer(Place place, ResponseHeader header, Caller caller, Reply<Encoded> reply) {

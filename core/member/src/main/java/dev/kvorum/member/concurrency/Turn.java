@@ -1,5 +1,6 @@
 package dev.kvorum.member.concurrency;
 
+import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.api.etcdserverpb.ResponseHeader;
@@ -21,6 +22,7 @@ final class Turn {
   private static final long OWN = 1;
 
   private final InnerCalls calls;
+  private final Turns turns;
   private final Caller caller;
   private final Place place;
   private final EtcdException lost;
@@ -36,12 +38,14 @@ final class Turn {
   Turn(
       InnerCalls calls,
       WatchHub watches,
+      Turns turns,
       Caller caller,
       Place place,
       EtcdException lost,
       Consumer<ResponseHeader> come,
       Reply<?> reply) {
     this.calls = calls;
+    this.turns = turns;
     this.caller = caller;
     this.place = place;
     this.lost = lost;
@@ -51,6 +55,7 @@ final class Turn {
   }
 
   void await() {
+    turns.add(this);
     reply.whenLeft(this::leave);
     own(
         answer -> {
@@ -121,6 +126,19 @@ final class Turn {
     }
   }
 
+  /// Ends the call once its key is deleted. A client that repeats the call at another member uses the same key, which a
+  /// later deletion would take away. Any thread.
+  void stop() {
+    Runnable refuse = () -> reply.refuse(EtcdException.of(EtcdError.STOPPED));
+    caller.home().execute(
+        () -> {
+          if (!over) {
+            end();
+            calls.txn(place.leaving(), caller, done -> refuse.run(), why -> refuse.run());
+          }
+        });
+  }
+
   private void leave() {
     end();
     calls.forget(place.leaving(), caller);
@@ -129,6 +147,7 @@ final class Turn {
   /// Stops waiting.
   private void end() {
     over = true;
+    turns.remove(this);
     changes.close();
   }
 }
