@@ -8,6 +8,11 @@ public interface Waiter {
   /// Called before the entry is applied.
   default void committed(CommitTime time) {}
 
+  /// Whether Raft has taken the proposal. Called on the raft loop.
+  default boolean isProposed() {
+    return true;
+  }
+
   /// The entry was applied here; the outcome may be a refusal of its own.
   void applied(ApplyOutcome outcome);
 

@@ -44,14 +44,17 @@ public final class Waiters {
     EtcdError since(long sinceNanos);
   }
 
-  /// Refuses the waiters that have timed out. Their entries may still be applied.
+  /// Refuses the waiters that have timed out. Their entries may still be applied. As in etcd, a proposal that Raft has
+  /// not taken gets another status.
   public void refuseLate(TimeoutReason reason) {
     long now = clock.nanos();
     for (Iterator<java.util.Map.Entry<Long, Parked>> all = parked.entrySet().iterator(); all.hasNext(); ) {
       java.util.Map.Entry<Long, Parked> one = all.next();
       long deadline = one.getValue().deadlineNanos();
       if (now - deadline >= 0) {
-        refuse(one.getKey(), EtcdException.of(reason.since(deadline - timeoutNanos)));
+        boolean isProposed = one.getValue().waiter().isProposed();
+        EtcdError why = isProposed ? reason.since(deadline - timeoutNanos) : EtcdError.CONTEXT_DEADLINE_EXCEEDED;
+        refuse(one.getKey(), EtcdException.of(why));
       }
     }
   }

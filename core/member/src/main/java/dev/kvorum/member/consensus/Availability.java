@@ -49,7 +49,7 @@ final class Availability {
   /// What the member is doing at a tick.
   ///
   /// @param applied the last entry that the apply loop has finished, even if its turn goes on
-  /// @param isLogStalled whether an append to the WAL has been waiting for an election timeout
+  /// @param isLogStalled whether the WAL has made no progress for an election timeout
   /// @param isInstalling whether a snapshot from the leader is being loaded, which takes long and applies no entry
   record Observation(
       boolean hasLeader, long committed, long applied, boolean isLogStalled, boolean isInstalling,

@@ -77,7 +77,7 @@ final class FastElection {
         });
   }
 
-  /// Reports that `member` is unreachable. Ignored without pre-vote, because a false alarm would then end the term.
+  /// Gives up `member` if it is the leader. Ignored without pre-vote, because a false alarm would then end the term.
   private void gone(long member) {
     if (!options.preVote() || member == 0 || node.lead() != member || node.isLeader()) {
       return;
@@ -107,6 +107,9 @@ final class FastElection {
 
   /// Notes another member's vote request. A candidate with a shorter log cannot get this member's vote.
   void asked(Message.VoteRequest request) {
+    if (request instanceof Message.PreVote && request.term() > node.term()) {
+      gone(request.from()); // a leader that campaigns has stepped down
+    }
     if (request.lastIndex() >= node.lastIndex()) {
       anotherStands = true;
       if (campaignsEarlier(request.from())) {

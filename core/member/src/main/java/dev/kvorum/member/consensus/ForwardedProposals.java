@@ -25,12 +25,12 @@ final class ForwardedProposals {
   private final RawNode node;
   private final WriteBacklog backlog;
   private final Allowance memory;
-  private final int ticksMax;
+  private final long ticksMax;
   private final Queue<Message.Propose> held = new ArrayDeque<>();
   private int heldTicks;
 
   /// @param ticksMax the held proposals are dropped if none of them could be stepped for this many ticks
-  ForwardedProposals(RawNode node, WriteBacklog backlog, MemoryBudget memory, int ticksMax) {
+  ForwardedProposals(RawNode node, WriteBacklog backlog, MemoryBudget memory, long ticksMax) {
     this.node = node;
     this.backlog = backlog;
     this.memory = new Allowance(memory, memory::tryTakeForLargeRequest, FREE_BYTES);
@@ -65,9 +65,8 @@ final class ForwardedProposals {
     return !held.isEmpty();
   }
 
-  /// @param graceTicks see [RawNode#tick(int)]
-  void tick(int graceTicks) {
-    if (!held.isEmpty() && ++heldTicks >= ticksMax + 2 * graceTicks) {
+  void tick() {
+    if (!held.isEmpty() && ++heldTicks >= ticksMax) {
       clear();
     }
   }

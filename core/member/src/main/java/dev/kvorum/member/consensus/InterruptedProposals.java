@@ -17,6 +17,8 @@ final class InterruptedProposals {
   private final Waiters waiters;
   private final int electionTicks;
   private final List<Long> ids = new ArrayList<>();
+  /// Of the newest of them. A leader that is heard again in that term has not failed.
+  private long sentTerm;
   private int ticksWithLeader;
 
   /// The end of the log when the election timeout was over.
@@ -28,15 +30,17 @@ final class InterruptedProposals {
     this.electionTicks = electionTicks;
   }
 
-  /// @param sent the IDs of the proposals that were in Raft
-  void leaderChanged(List<Long> sent) {
-    ids.addAll(sent);
+  /// @param sent the IDs of the proposals that were in Raft in `term`
+  void leaderChanged(List<Long> sent, long term) {
+    if (ids.addAll(sent)) {
+      sentTerm = term;
+    }
     ticksWithLeader = 0;
   }
 
   void tick(long appliedTerm) {
     ids.removeIf(id -> !waiters.isParked(id));
-    if (ids.isEmpty() || node.lead() == 0 || appliedTerm != node.term()) {
+    if (ids.isEmpty() || node.lead() == 0 || node.term() == sentTerm || appliedTerm != node.term()) {
       return;
     }
     if (++ticksWithLeader <= electionTicks) {

@@ -55,6 +55,7 @@ final class ProposalQueue {
   private long batchBytes;
   private int members = 1;
   private int stalledTicks;
+  private long leaderSinceNanos;
 
   ProposalQueue(
       RawNode node, MemberConfig config, WriteBacklog backlog, CostlyProposals costly, MemoryBudget memory,
@@ -84,9 +85,10 @@ final class ProposalQueue {
   }
 
   /// Gives Raft the proposals that need not wait.
-  void propose() {
+  ///
+  /// @param isOpen false if all must wait
+  void propose(boolean isOpen) {
     releaseEnded();
-    boolean isOpen = node.takesProposals();
     if (isOpen) {
       addWaiting(ordinaryGate);
       addWaiting(costlyGate);
@@ -126,6 +128,7 @@ final class ProposalQueue {
   ///
   /// @return the IDs of the proposals that the last leader has got
   List<Long> leaderChanged() {
+    leaderSinceNanos = clock.nanos();
     inRaft.forEach(proposal -> gateOf(proposal).leave(proposal));
     List<Long> ids = inRaft.stream().map(proposal -> proposal.id).toList();
     inRaft.clear();
@@ -191,6 +194,7 @@ final class ProposalQueue {
 
   private void markSent(PendingProposal proposal, long nowNanos) {
     proposal.trace().enter(RequestTrace.Phase.COMMIT, nowNanos);
+    proposal.isSent = true;
     proposal.sentNanos = nowNanos;
     proposal.appliedCostWhenSent = backlog.appliedCost();
     inRaft.add(proposal);
@@ -242,6 +246,7 @@ final class ProposalQueue {
     }
     removeWaiting(ProposalQueue::isAbandoned).forEach(this::drop);
     if (node.lead() == 0) {
+      leaderSinceNanos = now;
       stalledTicks = 0;
       return;
     }
@@ -249,8 +254,10 @@ final class ProposalQueue {
     stalledTicks = next == null || fitsBacklog(next) ? 0 : stalledTicks + 1;
     boolean isStalled = stalledTicks >= config.raft().electionTicks(); // as with a hung disk
     long waitNanosMax = config.requestTimeoutNanos() - electionNanos;
-    for (PendingProposal late :
-        removeWaiting(one -> now - one.waitingSinceNanos() >= waitNanosMax || isStalled && !fitsBacklog(one))) {
+    // the wait for a leader is no sign of overload
+    Predicate<PendingProposal> isLate =
+        one -> Math.min(now - one.waitingSinceNanos(), now - leaderSinceNanos) >= waitNanosMax;
+    for (PendingProposal late : removeWaiting(isLate.or(one -> isStalled && !fitsBacklog(one)))) {
       gateOf(late).countRefusal(late);
       refuse(late, MemoryBudget.refusal());
     }

@@ -136,6 +136,11 @@ public final class Proposals {
         id,
         new Waiter() {
           @Override
+          public boolean isProposed() {
+            return proposal.isSent;
+          }
+
+          @Override
           public void committed(CommitTime time) {
             proposal.committed = time;
             trace.committed(time.atNanos(), time.walNanos());

@@ -94,6 +94,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final LeadershipLog leadershipLog;
   private final LeaderTransfers transfers;
   private final PlannedStop plannedStop;
+  private final PauseCheck pauseCheck;
   private final RepeatedAcks repeatedAcks = new RepeatedAcks();
   private final Loop loop;
   private final Consumer<List<Message.StorageAppend>> whenDurable;
@@ -176,11 +177,12 @@ public final class RaftLoop implements ApplyLoop.Source {
     this.proposals = new ProposalQueue(node, config, backlog, costly, context.memory(), waiters, fairness);
     this.changes = new ProposedChanges(node, waiters);
     this.interrupted = new InterruptedProposals(node, waiters, electionTicks);
-    // longer than a transfer that fails
-    this.forwarded = new ForwardedProposals(node, backlog, context.memory(), 2 * electionTicks);
+    long requestTicks = config.requestTimeoutNanos() / config.raft().tickNanos();
+    this.forwarded = new ForwardedProposals(node, backlog, context.memory(), requestTicks);
     this.standby = new Standby(node, links, world.clock());
     this.fastElection = new FastElection(node, config, loop, links, peers, standby, stalls);
     this.readIndex = new ReadIndex(world.clock(), config, this, applyLoop, ids, context.meters());
+    this.pauseCheck = new PauseCheck(world.clock(), loop, readIndex, config.raft().electionNanos());
     this.plannedStop = new PlannedStop(node, config, world.clock(), loop, links, transfers, readIndex, leadershipLog);
   }
 
@@ -492,11 +494,11 @@ public final class RaftLoop implements ApplyLoop.Source {
         () -> {
           tick();
           standby.check();
-          forwarded.tick(stalls.graceTicks());
+          forwarded.tick();
           plannedStop.tick();
           receivers.tick(log.firstIndex());
           availability.tick(observe());
-          readIndex.tick(isLogStalled(), stalls.isCommitLate());
+          readIndex.tick(stalls.isWalStalled(), stalls.isCommitLate());
           waiters.refuseLate(timeoutCause);
           proposals.tick(voters);
           changes.tick();
@@ -507,7 +509,7 @@ public final class RaftLoop implements ApplyLoop.Source {
 
   private Availability.Observation observe() {
     return new Availability.Observation(
-        node.lead() != 0, node.committed(), applyLoop.progress(), isLogStalled(), applyLoop.isInstalling(),
+        node.lead() != 0, node.committed(), applyLoop.progress(), stalls.isWalStalled(), applyLoop.isInstalling(),
         OtherVoters.of(peers.get(), node.confState().voters(), node.id()));
   }
 
@@ -519,11 +521,6 @@ public final class RaftLoop implements ApplyLoop.Source {
   /// The age of the oldest append that is not durable yet, or 0. Any thread.
   public long pendingAppendNanos() {
     return appends.pendingNanos();
-  }
-
-  /// Whether an append has been waiting for an election timeout.
-  private boolean isLogStalled() {
-    return appends.pendingNanos() > config.raft().electionNanos();
   }
 
   /// On this loop.
@@ -544,6 +541,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     if (!started) {
       return;
     }
+    pauseCheck.beginTurn();
     forwarded.release();
     proposeAll();
     if (soleVoter && node.state() == RaftState.FOLLOWER && node.applied() == node.committed()) {
@@ -573,13 +571,13 @@ public final class RaftLoop implements ApplyLoop.Source {
 
   private void proposeAll() {
     if (proposedLead != node.lead() || proposedTerm != node.term()) {
+      interrupted.leaderChanged(changes.leaderChanged(), proposedTerm);
+      interrupted.leaderChanged(proposals.leaderChanged(), proposedTerm);
       proposedLead = node.lead();
       proposedTerm = node.term();
-      interrupted.leaderChanged(changes.leaderChanged());
-      interrupted.leaderChanged(proposals.leaderChanged());
     }
     changes.propose();
-    proposals.propose();
+    proposals.propose(node.takesProposals() && !pauseCheck.holdsProposals());
     costly.release();
   }
 

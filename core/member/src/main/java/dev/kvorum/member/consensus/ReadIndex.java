@@ -51,6 +51,9 @@ public final class ReadIndex {
   private List<Reader> gathering = new ArrayList<>();
   /// The rounds without an answer, oldest first.
   private final ArrayDeque<Round> rounds = new ArrayDeque<>();
+  /// Readers time out at most once in a request timeout. In etcd, the time of a read that arrives behind an unanswered
+  /// one begins when that one fails, so it outlasts a longer outage.
+  private long nextTimeoutNanos;
   private boolean isBeginScheduled;
   private boolean isCommitLate;
   private volatile boolean logStalled;
@@ -70,6 +73,7 @@ public final class ReadIndex {
     this.applyLoop = applyLoop;
     this.ids = ids;
     this.meters = meters;
+    this.nextTimeoutNanos = clock.nanos();
   }
 
   /// Runs `serve` when a read that arrives now may be served: at once on this thread if that is known, else later on
@@ -194,11 +198,13 @@ public final class ReadIndex {
       waitingForDatabase.clear();
     }
     long now = clock.nanos();
-    refuseLate(waitingForLog, now);
-    refuseLate(waitingForDatabase, now);
-    refuseLate(gathering, now);
     boolean hadReaders = hasReadersInRounds();
-    rounds.forEach(round -> refuseLate(round.readers(), now));
+    if (now - nextTimeoutNanos >= 0) {
+      refuseLate(waitingForLog, now);
+      refuseLate(waitingForDatabase, now);
+      refuseLate(gathering, now);
+      rounds.forEach(round -> refuseLate(round.readers(), now));
+    }
     if (!hasReadersInRounds()) {
       rounds.clear();
       if (hadReaders) {
@@ -220,10 +226,13 @@ public final class ReadIndex {
     return rounds.stream().anyMatch(round -> !round.readers().isEmpty());
   }
 
-  private static void refuseLate(List<Reader> readers, long now) {
+  private void refuseLate(List<Reader> readers, long now) {
     List<Reader> late = new ArrayList<>();
     readers.removeIf(reader -> now - reader.deadlineNanos >= 0 && late.add(reader));
-    late.forEach(reader -> reader.refuse(EtcdError.TIMEOUT));
+    if (!late.isEmpty()) {
+      nextTimeoutNanos = now + config.requestTimeoutNanos();
+      late.forEach(reader -> reader.refuse(EtcdError.TIMEOUT));
+    }
   }
 
   /// All readers wait for a new round, as long as their time lasts. Many clients do not repeat a read that is refused.

@@ -81,7 +81,7 @@ public final class Stalls {
 
   private @Nullable Stall find() {
     int electionTicks = options.electionTicks();
-    if (wal.ticks() >= electionTicks) {
+    if (isWalStalled()) {
       return new Stall("WAL", nanos(wal.ticks()));
     } else if (apply.ticks() >= electionTicks) {
       return new Stall("apply loop", nanos(apply.ticks()));
@@ -108,6 +108,10 @@ public final class Stalls {
   /// Whether a sync of the WAL has lasted for the whole last tick.
   boolean isSyncing() {
     return wal.ticks() > 0;
+  }
+
+  boolean isWalStalled() {
+    return wal.ticks() >= options.electionTicks();
   }
 
   boolean isCommitLate() {

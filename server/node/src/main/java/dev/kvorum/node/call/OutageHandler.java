@@ -69,7 +69,8 @@ final class OutageHandler {
     @Override
     public void refuse(EtcdException why) {
       Outage outage = atStart != null ? atStart : source.get().outage();
-      reply.refuse(outage != null && why.code() == GrpcCode.UNAVAILABLE ? outage.refusal() : why);
+      boolean isTemporary = why.code() == GrpcCode.UNAVAILABLE || why.code() == GrpcCode.DEADLINE_EXCEEDED;
+      reply.refuse(outage != null && isTemporary ? outage.refusal() : why);
     }
 
     @Override

@@ -104,10 +104,13 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements HttpS
 
   private void look() {
     long everyNanos = Math.min(deadlines.readNanos(), deadlines.writeNanos()) / LOOKS;
-    watch = channel.eventLoop().schedule(this::lookAgain, everyNanos, TimeUnit.NANOSECONDS);
+    long dueNanos = System.nanoTime() + everyNanos;
+    watch = channel.eventLoop().schedule(() -> lookAgain(dueNanos), everyNanos, TimeUnit.NANOSECONDS);
   }
 
-  private void lookAgain() {
+  /// A check judges the time at which it was due. After a pause of this process, the socket can hold unread messages,
+  /// such as those that tell a leader of the next term.
+  private void lookAgain(long dueNanos) {
     long now = System.nanoTime();
     long unsent = unsentBytes();
     if (unsent == 0 || unsent != unsentBytes) {
@@ -117,9 +120,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements HttpS
     if (!requestWhole || unsent > 0 || readerBusy) {
       heardNanos = now; // nothing is due from the other side
     }
-    if (now - takenNanos >= deadlines.writeNanos()) {
+    if (dueNanos - takenNanos >= deadlines.writeNanos()) {
       fail(new IOException("write tcp " + ends() + ": i/o timeout"));
-    } else if (now - heardNanos >= deadlines.readNanos()) {
+    } else if (dueNanos - heardNanos >= deadlines.readNanos()) {
       fail(new IOException("read tcp " + ends() + ": i/o timeout"));
     } else {
       look();

@@ -103,8 +103,22 @@ class FarReadsTest {
     cluster.nodes().stream().filter(node -> node != follower)
         .forEach(node -> Objects.requireNonNull(node.host()).pause(pauseSeconds * SECOND));
     readEveryMillisecond(follower, 100);
-    stage.pass(8 * SECOND);
+    stage.pass(15 * SECOND);
 
     assertThat(answers).hasSize(100).containsOnly(answer);
+  }
+
+  @Test
+  void aReadBehindAnUnansweredOneOutlastsTheRequestTimeout() {
+    cluster.nodes().stream().filter(node -> node != follower)
+        .forEach(node -> Objects.requireNonNull(node.host()).pause(10 * SECOND));
+    readEveryMillisecond(follower, 1);
+    stage.pass(SECOND);
+    readEveryMillisecond(follower, 1);
+    stage.pass(7 * SECOND);
+    assertThat(answers).containsExactly("etcdserver: request timed out");
+
+    stage.pass(6 * SECOND);
+    assertThat(answers).containsExactly("etcdserver: request timed out", OK);
   }
 }

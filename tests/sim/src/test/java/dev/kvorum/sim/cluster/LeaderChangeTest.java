@@ -19,6 +19,8 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What happens to requests in flight when the leader changes. The members are 40 ms apart.
 class LeaderChangeTest {
@@ -87,6 +89,89 @@ class LeaderChangeTest {
     stage.pass(3 * SECOND);
 
     assertThat(answers).containsExactly(EtcdError.TIMEOUT_DUE_TO_LEADER_FAIL.message());
+  }
+
+  /// The backlog is larger than the window of proposals, so a part of it still waits when there is a leader again.
+  @Test
+  void writesThatWaitForALeaderAreAppliedOrEndWithEtcdsDeadline() {
+    Node follower = follower();
+    isolate(follower);
+    stage.pass(2 * SECOND);
+    Request.Put put = Request.Put.of(KEY, Bytes.wrap(new byte[10_000]));
+    for (int i = 0; i < 400; i++) {
+      call(follower, (member, reply) -> member.kv().put(put, Caller.LOCAL, reply));
+      stage.pass(20 * MILLISECOND);
+    }
+    assertThat(answers).containsOnly(EtcdError.CONTEXT_DEADLINE_EXCEEDED.message());
+
+    cluster.network().heal();
+    stage.pass(8 * SECOND);
+    assertThat(answers).hasSize(400).contains(OK).doesNotContain(EtcdError.TOO_MANY_REQUESTS.message());
+  }
+
+  /// Cuts the links of `node` in both directions.
+  private void isolate(Node node) {
+    List<Long> others = cluster.nodes().stream().filter(other -> other != node).map(Node::id).toList();
+    cluster.network().partition(List.of(node.id()), others);
+  }
+
+  /// The peers close the streams of a silent member, and need a moment to open new ones.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aWriteThatArrivesDuringAPauseOfItsMemberIsApplied(boolean leads) {
+    Node paused = leads ? leader() : follower();
+    Objects.requireNonNull(paused.host()).pause(6 * SECOND);
+    isolate(paused);
+    stage.pass(5_900 * MILLISECOND);
+    put(paused);
+    stage.pass(300 * MILLISECOND);
+    cluster.network().heal();
+    stage.pass(2 * SECOND);
+
+    assertThat(answers).containsExactly(OK);
+  }
+
+  @Test
+  void followersDoNotWaitForALeaderThatAsksForTheirVotes() {
+    Node leader = leader();
+    cluster.nodes().stream().filter(node -> node != leader)
+        .forEach(node -> Objects.requireNonNull(node.host()).pause(6 * SECOND));
+    stage.pass(5 * SECOND);
+    put(leader);
+    stage.pass(1_700 * MILLISECOND);
+
+    assertThat(answers).containsExactly(OK);
+  }
+
+  @Test
+  void aLeaderThatHasSteppedDownKeepsForwardedWritesWhileTheirClientsWait() {
+    Node leader = leader();
+    Node follower = follower();
+    cluster.nodes().forEach(node -> cluster.network().cut(node.id(), leader.id()));
+    assertThat(stage.within(3 * SECOND, () -> cluster.leader() == null)).isTrue();
+    cluster.network().heal();
+    put(follower);
+    stage.pass(100 * MILLISECOND);
+    cluster.nodes().forEach(this::isolate);
+    stage.pass(3 * SECOND);
+    cluster.network().heal();
+    stage.pass(3_500 * MILLISECOND);
+
+    assertThat(answers).containsExactly(OK);
+  }
+
+  @Test
+  void aWriteKeepsItsWholeTimeIfTheSameLeaderIsHeardAgain() {
+    Node follower = follower();
+    isolate(follower);
+    put(follower);
+    stage.pass(2_500 * MILLISECOND);
+    cluster.network().heal();
+    stage.pass(4 * SECOND);
+    assertThat(answers).isEmpty();
+
+    stage.pass(SECOND);
+    assertThat(answers).singleElement().asString().startsWith(EtcdError.TIMEOUT.message());
   }
 
   @Test
