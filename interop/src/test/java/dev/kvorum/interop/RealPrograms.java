@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// etcd's own programs, as `interop/build-etcd` builds them, and the last release of Kvorum.
+/// etcd's own programs, as `interop/build-etcd` builds them, and the releases of Kvorum.
 public final class RealPrograms {
   private static @Nullable Path directory;
 
@@ -39,10 +39,16 @@ public final class RealPrograms {
     return new Program("release", bin.resolve("etcd"));
   }
 
-  private static Path build(String name) {
+  /// The release before the last, whose members tell nothing about their links and disks.
+  public static Program version020() {
+    return new Program("0.2.0", build("build-release", "156477a").resolve("etcd"));
+  }
+
+  private static Path build(String name, String... arguments) {
     String script = Repository.root().resolve("interop").resolve(name).toString();
+    List<String> command = Stream.concat(Stream.of(script), Stream.of(arguments)).toList();
     try {
-      Process process = new ProcessBuilder(script).redirectErrorStream(true).start();
+      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       if (process.onExit().join().exitValue() != 0) {
         throw new IOException(script + " has failed:\n" + output);

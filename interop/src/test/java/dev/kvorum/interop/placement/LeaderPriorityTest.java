@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The first of three members has `--leader-priority`.
 @LongTier
@@ -32,7 +33,7 @@ class LeaderPriorityTest {
   Path directory;
 
   static List<Program> olderPrograms() {
-    return List.of(RealPrograms.etcd(), RealPrograms.lastRelease());
+    return List.of(RealPrograms.etcd(), RealPrograms.version020());
   }
 
   private Cluster newCluster() {
@@ -70,6 +71,22 @@ class LeaderPriorityTest {
       long restartedNanos = System.nanoTime();
       awaitLeader(cluster, preferred);
       System.out.printf("the preferred member leads %.1f s later%n", (System.nanoTime() - restartedNanos) / 1e9);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aPriorityMovesTheLeaderToAndFromTheLastRelease(boolean prefersRelease) {
+    Program release = RealPrograms.lastRelease();
+    try (Cluster cluster = newCluster()) {
+      List<Program> programs = prefersRelease ? List.of(release, OURS, OURS) : List.of(OURS, release, release);
+      cluster.found(programs, LeaderPriorityTest::preferFirst);
+      Node preferred = cluster.nodes().getFirst();
+      preferred.stop();
+      Node other = cluster.leader();
+      preferred.start();
+      awaitLeader(cluster, preferred);
+      assertThat(preferred.output()).contains("received MsgTimeoutNow from " + Long.toHexString(other.id()));
     }
   }
 

@@ -196,7 +196,7 @@ class DoctorTrialTest {
   @LongTier
   @Test
   void timeoutsThatAreTooShortForTheDistanceAreFoundBesideOlderMembers() {
-    List<Program> programs = List.of(OURS, RealPrograms.lastRelease(), ETCD);
+    List<Program> programs = List.of(OURS, RealPrograms.version020(), ETCD);
     try (Cluster cluster = Cluster.start(directory, Conditions.NONE.withRtt(120), programs)) {
       await(cluster.nodes().getFirst(), "timeouts-short");
       DoctorRun run = doctor(cluster.nodes().getFirst());

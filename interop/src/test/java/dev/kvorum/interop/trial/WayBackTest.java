@@ -36,7 +36,7 @@ class WayBackTest {
   @LongTier
   @Test
   void theManualRemovesExactlyTheFlagsThatTheReleaseLacks() throws IOException {
-    requireExactFlags(MigrationManual.toRelease(), RealPrograms.lastRelease());
+    requireExactFlags(MigrationManual.toRelease(), RealPrograms.version020());
   }
 
   @CiTier
@@ -66,8 +66,8 @@ class WayBackTest {
   /// The release founds the cluster, so that this build also meets a directory and a backup that it has not begun.
   @LongTier
   @SeededTest
-  void aClusterMovesBackToTheLastRelease(long seed) throws Exception {
-    Program release = RealPrograms.lastRelease();
+  void aClusterMovesBackToVersion020(long seed) throws Exception {
+    Program release = RealPrograms.version020();
     MigrationManual manual = MigrationManual.toRelease();
     SplittableRandom random = new SplittableRandom(seed);
     try (AllFeaturesCluster members = new AllFeaturesCluster(directory)) {
@@ -111,7 +111,7 @@ class WayBackTest {
   @LongTier
   @Test
   @Timeout(value = 15, unit = TimeUnit.MINUTES)
-  void aClusterThatHasRestoredItselfMovesBackToTheLastReleaseAndToEtcd() throws Exception {
+  void aClusterThatHasRestoredItselfMovesBackToVersion020AndToEtcd() throws Exception {
     try (AllFeaturesCluster members = new AllFeaturesCluster(directory)) {
       members.found(SERVER, flags -> flags);
       Node replica = members.addReplica();
@@ -120,7 +120,7 @@ class WayBackTest {
       members.loseAllVolumes();
       members.removeReplica(replica);
 
-      moveVoters(members, RealPrograms.lastRelease(), MigrationManual.toRelease());
+      moveVoters(members, RealPrograms.version020(), MigrationManual.toRelease());
       moveVoters(members, RealPrograms.etcd(), MigrationManual.toEtcd());
       assertThat(members.etcdctl("get --prefix key/ --print-value-only").lines()).hasSize(7).containsOnly("yes");
     }
