@@ -58,6 +58,17 @@ func TestAReturningMemberWarmsUpUntilItsClusterNeedsIt(t *testing.T) {
 	mustAgree(t, members[:2])
 }
 
+func TestByDefaultAReturningMemberServesAtOnce(t *testing.T) {
+	harness.LongTier(t) // the other tiers turn the warm-up off
+	ours := found(t, harness.Subject(), harness.Reference(), harness.Reference())[0]
+	ours.Terminate(t)
+	ours.Launch(t)
+	ours.AwaitReady(t)
+	if strings.Contains(ours.Process().Output(), warmingUp) {
+		t.Errorf("it has kept its clients waiting:\n%s", ours.LogTail(20))
+	}
+}
+
 func TestASignalStopsAMemberThatIsWarmingUp(t *testing.T) {
 	harness.LongTier(t)
 	ours := found(t, harness.Subject(), harness.Reference(), harness.Reference())[0]

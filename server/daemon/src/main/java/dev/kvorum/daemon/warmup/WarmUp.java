@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /// Runs the [Workload] against a [ThrowAwayCluster], on a thread of its own.
 ///
-/// A member that returns to a cluster which does not need it does this before it serves clients. Any other member
-/// serves at once. The rest of the workload runs while the member is idle. Real requests make the JVM compile the same
-/// code, so they count towards the total.
+/// If the operator grants the time, a member that returns to a cluster which does not need it does this before it
+/// serves clients. Any other member serves at once. The rest of the workload runs while the member is idle. Real
+/// requests make the JVM compile the same code, so they count towards the total.
 public final class WarmUp {
   /// The threads of the throw-away cluster belong to a group of this name. Their log lines are not the member's.
   public static final String THREAD_GROUP = "throw-away";
@@ -29,6 +29,9 @@ public final class WarmUp {
 
   /// The JVM compiles a method with its optimizing compiler after 5,000 to 15,000 calls.
   private static final int REQUESTS = 30_000;
+
+  /// In less time, the throw-away cluster would hardly have started.
+  private static final long STANDBY_NANOS_MIN = Duration.ofSeconds(1).toNanos();
 
   private static final int TRAINING_STEPS = 500;
 
@@ -63,7 +66,11 @@ public final class WarmUp {
       return CompletableFuture.completedFuture(null);
     }
     WarmUp warmUp = new WarmUp(server, end);
-    warmUp.member.standBy(timeoutNanos, () -> warmUp.standingBy.complete(null), () -> warmUp.mayServe.complete(null));
+    if (timeoutNanos < STANDBY_NANOS_MIN) {
+      warmUp.mayServe.complete(null);
+    } else {
+      warmUp.member.standBy(timeoutNanos, () -> warmUp.standingBy.complete(null), () -> warmUp.mayServe.complete(null));
+    }
     Thread.ofPlatform().daemon().name("warm-up").start(warmUp::run);
     return warmUp.mayServe;
   }
