@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /// Findings that are intended. `docs/operating/differences.md` has a row with the name and the reason of each.
 enum AcceptedDifference {
-  SLOWER_START("A JVM starts more slowly, and a member warms up while its cluster can do without it.") {
+  SLOWER_START("A JVM starts more slowly.") {
     @Override
     boolean covers(Scenario scenario, Finding finding) {
       return finding.activity().kind() == Kind.PROCESS && finding.harm() == Harm.LATER_RECOVERY;
@@ -21,6 +21,13 @@ enum AcceptedDifference {
           && finding.activity().kind() != Kind.GET
           && finding.harm() == Harm.ERROR
           && finding.detail().matches("UNAVAILABLE etcdserver: [^;]*this member[^;]*");
+    }
+  },
+  LOST_WRITE_FAILS_EARLY("The application can repeat the write as soon as there is a new leader.") {
+    @Override
+    boolean covers(Scenario scenario, Finding finding) {
+      return finding.activity().kind() == Kind.PUT
+          && finding.detail().matches("Unavailable [^;]*previous leader failure, on etcd \\[DeadlineExceeded]");
     }
   };
 

@@ -7,8 +7,10 @@ import dev.kvorum.interop.twin.Finding.Harm;
 import dev.kvorum.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class AcceptedDifferenceTest {
@@ -35,6 +37,18 @@ class AcceptedDifferenceTest {
     }
     Finding more = new Finding(new Activity(Library.JETCD, 1, Kind.WATCH), Harm.ERROR, "EmptyResponse; " + text, false);
     assertThat(AcceptedDifference.of(Scenario.draw(1, 0), more)).isEmpty();
+  }
+
+  @Test
+  void aWriteMayFailEarlyOnlyIfWritesTimeOutOnEtcd() {
+    Activity put = new Activity(Library.GO, 1, Kind.PUT);
+    String early = "Unavailable etcdserver: request timed out, possibly due to previous leader failure";
+    for (Map<String, String> errors : List.of(Map.<String, String>of(), Map.of("DeadlineExceeded", "late"))) {
+      Observation etcd = new Observation(null, 9, 9 - errors.size(), Duration.ZERO, errors);
+      Observation here = new Observation(null, 9, 8, Duration.ZERO, Map.of("Unavailable", early));
+      Finding finding = Judge.compare(Map.of(put, etcd), Map.of(put, here)).getFirst();
+      assertThat(AcceptedDifference.of(Scenario.draw(1, 0), finding).isEmpty()).isEqualTo(errors.isEmpty());
+    }
   }
 
   @Test

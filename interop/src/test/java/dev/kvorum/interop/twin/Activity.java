@@ -19,6 +19,12 @@ record Activity(@Nullable Library library, int member, Kind kind) {
     PROCESS
   }
 
+  /// Whether it runs at one member that its library has picked. That can be another member on each twin, so it is
+  /// compared with the worst.
+  boolean isStreamAtAnyMember() {
+    return member == ALL_MEMBERS && kind != Kind.PUT && kind != Kind.GET;
+  }
+
   /// Such as `jetcd@m1` or `go@all`.
   String owner() {
     String endpoint = member == ALL_MEMBERS ? "all" : "m" + member;

@@ -31,7 +31,7 @@ final class FaultyCluster implements AutoCloseable {
   private static final Duration FOREVER = Duration.ofDays(1);
 
   /// A member that takes longer counts as lost. This bounds [AcceptedDifference#SLOWER_START].
-  private static final Duration RESTART_LIMIT = Duration.ofSeconds(20);
+  private static final Duration RESTART_LIMIT = Duration.ofSeconds(10);
 
   private final Scenario scenario;
   private final Cluster cluster;

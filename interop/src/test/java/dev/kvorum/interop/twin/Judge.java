@@ -3,12 +3,16 @@ package dev.kvorum.interop.twin;
 import dev.kvorum.interop.twin.Finding.Harm;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Compares the observations of two twins. It has no state, and does no I/O.
@@ -21,6 +25,10 @@ final class Judge {
 
   private static final double UNSERVED_SHARE = 0.2;
 
+  /// What a library says by itself while its member is down, and until its next attempt to connect. Chance decides
+  /// which request meets that. Such a request still counts as unserved, and for the time of the recovery.
+  private static final Pattern NOT_CONNECTED = Pattern.compile("Connection refused|ECONNREFUSED|BrokenCircuitError");
+
   private Judge() {}
 
   /// What is worse `here` than on `etcd`. What is better is no finding.
@@ -29,8 +37,14 @@ final class Judge {
     here.forEach(
         (activity, own) -> {
           Observation twin = Objects.requireNonNull(etcd.get(activity));
-          Set<String> knownErrors = twin.errors().isEmpty() ? Set.of() : errorsOf(etcd, activity);
-          findings.addAll(compare(activity, twin, own, knownErrors, outageOf(etcd, activity)));
+          Map<String, String> newErrors = new TreeMap<>(own.errors());
+          if (!twin.errors().isEmpty() || activity.isStreamAtAnyMember()) {
+            newErrors.keySet().removeAll(errorsOf(etcd, activity));
+          }
+          if (wasDown(etcd, activity)) {
+            newErrors.values().removeIf(NOT_CONNECTED.asPredicate());
+          }
+          findings.addAll(compare(activity, twin, own, newErrors.values(), outageOf(etcd, activity)));
         });
     return findings;
   }
@@ -41,9 +55,16 @@ final class Judge {
     return similar(twin, activity).flatMap(other -> other.errors().keySet().stream()).collect(Collectors.toSet());
   }
 
-  /// A watch with all endpoints runs at one member, which can be another one on each twin. So the worst member counts.
+  /// Whether each endpoint of the activity has been restarted.
+  private static boolean wasDown(Map<Activity, Observation> twin, Activity activity) {
+    return IntStream.range(0, FaultyCluster.MEMBERS)
+        .filter(member -> member == activity.member() || activity.member() == Activity.ALL_MEMBERS)
+        .mapToObj(member -> twin.get(new Activity(null, member, Activity.Kind.PROCESS)))
+        .allMatch(process -> process != null && process.outage().isPositive());
+  }
+
   private static Duration outageOf(Map<Activity, Observation> twin, Activity activity) {
-    if (activity.kind() == Activity.Kind.WATCH && activity.member() == Activity.ALL_MEMBERS) {
+    if (activity.isStreamAtAnyMember()) {
       return similar(twin, activity).map(Observation::outage).max(Duration::compareTo).orElseThrow();
     }
     return Objects.requireNonNull(twin.get(activity)).outage();
@@ -56,19 +77,17 @@ final class Judge {
   }
 
   private static List<Finding> compare(
-      Activity activity, Observation etcd, Observation here, Set<String> knownErrors, Duration etcdOutage) {
+      Activity activity, Observation etcd, Observation here, Collection<String> newErrors, Duration etcdOutage) {
     if (etcd.loss() != null) {
       return List.of(); // nothing is worse than that
     }
-    Map<String, String> errors = new TreeMap<>(here.errors());
-    errors.keySet().removeAll(knownErrors);
     boolean isAboutMemory = wasRefusedForMemory(here) && !wasRefusedForMemory(etcd);
     if (here.loss() != null) {
       return List.of(new Finding(activity, Harm.LOST, here.loss(), isAboutMemory));
     }
     Map<Harm, String> harms = new TreeMap<>();
-    if (!errors.isEmpty()) {
-      harms.put(Harm.ERROR, String.join("; ", errors.values()));
+    if (!newErrors.isEmpty()) {
+      harms.put(Harm.ERROR, String.join("; ", newErrors) + ", on etcd " + new TreeSet<>(etcd.errors().keySet()));
     }
     if (here.unserved() - etcd.unserved() > Math.max(UNSERVED_MARGIN, UNSERVED_SHARE * here.sent())) {
       harms.put(

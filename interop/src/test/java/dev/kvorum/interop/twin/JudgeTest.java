@@ -65,6 +65,29 @@ class JudgeTest {
   }
 
   @Test
+  void aLeaseWithAllEndpointsMayGetTheErrorsOfAnyMember() {
+    Activity one = new Activity(Library.JETCD, 0, Kind.LEASE);
+    Activity all = new Activity(Library.JETCD, Activity.ALL_MEMBERS, Kind.LEASE);
+    Map<Activity, Observation> etcd = Map.of(one, error("UNAVAILABLE closed"), all, WELL);
+
+    assertThat(Judge.compare(etcd, Map.of(all, error("UNAVAILABLE closed")))).isEmpty();
+    assertThat(Judge.compare(etcd, Map.of(all, error("INTERNAL closed")))).hasSize(1);
+  }
+
+  @Test
+  void aRefusedConnectionCountsUnlessEachEndpointWasDown() {
+    Activity all = new Activity(Library.GO, Activity.ALL_MEMBERS, Kind.GET);
+    Activity process = new Activity(null, ACTIVITY.member(), Kind.PROCESS);
+    Map<Activity, Observation> etcd = Map.of(ACTIVITY, WELL, all, WELL, process, outage(100));
+    Observation refused = error("Unavailable Connection refused");
+
+    assertThat(Judge.compare(etcd, Map.of(ACTIVITY, refused))).isEmpty();
+    assertThat(Judge.compare(etcd, Map.of(ACTIVITY, error("Unavailable no leader")))).hasSize(1);
+    assertThat(Judge.compare(etcd, Map.of(all, refused))).hasSize(1);
+    assertThat(harms(WELL, refused)).containsExactly(Harm.ERROR);
+  }
+
+  @Test
   void aLossOnlyHereIsOneFinding() {
     assertThat(findings(WELL, LOST)).map(Finding::toString).containsExactly("etcd3gw@m1 watch lost: deaf");
   }

@@ -113,6 +113,10 @@ public final class Relay implements AutoCloseable {
     crashing = false;
   }
 
+  private boolean isImpaired() {
+    return !connected.isDone() || delayNanos > 0 || bytesPerSecond > 0;
+  }
+
   private static void start(Runnable task) {
     Thread.ofPlatform().daemon().name("relay").start(task);
   }
@@ -144,6 +148,8 @@ public final class Relay implements AutoCloseable {
     private final int crashesBefore = crashes.get();
     /// The caller's own relay, if the caller is a member.
     private volatile @Nullable Relay origin;
+
+    private volatile boolean hasSearchedProcesses;
 
     Connection(Socket caller) {
       this.caller = caller;
@@ -195,10 +201,11 @@ public final class Relay implements AutoCloseable {
       try (DelayLine line = new DelayLine(to)) {
         int count = from.read(buffer);
         if (isToServer && count > 0) {
-          findOrigin(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
+          Matcher header = CALLER.matcher(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
+          setOrigin(header.find() ? BY_PORT.get(Integer.parseInt(header.group(1))) : null);
         }
         for (; count >= 0; count = from.read(buffer)) {
-          Relay other = origin;
+          Relay other = findOrigin();
           connected.join();
           if (other != null) {
             other.connected.join();
@@ -212,9 +219,18 @@ public final class Relay implements AutoCloseable {
       }
     }
 
-    private void findOrigin(String request) {
-      Matcher header = CALLER.matcher(request);
-      Relay found = header.find() ? BY_PORT.get(Integer.parseInt(header.group(1))) : relayOfCallingProcess();
+    /// A search takes milliseconds of processor time, which the members need most after a fault. So it is put off until
+    /// its result matters.
+    private @Nullable Relay findOrigin() {
+      boolean canSearch = origin == null && member != null && !hasSearchedProcesses;
+      if (canSearch && BY_PORT.values().stream().anyMatch(Relay::isImpaired)) {
+        setOrigin(relayOfCallingProcess());
+        hasSearchedProcesses = true;
+      }
+      return origin;
+    }
+
+    private void setOrigin(@Nullable Relay found) {
       if (found != null) {
         found.sockets.add(caller);
         found.sockets.add(server);
@@ -223,9 +239,6 @@ public final class Relay implements AutoCloseable {
     }
 
     private @Nullable Relay relayOfCallingProcess() {
-      if (member == null) {
-        return null;
-      }
       TcpSocket socket = TcpSocket.find(caller.getPort(), port());
       for (Relay relay : BY_PORT.values()) {
         ChildProcess candidate = relay.member;

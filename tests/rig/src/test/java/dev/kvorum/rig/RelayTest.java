@@ -118,6 +118,7 @@ class RelayTest {
         Relay other = new Relay(listener.getLocalPort(), Duration.ZERO);
         ChildProcess member = new ChildProcess("member", directory.resolve("log"))) {
       own.coverConnectionsOf(member);
+      own.delay(Duration.ofMillis(2));
       other.coverConnectionsOf(new ChildProcess("other", directory.resolve("log")));
       String script = "read; exec 3<>/dev/tcp/127.0.0.1/" + other.port() + "; printf x >&3; read";
       member.launch(List.of("bash", "-c", script), Map.of());
