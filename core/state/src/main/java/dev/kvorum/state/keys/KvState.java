@@ -162,6 +162,10 @@ record KvState(
     long rev = revision == 0 ? currentRevision : revision;
     RevisionHasher hasher = new RevisionHasher(compactRevision, rev);
     KeepCheck keep = index.keepCheck(rev, false);
+    if (rev > 0 && compactRevision > 0 && !keep.keepsAnything()) {
+      // etcd hashes every row then. Members agree only on the rows that the finished compaction leaves.
+      keep = index.keepCheck(compactRevision, true)::isKept;
+    }
     RevisionReader rows = new RevisionReader(this, 0);
     while (rows.next() && rows.main() <= rev) {
       hasher.add(rows.key(), rows.keyLength(), rows.record(), keep);

@@ -105,6 +105,21 @@ class HashKvTest {
     assertHash(6, 4012545367L, 5);
   }
 
+  @Test
+  void theHashOfAStoreWithoutKeysDoesNotDependOnACompactionEither() throws IOException {
+    rig.put("a", "1");
+    rig.put("b", "1");
+    rig.delete("a");
+    rig.delete("b");
+    rig.store.compact(4);
+    rig.store.publish();
+    assertHash(0, 2368373210L, 4);
+
+    rig.store.compact(5);
+    rig.store.publish();
+    assertHash(0, 1084519789L, 5);
+  }
+
   private void compact(long rev) throws IOException {
     rig.store.compact(rev);
     rig.finishCompactions();
