@@ -11,6 +11,7 @@ final class Transfers {
   private final Raft raft;
   private long transferee;
   private int timeouts;
+  private int graceTimeoutsMax;
 
   Transfers(Raft raft) {
     this.raft = raft;
@@ -25,9 +26,11 @@ final class Transfers {
     transferee = 0;
   }
 
-  /// A transfer that takes longer than an election timeout is given up (Raft thesis §3.10).
+  /// A transfer that takes longer than an election timeout is given up (Raft thesis §3.10). The longest grace counts,
+  /// because a leader appends nothing during a transfer, and so cannot tell that the disks are still slow.
   void onElectionTimeout(int graceTimeouts) {
-    if (transferee != 0 && ++timeouts > graceTimeouts) {
+    graceTimeoutsMax = Math.max(graceTimeoutsMax, graceTimeouts);
+    if (transferee != 0 && ++timeouts > graceTimeoutsMax) {
       abort();
     }
   }
@@ -81,6 +84,7 @@ final class Transfers {
     raft.restartElectionTimer();
     transferee = target;
     timeouts = 0;
+    graceTimeoutsMax = 0;
     if (member.match() == raft.log.lastIndex()) {
       sendTimeoutNow(target);
       raft.info(

@@ -160,7 +160,7 @@ class StalledMembersTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 17, 22, 55, 56})
   void aTransferOnSlowDisksTakesOneTerm(long seed) {
     PlacementStage placed = new PlacementStage(seed, 0, 0, 0);
     long term = placed.term();

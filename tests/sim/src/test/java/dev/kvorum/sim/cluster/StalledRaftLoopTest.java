@@ -32,7 +32,7 @@ class StalledRaftLoopTest {
         Reply.of(response -> results.add("OK"), error -> results.add(error.text())));
     stage.pass(12 * SECOND);
 
-    assertThat(results).singleElement().asString().contains("timed out");
+    assertThat(results).containsExactly("context deadline exceeded");
     assertThat(member.fairness().loads()).allMatch(load -> load.entered() == 0);
     assertThat(member.currentRevision()).isEqualTo(1);
   }
