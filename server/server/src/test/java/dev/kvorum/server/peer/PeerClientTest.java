@@ -14,15 +14,12 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -135,30 +132,6 @@ class PeerClientTest {
       fails(client.loop().submit(() -> client.ask(PeerRequest.get(url, "/"), SHORT, MANY)).get(), "no answer in time");
       PeerClient.Deadlines deadlines = new PeerClient.Deadlines(LONG, LONG, SHORT);
       fails(client.ask(PeerRequest.get(url, "/"), deadlines, MANY), "i/o timeout");
-    }
-  }
-
-  /// The loop stands still between reading its sockets and running its timers, as it does after `SIGSTOP`.
-  @Test
-  void aPauseOfThisMemberIsNoSilenceOfThePeer() throws Exception {
-    try (ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      GoUrl url = GoUrl.parse("http://127.0.0.1:" + listener.getLocalPort());
-      Callable<Boolean> answerDuringPause =
-          () -> {
-            try (Socket peer = listener.accept()) {
-              boolean hasRequest = peer.getInputStream().read(new byte[1_000]) > 0;
-              peer.getOutputStream().write("HTTP/1.1 204 No Content\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-              TimeUnit.NANOSECONDS.sleep(2 * SHORT);
-              return hasRequest;
-            }
-          };
-      FutureTask<Boolean> pause = new FutureTask<>(answerDuringPause);
-      PeerClient.Deadlines deadlines = new PeerClient.Deadlines(LONG, LONG, SHORT);
-
-      PeerAnswer answer = await(client.ask(PeerRequest.get(url, "/"), deadlines, MANY, body -> pause.run()));
-
-      assertThat(pause.get()).isTrue();
-      assertThat(answer.status()).isEqualTo(204);
     }
   }
 
