@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -25,10 +24,6 @@ final class Judge {
 
   private static final double UNSERVED_SHARE = 0.2;
 
-  /// What a library says by itself while its member is down, and until its next attempt to connect. Chance decides
-  /// which request meets that. Such a request still counts as unserved, and for the time of the recovery.
-  private static final Pattern NOT_CONNECTED = Pattern.compile("Connection refused|ECONNREFUSED|BrokenCircuitError");
-
   private Judge() {}
 
   /// What is worse `here` than on `etcd`. What is better is no finding.
@@ -42,7 +37,8 @@ final class Judge {
             newErrors.keySet().removeAll(errorsOf(etcd, activity));
           }
           if (wasDown(etcd, activity)) {
-            newErrors.values().removeIf(NOT_CONNECTED.asPredicate());
+            // Chance decides which request meets it. That request still counts as unserved, and for the recovery.
+            newErrors.remove(Recorder.NOT_CONNECTED);
           }
           findings.addAll(compare(activity, twin, own, newErrors.values(), outageOf(etcd, activity)));
         });

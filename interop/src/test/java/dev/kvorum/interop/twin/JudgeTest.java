@@ -82,7 +82,8 @@ class JudgeTest {
     Observation refused = error("Unavailable Connection refused");
 
     assertThat(Judge.compare(etcd, Map.of(ACTIVITY, refused))).isEmpty();
-    assertThat(Judge.compare(etcd, Map.of(ACTIVITY, error("Unavailable no leader")))).hasSize(1);
+    Observation more = recorded("error Unavailable Connection refused", "error Unavailable no leader").observe(null);
+    assertThat(Judge.compare(etcd, Map.of(ACTIVITY, more))).hasSize(1);
     assertThat(Judge.compare(etcd, Map.of(all, refused))).hasSize(1);
     assertThat(harms(WELL, refused)).containsExactly(Harm.ERROR);
   }

@@ -6,10 +6,16 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Sums up the replies to the commands of one [Activity]. Any thread may call it.
 final class Recorder {
+  /// The class of what a library says by itself while its member is down, and until its next attempt to connect.
+  static final String NOT_CONNECTED = "NotConnected";
+
+  private static final Pattern REFUSED = Pattern.compile("Connection refused|ECONNREFUSED|BrokenCircuitError");
+
   private final Consumer<String> log;
   private final Map<String, String> errors = new HashMap<>();
   private final Set<Long> revisions = new HashSet<>();
@@ -44,14 +50,18 @@ final class Recorder {
         }
         endOutage();
       }
-      case "error" -> errors.putIfAbsent(text.split(" ")[0], text);
+      case "error" -> errors.putIfAbsent(classOf(text), text);
       case "ended" -> {
         failed++;
         end = end == null ? text : end;
-        errors.putIfAbsent(text.split(" ")[0], text);
+        errors.putIfAbsent(classOf(text), text);
       }
       default -> throw new IllegalArgumentException(outcome);
     }
+  }
+
+  private static String classOf(String error) {
+    return REFUSED.matcher(error).find() ? NOT_CONNECTED : error.split(" ")[0];
   }
 
   private void endOutage() {
