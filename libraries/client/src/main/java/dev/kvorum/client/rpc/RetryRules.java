@@ -36,7 +36,9 @@ public final class RetryRules {
   /// @param isOnce whether what may have been done is never repeated
   /// @param endpoints how many members there are to try
   static boolean allow(String method, boolean isOnce, CallException failure, int endpoints) {
-    if (failure.code() != GrpcCode.UNAVAILABLE) {
+    // a member that finds no leader ends a proposal with a deadline of its own
+    boolean hasMemberTimedOut = failure.code() == GrpcCode.DEADLINE_EXCEEDED && failure.reached();
+    if (failure.code() != GrpcCode.UNAVAILABLE && !hasMemberTimedOut) {
       // a learner may have been asked among voters
       return endpoints > 1 && failure.text().equals(EtcdError.NOT_SUPPORTED_FOR_LEARNER.message());
     }

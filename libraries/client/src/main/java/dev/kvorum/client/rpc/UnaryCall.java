@@ -111,7 +111,9 @@ final class UnaryCall {
         RetryRules.blamesToken(why.text())
             ? cluster.login().renew(attempt.token(), why.text())
             : !cluster.isOnDemand() && RetryRules.allow(method, options.isOnce(), why, endpoints);
-    if (again && ++attempts < RetryRules.ATTEMPTS_MAX) {
+    boolean isExpired =
+        why.code() == GrpcCode.DEADLINE_EXCEEDED && limit != null && System.nanoTime() - deadlineNanos >= 0;
+    if (again && !isExpired && ++attempts < RetryRules.ATTEMPTS_MAX) {
       lastFailure = why;
       cluster.rest(this, RetryRules.waitNanos(attempts, endpoints));
     } else {
