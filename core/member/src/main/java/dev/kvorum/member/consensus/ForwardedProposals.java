@@ -5,10 +5,10 @@ import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.EntrySize;
 import dev.kvorum.raft.Message;
-import dev.kvorum.raft.RawNode;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 
 /// Steps the proposals that other members forward, and holds them while the leadership changes hands or the
 /// [WriteBacklog] is full.
@@ -22,7 +22,7 @@ final class ForwardedProposals {
   /// What a held message takes besides the data of its entries.
   private static final int MESSAGE_BYTES = 256;
 
-  private final RawNode node;
+  private final BooleanSupplier takesProposals;
   private final WriteBacklog backlog;
   private final Allowance memory;
   private final long ticksMax;
@@ -30,8 +30,8 @@ final class ForwardedProposals {
   private int heldTicks;
 
   /// @param ticksMax the held proposals are dropped if none of them could be stepped for this many ticks
-  ForwardedProposals(RawNode node, WriteBacklog backlog, MemoryBudget memory, long ticksMax) {
-    this.node = node;
+  ForwardedProposals(BooleanSupplier takesProposals, WriteBacklog backlog, MemoryBudget memory, long ticksMax) {
+    this.takesProposals = takesProposals;
     this.backlog = backlog;
     this.memory = new Allowance(memory, memory::tryTakeForLargeRequest, FREE_BYTES);
     this.ticksMax = ticksMax;
@@ -42,7 +42,7 @@ final class ForwardedProposals {
     if (held.isEmpty() && tryStep(proposal)) {
       return;
     }
-    if (!node.takesProposals()) {
+    if (!takesProposals.getAsBoolean()) {
       hold(proposal);
       return;
     }
@@ -79,7 +79,7 @@ final class ForwardedProposals {
   }
 
   private boolean tryStep(Message.Propose proposal) {
-    if (!node.takesProposals() || !backlog.admitsForwarded(EntrySize.payload(proposal.entries()))) {
+    if (!takesProposals.getAsBoolean() || !backlog.admitsForwarded(EntrySize.payload(proposal.entries()))) {
       return false;
     }
     backlog.step(proposal, proposal.entries());

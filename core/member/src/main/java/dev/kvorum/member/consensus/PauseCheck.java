@@ -3,8 +3,8 @@ package dev.kvorum.member.consensus;
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.Loop;
 
-/// Holds back this member's proposals after a pause of its process, until a round of [ReadIndex] has ended. Owned by
-/// the raft loop.
+/// Holds back own and forwarded proposals after a pause of this process, until a round of [ReadIndex] has ended. Owned
+/// by the raft loop.
 ///
 /// The requests that have arrived during a pause are read at once. But the leader may have changed, and the peers may
 /// have closed their streams. Raft would lose these proposals, and cannot repeat them. It does repeat a round.
@@ -15,7 +15,7 @@ final class PauseCheck {
   private final long pauseNanosMin;
   private boolean hasHadTurn;
   private long lastTurnNanos;
-  private int openRounds;
+  private boolean isHolding;
 
   PauseCheck(Clock clock, Loop loop, ReadIndex readIndex, long pauseNanosMin) {
     this.clock = clock;
@@ -24,18 +24,15 @@ final class PauseCheck {
     this.pauseNanosMin = pauseNanosMin;
   }
 
-  /// Call it in each turn of the loop. Each tick causes a turn.
-  void beginTurn() {
+  /// Call it at least once in each turn of the loop. Each tick causes a turn.
+  boolean holdsProposals() {
     long now = clock.nanos();
-    if (hasHadTurn && now - lastTurnNanos >= pauseNanosMin) {
-      openRounds++;
-      readIndex.await(loop, () -> openRounds--, why -> loop.execute(() -> openRounds--));
+    if (hasHadTurn && now - lastTurnNanos >= pauseNanosMin && !isHolding) {
+      isHolding = true;
+      readIndex.await(loop, () -> isHolding = false, why -> loop.execute(() -> isHolding = false));
     }
     hasHadTurn = true;
     lastTurnNanos = now;
-  }
-
-  boolean holdsProposals() {
-    return openRounds > 0;
+    return isHolding;
   }
 }

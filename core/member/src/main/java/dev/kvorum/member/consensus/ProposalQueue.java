@@ -235,7 +235,7 @@ final class ProposalQueue {
   /// tells their clients, unlike a timeout, that nothing was written.
   ///
   /// @param memberCount of the cluster
-  void tick(int memberCount) {
+  void tick(int memberCount, boolean hasLeader) {
     members = memberCount;
     releaseEnded();
     long now = clock.nanos();
@@ -245,7 +245,7 @@ final class ProposalQueue {
       inRaft.stream().filter(one -> !one.isCostly && now - one.sentNanos >= electionNanos).forEach(ordinaryGate::leave);
     }
     removeWaiting(ProposalQueue::isAbandoned).forEach(this::drop);
-    if (node.lead() == 0) {
+    if (!hasLeader) {
       leaderSinceNanos = now;
       stalledTicks = 0;
       return;

@@ -178,7 +178,7 @@ public final class RaftLoop implements ApplyLoop.Source {
     this.changes = new ProposedChanges(node, waiters);
     this.interrupted = new InterruptedProposals(node, waiters, electionTicks);
     long requestTicks = config.requestTimeoutNanos() / config.raft().tickNanos();
-    this.forwarded = new ForwardedProposals(node, backlog, context.memory(), requestTicks);
+    this.forwarded = new ForwardedProposals(this::takesProposals, backlog, context.memory(), requestTicks);
     this.standby = new Standby(node, links, world.clock());
     this.fastElection = new FastElection(node, config, loop, links, peers, standby, stalls);
     this.readIndex = new ReadIndex(world.clock(), config, this, applyLoop, ids, context.meters());
@@ -393,7 +393,11 @@ public final class RaftLoop implements ApplyLoop.Source {
 
   /// The process of `member` has ended. Any thread.
   public void ended(long member) {
-    loop.execute(() -> fastElection.ended(member));
+    loop.execute(
+        () -> {
+          interrupted.ended(member);
+          fastElection.ended(member);
+        });
   }
 
   /// How sending a snapshot to `member` ended. Any thread.
@@ -500,7 +504,7 @@ public final class RaftLoop implements ApplyLoop.Source {
           availability.tick(observe());
           readIndex.tick(stalls.isWalStalled(), stalls.isCommitLate());
           waiters.refuseLate(timeoutCause);
-          proposals.tick(voters);
+          proposals.tick(voters, node.lead() != 0 && !pauseCheck.holdsProposals());
           changes.tick();
           interrupted.tick(applyLoop.appliedTerm());
           scheduleTick();
@@ -541,7 +545,6 @@ public final class RaftLoop implements ApplyLoop.Source {
     if (!started) {
       return;
     }
-    pauseCheck.beginTurn();
     forwarded.release();
     proposeAll();
     if (soleVoter && node.state() == RaftState.FOLLOWER && node.applied() == node.committed()) {
@@ -569,15 +572,19 @@ public final class RaftLoop implements ApplyLoop.Source {
     }
   }
 
+  private boolean takesProposals() {
+    return !pauseCheck.holdsProposals() && node.takesProposals();
+  }
+
   private void proposeAll() {
     if (proposedLead != node.lead() || proposedTerm != node.term()) {
-      interrupted.leaderChanged(changes.leaderChanged(), proposedTerm);
-      interrupted.leaderChanged(proposals.leaderChanged(), proposedTerm);
+      interrupted.leaderChanged(changes.leaderChanged(), proposedLead);
+      interrupted.leaderChanged(proposals.leaderChanged(), proposedLead);
       proposedLead = node.lead();
       proposedTerm = node.term();
     }
     changes.propose();
-    proposals.propose(node.takesProposals() && !pauseCheck.holdsProposals());
+    proposals.propose(takesProposals());
     costly.release();
   }
 

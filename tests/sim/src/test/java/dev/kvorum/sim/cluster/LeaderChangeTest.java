@@ -82,11 +82,24 @@ class LeaderChangeTest {
   }
 
   @Test
-  void aWriteOnItsWayToASilentLeaderEndsSoonAfterTheNextElection() {
+  void aWriteOnItsWayToAPausedLeaderIsAppliedWhenThatMemberReturns() {
     Node follower = follower();
-    Objects.requireNonNull(leader().host()).pause(30 * SECOND);
+    Objects.requireNonNull(leader().host()).pause(4 * SECOND);
     put(follower);
-    stage.pass(3 * SECOND);
+    stage.pass(6 * SECOND);
+
+    assertThat(answers).containsExactly(OK);
+  }
+
+  @Test
+  void aWriteOnItsWayToALeaderThatDiesEndsSoonAfterTheNextElection() {
+    Node follower = follower();
+    Node leader = leader();
+    Objects.requireNonNull(leader.host()).pause(30 * SECOND);
+    put(follower);
+    stage.pass(400 * MILLISECOND);
+    leader.kill();
+    stage.pass(2_600 * MILLISECOND);
 
     assertThat(answers).containsExactly(EtcdError.TIMEOUT_DUE_TO_LEADER_FAIL.message());
   }
