@@ -1,6 +1,8 @@
 package ctl
 
 import (
+	"bytes"
+	"encoding/binary"
 	"fmt"
 	"io"
 	"net"
@@ -19,12 +21,16 @@ func TestKeepAliveLeavesASilentEndpointAndSaysWhyItGivesUp(t *testing.T) {
 		t.Skip("etcd's own etcdctl does neither")
 	}
 	member := harness.StartReference(t)
-	var silenceNext atomic.Bool
-	endpoints := startRelay(t, member.Endpoint(), &silenceNext) + "," + startRelay(t, member.Endpoint(), &silenceNext)
 	lease, err := member.Client(t).Grant(t.Context(), 6)
 	if err != nil {
 		t.Fatal(err)
 	}
+	// Only a renewal counts: the other connection can still be in its handshake.
+	var silenceNext atomic.Bool
+	silences := func(sent []byte) bool {
+		return bytes.Contains(sent, binary.AppendUvarint(nil, uint64(lease.ID))) && silenceNext.CompareAndSwap(true, false)
+	}
+	endpoints := startRelay(t, member.Endpoint(), silences) + "," + startRelay(t, member.Endpoint(), silences)
 	cmd := exec.CommandContext(t.Context(), harness.SubjectTool("etcdctl"),
 		"--endpoints", endpoints, "lease", "keep-alive", fmt.Sprintf("%x", lease.ID))
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
@@ -51,9 +57,9 @@ func TestKeepAliveLeavesASilentEndpointAndSaysWhyItGivesUp(t *testing.T) {
 	}
 }
 
-// startRelay forwards connections to target. The first connection that sends while silenceNext is set stays open, and
-// nothing more of it is forwarded.
-func startRelay(t *testing.T, target string, silenceNext *atomic.Bool) (address string) {
+// startRelay forwards connections to target. Once silences is true for what a connection has sent, the connection stays
+// open, and nothing more of it is forwarded.
+func startRelay(t *testing.T, target string, silences func([]byte) bool) (address string) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -65,13 +71,13 @@ func startRelay(t *testing.T, target string, silenceNext *atomic.Bool) (address 
 			if err != nil {
 				return
 			}
-			go forward(client, target, silenceNext)
+			go forward(client, target, silences)
 		}
 	}()
 	return listener.Addr().String()
 }
 
-func forward(client net.Conn, target string, silenceNext *atomic.Bool) {
+func forward(client net.Conn, target string, silences func([]byte) bool) {
 	defer client.Close()
 	server, err := net.Dial("tcp", target)
 	if err != nil {
@@ -89,7 +95,7 @@ func forward(client net.Conn, target string, silenceNext *atomic.Bool) {
 		if err != nil {
 			return
 		}
-		if silenceNext.CompareAndSwap(true, false) {
+		if silences(buffer[:n]) {
 			to = io.Discard
 		}
 		_, _ = to.Write(buffer[:n])
