@@ -81,6 +81,12 @@ final class Observer {
     return monitor.view().of(id).report();
   }
 
+  /// The end of the round in which the member was asked for its latest report.
+  long reportedUntilNanos(long id) {
+    long roundNanos = config.raft().electionNanos() / PeerMonitor.ROUNDS_PER_ELECTION;
+    return monitor.view().of(id).askedNanos() + roundNanos;
+  }
+
   void nextRound() {
     speeds.nextRound(raftLoop.status().committed());
     speeds.forget(id -> !comparesDisks() || reportOf(id).getMemberId() != id);

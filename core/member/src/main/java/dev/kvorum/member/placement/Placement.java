@@ -156,13 +156,15 @@ public final class Placement implements LeaderTransfers.Successors, PeerMonitor.
     }
   }
 
+  /// The patience runs only as far as the target's reports go: in an old one, it still reaches a member that has died.
   private boolean hasBeenDue(Decision.Move move) {
     Due now = new Due(raftLoop.status().term(), move.target().id(), move.reason());
     if (!now.equals(due)) {
       due = now;
       dueSinceNanos = world.clock().nanos();
     }
-    return world.clock().nanos() - dueSinceNanos >= move.reason().patience * config.raft().electionNanos();
+    long patienceNanos = move.reason().patience * config.raft().electionNanos();
+    return patienceNanos == 0 || observer.reportedUntilNanos(move.target().id()) - dueSinceNanos >= patienceNanos;
   }
 
   private void begin(Decision.Move move) {

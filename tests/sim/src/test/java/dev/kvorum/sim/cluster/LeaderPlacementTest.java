@@ -4,6 +4,7 @@ import static dev.kvorum.sim.cluster.Stage.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
+import dev.kvorum.sim.net.Weather;
 import dev.kvorum.state.request.Request;
 import dev.kvorum.testing.Tier;
 import java.util.Objects;
@@ -38,6 +39,20 @@ class LeaderPlacementTest {
 
     assertThat(run.transfers()).isZero();
     assertThat(run.term()).isEqualTo(term);
+    run.end();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 18})
+  void lateReportsDoNotMakeAPausedFollowerLookLikeACutLink(long seed) {
+    PlacementStage run = new PlacementStage(seed, new long[5]);
+    run.cluster.network().weather(new Weather(MILLISECOND, 0, 0, 200, 2 * SECOND));
+    for (int pause = 0; pause < 10; pause++) {
+      run.stage.pass(8 * SECOND);
+      Objects.requireNonNull(run.follower(0).host()).pause(6 * SECOND);
+    }
+
+    assertThat(run.transfers()).isZero();
     run.end();
   }
 
