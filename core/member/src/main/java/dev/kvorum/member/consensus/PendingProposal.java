@@ -26,7 +26,7 @@ final class PendingProposal extends Ticket {
 
   // Owned by the raft loop.
   boolean hasEnded;
-  boolean isSent;
+  boolean isProposed;
   long sentNanos;
 
   /// [WriteBacklog#appliedCost] at that time.

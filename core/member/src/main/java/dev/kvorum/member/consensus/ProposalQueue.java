@@ -194,7 +194,7 @@ final class ProposalQueue {
 
   private void markSent(PendingProposal proposal, long nowNanos) {
     proposal.trace().enter(RequestTrace.Phase.COMMIT, nowNanos);
-    proposal.isSent = true;
+    proposal.isProposed = true;
     proposal.sentNanos = nowNanos;
     proposal.appliedCostWhenSent = backlog.appliedCost();
     inRaft.add(proposal);

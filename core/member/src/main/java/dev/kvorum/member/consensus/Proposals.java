@@ -137,7 +137,7 @@ public final class Proposals {
         new Waiter() {
           @Override
           public boolean isProposed() {
-            return proposal.isSent;
+            return proposal.isProposed;
           }
 
           @Override
