@@ -30,10 +30,7 @@ public enum Excuse {
   BACKUP_GAP("gap in the backup"),
 
   /// The store has more than one history. Only the last leader's history is restored.
-  SECOND_HISTORY("second backup history"),
-
-  /// A compaction has kept no key, so etcd's hash depends on the progress of that compaction.
-  UNDEFINED_HASH("undefined hash not compared");
+  SECOND_HISTORY("second backup history");
 
   private final String label;
 

@@ -195,9 +195,7 @@ public final class Simulation {
       simulation.parts();
       finding = simulation.acts();
       if (finding == null) {
-        Judges judges = judges(simulation.cluster, simulation.memory);
-        revision = judges.judge().revision();
-        judges.excuses().forEach(simulation.cluster::excuse);
+        revision = judges(simulation.cluster, simulation.memory).judge().revision();
         finding = simulation.copiedVolumes();
       }
       if (finding == null) {

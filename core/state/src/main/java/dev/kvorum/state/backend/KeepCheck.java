@@ -7,7 +7,7 @@ public interface KeepCheck {
   /// @param length of the record, which can be shorter than its array
   boolean isKept(byte[] record, int length, long main, int sub);
 
-  /// Whether any revision is kept at all. Asked at most once, and only when the first revision met was not.
+  /// Whether any revision is kept at all. It can walk the whole index.
   default boolean keepsAnything() {
     return true;
   }

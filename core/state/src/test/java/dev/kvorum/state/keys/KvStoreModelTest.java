@@ -315,9 +315,8 @@ class KvStoreModelTest {
       KvHash hash = view.hashByRevision(rev);
       long asked = rev == 0 ? model.current : rev;
       assertThat(hash.revision()).isEqualTo(asked);
-      boolean timingDecides = model.keep(asked, false).isEmpty() && model.compacted > 0;
-      if (hash.compactRevision() == model.compacted && !timingDecides) {
-        assertThat(hash.hash()).isEqualTo(model.hash(asked, model.compacted, null));
+      if (hash.compactRevision() == model.compacted) {
+        assertThat(hash.hash()).isEqualTo(model.hash(asked, model.compacted));
       }
     }
   }

@@ -82,16 +82,15 @@ final class NaiveStore {
     return new HashSet<>(changed).size() < changed.size();
   }
 
-  /// A literal implementation of etcd's HashKV, over a file that holds every row of `present`.
-  int hash(long rev, long compactRev, @Nullable Set<Revision> present) {
-    Set<Revision> keep = keep(rev, false);
+  /// A literal implementation of etcd's HashKV, after the compaction has finished.
+  int hash(long rev, long compactRev) {
+    Set<Revision> keep = keep(rev, false).isEmpty() ? keep(compactRev, true) : keep(rev, false);
     CRC32C crc = new CRC32C();
     crc.update("key".getBytes(java.nio.charset.StandardCharsets.UTF_8));
     for (Row row : rows) {
       Revision revision = new Revision(row.main(), row.sub());
-      boolean gone = present != null && !present.contains(revision);
-      boolean dropped = row.main() <= compactRev && !keep.isEmpty() && !keep.contains(revision);
-      if (gone || row.main() > rev || dropped || row.main() == compactRev && row.tombstone()) {
+      boolean dropped = row.main() <= compactRev && !keep.contains(revision);
+      if (row.main() > rev || dropped || row.main() == compactRev && row.tombstone()) {
         continue;
       }
       crc.update(RevisionKey.encode(row.main(), row.sub(), row.tombstone()));

@@ -2,7 +2,6 @@ package dev.kvorum.sim.judge;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.member.lease.RenewalStream;
-import dev.kvorum.sim.Excuse;
 import dev.kvorum.sim.Finding;
 import dev.kvorum.sim.client.Leasing;
 import dev.kvorum.sim.client.Memory;
@@ -14,9 +13,8 @@ import dev.kvorum.sim.model.Linearizer;
 import dev.kvorum.sim.model.Operation;
 import dev.kvorum.sim.model.Store;
 import dev.kvorum.state.request.Request;
-import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongBinaryOperator;
 
 /// Calls all judges over what the clients of one run remember.
@@ -28,7 +26,6 @@ public final class Judges {
   private final Known history;
   private final Map<Long, Long> revocations;
   private final LongBinaryOperator stalled;
-  private final Set<Excuse> excuses = EnumSet.noneOf(Excuse.class);
 
   /// @param drift of members' clocks, which may run out leases that much early
   /// @param history what members have done. Whether they should have is for the answers to say
@@ -55,11 +52,6 @@ public final class Judges {
     memory.hashes().forEach(hash -> judgeHash(end, compacted, hash));
     memory.leases().forEach(this::judgeLease);
     return end;
-  }
-
-  /// Those that [#judge] has needed.
-  public Set<Excuse> excuses() {
-    return excuses;
   }
 
   /// The newest compaction that nobody answered: it may have been done, though no answer had to show it.
@@ -111,11 +103,9 @@ public final class Judges {
     if (heard.revision() > end.revision() || heard.compactRevision() > compacted) {
       throw new Finding.Found("hash of keys", heard + " is of what never was; the end is " + end.revision());
     }
-    Integer expected = KeyHasher.hash(end, heard.compactRevision(), heard.revision());
-    if (expected == null) {
-      excuses.add(Excuse.UNDEFINED_HASH);
-    } else if (expected != heard.hash()) {
-      throw new Finding.Found("hash of keys", heard + " must be " + expected);
+    List<Integer> expected = KeyHasher.hashes(end, heard.compactRevision(), heard.revision());
+    if (!expected.contains(heard.hash())) {
+      throw new Finding.Found("hash of keys", heard + " must be one of " + expected);
     }
   }
 

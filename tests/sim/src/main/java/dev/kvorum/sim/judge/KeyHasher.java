@@ -11,18 +11,26 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /// The expected HashKV, computed from the history alone.
 final class KeyHasher {
   private KeyHasher() {}
 
-  /// Revisions up to the compaction count only if they are still in force at `revision`.
+  /// Revisions up to the compaction count only if they are still in force at `revision`. In a store without keys, all
+  /// that the compaction has left counts. But a compaction at a deletion keeps the tombstone, and its own hash follows
+  /// the first rule.
   ///
   /// @param compacted -1 when nothing was compacted
-  /// @return null when the compaction keeps nothing, because etcd's hash then depends on the compaction's progress
-  static @Nullable Integer hash(Store end, long compacted, long revision) {
+  static List<Integer> hashes(Store end, long compacted, long revision) {
     List<List<Change>> history = end.history();
+    Map<Bytes, Change> kept = inForce(history, revision);
+    int hash = hash(history, compacted, revision, kept);
+    return kept.isEmpty()
+        ? List.of(hash, hash(history, compacted, revision, inForce(history, compacted)))
+        : List.of(hash);
+  }
+
+  private static Map<Bytes, Change> inForce(List<List<Change>> history, long revision) {
     Map<Bytes, Change> kept = new HashMap<>();
     for (long at = 2; at <= revision; at++) {
       for (Change change : history.get((int) at)) {
@@ -30,9 +38,10 @@ final class KeyHasher {
       }
     }
     kept.values().removeIf(Change::isDelete);
-    if (compacted > 1 && kept.isEmpty()) {
-      return null;
-    }
+    return kept;
+  }
+
+  private static int hash(List<List<Change>> history, long compacted, long revision, Map<Bytes, Change> kept) {
     CRC32C crc = new CRC32C();
     crc.update("key".getBytes(java.nio.charset.StandardCharsets.UTF_8));
     for (long at = 2; at <= revision; at++) {
