@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -88,8 +89,8 @@ final class Application {
     List.of(Kind.PUT, Kind.GET, Kind.WATCH).forEach(kind -> recorder(kind).timeOutages(isOn));
   }
 
-  int served(Kind kind) {
-    return recorder(kind).served();
+  BooleanSupplier nextSuccess(Kind kind) {
+    return recorder(kind).nextSuccess();
   }
 
   /// Judges the lease and the held lock, and notes which events the watch must get.
@@ -111,7 +112,8 @@ final class Application {
     long missing = recorder(Kind.WATCH).missingEvents(written);
     String deafness = missing == 0 ? null : "it has missed " + missing + " of " + written.size() + " events";
     all.put(Kind.WATCH, observe(Kind.WATCH, deafness));
-    all.put(Kind.AWAITED_LOCK, observe(Kind.AWAITED_LOCK, served(Kind.AWAITED_LOCK) > 0 ? null : "it still waits"));
+    boolean hasLock = recorder(Kind.AWAITED_LOCK).served() > 0;
+    all.put(Kind.AWAITED_LOCK, observe(Kind.AWAITED_LOCK, hasLock ? null : "it still waits"));
     Map<Activity, Observation> observations = new LinkedHashMap<>();
     all.forEach((kind, observation) -> observations.put(activity(kind), observation));
     return observations;

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ final class Recorder {
   private int sent;
   private int served;
   private int failed;
+  private int servedNumberMax = -1;
   private long lastSuccessNanos = System.nanoTime();
   private long outageNanos;
   private boolean isTiming;
@@ -42,6 +44,7 @@ final class Recorder {
     switch (outcome) {
       case "ok" -> {
         served++;
+        servedNumberMax = Math.max(servedNumberMax, number);
         endOutage();
       }
       case "event" -> {
@@ -78,6 +81,16 @@ final class Recorder {
 
   synchronized int served() {
     return served;
+  }
+
+  /// Becomes true when a command that is sent after this call has succeeded.
+  synchronized BooleanSupplier nextSuccess() {
+    int first = sent;
+    return () -> hasServedFrom(first);
+  }
+
+  private synchronized boolean hasServedFrom(int number) {
+    return servedNumberMax >= number;
   }
 
   synchronized boolean hasAllAnswers() {

@@ -76,9 +76,12 @@ final class Twin implements AutoCloseable {
     onAll(Application::open);
   }
 
-  /// Is a step of its own, because the start of the processes can take more time than a short lease has.
-  void prepare() {
+  void elect() {
     cluster.electFirstMember();
+  }
+
+  /// Begins on both twins at once, so that their leases are equally old when the fault begins.
+  void prepare() {
     onAll(Application::keepLease);
     List<KeyValue> keys = keys();
     applications.forEach(application -> application.awaitLock(keys));
@@ -117,12 +120,12 @@ final class Twin implements AutoCloseable {
     finish();
   }
 
+  /// A late response to an old request is no recovery: the library can still refuse new ones.
   private void recover() {
     List<BooleanSupplier> recoveries = new ArrayList<>(List.of(after(LEAST_RECOVERY)));
     for (Application application : applications) {
       for (Kind kind : List.of(Kind.PUT, Kind.GET)) {
-        int served = application.served(kind);
-        recoveries.add(() -> application.served(kind) > served);
+        recoveries.add(application.nextSuccess(kind));
       }
     }
     BooleanSupplier isLate = after(LONGEST_RECOVERY);

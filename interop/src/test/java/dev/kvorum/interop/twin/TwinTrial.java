@@ -64,6 +64,7 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
           Twin subject = new Twin(scenario, directory.resolve("server"))) {
         try {
           together(() -> reference.start(etcd, root, tools), () -> subject.start(server, root, tools));
+          together(reference::elect, subject::elect);
           together(reference::prepare, subject::prepare);
         } catch (CompletionException e) {
           if (attempt == ATTEMPTS) {
