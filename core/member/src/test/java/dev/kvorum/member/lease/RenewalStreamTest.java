@@ -115,7 +115,7 @@ class RenewalStreamTest {
     answer(2, 10);
     answer(3, 0);
     answer(4, 10);
-    nowNanos += 2_000 * MILLISECOND;
+    nowNanos += 1_000 * MILLISECOND;
     answer(1, 0);
     assertThat(seen).containsExactly("1: 0");
     assertThat(atLeader).containsOnlyKeys(2L, 4L);
@@ -154,11 +154,20 @@ class RenewalStreamTest {
   void aBusyStreamRenewsAgainOnlyWhenHalfOfTheTimeHasPassed() {
     offer(2 * RenewalStream.BUSY_RENEWALS);
     nowNanos += 2_000 * MILLISECOND;
-    answer(1, 10);
+    answer(1, 60);
     answer(2, 4);
-    assertThat(seen).containsExactly("1: 8");
+    assertThat(seen).containsExactly("1: 58");
     answer(2, 4);
-    assertThat(seen).containsExactly("1: 8", "2: 4");
+    assertThat(seen).containsExactly("1: 58", "2: 4");
+  }
+
+  @Test
+  void theClientOfAShortLeaseDoesNotWaitForASecondRenewal() {
+    offer(1);
+    nowNanos += 1_000 * MILLISECOND;
+    answer(1, 7);
+
+    assertThat(seen).containsExactly("1: 6");
   }
 
   @Test
