@@ -67,7 +67,10 @@ record FeatureUse(AllFeaturesCluster members, Load load) {
         () -> !put(node, "large", LARGE_BYTES) && load.history().error(CLIENT).contains("database space exceeded"));
     members.etcdctl("compaction --physical " + revision);
     putUntilAcknowledged(node, "large", 0);
-    assertThat(members.voters()).anyMatch(voter -> members.reports(voter).count("alarm_cleared") > 0);
+    Await.until(
+        "a voter reports the cleared alarm",
+        Await.LONG,
+        () -> members.voters().stream().anyMatch(voter -> members.reports(voter).count("alarm_cleared") > 0));
   }
 
   void putUntilAcknowledged(Node node, String key, int paddingBytes) {
