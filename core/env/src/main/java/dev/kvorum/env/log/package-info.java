@@ -1,4 +1,4 @@
-/// The parts of a log line that the server and the tools format in the same way.
+/// The parts of a log line that the server and the tools format in the same way, and a limit on lines.
 @NullMarked
 package dev.kvorum.env.log;
 

@@ -6,6 +6,7 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.env.Clock;
+import dev.kvorum.env.log.LineLimit;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.state.ApplyOutcome;
 import dev.kvorum.state.KvUse;
@@ -31,6 +32,7 @@ public final class RequestTimes {
   private final Clock clock;
   private final long slowNanos;
   private final Meters meters;
+  private final LineLimit slowLines = LineLimit.ofSlowRequests();
 
   public RequestTimes(Clock clock, long slowNanos, Meters meters) {
     this.clock = clock;
@@ -56,7 +58,7 @@ public final class RequestTimes {
           .addKeyValue("error", refusal.getMessage())
           .log("failed to apply request");
     }
-    if (took > slowNanos) {
+    if (countAndShouldLog(took)) {
       Response response = outcome.response();
       slow(
           took,
@@ -75,7 +77,7 @@ public final class RequestTimes {
       String type, Request request, @Nullable Encoded answer, int size, @Nullable EtcdException why, long begun) {
     long took = clock.nanos() - begun;
     meters.answered(type, why == null, took);
-    if (took > slowNanos) {
+    if (countAndShouldLog(took)) {
       boolean txn = request instanceof Request.Txn;
       String count = answer == null || txn ? "" : "range_response_count:" + EncodedFields.count(answer, KVS) + " ";
       slow(
@@ -87,8 +89,16 @@ public final class RequestTimes {
     }
   }
 
-  private void slow(long took, String prefix, String request, String response, @Nullable EtcdException why) {
+  /// Counts the request if it is slow. @return whether it gets a line in the log
+  private boolean countAndShouldLog(long took) {
+    if (took <= slowNanos) {
+      return false;
+    }
     meters.appliedSlowly();
+    return slowLines.tryAcquire(clock.nanos());
+  }
+
+  private void slow(long took, String prefix, String request, String response, @Nullable EtcdException why) {
     LoggingEventBuilder line =
         LOG.atWarn()
             .addKeyValue("took", Duration.ofNanos(took))

@@ -1,10 +1,8 @@
 package dev.kvorum.daemon.log;
 
-import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /// Thins floods: of lines with one level and message, the first hundred of a second pass, then each hundredth.
@@ -14,12 +12,6 @@ final class Sampling extends Filter<ILoggingEvent> {
   private static final int COUNTERS = 4096;
   private static final int FREE_PER_SECOND = 100;
   private static final int THEN_EACH = 100;
-
-  /// After a stall, all waiting requests are slow, and the thread that answers them also makes their lines. Hundreds of
-  /// these lines would delay the recovery by a second on a small machine.
-  private static final Set<String> SLOW_REQUESTS = Set.of("trace", "request stats", "apply request took too long");
-
-  private static final int SLOW_REQUESTS_PER_SECOND = 10;
   private static final int COUNT_BITS = 24;
   private static final long COUNT_MASK = (1L << COUNT_BITS) - 1;
 
@@ -38,8 +30,7 @@ final class Sampling extends Filter<ILoggingEvent> {
                 was -> was >>> COUNT_BITS == second ? was + ((was & COUNT_MASK) == COUNT_MASK ? 0 : 1)
                     : second << COUNT_BITS | 1)
             & COUNT_MASK;
-    boolean isSlowRequest = message != null && SLOW_REQUESTS.contains(message) && event.getLevel() != Level.DEBUG;
-    boolean passes = count <= (isSlowRequest ? SLOW_REQUESTS_PER_SECOND : FREE_PER_SECOND) || count % THEN_EACH == 0;
+    boolean passes = count <= FREE_PER_SECOND || (count - FREE_PER_SECOND) % THEN_EACH == 0;
     return passes ? FilterReply.NEUTRAL : FilterReply.DENY;
   }
 }

@@ -34,13 +34,6 @@ class SamplingTest {
   }
 
   @Test
-  void fewerLinesAboutSlowRequestsPassUnlessTheLevelIsDebug() {
-    assertThat(passed(200, "trace", Level.INFO, 1000)).isEqualTo(12);
-    assertThat(passed(200, "request stats", Level.WARN, 1000)).isEqualTo(12);
-    assertThat(passed(200, "request stats", Level.DEBUG, 1000)).isEqualTo(101);
-  }
-
-  @Test
   void aNewSecondStartsAnew() {
     passed(500, "m", Level.INFO, 1000);
     assertThat(passed(100, "m", Level.INFO, 1001)).isEqualTo(100);

@@ -6,6 +6,7 @@ import dev.kvorum.api.etcdserverpb.DeleteRangeResponse;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.api.etcdserverpb.TxnResponse;
 import dev.kvorum.env.Clock;
+import dev.kvorum.env.log.LineLimit;
 import dev.kvorum.inspect.activity.ActivityRecorder;
 import dev.kvorum.inspect.activity.EndedRequest;
 import dev.kvorum.state.RequestText;
@@ -14,9 +15,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,14 +22,29 @@ import org.slf4j.event.Level;
 
 /// Tells the log what slow calls asked and got (`--warning-unary-request-duration`), and at level debug all of them.
 /// It also passes each request to the member's record of activity.
-///
-/// @param slowNanos calls that take longer are slow
-/// @param delayLineSecond when a delayed request was last logged
-record RequestStats(Clock clock, long slowNanos, ActivityRecorder activity, AtomicLong delayLineSecond) {
+final class RequestStats {
   private static final Logger LOG = LoggerFactory.getLogger(RequestStats.class);
 
+  private final Clock clock;
+  private final long slowNanos;
+  private final ActivityRecorder activity;
+  private final LineLimit delayedRequests = new LineLimit(1);
+  private final LineLimit traceLines = LineLimit.ofSlowRequests();
+  private final LineLimit statsLines = LineLimit.ofSlowRequests();
+
+  /// @param slowNanos calls that take longer are slow
   RequestStats(Clock clock, long slowNanos, ActivityRecorder activity) {
-    this(clock, slowNanos, activity, new AtomicLong(Long.MIN_VALUE));
+    this.clock = clock;
+    this.slowNanos = slowNanos;
+    this.activity = activity;
+  }
+
+  Clock clock() {
+    return clock;
+  }
+
+  ActivityRecorder activity() {
+    return activity;
   }
 
   /// Loaded at the first logged call, because it would cost every member's first call about 20 ms.
@@ -41,22 +54,13 @@ record RequestStats(Clock clock, long slowNanos, ActivityRecorder activity, Atom
         DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSSXX").withZone(ZoneId.systemDefault());
   }
 
-  /// Text that is made when its line is written. After a start, or on a slow disk, all calls are slow at once, and of
-  /// such a flood the log takes one line in a hundred.
-  record Late(Supplier<String> text) {
-    @Override
-    public String toString() {
-      return text.get();
-    }
-  }
-
   /// What is counted of a request and its answer; -1 where etcd counts nothing.
   private record Counts(long requests, long requestBytes, long responses, long responseBytes) {
     static final Counts NONE = new Counts(-1, -1, -1, -1);
   }
 
-  static Late timeText(Instant time) {
-    return new Late(() -> TimeText.FORMAT.format(time));
+  static String timeText(Instant time) {
+    return TimeText.FORMAT.format(time);
   }
 
   /// @param answer the last of it, or all; null when the call was refused
@@ -67,7 +71,7 @@ record RequestStats(Clock clock, long slowNanos, ActivityRecorder activity, Atom
     if (isOmittedFromLog(ended)) {
       return;
     }
-    if (ended.nanos() > TraceLog.SLOW_NANOS) {
+    if (ended.nanos() > TraceLog.SLOW_NANOS && traceLines.tryAcquire(ended.endNanos())) {
       TraceLog.write(ended, activity.timesOf(ended), Instant.now());
     }
     if (!method.hasResponseStream()) {
@@ -80,15 +84,13 @@ record RequestStats(Clock clock, long slowNanos, ActivityRecorder activity, Atom
     if (!ended.isMostlyDelayed() || ended.nanos() <= Math.min(slowNanos, TraceLog.SLOW_NANOS) || LOG.isDebugEnabled()) {
       return false;
     }
-    long second = TimeUnit.NANOSECONDS.toSeconds(ended.endNanos());
-    long last = delayLineSecond.get();
-    return second <= last || !delayLineSecond.compareAndSet(last, second);
+    return !delayedRequests.tryAcquire(ended.endNanos());
   }
 
   private void log(EndedRequest ended, @Nullable Encoded answer) {
     long took = ended.nanos();
     boolean everything = LOG.isDebugEnabled();
-    if (took <= slowNanos && !everything) {
+    if (!everything && (took <= slowNanos || !statsLines.tryAcquire(ended.endNanos()))) {
       return;
     }
     Counts counts = counts(ended, answer, ended.sentBytes());
@@ -103,7 +105,7 @@ record RequestStats(Clock clock, long slowNanos, ActivityRecorder activity, Atom
         .addKeyValue("request size", counts.requestBytes())
         .addKeyValue("response count", counts.responses())
         .addKeyValue("response size", counts.responseBytes())
-        .addKeyValue("request content", new Late(() -> told ? RequestText.of((Request) ended.request()) : ""))
+        .addKeyValue("request content", told ? RequestText.of((Request) ended.request()) : "")
         .log("request stats");
   }
 

@@ -4,7 +4,6 @@ import dev.kvorum.env.GoDuration;
 import dev.kvorum.inspect.activity.EndedRequest;
 import dev.kvorum.member.call.RequestTrace;
 import dev.kvorum.member.call.Resource;
-import dev.kvorum.node.call.RequestStats.Late;
 import dev.kvorum.state.request.Request;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,14 +37,14 @@ final class TraceLog {
     if (operation == null) {
       return;
     }
-    List<Late> steps =
+    List<String> steps =
         List.of(
             step("queue", times.queueNanos()), step("log", times.logNanos()),
             step("replication", times.replicationNanos()), step("apply", times.applyNanos()));
     LOG.atInfo()
         .addKeyValue("trace_id", ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE))
         .addKeyValue("operation", operation)
-        .addKeyValue("detail", new Late(() -> detail(request)))
+        .addKeyValue("detail", detail(request))
         .addKeyValue("duration", Duration.ofNanos(times.totalNanos()))
         .addKeyValue("start", RequestStats.timeText(end.minusNanos(times.totalNanos())))
         .addKeyValue("end", RequestStats.timeText(end))
@@ -54,8 +53,8 @@ final class TraceLog {
         .log("trace");
   }
 
-  private static Late step(String phase, long nanos) {
-    return new Late(() -> "'" + phase + "'  (duration: " + GoDuration.format(nanos) + ")");
+  private static String step(String phase, long nanos) {
+    return "'" + phase + "'  (duration: " + GoDuration.format(nanos) + ")";
   }
 
   private static String detail(EndedRequest request) {
