@@ -20,7 +20,9 @@ import java.util.function.Supplier;
 /// Asks the other members how they are, and publishes a [PeerView]: which links work and how long they take, what each
 /// member runs and serves, and its health and progress. Owned by the raft loop, which never waits for the disk.
 ///
-/// A question does not wait for the one before, so a link that comes back is noticed at the next round.
+/// A question does not wait for the one before, so a link that comes back is noticed at the next round. A member
+/// without a connection gets one question at a time: a paused member, or a proxy before a cut link, queues the
+/// connection of each question, and the member must serve them all when it is back.
 public final class PeerMonitor {
   /// Every Kvorum since 0.2.0 answers it, also during its start.
   public static final PeerMethod<StatusQuery, MemberStatus> STATUS =
@@ -100,22 +102,32 @@ public final class PeerMonitor {
     return answeredNanos - recentNanos() >= 0;
   }
 
+  public long roundNanos() {
+    return raft.electionNanos() / ROUNDS_PER_ELECTION;
+  }
+
   private long recentNanos() {
-    return clock.nanos() - SILENT_ROUNDS * raft.electionNanos() / ROUNDS_PER_ELECTION;
+    return clock.nanos() - SILENT_ROUNDS * roundNanos();
   }
 
   private void round() {
-    loop.schedule(raft.electionNanos() / ROUNDS_PER_ELECTION, this::round);
+    loop.schedule(roundNanos(), this::round);
     List<ClusterMember> members = others.get();
     records.keySet().retainAll(members.stream().map(ClusterMember::id).toList());
-    boolean asksAll = ++rounds % ROUNDS_FOR_ETCD == 0;
-    List<ClusterMember> asked =
-        members.stream()
-            .filter(member -> !recordOf(member).isStillEtcd(links.activeSinceNanos(member.id())) || asksAll)
-            .toList();
+    rounds++;
+    List<ClusterMember> asked = members.stream().filter(this::isDue).toList();
     publish();
     listener.roundBegins();
     ask(asked, () -> {});
+  }
+
+  private boolean isDue(ClusterMember member) {
+    PeerRecord record = recordOf(member);
+    long activeSinceNanos = links.activeSinceNanos(member.id());
+    if (activeSinceNanos == PeerLinks.INACTIVE && record.hasOpenQuestion()) {
+      return false;
+    }
+    return !record.isStillEtcd(activeSinceNanos) || rounds % ROUNDS_FOR_ETCD == 0;
   }
 
   private PeerRecord recordOf(ClusterMember member) {
@@ -124,6 +136,7 @@ public final class PeerMonitor {
 
   private void ask(List<ClusterMember> members, Runnable then) {
     long number = ++questions;
+    members.forEach(member -> recordOf(member).asked(number));
     long sentNanos = clock.nanos();
     Survey.<MemberStatus>take(
         members, (member, reply) -> links.ask(member.id(), question, raft.questionTimeoutNanos(), reply), loop,

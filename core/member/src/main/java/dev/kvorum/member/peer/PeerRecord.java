@@ -38,8 +38,9 @@ final class PeerRecord {
   private boolean hasAnswered;
   private long appliedIndexMax;
 
-  /// The number of the latest question that has ended.
-  private long question;
+  /// The numbers of the latest question, and of the latest that has ended.
+  private long lastAsked;
+  private long lastEnded;
 
   private PlacementReport report = PlacementReport.getDefaultInstance();
   private long askedNanos;
@@ -50,10 +51,18 @@ final class PeerRecord {
     this.clusterId = clusterId;
   }
 
+  void asked(long number) {
+    lastAsked = number;
+  }
+
+  boolean hasOpenQuestion() {
+    return lastAsked > lastEnded;
+  }
+
   /// @return false if a later question has ended first
   boolean ended(long number) {
-    boolean isLatest = number > question;
-    question = Math.max(question, number);
+    boolean isLatest = number > lastEnded;
+    lastEnded = Math.max(lastEnded, number);
     return isLatest;
   }
 

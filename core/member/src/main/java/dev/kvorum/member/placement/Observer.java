@@ -83,8 +83,7 @@ final class Observer {
 
   /// The end of the round in which the member was asked for its latest report.
   long reportedUntilNanos(long id) {
-    long roundNanos = config.raft().electionNanos() / PeerMonitor.ROUNDS_PER_ELECTION;
-    return monitor.view().of(id).askedNanos() + roundNanos;
+    return monitor.view().of(id).askedNanos() + monitor.roundNanos();
   }
 
   void nextRound() {

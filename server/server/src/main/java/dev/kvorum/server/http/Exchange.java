@@ -3,6 +3,7 @@ package dev.kvorum.server.http;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.tls.ClientCertificate;
 import io.netty.channel.Channel;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A request being answered on its connection.
@@ -65,6 +67,21 @@ final class Exchange implements HttpExchange {
       channel.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
     }
     body.read(reader);
+  }
+
+  /// Only the next read shows the end of the input. The loop reads before it runs a task that another task has
+  /// scheduled.
+  @Override
+  public void unlessAbandoned(Runnable then) {
+    Runnable check =
+        () -> {
+          if (closed || channel instanceof DuplexChannel socket && socket.isInputShutdown()) {
+            channel.close();
+          } else {
+            then.run();
+          }
+        };
+    channel.eventLoop().execute(() -> channel.eventLoop().schedule(check, 1, TimeUnit.MILLISECONDS));
   }
 
   @Override

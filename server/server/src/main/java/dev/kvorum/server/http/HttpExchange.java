@@ -44,6 +44,11 @@ public interface HttpExchange {
     }
   }
 
+  /// Runs `then`, unless the client had given up when its request was read. For a request without a body.
+  default void unlessAbandoned(Runnable then) {
+    then.run();
+  }
+
   /// Adds a header to the answer, whatever that will be.
   void answerWith(String name, String value);
 

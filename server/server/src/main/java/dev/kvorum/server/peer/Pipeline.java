@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owned by the client's loop.
 final class Pipeline {
-  private static final int REQUESTS_MAX = 4;
+  static final int REQUESTS_MAX = 4;
   private static final int MESSAGES_MAX = 64;
   private static final int ANSWER_BYTES_MAX = 64 << 10;
 
@@ -23,6 +23,9 @@ final class Pipeline {
   private final PeerStatus status;
   private final Backlog waiting;
   private int underway;
+
+  /// Earlier heartbeats are not sent. After a cut they fill the queue, and each would take a request.
+  private volatile @Nullable Message lastHeartbeat;
 
   Pipeline(LocalEnd local, long remote, PeerClient client, UrlPicker urls, PeerStatus status) {
     this.local = local;
@@ -35,6 +38,9 @@ final class Pipeline {
 
   /// Any thread. @return false when there is no room
   boolean offer(Message message) {
+    if (message instanceof Message.Heartbeat) {
+      lastHeartbeat = message;
+    }
     if (!waiting.add(Outgoing.of(message))) {
       return false;
     }
@@ -53,8 +59,10 @@ final class Pipeline {
       if (next == null) {
         return;
       }
-      underway++;
-      post(next.message());
+      if (!(next.message() instanceof Message.Heartbeat) || next.message() == lastHeartbeat) {
+        underway++;
+        post(next.message());
+      }
     }
   }
 

@@ -138,7 +138,8 @@ final class RaftHandler implements HttpHandler {
       warn(from, "rejected stream from remote peer because it was removed");
       exchange.answer(HttpAnswer.error(410, "removed member"));
     } else {
-      attach(exchange, kind, from);
+      // Old requests arrive after a pause or a cut. Each would replace the peer's present stream, and lose messages.
+      exchange.unlessAbandoned(() -> attach(exchange, kind, from));
     }
   }
 

@@ -24,6 +24,7 @@ import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.state.membership.DowngradeInfo;
 import dev.kvorum.state.membership.MembershipView;
 import dev.kvorum.state.request.Request;
+import dev.kvorum.wal.MessageCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -32,6 +33,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -287,6 +289,29 @@ class HttpLinksTest {
     meet(other.url().text());
     links.send(heartbeat());
     awaitAsked("POST /raft");
+  }
+
+  @Test
+  void ofTheWaitingHeartbeatsOnlyTheLastIsPosted() throws Exception {
+    BlockingQueue<HttpExchange> posts = new LinkedBlockingQueue<>();
+    other.serve(
+        exchange -> {
+          if (!exchange.query().isGet()) {
+            posts.add(exchange);
+          }
+        });
+    meet(other.url().text());
+    List<HttpExchange> held = new ArrayList<>();
+    for (int i = 0; i < Pipeline.REQUESTS_MAX; i++) {
+      links.send(heartbeat());
+      held.add(next(posts));
+    }
+    Message last = new Message.Heartbeat(PEER, SELF, 2, 6, Bytes.utf8("longer"));
+    List.of(heartbeat(), heartbeat(), last).forEach(links::send);
+
+    held.getFirst().answer(HttpAnswer.empty(204));
+
+    assertThat(next(posts).query().headers().getInt("Content-Length")).isEqualTo(MessageCodec.encode(last).length);
   }
 
   /// A leader goes on at full speed beside a follower that has stopped.

@@ -295,6 +295,21 @@ class RaftHandlerTest {
   }
 
   @Test
+  void anAbandonedRequestGetsNoStream() throws Exception {
+    links.members(view(PEER));
+    try (TestPort paused = new TestPort(loops);
+        Socket socket = new Socket(paused.address().getAddress(), paused.address().getPort())) {
+      socket.setSoTimeout(20_000);
+      say(socket, "GET /raft/stream/message/2bb1d0f680a7b5c5 HTTP/1.1", "X-Raft-To: 1fe5fea60ea7a394");
+      socket.shutdownOutput();
+
+      paused.serve(links.handler());
+
+      assertThat(socket.getInputStream().readAllBytes()).isEmpty();
+    }
+  }
+
+  @Test
   void aStreamBringsMessagesAndHeartbeats() throws Exception {
     links.members(view(PEER));
     try (Socket socket = new Socket(port.address().getAddress(), port.address().getPort())) {
