@@ -429,6 +429,8 @@
             <compilerArgs>
               <arg>-Xlint:all,-cast,-classfile,-exports,-options,-path,-processing,-requires-automatic,-restricted,-serial,-this-escape,-varargs</arg>
               <arg>-parameters</arg>
+              <!-- linking a concatenation at its first use delays a tool's start, or a member's first election -->
+              <arg>-XDstringConcat=inline</arg>
               <!-- short runs: more time goes into warming up than into compiling -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>

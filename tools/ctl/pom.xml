@@ -56,8 +56,6 @@
           <target>25</target>
           <compilerArgs combine.children="append">
             <arg>-XDignore.symbol.file</arg>
-            <!-- a tool runs for a tenth of a second: what is linked at run time costs it too much -->
-            <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
         </configuration>
       </plugin>
