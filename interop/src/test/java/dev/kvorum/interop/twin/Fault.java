@@ -40,6 +40,10 @@ enum Fault {
     return this == SLOW_WAL || this == SLOW_DATABASE || this == HUNG_WAL || this == HUNG_DATABASE;
   }
 
+  boolean restarts() {
+    return this == STOP || this == KILL;
+  }
+
   boolean hitsLinks() {
     return this == DISTANCE || this == CUT || this == SNAPSHOT;
   }

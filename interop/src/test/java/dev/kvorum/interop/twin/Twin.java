@@ -80,7 +80,7 @@ final class Twin implements AutoCloseable {
     cluster.electFirstMember();
   }
 
-  /// Begins on both twins at once, so that their leases are equally old when the fault begins.
+  /// Begins equally long before [#play] on both twins, so that their leases are equally old when the fault begins.
   void prepare() {
     onAll(Application::keepLease);
     List<KeyValue> keys = keys();

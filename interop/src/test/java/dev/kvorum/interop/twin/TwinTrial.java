@@ -29,6 +29,10 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
 
   private static final Duration LATENESS_LIMIT = Duration.ofMillis(500);
 
+  /// How far the server's play is behind etcd's. Otherwise the applications of the twin that recovers first take the
+  /// processors from the other twin. A restart has no lag, because etcd must stay down as long as the server.
+  private static final Duration LAG = Duration.ofSeconds(1);
+
   /// How long the applications on etcd get for their last answers and events.
   private static final Duration SETTLING = Duration.ofSeconds(2);
 
@@ -58,6 +62,7 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
   }
 
   private List<Finding> play(Scenario scenario, Path firstDirectory) throws IOException {
+    Duration lag = scenario.fault().restarts() ? Duration.ZERO : LAG;
     for (int attempt = 1; ; attempt++) {
       Path directory = attempt == 1 ? firstDirectory : Path.of(firstDirectory + "-attempt" + attempt);
       try (Twin reference = new Twin(scenario, directory.resolve("etcd"));
@@ -65,7 +70,7 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
         try {
           together(() -> reference.start(etcd, root, tools), () -> subject.start(server, root, tools));
           together(reference::elect, subject::elect);
-          together(reference::prepare, subject::prepare);
+          together(reference::prepare, after(lag, subject::prepare));
         } catch (CompletionException e) {
           if (attempt == ATTEMPTS) {
             throw e;
@@ -75,7 +80,7 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
         }
         together(
             () -> reference.play(subject.downtime()),
-            () -> subject.play(CompletableFuture.completedFuture(Duration.ZERO)));
+            after(lag, () -> subject.play(CompletableFuture.completedFuture(Duration.ZERO))));
         if (subject.lateness().compareTo(LATENESS_LIMIT) > 0) {
           System.out.println("  the machine is too busy: the load was " + subject.lateness().toMillis() + " ms late");
         }
@@ -109,6 +114,13 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
       case PUT, GET -> finding.harm() == Finding.Harm.FEWER_SERVED;
       case WATCH, AWAITED_LOCK -> finding.harm() == Finding.Harm.LOST;
       case LEASE, HELD_LOCK, PROCESS -> false;
+    };
+  }
+
+  private static Runnable after(Duration lag, Runnable step) {
+    return () -> {
+      Await.pause(lag.toNanos());
+      step.run();
     };
   }
 
