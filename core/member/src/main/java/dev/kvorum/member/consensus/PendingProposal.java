@@ -27,7 +27,7 @@ final class PendingProposal extends Ticket {
   // Owned by the raft loop.
   boolean hasEnded;
   boolean isProposed;
-  long sentNanos;
+  long proposedNanos;
 
   /// [WriteBacklog#appliedCost] at that time.
   long appliedCostWhenSent;

@@ -119,7 +119,7 @@ final class ProposalQueue {
       CommitTime committed = proposal.committed;
       if (inRaft.remove(proposal) && wasInWindow && committed != null && !proposal.isCostly) {
         long passedCost = backlog.appliedCost() - proposal.appliedCostWhenSent;
-        window.measure(new Sample(proposal.cost(), proposal.sentNanos, committed, now, passedCost), members);
+        window.measure(new Sample(proposal.cost(), proposal.proposedNanos, committed, now, passedCost), members);
       }
     }
   }
@@ -162,7 +162,7 @@ final class ProposalQueue {
       return;
     }
     if (costly.tryHold(entry)) {
-      markSent(entry, clock.nanos());
+      markProposed(entry, clock.nanos());
       return;
     }
     if (batchBytes + entry.data.size() > BATCH_BYTES_MAX) {
@@ -179,7 +179,7 @@ final class ProposalQueue {
     List<Bytes> data = new ArrayList<>(batch.size());
     long now = clock.nanos();
     for (PendingProposal proposal : batch) {
-      markSent(proposal, now);
+      markProposed(proposal, now);
       data.add(proposal.data);
     }
     long before = node.lastIndex();
@@ -192,10 +192,10 @@ final class ProposalQueue {
     batchBytes = 0;
   }
 
-  private void markSent(PendingProposal proposal, long nowNanos) {
+  private void markProposed(PendingProposal proposal, long nowNanos) {
     proposal.trace().enter(RequestTrace.Phase.COMMIT, nowNanos);
     proposal.isProposed = true;
-    proposal.sentNanos = nowNanos;
+    proposal.proposedNanos = nowNanos;
     proposal.appliedCostWhenSent = backlog.appliedCost();
     inRaft.add(proposal);
   }
@@ -242,7 +242,9 @@ final class ProposalQueue {
     long electionNanos = config.raft().electionNanos();
     if (!node.isLeader() && node.applied() == node.committed()) {
       // lost on the way to the leader
-      inRaft.stream().filter(one -> !one.isCostly && now - one.sentNanos >= electionNanos).forEach(ordinaryGate::leave);
+      inRaft.stream()
+          .filter(one -> !one.isCostly && now - one.proposedNanos >= electionNanos)
+          .forEach(ordinaryGate::leave);
     }
     removeWaiting(ProposalQueue::isAbandoned).forEach(this::drop);
     if (!hasLeader) {

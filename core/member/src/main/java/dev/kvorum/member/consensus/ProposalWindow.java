@@ -46,7 +46,7 @@ final class ProposalWindow {
   /// One applied proposal.
   ///
   /// @param passedCost of all entries that this member applied while the proposal was in Raft
-  record Sample(long cost, long sentNanos, CommitTime committed, long appliedNanos, long passedCost) {}
+  record Sample(long cost, long proposedNanos, CommitTime committed, long appliedNanos, long passedCost) {}
 
   ProposalWindow(long sizeMin, long nowNanos) {
     this.sizeMin = sizeMin;
@@ -67,12 +67,12 @@ final class ProposalWindow {
   void measure(Sample sample, int voters) {
     int members = Math.max(1, voters);
     measureBase(sample, members);
-    if (sample.sentNanos() - roundStartNanos < 0) {
+    if (sample.proposedNanos() - roundStartNanos < 0) {
       return;
     }
     measureWal(sample, members);
     double aimNanos = Math.max(AIM_NANOS_MIN, GAIN * Math.max(walNanos, Math.min(baseNanos, previousBaseNanos)));
-    double factor = aimNanos / Math.max(1, sample.appliedNanos() - sample.sentNanos());
+    double factor = aimNanos / Math.max(1, sample.appliedNanos() - sample.proposedNanos());
     long wanted = Math.max((long) (size * factor), sample.passedCost() / members / 2);
     size = Math.clamp(Math.clamp(wanted, size / GAIN, wasFull ? size * GAIN : size), sizeMin, SIZE_MAX);
     roundStartNanos = sample.appliedNanos();
@@ -86,7 +86,7 @@ final class ProposalWindow {
   }
 
   private void measureBase(Sample sample, int members) {
-    long nanos = sample.committed().atNanos() - sample.sentNanos();
+    long nanos = sample.committed().atNanos() - sample.proposedNanos();
     long shortLogCost = members * (sizeMin + sample.cost()) * 3 / 2;
     boolean isLogShort = size <= Math.max(sizeMin, sample.cost()) && sample.passedCost() <= shortLogCost;
     if (isLogShort && (baseNanos == 0 || sample.appliedNanos() - periodStartNanos >= PERIOD_NANOS)) {

@@ -175,12 +175,13 @@ public final class RenewalStream<R> {
 
   private void sendFirst(Renewal first, Encoded response) {
     long ageSeconds = Math.max(0, clockNanos.getAsLong() - first.validFromNanos + AGE_NANOS_MAX) / SECOND_NANOS;
-    if (ageSeconds == 0 || ttlSeconds(response) <= 0) {
+    long ttlSeconds = ttlSeconds(response);
+    if (ageSeconds == 0 || ttlSeconds <= 0) {
       transport.send(inFlight.remove().request, response);
       return;
     }
-    long leftSeconds = ttlSeconds(response) - ageSeconds;
-    boolean canWait = inFlight.size() <= BUSY_RENEWALS && ageSeconds * AGES_PER_TTL_MIN <= ttlSeconds(response);
+    long leftSeconds = ttlSeconds - ageSeconds;
+    boolean canWait = inFlight.size() <= BUSY_RENEWALS && ageSeconds * AGES_PER_TTL_MIN <= ttlSeconds;
     if (!first.repeated && (canWait || leftSeconds <= ageSeconds)) {
       repeatAnswered();
     } else if (leftSeconds > 0) {

@@ -28,8 +28,8 @@ class ProposalWindowTest {
     return Stream.generate(() -> new ProposalWindow(SIZE_MIN, 0)).limit(count).toList();
   }
 
-  private static Sample sample(long sentNanos, long appliedNanos, long walNanos, long passedCost) {
-    return new Sample(COST, sentNanos, new CommitTime(appliedNanos, walNanos), appliedNanos, passedCost);
+  private static Sample sample(long proposedNanos, long appliedNanos, long walNanos, long passedCost) {
+    return new Sample(COST, proposedNanos, new CommitTime(appliedNanos, walNanos), appliedNanos, passedCost);
   }
 
   private void run(List<ProposalWindow> members, long delayNanos, int rounds) {

@@ -84,7 +84,8 @@ final class NaiveStore {
 
   /// A literal implementation of etcd's HashKV, after the compaction has finished.
   int hash(long rev, long compactRev) {
-    Set<Revision> keep = keep(rev, false).isEmpty() ? keep(compactRev, true) : keep(rev, false);
+    Set<Revision> inForce = keep(rev, false);
+    Set<Revision> keep = inForce.isEmpty() ? keep(compactRev, true) : inForce;
     CRC32C crc = new CRC32C();
     crc.update("key".getBytes(java.nio.charset.StandardCharsets.UTF_8));
     for (Row row : rows) {
