@@ -22,10 +22,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// **Late responses.** A client counts the TTL from the arrival of the response. A response can be late because the
 /// leader was slow, an earlier response was late, or the client did not read. If it is [#AGE_NANOS_MAX] old when it can
-/// leave, the lease is renewed once more, so that an ordinary client sees the whole TTL. If the second response is late
-/// too, it gives the TTL that remains, to the nearest second. The first does so if the stream is busy or the lease is
-/// short, and more than half remains. If nothing remains, the stream ends with a timeout, because 0 would mean that the
-/// lease is gone.
+/// leave, it gives the TTL that remains, to the nearest second. The lease is renewed once more only if half of its TTL
+/// has passed: a second renewal delays all later responses, and the client could give up a shorter lease meanwhile. If
+/// nothing remains after that, the stream ends with a timeout, because 0 would mean that the lease is gone.
 ///
 /// **Memory.** The charge of the call covers one renewal, and each further one takes [#RENEWAL_BYTES] from the budget.
 /// Without room, the stream reads no further request until a response has left.
@@ -45,12 +44,6 @@ public final class RenewalStream<R> {
 
   /// So many renewals may use the room that large requests leave, so that a flood of those costs no leases.
   static final int PREFERRED_RENEWALS = 512;
-
-  /// With more renewals in flight, the load itself may be why a response is late.
-  static final int BUSY_RENEWALS = 64;
-
-  /// A second renewal can take as long as the first, and the client of a short lease would give up meanwhile.
-  private static final int AGES_PER_TTL_MIN = 10;
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -181,8 +174,7 @@ public final class RenewalStream<R> {
       return;
     }
     long leftSeconds = ttlSeconds - ageSeconds;
-    boolean canWait = inFlight.size() <= BUSY_RENEWALS && ageSeconds * AGES_PER_TTL_MIN <= ttlSeconds;
-    if (!first.repeated && (canWait || leftSeconds <= ageSeconds)) {
+    if (!first.repeated && leftSeconds <= ageSeconds) {
       repeatAnswered();
     } else if (leftSeconds > 0) {
       transport.send(inFlight.remove().request, withTtl(response, leftSeconds));

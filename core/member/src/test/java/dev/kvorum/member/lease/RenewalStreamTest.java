@@ -115,7 +115,7 @@ class RenewalStreamTest {
     answer(2, 10);
     answer(3, 0);
     answer(4, 10);
-    nowNanos += 1_000 * MILLISECOND;
+    nowNanos += 5_000 * MILLISECOND;
     answer(1, 0);
     assertThat(seen).containsExactly("1: 0");
     assertThat(atLeader).containsOnlyKeys(2L, 4L);
@@ -141,7 +141,7 @@ class RenewalStreamTest {
   @Test
   void aResponseThatIsLateTwiceGivesTheTimeThatRemainsButNeverZero() {
     offer(2);
-    nowNanos += 600 * MILLISECOND;
+    nowNanos += 5_000 * MILLISECOND;
     answer(2, 3);
     answer(1, 10);
     nowNanos += 2_600 * MILLISECOND;
@@ -151,23 +151,24 @@ class RenewalStreamTest {
   }
 
   @Test
-  void aBusyStreamRenewsAgainOnlyWhenHalfOfTheTimeHasPassed() {
-    offer(2 * RenewalStream.BUSY_RENEWALS);
+  void aLeaseIsRenewedAgainOnlyWhenHalfOfItsTimeHasPassed() {
+    offer(2);
     nowNanos += 2_000 * MILLISECOND;
-    answer(1, 60);
+    answer(1, 5);
     answer(2, 4);
-    assertThat(seen).containsExactly("1: 58");
+    assertThat(seen).containsExactly("1: 3");
     answer(2, 4);
-    assertThat(seen).containsExactly("1: 58", "2: 4");
+    assertThat(seen).containsExactly("1: 3", "2: 4");
   }
 
   @Test
-  void theClientOfAShortLeaseDoesNotWaitForASecondRenewal() {
-    offer(1);
-    nowNanos += 1_000 * MILLISECOND;
-    answer(1, 7);
+  void aLateResponseForALongLeaseDoesNotDelayAShortOne() {
+    offer(2);
+    nowNanos += 1_400 * MILLISECOND;
+    answer(1, 30);
+    answer(2, 7);
 
-    assertThat(seen).containsExactly("1: 6");
+    assertThat(seen).containsExactly("1: 29", "2: 6");
   }
 
   @Test
