@@ -11,8 +11,9 @@ record Finding(Activity activity, Harm harm, String detail, boolean isAboutMemor
     LATER_RECOVERY
   }
 
+  /// Timing can decide which application loses its lease, watch or lock.
   boolean repeats(Finding other) {
-    return activity.equals(other.activity) && harm == other.harm;
+    return sort().equals(other.sort()) && (harm == Harm.LOST || activity.equals(other.activity));
   }
 
   /// Such as `watch lost`.

@@ -107,6 +107,7 @@ final class Judge {
   static List<Finding> repeated(List<Finding> earlier, List<Finding> later) {
     return earlier.stream()
         .flatMap(first -> later.stream().filter(first::repeats).map(second -> first.isAboutMemory() ? second : first))
+        .distinct()
         .toList();
   }
 }

@@ -137,12 +137,22 @@ class JudgeTest {
   }
 
   @Test
-  void aFindingRepeatsOnlyWithTheSameHarmToTheSameActivity() {
+  void aFindingWithoutALossRepeatsOnlyWithTheSameHarmToTheSameActivity() {
     List<Finding> slow = findings(WELL, served(3));
     Activity other = new Activity(Library.ETCD3GW, 2, Kind.WATCH);
     assertThat(Judge.repeated(slow, findings(WELL, served(9)))).isEqualTo(slow);
     assertThat(Judge.repeated(slow, findings(WELL, LOST))).isEmpty();
     assertThat(Judge.repeated(slow, Judge.compare(Map.of(other, WELL), Map.of(other, served(3))))).isEmpty();
+  }
+
+  @Test
+  void aLossRepeatsInAnyApplication() {
+    Finding first = new Finding(new Activity(Library.ETCD3GW, 1, Kind.LEASE), Harm.LOST, "", false);
+    Finding lease = new Finding(new Activity(Library.JETCD, 2, Kind.LEASE), Harm.LOST, "", false);
+    Finding watch = new Finding(new Activity(Library.ETCD3GW, 1, Kind.WATCH), Harm.LOST, "", false);
+    assertThat(Judge.repeated(List.of(first), List.of(lease))).containsExactly(first);
+    assertThat(Judge.repeated(List.of(first), List.of(first, lease))).containsExactly(first);
+    assertThat(Judge.repeated(List.of(first), List.of(watch))).isEmpty();
   }
 
   @Test
