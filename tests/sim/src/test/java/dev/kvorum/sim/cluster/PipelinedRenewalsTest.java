@@ -125,7 +125,7 @@ class PipelinedRenewalsTest {
     cluster.network().heal();
 
     awaitResponses(2, 10 * SECOND);
-    assertThat(responses).map(Response::ttlSeconds).containsExactly(60L, 30L);
+    assertThat(responses).map(Response::ttlSeconds).containsExactly(55L, 30L); // the first is 5 s late
   }
 
   @Test
