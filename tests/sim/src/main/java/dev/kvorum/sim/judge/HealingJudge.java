@@ -65,8 +65,7 @@ public final class HealingJudge {
     boolean hasRemovedVoter =
         before.voters().stream().anyMatch(id -> !after.voters().contains(id) && !ledger.isRemovedByOperator(id));
     // A leader takes a learner that it has never reached for a read replica, so one may join in a replica's place.
-    long replicas = cluster.nodes().stream().filter(Node::isReadReplica).count();
-    long joining = after.learners().stream().filter(id -> !ledger.isAddedByOperator(id)).count() - replicas;
+    long joining = after.learners().stream().filter(id -> !ledger.isAddedByOperator(id)).count() - replicaPlaces();
     if (joining > (hasRemovedVoter ? 0 : 1)) {
       cluster.found("one at a time", "the members change from " + before + " to " + after);
     }
@@ -80,6 +79,11 @@ public final class HealingJudge {
         cluster.found("no false alarm", node.name() + " is removed, although its data is intact");
       }
     }
+  }
+
+  /// `--max-learners` has one place for a joining voter. The others are for read replicas, even before these exist.
+  private int replicaPlaces() {
+    return cluster.nodes().stream().mapToInt(node -> node.config().cluster().learnersMax()).max().orElseThrow() - 1;
   }
 
   public Meters metersOf(Node node) {

@@ -93,6 +93,29 @@ class ReadReplicaTest {
   }
 
   @Test
+  void aSilentLearnerInTheFreePlaceOfAReplicaDoesNotBlockAJoin() {
+    run.cluster.allowLearners(2);
+    voters.forEach(this::restart);
+    List<Node> added = run.cluster.addMachines(2);
+    Node silent = added.getFirst();
+    run.cluster.onHealingStep(
+        (node, event) -> {
+          if (node == silent && event.step() == HealingStep.JOINED) {
+            run.isolate(List.of(silent));
+          }
+        });
+    silent.healSoon();
+    run.await(() -> run.stepsOf(silent).contains(HealingStep.JOINED));
+    voters.forEach(this::restart);
+
+    added.getLast().healSoon();
+    run.await(() -> run.voters().size() == 4);
+
+    assertThat(run.cluster.configurations().newest().learners()).hasSize(1);
+    assertThat(run.cluster.finding()).isNull();
+  }
+
+  @Test
   void aReplicaWhoseDiskHangsDelaysNoWriteAndCatchesUp() {
     Node replica = join(1).getFirst();
     replica.hangLog(60 * SECOND);
