@@ -34,6 +34,11 @@ import java.util.function.Function;
 /// One cluster with its applications: for each library one at each member, and one with all endpoints.
 final class Twin implements AutoCloseable {
   private static final Duration CALM = Duration.ofSeconds(1);
+
+  /// The age of the kept leases when the fault begins. Whether a lease outlasts a fault depends on the time since its
+  /// last renewal, so that time must be the same on both twins.
+  private static final Duration LEASE_AGE = Duration.ofMillis(3_300);
+
   private static final Duration LEAST_RECOVERY = Duration.ofSeconds(3);
   private static final Duration LONGEST_RECOVERY = Duration.ofSeconds(20);
 
@@ -43,6 +48,7 @@ final class Twin implements AutoCloseable {
   private final PrintStream log;
   private final List<Driver> drivers = new ArrayList<>();
   private final List<Application> applications = new ArrayList<>();
+  private long leasedNanos;
   private int ticks;
   private long latenessNanos;
 
@@ -80,9 +86,9 @@ final class Twin implements AutoCloseable {
     cluster.electFirstMember();
   }
 
-  /// Begins equally long before [#play] on both twins, so that their leases are equally old when the fault begins.
   void prepare() {
     onAll(Application::keepLease);
+    leasedNanos = System.nanoTime();
     List<KeyValue> keys = keys();
     applications.forEach(application -> application.awaitLock(keys));
     Await.until(
@@ -105,11 +111,12 @@ final class Twin implements AutoCloseable {
   /// @param leastDowntime see [FaultyCluster#inflict]
   void play(CompletableFuture<Duration> leastDowntime) {
     try {
+      Await.pause(leasedNanos + LEASE_AGE.minus(CALM).toNanos() - System.nanoTime());
       run(scenario.load(), after(CALM));
       log("the fault begins");
       applications.forEach(application -> application.timeOutages(true));
       CompletableFuture<?> fault =
-          CompletableFuture.runAsync(() -> cluster.inflict(leastDowntime), Thread.ofPlatform().daemon()::start);
+          CompletableFuture.runAsync(() -> inflict(leastDowntime), Thread.ofPlatform().daemon()::start);
       run(scenario.load(), fault::isDone);
       fault.join();
     } finally {
@@ -118,6 +125,12 @@ final class Twin implements AutoCloseable {
     log("the fault is over");
     recover();
     finish();
+  }
+
+  /// Begins between two ticks. Otherwise the same request would race with the fault in each play.
+  private void inflict(CompletableFuture<Duration> leastDowntime) {
+    Await.pause(Load.TICK.toNanos() / 2);
+    cluster.inflict(leastDowntime);
   }
 
   /// A late response to an old request is no recovery: the library can still refuse new ones.

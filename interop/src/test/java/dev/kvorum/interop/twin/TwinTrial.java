@@ -30,7 +30,7 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
   private static final Duration LATENESS_LIMIT = Duration.ofMillis(500);
 
   /// How far the server's play is behind etcd's. Otherwise the applications of the twin that recovers first take the
-  /// processors from the other twin. A restart has no lag, because etcd must stay down as long as the server.
+  /// processors from the other twin. With a restart etcd is behind, because it must stay down as long as the server.
   private static final Duration LAG = Duration.ofSeconds(1);
 
   /// How long the applications on etcd get for their last answers and events.
@@ -62,7 +62,8 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
   }
 
   private List<Finding> play(Scenario scenario, Path firstDirectory) throws IOException {
-    Duration lag = scenario.fault().restarts() ? Duration.ZERO : LAG;
+    Duration etcdLag = scenario.fault().restarts() ? LAG : Duration.ZERO;
+    Duration serverLag = LAG.minus(etcdLag);
     for (int attempt = 1; ; attempt++) {
       Path directory = attempt == 1 ? firstDirectory : Path.of(firstDirectory + "-attempt" + attempt);
       try (Twin reference = new Twin(scenario, directory.resolve("etcd"));
@@ -70,7 +71,7 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
         try {
           together(() -> reference.start(etcd, root, tools), () -> subject.start(server, root, tools));
           together(reference::elect, subject::elect);
-          together(reference::prepare, after(lag, subject::prepare));
+          together(after(etcdLag, reference::prepare), after(serverLag, subject::prepare));
         } catch (CompletionException e) {
           if (attempt == ATTEMPTS) {
             throw e;
@@ -79,8 +80,8 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
           continue;
         }
         together(
-            () -> reference.play(subject.downtime()),
-            after(lag, () -> subject.play(CompletableFuture.completedFuture(Duration.ZERO))));
+            after(etcdLag, () -> reference.play(subject.downtime())),
+            after(serverLag, () -> subject.play(CompletableFuture.completedFuture(Duration.ZERO))));
         if (subject.lateness().compareTo(LATENESS_LIMIT) > 0) {
           System.out.println("  the machine is too busy: the load was " + subject.lateness().toMillis() + " ms late");
         }
