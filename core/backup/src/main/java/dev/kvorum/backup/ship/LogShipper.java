@@ -23,6 +23,8 @@ final class LogShipper {
   private final SegmentWriter.FailureListener failures;
 
   private @Nullable SegmentWriter writer;
+  /// Whether the writer is of the present leadership. Other leaders may have written far beyond an older one.
+  private boolean isWriterCurrent;
   private List<History> listed = List.of();
   private volatile String unrestored = "";
 
@@ -58,6 +60,7 @@ final class LogShipper {
   Shipment ship(@Nullable List<Tail> tails, BufferedLog log) throws IOException {
     if (tails != null) {
       writer = resume(tails, log);
+      isWriterCurrent = true;
     }
     Objects.requireNonNull(writer).setOwner(Owners.of(local));
     return writer.ship(log);
@@ -70,8 +73,9 @@ final class LogShipper {
 
   /// For a member that no longer leads: sends the remaining entries, in case that no other member takes over.
   void flush(BufferedLog log) throws IOException {
-    if (writer != null) {
-      writer.appendEntries(log);
+    if (isWriterCurrent) {
+      isWriterCurrent = false;
+      Objects.requireNonNull(writer).appendEntries(log);
     }
   }
 

@@ -12,6 +12,7 @@ import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 
 /// Several members write to the store at once, far more often than in a random run.
 class BackupTakeoverTest {
@@ -32,5 +33,25 @@ class BackupTakeoverTest {
       assertThat(run.examine().problems()).isEmpty();
     }
     assertThat(run.store.list("")).hasSize(1);
+  }
+
+  @Test
+  void aBriefLeaderDoesNotContinueTheSegmentsOfItsEarlierLeadership() {
+    BackupStage run = new BackupStage(3);
+    Node first = run.leader();
+    Node second = run.follower();
+    run.moveLeaderTo(second);
+    run.stage.pass(3 * SECOND);
+    run.backup.inject(StoreFault.HANG, List.of(first, second));
+
+    run.moveLeaderTo(first);
+    run.write(1);
+    run.moveLeaderTo(second);
+    List<String> before = run.objects();
+    run.backup.inject(StoreFault.NONE, List.of(first));
+    run.stage.pass(3 * SECOND);
+
+    assertThat(run.objects()).isEqualTo(before);
+    run.assertOneHistory(0);
   }
 }
