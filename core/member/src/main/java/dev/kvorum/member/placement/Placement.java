@@ -20,8 +20,6 @@ import dev.kvorum.state.membership.MemberIds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.EnumMap;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -43,7 +41,6 @@ public final class Placement implements LeaderTransfers.Successors, PeerMonitor.
   private final HealingLog healingLog;
   private final TransferHistory history;
   private final Observer observer;
-  private final Map<Reason, Long> transfers = new EnumMap<>(Reason.class);
   private @Nullable Due due;
   private long dueSinceNanos;
   private boolean isMoving;
@@ -99,7 +96,7 @@ public final class Placement implements LeaderTransfers.Successors, PeerMonitor.
   @Override
   public void roundBegins() {
     String whyLeader = raftLoop.status().leader() ? origin() + follow(observer.rules().decide()) : "";
-    status = new PlacementStatus(whyLeader, Collections.unmodifiableMap(new EnumMap<>(transfers)));
+    status = new PlacementStatus(whyLeader, status.transfers());
     observer.nextRound();
   }
 
@@ -191,7 +188,7 @@ public final class Placement implements LeaderTransfers.Successors, PeerMonitor.
       return;
     }
     history.begun(target, term + 1, reason, name + " handed over because " + why + ".");
-    transfers.merge(reason, 1L, Long::sum);
+    status = status.withTransfer(reason);
     LOG.atInfo()
         .addKeyValue("transferee-member-id", MemberIds.toHex(target))
         .addKeyValue("reason", reason.label())

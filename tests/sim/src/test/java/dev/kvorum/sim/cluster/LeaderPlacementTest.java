@@ -4,9 +4,12 @@ import static dev.kvorum.sim.cluster.Stage.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
+import dev.kvorum.member.Member;
+import dev.kvorum.member.placement.Reason;
 import dev.kvorum.sim.net.Weather;
 import dev.kvorum.state.request.Request;
 import dev.kvorum.testing.Tier;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -148,6 +151,17 @@ class LeaderPlacementTest {
     run.stage.pass(2 * PREFERRED_NANOS);
 
     assertThat(run.transfers()).isZero();
+    run.end();
+  }
+
+  @Test
+  void aTransferIsCountedWhenItBegins() {
+    PlacementStage run = new PlacementStage(1, new long[3]);
+    Member leader = HealingStage.memberOf(run.leader());
+
+    run.moveLeader(run.follower(0));
+
+    assertThat(leader.placement().transfers()).containsOnly(Map.entry(Reason.OPERATOR, 1L));
     run.end();
   }
 
