@@ -474,7 +474,9 @@ final class FlagTable {
 
   private void unsafe() {
     group("Unsafe");
-    add("force-new-cluster", BOOL, "false", "Forget all other members and keep the data. Unsafe.");
+    add("force-new-cluster", BOOL, "false",
+            "Forget all other members and keep the data. Unsafe. If the previous start had it, too, it is ignored "
+                + "while a quorum answers.");
     add("unsafe-no-fsync", BOOL, "false",
             "Never wait for the disk. Unsafe: a crash loses acknowledged writes.");
   }
