@@ -2,8 +2,8 @@ package dev.kvorum.member;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.member.call.Caller;
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.request.Request;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Disks;
-import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.request.MemoryBudget;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

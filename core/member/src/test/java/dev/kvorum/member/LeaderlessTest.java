@@ -18,7 +18,7 @@ import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.api.etcdserverpb.StatusRequest;
 import dev.kvorum.api.etcdserverpb.StatusResponse;
-import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.request.Caller;
 import dev.kvorum.state.RequestCodec;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.api.etcdserverpb.TxnResponse;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.request.Caller;
 import dev.kvorum.state.request.Request;
 import java.nio.file.Path;
 import java.util.List;

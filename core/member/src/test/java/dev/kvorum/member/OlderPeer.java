@@ -4,9 +4,9 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.api.healingpb.StatusQuery;
-import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerMonitor;
+import dev.kvorum.member.request.Reply;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.api.etcdserverpb.MemberUpdateRequest;
 import dev.kvorum.api.etcdserverpb.MemberUpdateResponse;
-import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.request.Caller;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

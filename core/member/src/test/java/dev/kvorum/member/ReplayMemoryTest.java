@@ -2,8 +2,8 @@ package dev.kvorum.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.request.MemoryBudget;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.RepeatedTest;

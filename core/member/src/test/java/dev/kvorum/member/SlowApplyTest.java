@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
 import dev.kvorum.env.Disks;
-import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.request.Caller;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
 import java.nio.file.Path;

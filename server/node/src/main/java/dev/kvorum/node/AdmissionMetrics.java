@@ -1,12 +1,12 @@
 package dev.kvorum.node;
 
-import dev.kvorum.member.call.Resource;
-import dev.kvorum.member.fair.Delays;
-import dev.kvorum.member.fair.Fairness;
 import dev.kvorum.member.metrics.Counter;
 import dev.kvorum.member.metrics.Gauge;
 import dev.kvorum.member.metrics.MetricFamily;
 import dev.kvorum.member.metrics.MetricsRegistry;
+import dev.kvorum.member.request.Delays;
+import dev.kvorum.member.request.Fairness;
+import dev.kvorum.member.request.Resource;
 
 /// What fair admission does, by resource. There is no label for the client, because clients are unlimited in number.
 final class AdmissionMetrics {

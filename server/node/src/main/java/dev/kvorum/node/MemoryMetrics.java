@@ -1,8 +1,8 @@
 package dev.kvorum.node;
 
 import dev.kvorum.member.Member;
-import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.metrics.MetricsRegistry;
+import dev.kvorum.member.request.MemoryBudget;
 
 /// What requests in flight hold of memory, as metrics. etcd has nothing like it; these names are ours.
 final class MemoryMetrics {

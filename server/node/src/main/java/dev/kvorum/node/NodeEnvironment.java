@@ -2,9 +2,9 @@ package dev.kvorum.node;
 
 import dev.kvorum.env.World;
 import dev.kvorum.inspect.diagnosis.CertificateSource;
-import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.node.call.CallTracer;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;

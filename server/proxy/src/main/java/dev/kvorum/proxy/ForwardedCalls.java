@@ -1,7 +1,7 @@
 package dev.kvorum.proxy;
 
-import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.node.call.CallListener;
 import dev.kvorum.node.call.RpcMetrics;
 import dev.kvorum.server.config.ProxyConfig;

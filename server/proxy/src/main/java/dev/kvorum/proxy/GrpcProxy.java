@@ -2,8 +2,8 @@ package dev.kvorum.proxy;
 
 import dev.kvorum.api.etcdserverpb.Member;
 import dev.kvorum.env.Processors;
-import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ProxyConfig;
 import dev.kvorum.server.config.ProxyConfig.Resolver;

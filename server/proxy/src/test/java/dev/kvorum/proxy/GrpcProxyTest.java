@@ -19,7 +19,7 @@ import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.embed.Kvorum;
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.server.EtcdServer;
 import dev.kvorum.server.TestServer;
 import dev.kvorum.server.config.ProxyConfig;

@@ -6,7 +6,7 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EncodedFields;
 import dev.kvorum.api.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvorum.api.etcdserverpb.LeaseKeepAliveResponse;
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.Reply;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;

@@ -2,8 +2,8 @@ package dev.kvorum.server;
 
 import dev.kvorum.env.Invariant;
 import dev.kvorum.member.Member;
-import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.node.Node;
 import dev.kvorum.node.call.CallListener;
 import dev.kvorum.node.metrics.MetricsPage;

@@ -1,8 +1,8 @@
 package dev.kvorum.server;
 
 import dev.kvorum.env.ByteSize;
-import dev.kvorum.member.call.MemoryPlan;
-import dev.kvorum.member.call.MemoryPlan.Part;
+import dev.kvorum.member.request.MemoryPlan;
+import dev.kvorum.member.request.MemoryPlan.Part;
 import io.netty.util.internal.PlatformDependent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

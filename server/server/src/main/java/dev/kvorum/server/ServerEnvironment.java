@@ -1,7 +1,7 @@
 package dev.kvorum.server;
 
 import dev.kvorum.env.World;
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.tls.Handshakes;
 import java.util.concurrent.Executor;

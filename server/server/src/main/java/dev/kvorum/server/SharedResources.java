@@ -9,7 +9,7 @@ import dev.kvorum.env.RealWorld;
 import dev.kvorum.env.ThreadLoops;
 import dev.kvorum.env.ThreadPool;
 import dev.kvorum.member.access.Passwords;
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.node.InMemoryNode;
 import dev.kvorum.server.failpoint.FailpointServer;
 import dev.kvorum.server.net.EventLoops;

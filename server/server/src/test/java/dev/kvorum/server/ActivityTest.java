@@ -16,7 +16,7 @@ import dev.kvorum.api.inspectpb.TopRequest;
 import dev.kvorum.api.inspectpb.TopResponse;
 import dev.kvorum.api.inspectpb.Traffic;
 import dev.kvorum.member.Member;
-import dev.kvorum.member.call.ClientId;
+import dev.kvorum.member.request.ClientId;
 import io.grpc.Channel;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package dev.kvorum.fuzz;
 
 import dev.kvorum.api.GrpcCode;
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.server.front.Front;
 import dev.kvorum.server.front.GrpcLimits;
 import dev.kvorum.server.http.HttpDeadlines;

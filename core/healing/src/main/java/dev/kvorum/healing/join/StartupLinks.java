@@ -1,8 +1,8 @@
 package dev.kvorum.healing.join;
 
-import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.PeerQuestion;
+import dev.kvorum.member.request.Reply;
 import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

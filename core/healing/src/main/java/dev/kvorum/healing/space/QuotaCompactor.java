@@ -8,7 +8,7 @@ import dev.kvorum.healing.space.CompactionRules.Facts;
 import dev.kvorum.member.MemberActions;
 import dev.kvorum.member.MemberView;
 import dev.kvorum.member.host.HealingStep;
-import dev.kvorum.member.maintenance.RevisionSamples;
+import dev.kvorum.member.storage.RevisionSamples;
 import dev.kvorum.state.alarm.AlarmType;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.request.Request;

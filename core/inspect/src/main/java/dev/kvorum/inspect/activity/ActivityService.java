@@ -6,10 +6,10 @@ import dev.kvorum.api.inspectpb.TopResponse;
 import dev.kvorum.env.World;
 import dev.kvorum.inspect.common.Inspection;
 import dev.kvorum.member.MemberView;
-import dev.kvorum.member.call.Caller;
-import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerMethod;
 import dev.kvorum.member.peer.Survey;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Reply;
 import java.util.function.ToLongFunction;
 
 /// Serves `inspectpb.Activity`. Thread-safe.

@@ -2,8 +2,8 @@ package dev.kvorum.inspect.activity;
 
 import com.google.protobuf.ByteString;
 import dev.kvorum.api.inspectpb.SlowRequest;
-import dev.kvorum.member.call.RequestTrace;
-import dev.kvorum.member.call.Resource;
+import dev.kvorum.member.request.RequestTrace;
+import dev.kvorum.member.request.Resource;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

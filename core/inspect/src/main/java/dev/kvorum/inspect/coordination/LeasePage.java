@@ -9,7 +9,7 @@ import dev.kvorum.api.inspectpb.LeasesRequest;
 import dev.kvorum.api.inspectpb.LeasesResponse;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.inspect.common.Inspection;
-import dev.kvorum.member.call.Login;
+import dev.kvorum.member.request.Login;
 import dev.kvorum.state.auth.AuthView;
 import dev.kvorum.state.auth.Identity;
 import dev.kvorum.state.auth.PermissionCheck;

@@ -4,7 +4,7 @@ import dev.kvorum.api.doctor.ClusterFacts;
 import dev.kvorum.api.inspectpb.PeerFacts;
 import dev.kvorum.env.Loop;
 import dev.kvorum.inspect.common.Inspection;
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.keys.KeyRange;
 import java.util.Collection;
 import java.util.concurrent.Executor;

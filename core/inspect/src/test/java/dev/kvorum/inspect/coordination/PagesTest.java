@@ -14,7 +14,7 @@ import dev.kvorum.api.inspectpb.LocksRequest;
 import dev.kvorum.api.inspectpb.LocksResponse;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disks;
-import dev.kvorum.member.call.Login;
+import dev.kvorum.member.request.Login;
 import dev.kvorum.state.RequestHeader;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.StateOptions;

@@ -4,7 +4,7 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Invariant;
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.Reply;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.kvorum.member.access;
 
 import dev.kvorum.env.Bytes;
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.Reply;
 
 /// Hashes passwords with bcrypt. It is slow by design, so a few other threads do the work. A request is refused when
 /// the queue is full. Any thread.

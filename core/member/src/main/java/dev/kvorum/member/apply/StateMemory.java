@@ -1,7 +1,7 @@
 package dev.kvorum.member.apply;
 
-import dev.kvorum.member.call.MemoryBudget;
-import dev.kvorum.member.call.MemoryPlan.Part;
+import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.MemoryPlan.Part;
 import dev.kvorum.state.RequestCost;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.keys.KvView;

@@ -4,11 +4,11 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Loops;
 import dev.kvorum.member.access.Passwords;
-import dev.kvorum.member.call.Caller;
-import dev.kvorum.member.call.Reply;
-import dev.kvorum.member.call.Resource;
-import dev.kvorum.member.fair.FairSlots;
-import dev.kvorum.member.fair.Fairness;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.FairSlots;
+import dev.kvorum.member.request.Fairness;
+import dev.kvorum.member.request.Reply;
+import dev.kvorum.member.request.Resource;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 

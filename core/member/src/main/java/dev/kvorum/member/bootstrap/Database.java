@@ -6,7 +6,7 @@ import dev.kvorum.env.World;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.HealingLog;
 import dev.kvorum.member.host.HealingStep;
-import dev.kvorum.member.maintenance.BackendLog;
+import dev.kvorum.member.storage.BackendLog;
 import dev.kvorum.state.Quota;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.StateOptions;

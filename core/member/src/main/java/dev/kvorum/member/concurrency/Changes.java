@@ -7,7 +7,7 @@ import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.watch.WatchHub;
 import dev.kvorum.member.watch.WatchSession;
 import java.util.function.BooleanSupplier;

@@ -9,8 +9,8 @@ import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.api.mvccpb.KeyValue;
 import dev.kvorum.api.v3electionpb.LeaderResponse;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.member.call.Caller;
-import dev.kvorum.member.call.StreamReply;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.StreamReply;
 import dev.kvorum.member.watch.WatchHub;
 import org.jspecify.annotations.Nullable;
 

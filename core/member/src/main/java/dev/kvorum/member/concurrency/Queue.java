@@ -7,7 +7,7 @@ import dev.kvorum.api.etcdserverpb.ResponseHeader;
 import dev.kvorum.api.etcdserverpb.TxnResponse;
 import dev.kvorum.api.mvccpb.KeyValue;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.request.Caller;
 import dev.kvorum.state.request.Compare;
 import dev.kvorum.state.request.Request;
 import dev.kvorum.state.request.Request.SortOrder;

@@ -1,7 +1,7 @@
 package dev.kvorum.member.consensus;
 
-import dev.kvorum.member.call.Allowance;
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.Allowance;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.EntrySize;
 import dev.kvorum.raft.Message;

@@ -2,9 +2,9 @@ package dev.kvorum.member.consensus;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.apply.CommitTime;
-import dev.kvorum.member.call.ClientId;
-import dev.kvorum.member.call.RequestTrace;
-import dev.kvorum.member.fair.Ticket;
+import dev.kvorum.member.request.ClientId;
+import dev.kvorum.member.request.RequestTrace;
+import dev.kvorum.member.request.Ticket;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 

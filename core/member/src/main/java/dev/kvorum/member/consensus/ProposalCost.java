@@ -1,7 +1,7 @@
 package dev.kvorum.member.consensus;
 
-import dev.kvorum.member.call.Resource;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.request.Resource;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.request.Compare;

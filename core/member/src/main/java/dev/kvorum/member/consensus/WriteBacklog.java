@@ -1,8 +1,8 @@
 package dev.kvorum.member.consensus;
 
 import dev.kvorum.member.apply.StateMemory;
-import dev.kvorum.member.call.MemoryBudget;
-import dev.kvorum.member.call.MemoryPlan.Part;
+import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.MemoryPlan.Part;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.EntrySize;
 import dev.kvorum.raft.Message;

@@ -2,7 +2,7 @@ package dev.kvorum.member.host;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
-import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.request.Caller;
 import org.jspecify.annotations.Nullable;
 
 /// Receives the outcome of each API request on any transport, for the audit log. Any thread; must not block.

@@ -2,9 +2,9 @@ package dev.kvorum.member.host;
 
 import dev.kvorum.env.World;
 import dev.kvorum.member.access.Credentials;
-import dev.kvorum.member.call.MemoryBudget;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.request.MemoryBudget;
 
 /// The dependencies of a member, other than its configuration.
 ///

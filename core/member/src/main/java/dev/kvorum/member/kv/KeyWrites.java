@@ -2,12 +2,12 @@ package dev.kvorum.member.kv;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.member.access.Admission;
-import dev.kvorum.member.call.Caller;
-import dev.kvorum.member.call.Headers;
-import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.consensus.Proposals;
-import dev.kvorum.member.fair.FairWorkers;
 import dev.kvorum.member.host.Damage;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.FairWorkers;
+import dev.kvorum.member.request.Headers;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.ApplyOutcome;
 import dev.kvorum.state.request.Request;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package dev.kvorum.member.kv;
 
 import dev.kvorum.api.EtcdException;
-import dev.kvorum.member.call.Caller;
-import dev.kvorum.member.call.MemoryBudget;
-import dev.kvorum.member.call.MemoryPlan.Part;
-import dev.kvorum.member.call.Resource;
-import dev.kvorum.member.fair.FairSlots;
-import dev.kvorum.member.fair.Fairness;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.FairSlots;
+import dev.kvorum.member.request.Fairness;
+import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.MemoryPlan.Part;
+import dev.kvorum.member.request.Resource;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Limits the number of concurrent large reads. The others wait for their turn.

@@ -3,7 +3,7 @@ package dev.kvorum.member.kv;
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
-import dev.kvorum.member.call.Headers;
+import dev.kvorum.member.request.Headers;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.keys.RangeResult;
 import dev.kvorum.state.request.Request;

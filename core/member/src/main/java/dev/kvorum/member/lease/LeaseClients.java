@@ -1,6 +1,6 @@
 package dev.kvorum.member.lease;
 
-import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.request.Caller;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 

@@ -4,8 +4,8 @@ import dev.kvorum.api.placementpb.TtlPage;
 import dev.kvorum.api.placementpb.TtlQuery;
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.Loop;
-import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.request.Reply;
 import java.util.function.Consumer;
 
 /// Fetches the [TtlOffer] of the leader before this member, page by page. Owned by the apply loop.

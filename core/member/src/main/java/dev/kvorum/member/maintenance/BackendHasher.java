@@ -3,7 +3,7 @@ package dev.kvorum.member.maintenance;
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.apply.DiskFailure;
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.backend.BackendSnapshot;
 import java.io.IOException;
 import java.util.concurrent.Executor;

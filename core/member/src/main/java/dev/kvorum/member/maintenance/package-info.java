@@ -1,4 +1,4 @@
-/// The storage jobs and the Maintenance RPCs. Start at [StorageJobs].
+/// The Maintenance RPCs. Start at [MaintenanceService].
 @NullMarked
 package dev.kvorum.member.maintenance;
 

@@ -1,6 +1,6 @@
 package dev.kvorum.member.peer;
 
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.state.membership.MembershipView;

@@ -5,7 +5,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.Reply;
 
 /// A call between members that only Kvorum has. A request may have 64 KiB, and an answer 1 MiB.
 ///

@@ -4,7 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.Reply;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Set;

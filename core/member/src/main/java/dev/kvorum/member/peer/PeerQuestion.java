@@ -1,6 +1,6 @@
 package dev.kvorum.member.peer;
 
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.Reply;
 
 /// One call of a [PeerApi] method with its arguments: `(peer, reply) -> peer.renewLease(caller, id, reply)`.
 ///

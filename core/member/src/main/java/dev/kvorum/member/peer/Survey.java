@@ -2,7 +2,7 @@ package dev.kvorum.member.peer;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.membership.ClusterMember;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Loop;
 import dev.kvorum.env.World;
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KeySums;
 import dev.kvorum.state.keys.KvView;

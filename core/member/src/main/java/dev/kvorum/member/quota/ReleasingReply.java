@@ -2,7 +2,7 @@ package dev.kvorum.member.quota;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.Reply;
 
 /// Runs `release` before the client gets its answer or refusal.
 record ReleasingReply(Reply<Encoded> reply, Runnable release) implements Reply<Encoded> {

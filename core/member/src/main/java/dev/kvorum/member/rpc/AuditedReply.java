@@ -2,9 +2,9 @@ package dev.kvorum.member.rpc;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
-import dev.kvorum.member.call.Reply;
-import dev.kvorum.member.call.StreamReply;
 import dev.kvorum.member.host.AuditListener;
+import dev.kvorum.member.request.Reply;
+import dev.kvorum.member.request.StreamReply;
 
 /// Reports a request's outcome to an [AuditListener], and then to the caller.
 record AuditedReply(AuditListener audit, AuditListener.Asked asked, Reply<Encoded> reply) implements Reply<Encoded> {

@@ -2,8 +2,8 @@ package dev.kvorum.member.rpc;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
-import dev.kvorum.member.call.StreamReply;
 import dev.kvorum.member.host.AuditListener;
+import dev.kvorum.member.request.StreamReply;
 
 /// Reports to an [AuditListener] that a response stream has begun or was refused.
 final class AuditedStream implements StreamReply<Encoded> {

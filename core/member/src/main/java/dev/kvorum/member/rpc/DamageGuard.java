@@ -2,9 +2,9 @@ package dev.kvorum.member.rpc;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
-import dev.kvorum.member.call.Reply;
-import dev.kvorum.member.call.StreamReply;
 import dev.kvorum.member.host.Damage;
+import dev.kvorum.member.request.Reply;
+import dev.kvorum.member.request.StreamReply;
 
 /// Keeps a member that knows of damage from answering with data.
 public record DamageGuard(Damage damage) {

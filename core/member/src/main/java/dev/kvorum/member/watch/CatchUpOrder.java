@@ -1,8 +1,8 @@
 package dev.kvorum.member.watch;
 
-import dev.kvorum.member.call.ClientId;
-import dev.kvorum.member.fair.FairOrder;
-import dev.kvorum.member.fair.Fairness;
+import dev.kvorum.member.request.ClientId;
+import dev.kvorum.member.request.FairOrder;
+import dev.kvorum.member.request.Fairness;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package dev.kvorum.member.watch;
 
-import dev.kvorum.member.call.MemoryBudget;
-import dev.kvorum.member.call.MemoryPlan.Part;
+import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.MemoryPlan.Part;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 

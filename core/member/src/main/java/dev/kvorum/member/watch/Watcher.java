@@ -1,7 +1,7 @@
 package dev.kvorum.member.watch;
 
 import dev.kvorum.env.Bytes;
-import dev.kvorum.member.call.Login;
+import dev.kvorum.member.request.Login;
 import dev.kvorum.state.keys.KeyRange;
 import java.util.ArrayList;
 import java.util.Arrays;

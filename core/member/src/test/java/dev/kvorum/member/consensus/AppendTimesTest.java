@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.SteppedClock;
 import dev.kvorum.member.apply.CommitTime;
-import dev.kvorum.member.call.RequestTrace;
+import dev.kvorum.member.request.RequestTrace;
 import dev.kvorum.raft.Entry;
 import java.util.List;
 import java.util.stream.LongStream;

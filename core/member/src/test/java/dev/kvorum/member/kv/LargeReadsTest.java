@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.SteppedClock;
-import dev.kvorum.member.call.Caller;
-import dev.kvorum.member.call.MemoryBudget;
-import dev.kvorum.member.call.MemoryPlan;
-import dev.kvorum.member.fair.FairSlots;
-import dev.kvorum.member.fair.Fairness;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.FairSlots;
+import dev.kvorum.member.request.Fairness;
+import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.MemoryPlan;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

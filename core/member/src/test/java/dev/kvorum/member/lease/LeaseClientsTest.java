@@ -2,7 +2,7 @@ package dev.kvorum.member.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.request.Caller;
 import org.junit.jupiter.api.Test;
 
 class LeaseClientsTest {

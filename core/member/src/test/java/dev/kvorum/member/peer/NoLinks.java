@@ -2,7 +2,7 @@ package dev.kvorum.member.peer;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.backend.BackendSnapshot;
 import dev.kvorum.state.membership.MembershipView;

@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
 import dev.kvorum.member.LiveMember;
-import dev.kvorum.member.call.Caller;
+import dev.kvorum.member.request.Caller;
 import dev.kvorum.state.request.Request;
 import dev.kvorum.state.request.Request.Op;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.kvorum.embed.network;
 
 import dev.kvorum.env.World;
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.node.Node;
 import dev.kvorum.node.NodeSettings;
 import dev.kvorum.server.EtcdServer;

@@ -10,7 +10,7 @@ import java.io.IOException;
 /// How one embedded member is started.
 ///
 /// @param config has only the listeners that the application has asked for
-/// @param heapBytes for the member's [dev.kvorum.member.call.MemoryPlan]
+/// @param heapBytes for the member's [dev.kvorum.member.request.MemoryPlan]
 /// @param hasRemotePeers whether the other members are reached through sockets
 public record MemberPlan(
     ServerConfig config, long heapBytes, boolean inMemory, boolean hasRemotePeers, boolean manualClock) {

@@ -11,7 +11,7 @@ import dev.kvorum.env.Disk;
 import dev.kvorum.env.Disks;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.RealWorld;
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.node.InMemoryNode;
 import dev.kvorum.server.config.ServerConfig;
 import dev.kvorum.testing.Ports;

@@ -6,7 +6,7 @@ import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
 import dev.kvorum.api.etcdserverpb.LeaseGrpc;
 import dev.kvorum.api.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvorum.api.etcdserverpb.LeaseLeasesRequest;
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.server.EtcdServer;
 import dev.kvorum.server.TestServer;
 import io.grpc.ManagedChannel;

@@ -6,7 +6,7 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.access.Passwords;
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;

@@ -1,7 +1,7 @@
 package dev.kvorum.node.call;
 
-import dev.kvorum.member.call.MemoryBudget;
-import dev.kvorum.member.fair.MemoryShares;
+import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.MemoryShares;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.kvorum.node.call;
 
-import dev.kvorum.member.fair.MemoryShares;
+import dev.kvorum.member.request.MemoryShares;
 import java.util.function.BooleanSupplier;
 
 /// What the calls of one member share.

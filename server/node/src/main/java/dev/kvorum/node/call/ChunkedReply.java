@@ -3,7 +3,7 @@ package dev.kvorum.node.call;
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
-import dev.kvorum.member.call.StreamReply;
+import dev.kvorum.member.request.StreamReply;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;

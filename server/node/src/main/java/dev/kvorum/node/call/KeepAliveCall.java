@@ -5,11 +5,11 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.env.Clock;
 import dev.kvorum.inspect.activity.EndedRequest;
-import dev.kvorum.member.call.Caller;
-import dev.kvorum.member.call.MemoryBudget;
-import dev.kvorum.member.call.Reply;
-import dev.kvorum.member.call.RequestTrace;
 import dev.kvorum.member.lease.RenewalStream;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.Reply;
+import dev.kvorum.member.request.RequestTrace;
 import dev.kvorum.member.rpc.Rpc;
 import org.jspecify.annotations.Nullable;
 

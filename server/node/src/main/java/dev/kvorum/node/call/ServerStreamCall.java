@@ -2,7 +2,7 @@ package dev.kvorum.node.call;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.GrpcCode;
-import dev.kvorum.member.call.StreamReply;
+import dev.kvorum.member.request.StreamReply;
 import dev.kvorum.member.rpc.Rpc;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;

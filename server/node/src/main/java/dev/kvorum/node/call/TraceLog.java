@@ -2,8 +2,8 @@ package dev.kvorum.node.call;
 
 import dev.kvorum.env.GoDuration;
 import dev.kvorum.inspect.activity.EndedRequest;
-import dev.kvorum.member.call.RequestTrace;
-import dev.kvorum.member.call.Resource;
+import dev.kvorum.member.request.RequestTrace;
+import dev.kvorum.member.request.Resource;
 import dev.kvorum.state.request.Request;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,8 +2,8 @@ package dev.kvorum.node.call;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.GrpcCode;
-import dev.kvorum.member.call.Reply;
-import dev.kvorum.member.call.StreamReply;
+import dev.kvorum.member.request.Reply;
+import dev.kvorum.member.request.StreamReply;
 import dev.kvorum.member.rpc.Rpc;
 import org.jspecify.annotations.Nullable;
 

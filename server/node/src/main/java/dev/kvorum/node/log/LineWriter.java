@@ -1,6 +1,6 @@
 package dev.kvorum.node.log;
 
-import dev.kvorum.member.call.MemoryPlan;
+import dev.kvorum.member.request.MemoryPlan;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;

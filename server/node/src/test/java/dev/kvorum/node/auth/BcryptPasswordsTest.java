@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.Reply;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;

@@ -3,8 +3,8 @@ package dev.kvorum.node.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.Encoded;
-import dev.kvorum.member.call.MemoryBudget;
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -3,7 +3,7 @@ package dev.kvorum.node.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.Encoded;
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.rpc.Rpc;
 import dev.kvorum.node.call.RpcMethod.Type;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.inspect.activity.ActivityRecorder;
 import dev.kvorum.inspect.activity.EndedRequest;
 import dev.kvorum.member.SteppedClock;
-import dev.kvorum.member.call.Caller;
-import dev.kvorum.member.call.RequestTrace;
-import dev.kvorum.member.call.Resource;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.RequestTrace;
+import dev.kvorum.member.request.Resource;
 import org.junit.jupiter.api.Test;
 
 class RequestStatsTest {

@@ -3,7 +3,7 @@ package dev.kvorum.node.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.Encoded;
-import dev.kvorum.member.call.StreamReply;
+import dev.kvorum.member.request.StreamReply;
 import dev.kvorum.member.rpc.Rpc;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;

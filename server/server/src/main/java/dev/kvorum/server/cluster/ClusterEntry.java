@@ -2,8 +2,8 @@ package dev.kvorum.server.cluster;
 
 import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.bootstrap.Origin;
-import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.peer.RemoteCluster;
+import dev.kvorum.member.request.Caller;
 import dev.kvorum.server.config.ClusterText;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.config.ServerConfig;

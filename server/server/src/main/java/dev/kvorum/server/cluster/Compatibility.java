@@ -1,8 +1,8 @@
 package dev.kvorum.server.cluster;
 
-import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.peer.PeerApi.ServerVersions;
 import dev.kvorum.member.peer.PeerQuestion;
+import dev.kvorum.member.request.Caller;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.state.schema.Version;

@@ -1,8 +1,8 @@
 package dev.kvorum.server.cluster;
 
 import dev.kvorum.api.EtcdException;
-import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerQuestion;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.peer.PeerClient;
 import java.io.IOException;

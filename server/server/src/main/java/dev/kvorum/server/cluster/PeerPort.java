@@ -1,10 +1,10 @@
 package dev.kvorum.server.cluster;
 
 import dev.kvorum.api.healingpb.StatusQuery;
-import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.PeerMonitor;
 import dev.kvorum.member.peer.PeerService;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.server.http.HttpAnswer;
 import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.http.HttpHandler;

@@ -1,6 +1,6 @@
 package dev.kvorum.server.front;
 
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.server.http2.Http2Options;
 import java.util.concurrent.TimeUnit;
 

@@ -2,7 +2,7 @@ package dev.kvorum.server.front;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.node.call.CallAccount;
 import dev.kvorum.node.call.CallListener;
 import dev.kvorum.server.http2.StreamListener;

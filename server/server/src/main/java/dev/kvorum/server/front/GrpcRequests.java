@@ -1,7 +1,7 @@
 package dev.kvorum.server.front;
 
 import dev.kvorum.api.GrpcCode;
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.node.call.CallAccount;
 import dev.kvorum.node.call.CallListener;
 import dev.kvorum.server.http2.HeaderFields;

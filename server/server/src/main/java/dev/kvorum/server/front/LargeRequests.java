@@ -1,6 +1,6 @@
 package dev.kvorum.server.front;
 
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.kvorum.server.gateway;
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.node.call.Call;
 import dev.kvorum.node.call.CallAccount;
 import dev.kvorum.node.call.CallListener;

@@ -1,6 +1,6 @@
 package dev.kvorum.server.http;
 
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.server.http.HttpConnection.Reading;
 import dev.kvorum.server.net.MemoryHolder;
 import io.netty.buffer.ByteBuf;

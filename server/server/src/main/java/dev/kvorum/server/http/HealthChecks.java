@@ -1,9 +1,9 @@
 package dev.kvorum.server.http;
 
 import dev.kvorum.member.Member;
-import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.member.request.Caller;
 import dev.kvorum.state.alarm.AlarmMember;
 import dev.kvorum.state.alarm.AlarmType;
 import java.util.ArrayList;

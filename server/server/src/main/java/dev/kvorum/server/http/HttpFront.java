@@ -1,6 +1,6 @@
 package dev.kvorum.server.http;
 
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.server.http2.Http2Connection;
 import dev.kvorum.server.http2.StreamHandler;
 import dev.kvorum.server.net.ConnectionMemory;

@@ -1,8 +1,8 @@
 package dev.kvorum.server.http;
 
 import dev.kvorum.member.Member;
-import dev.kvorum.member.call.Caller;
 import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.member.request.Caller;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package dev.kvorum.server.http;
 
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 
 /// What one plain HTTP request on an HTTP/2 connection holds of the memory budget.
 ///

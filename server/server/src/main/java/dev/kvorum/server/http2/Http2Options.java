@@ -1,6 +1,6 @@
 package dev.kvorum.server.http2;
 
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 
 /// The limits of the HTTP/2 connections of a port.
 ///

@@ -1,6 +1,6 @@
 package dev.kvorum.server.http2;
 
-import dev.kvorum.member.call.Allowance;
+import dev.kvorum.member.request.Allowance;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2Error;

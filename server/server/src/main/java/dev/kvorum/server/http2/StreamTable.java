@@ -1,6 +1,6 @@
 package dev.kvorum.server.http2;
 
-import dev.kvorum.member.call.Allowance;
+import dev.kvorum.member.request.Allowance;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;

@@ -1,7 +1,7 @@
 package dev.kvorum.server.net;
 
-import dev.kvorum.member.call.MemoryBudget;
-import dev.kvorum.member.call.MemoryPlan.Part;
+import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.MemoryPlan.Part;
 import dev.kvorum.server.net.ConnectionMemory.Holding;
 import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package dev.kvorum.server.peer;
 
 import dev.kvorum.env.Clock;
-import dev.kvorum.member.call.MemoryBudget;
-import dev.kvorum.member.call.MemoryPlan.Part;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.peer.PeerService;
+import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.MemoryPlan.Part;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.membership.MemberIds;

@@ -1,6 +1,6 @@
 package dev.kvorum.server.peer;
 
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 
 /// What one posted message holds of the peer port's budget. Any number of messages may be posted at once, so
 /// their sum must be bounded. Not thread-safe.

@@ -2,9 +2,9 @@ package dev.kvorum.server.peer;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
-import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerQuestion;
+import dev.kvorum.member.request.Reply;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;

@@ -1,10 +1,10 @@
 package dev.kvorum.server.peer;
 
-import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.metrics.Counter;
 import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.peer.SnapshotTransfer;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.raft.Message;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.http.HttpStream;

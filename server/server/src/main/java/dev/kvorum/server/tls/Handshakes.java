@@ -1,8 +1,8 @@
 package dev.kvorum.server.tls;
 
 import dev.kvorum.env.ThreadPool;
-import dev.kvorum.member.call.MemoryBudget;
-import dev.kvorum.member.call.MemoryPlan;
+import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.MemoryPlan;
 import dev.kvorum.server.net.Connections;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.DefaultThreadFactory;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.env.RealWorld;
-import dev.kvorum.member.call.ClientId;
-import dev.kvorum.member.call.Resource;
-import dev.kvorum.member.fair.Fairness;
+import dev.kvorum.member.request.ClientId;
+import dev.kvorum.member.request.Fairness;
+import dev.kvorum.member.request.Resource;
 import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;

@@ -5,7 +5,7 @@ import static dev.kvorum.server.front.TestConnection.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.Encoded;
-import dev.kvorum.member.call.MemoryPlan.Part;
+import dev.kvorum.member.request.MemoryPlan.Part;
 import dev.kvorum.server.http.HttpAnswer;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2FrameTypes;

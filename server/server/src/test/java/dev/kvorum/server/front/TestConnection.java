@@ -2,7 +2,7 @@ package dev.kvorum.server.front;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.server.http.HttpDeadlines;
 import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.http.HttpFront;

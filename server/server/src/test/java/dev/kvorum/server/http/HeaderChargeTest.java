@@ -2,7 +2,7 @@ package dev.kvorum.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;

@@ -3,7 +3,7 @@ package dev.kvorum.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.server.net.Drainable;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

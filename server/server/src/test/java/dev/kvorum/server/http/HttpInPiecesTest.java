@@ -2,7 +2,7 @@ package dev.kvorum.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.server.TestServer;
 import dev.kvorum.server.http.HttpExchange.BodyReader;
 import dev.kvorum.server.net.Connections;

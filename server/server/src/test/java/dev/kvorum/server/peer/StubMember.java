@@ -2,10 +2,10 @@ package dev.kvorum.server.peer;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Disks;
-import dev.kvorum.member.call.Caller;
-import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.member.peer.RemoteCluster;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.membership.ClusterMember;
 import dev.kvorum.wal.SnapStore;

@@ -1,6 +1,6 @@
 package dev.kvorum.server.peer;
 
-import dev.kvorum.member.call.MemoryBudget;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.server.http.HttpDeadlines;
 import dev.kvorum.server.http.HttpFront;

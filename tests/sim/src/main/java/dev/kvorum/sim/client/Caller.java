@@ -4,8 +4,8 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.member.Member;
-import dev.kvorum.member.call.ClientId;
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.ClientId;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.rpc.DamageGuard;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Node;
@@ -25,7 +25,7 @@ final class Caller {
 
   /// A question, put to a running member.
   interface Question {
-    void ask(Member member, dev.kvorum.member.call.Caller caller, Reply<Encoded> reply);
+    void ask(Member member, dev.kvorum.member.request.Caller caller, Reply<Encoded> reply);
   }
 
   /// @param remote the address and port of the connection. All callers without a port count as one client
@@ -83,7 +83,7 @@ final class Caller {
         () ->
             question.ask(
                 member,
-                new dev.kvorum.member.call.Caller(null, null, remote, task -> front(host, task)).as(cluster.login()),
+                new dev.kvorum.member.request.Caller(null, null, remote, task -> front(host, task)).as(cluster.login()),
                 new Reply<>() {
                   @Override
                   public void complete(Encoded answer) {

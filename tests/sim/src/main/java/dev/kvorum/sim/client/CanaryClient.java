@@ -5,8 +5,8 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.RpcTable;
-import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.host.Damage;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.rpc.Rpc;
 import dev.kvorum.sim.cluster.Canary;
 import dev.kvorum.sim.cluster.Cluster;
@@ -71,7 +71,7 @@ public final class CanaryClient {
   }
 
   private static <Q> void call(
-      Rpc.Unary<Q> method, byte[] request, dev.kvorum.member.call.Caller from, Reply<Encoded> reply) {
+      Rpc.Unary<Q> method, byte[] request, dev.kvorum.member.request.Caller from, Reply<Encoded> reply) {
     try {
       method.call(method.parse().from(request), from, reply);
     } catch (IOException e) {

@@ -5,7 +5,7 @@ import dev.kvorum.api.etcdserverpb.CompactionRequest;
 import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
 import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.member.call.RequestTrace;
+import dev.kvorum.member.request.RequestTrace;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.model.Answer;
@@ -149,7 +149,7 @@ public final class KvClient {
     long newest = cluster.logs().newestRevision();
     long ticket = memory.ask(number, request, asked);
     Heard heard = caller.ask(node, timeoutNanos, (member, untraced, reply) -> {
-      dev.kvorum.member.call.Caller from = untraced.with(trace);
+      dev.kvorum.member.request.Caller from = untraced.with(trace);
       switch (request) {
         case Request.Put put -> member.kv().put(put, from, reply);
         case Request.Range range -> member.kv().range(range, from, reply);

@@ -2,7 +2,7 @@ package dev.kvorum.sim.client;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.env.Bytes;
-import dev.kvorum.member.call.Login;
+import dev.kvorum.member.request.Login;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.world.Scheduler;

@@ -6,7 +6,7 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.SnapshotRequest;
 import dev.kvorum.api.etcdserverpb.SnapshotResponse;
 import dev.kvorum.member.Member;
-import dev.kvorum.member.call.StreamReply;
+import dev.kvorum.member.request.StreamReply;
 import dev.kvorum.member.rpc.DamageGuard;
 import dev.kvorum.sim.Excuse;
 import dev.kvorum.sim.Finding;
@@ -176,7 +176,7 @@ public final class SnapshotClient {
                   stream.revisionAsked = member.currentRevision();
                   new DamageGuard(member.damage()).stream(member.maintenance()::snapshot).call(
                       SnapshotRequest.getDefaultInstance(),
-                      new dev.kvorum.member.call.Caller(null, null, "backup", task -> Caller.front(host, task)),
+                      new dev.kvorum.member.request.Caller(null, null, "backup", task -> Caller.front(host, task)),
                       stream);
                 }));
     String ended = stream.end.await(TIMEOUT_NANOS);

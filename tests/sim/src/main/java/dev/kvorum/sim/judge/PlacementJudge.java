@@ -1,8 +1,8 @@
 package dev.kvorum.sim.judge;
 
 import dev.kvorum.member.Member;
-import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.placement.Reason;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.net.SimNetwork;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.Member;
-import dev.kvorum.member.call.Caller;
-import dev.kvorum.member.call.Reply;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,12 +3,12 @@ package dev.kvorum.sim.net;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.env.Bytes;
-import dev.kvorum.member.call.Caller;
-import dev.kvorum.member.call.Reply;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.member.peer.RemoteCluster;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Reply;
 import dev.kvorum.raft.Message;
 import dev.kvorum.sim.world.Scheduler;
 import dev.kvorum.sim.world.SimClock;

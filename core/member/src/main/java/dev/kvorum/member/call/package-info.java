@@ -1,5 +1,0 @@
-/// The context of a request and the destination of its responses. Start at [Caller] and [Reply].
-@NullMarked
-package dev.kvorum.member.call;
-
-import org.jspecify.annotations.NullMarked;

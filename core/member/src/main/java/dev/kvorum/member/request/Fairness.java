@@ -1,0 +1,54 @@
+package dev.kvorum.member.request;
+
+import dev.kvorum.env.Clock;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/// What the gates of one member share. Any thread.
+///
+/// If fair admission is turned off, all requests belong to one client, so that each queue is first come, first served.
+public final class Fairness {
+  private static final ClientId ALL = new ClientId("all", "");
+
+  private final boolean isEnabled;
+  private final Clock clock;
+  private final Delays delays = new Delays();
+  private final MemoryShares memory;
+  private final List<FairGate<?>> gates = new CopyOnWriteArrayList<>();
+
+  public Fairness(boolean isEnabled, Clock clock, MemoryBudget budget) {
+    this.isEnabled = isEnabled;
+    this.clock = clock;
+    this.memory = new MemoryShares(isEnabled, budget, clock, delays);
+  }
+
+  public boolean isEnabled() {
+    return isEnabled;
+  }
+
+  /// The client in whose name the requests of `client` wait.
+  public ClientId queuedAs(ClientId client) {
+    return isEnabled ? client : ALL;
+  }
+
+  void add(FairGate<?> gate) {
+    gates.add(gate);
+  }
+
+  /// For the simulator, which has one thread. The gates are read without synchronization.
+  public List<FairGate.Load> loads() {
+    return gates.stream().map(FairGate::load).toList();
+  }
+
+  public Clock clock() {
+    return clock;
+  }
+
+  public Delays delays() {
+    return delays;
+  }
+
+  public MemoryShares memory() {
+    return memory;
+  }
+}

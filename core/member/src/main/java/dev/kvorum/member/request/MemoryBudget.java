@@ -1,0 +1,228 @@
+package dev.kvorum.member.request;
+
+import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.env.Invariant;
+import dev.kvorum.member.request.MemoryPlan.Part;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/// The memory that clients' requests and responses may take together, in bytes. Code that is about to hold
+/// some takes it here first, and gives it back afterwards. Over the limit a request is refused, so that load ends in
+/// `too many requests` and never in an out-of-memory error.
+///
+/// Small requests may fill the whole budget, large requests fifteen sixteenths, and responses three quarters. So reads
+/// leave room for writes, and large writes leave room for small ones. [#force] is for what must not be refused and has
+/// its own bound. Any thread.
+///
+/// The budget also publishes the current [MemoryPlan]. All members of a process share one budget, and each has an equal
+/// share of the plan's other parts.
+public final class MemoryBudget {
+  private static final int ANSWER_SHARE_QUARTERS = 3;
+  private static final int SMALL_REQUESTS_PARTS = 16;
+
+  /// etcd's text, under the code its own constant declares. (etcd sends that constant as `UNKNOWN`, by a slip in a table
+  /// of its; a client library knows it by the text, and others may rely on the code.)
+  private static final EtcdException REFUSAL =
+      EtcdException.of(GrpcCode.RESOURCE_EXHAUSTED, EtcdError.TOO_MANY_REQUESTS.message());
+
+  private final AtomicLong used = new AtomicLong();
+  private final AtomicLong connectionBytes = new AtomicLong();
+  private final AtomicLong refusals = new AtomicLong();
+  private final AtomicLong shortages = new AtomicLong();
+  private final AtomicLong closedConnections = new AtomicLong();
+  private final AtomicInteger waiters = new AtomicInteger();
+  private final AtomicInteger members = new AtomicInteger();
+  private final AtomicReference<MemoryPlan> plan;
+  private final AtomicReference<@Nullable MemoryBudget> ofPeers = new AtomicReference<>();
+
+  /// Where a request's bytes are booked, until it has ended. Kept by the front: only it knows when an answer has left.
+  ///
+  /// Any thread. Charging a request that has ended costs nothing and says no.
+  public interface Account {
+    /// For calls from inside, and tests.
+    Account FREE = bytes -> true;
+
+    /// Charges an answer.
+    ///
+    /// @return false when there is no room: the request is to be refused
+    boolean chargeAnswer(long bytes);
+  }
+
+  public MemoryBudget(MemoryPlan plan) {
+    this.plan = new AtomicReference<>(plan);
+    Invariant.check(limitBytes() > 0, "a memory budget is positive");
+  }
+
+  /// A budget whose limit never changes.
+  public MemoryBudget(long limitBytes) {
+    this(MemoryPlan.ofRequests(limitBytes));
+  }
+
+  /// What a request is refused with when memory has no room for it.
+  public static EtcdException refusal() {
+    return REFUSAL;
+  }
+
+  /// @return false, having taken nothing, when it does not fit
+  public boolean tryTake(long bytes) {
+    return tryTake(bytes, limitBytes());
+  }
+
+  public boolean tryTakeForLargeRequest(long bytes) {
+    long limit = limitBytes();
+    return tryTake(bytes, limit - limit / SMALL_REQUESTS_PARTS);
+  }
+
+  /// For answers.
+  public boolean tryTakeForAnswer(long bytes) {
+    return tryTake(bytes, limitBytes() / 4 * ANSWER_SHARE_QUARTERS);
+  }
+
+  private boolean tryTake(long bytes, long ceiling) {
+    if (used.addAndGet(bytes) <= ceiling) {
+      return true;
+    }
+    used.addAndGet(-bytes);
+    refusals.incrementAndGet();
+    if (bytes <= ceiling) {
+      shortages.incrementAndGet();
+    }
+    return false;
+  }
+
+  /// Counts a request that was refused because its client holds its share of the budget.
+  public void countShortage() {
+    refusals.incrementAndGet();
+    shortages.incrementAndGet();
+  }
+
+  /// Whether an answer of so many bytes would find room now, for who makes one and lets it go at once.
+  public boolean hasRoomForAnswer(long bytes) {
+    if (tryTakeForAnswer(bytes)) {
+      give(bytes);
+      return true;
+    }
+    return false;
+  }
+
+  /// Takes what has its own bound, whether it fits or not.
+  public void force(long bytes) {
+    used.addAndGet(bytes);
+  }
+
+  public void give(long bytes) {
+    long left = used.addAndGet(-bytes);
+    Invariant.check(left >= 0, "more memory is given back than was taken");
+  }
+
+  /// Whether answers find room at all.
+  public boolean hasRoomForAnswers() {
+    return used.get() < limitBytes() / 4 * ANSWER_SHARE_QUARTERS;
+  }
+
+  /// Counts work that waits for memory which clients hold.
+  ///
+  /// @param change 1 when the wait begins, -1 when it ends
+  public void countWaiter(int change) {
+    waiters.addAndGet(change);
+  }
+
+  public boolean hasWaiters() {
+    return waiters.get() > 0;
+  }
+
+  /// How often something was refused that an empty budget has room for.
+  public long shortages() {
+    return shortages.get();
+  }
+
+  /// Whether another connection of a client may be opened.
+  public boolean hasRoomForConnection() {
+    return connectionBytes.get() < plan().connectionBytesMax() && used.get() < plan().acceptBytesMax();
+  }
+
+  /// @param bytes what a connection takes while it is open; negative when it is closed
+  public void countConnection(long bytes) {
+    connectionBytes.addAndGet(bytes);
+    plan.updateAndGet(current -> current.withConnections(connectionBytes.get()));
+  }
+
+  public long connectionBytes() {
+    return connectionBytes.get();
+  }
+
+  public void countClosedConnections(int count) {
+    closedConnections.addAndGet(count);
+  }
+
+  /// How many connections of clients were closed because memory was short.
+  public long closedConnections() {
+    return closedConnections.get();
+  }
+
+  // ---- The plan ----
+
+  public MemoryPlan plan() {
+    return Objects.requireNonNull(plan.get());
+  }
+
+  /// The budget for requests that arrive at the peer port. No client can use it.
+  public MemoryBudget ofPeers() {
+    if (ofPeers.get() == null) {
+      ofPeers.compareAndSet(null, new MemoryBudget(plan().peerRequestBytesMax()));
+    }
+    return Objects.requireNonNull(ofPeers.get());
+  }
+
+  /// A member begins to use this budget, until it calls [#leave].
+  public void join() {
+    members.incrementAndGet();
+    keysTake(0);
+  }
+
+  public void leave() {
+    members.decrementAndGet();
+  }
+
+  /// Reports what a member's keys and leases take. With several members, the plan reserves the maximum for keys.
+  public void keysTake(long bytes) {
+    plan.updateAndGet(current -> current.withKeys(members.get() > 1 ? current.keyBytesMax() : bytes));
+  }
+
+  /// A member has a continuous backup.
+  public void planBackup() {
+    plan.updateAndGet(MemoryPlan::withBackup);
+  }
+
+  /// One member's share of a part.
+  public long share(Part part) {
+    return perMember(plan().bytes(part));
+  }
+
+  /// The most that one member's keys and leases may take.
+  public long keyBytesMax() {
+    return perMember(plan().keyBytesMax());
+  }
+
+  private long perMember(long bytes) {
+    return bytes / Math.max(1, members.get());
+  }
+
+  public long limitBytes() {
+    return plan().bytes(Part.REQUESTS);
+  }
+
+  public long usedBytes() {
+    return used.get();
+  }
+
+  /// How often something did not fit.
+  public long refusals() {
+    return refusals.get();
+  }
+}

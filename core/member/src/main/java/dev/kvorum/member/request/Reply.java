@@ -1,0 +1,65 @@
+package dev.kvorum.member.request;
+
+import com.google.protobuf.MessageLite;
+import dev.kvorum.api.Encoded;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.env.Invariant;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Where the one answer to a request goes. Exactly one of the two is called, once, from any thread; neither blocks.
+///
+/// An answer too large to be held is given in pieces instead, if whoever waits [#takesPieces]: then [#inPieces] takes the
+/// place of the two.
+public interface Reply<T> {
+  void complete(T answer);
+
+  void refuse(EtcdException why);
+
+  /// Takes an answer that `reply` is to have as a message.
+  static <A> Reply<A> asMessage(Reply<Encoded> reply, Function<A, MessageLite> message) {
+    return of(answer -> reply.complete(Encoded.wrap(message.apply(answer).toByteArray())), reply::refuse);
+  }
+
+  /// Takes the answer or the refusal on the thread that gives it.
+  static <A> Reply<A> of(Consumer<A> complete, Consumer<EtcdException> refuse) {
+    return on(Runnable::run, complete, refuse);
+  }
+
+  /// Hands the answer or the refusal over to `loop`.
+  static <A> Reply<A> on(Executor loop, Consumer<A> complete, Consumer<EtcdException> refuse) {
+    return new Reply<>() {
+      @Override
+      public void complete(A answer) {
+        loop.execute(() -> complete.accept(answer));
+      }
+
+      @Override
+      public void refuse(EtcdException why) {
+        loop.execute(() -> refuse.accept(why));
+      }
+    };
+  }
+
+  /// Whether an answer may come in pieces; else it is made whole, whatever memory that takes.
+  default boolean takesPieces() {
+    return false;
+  }
+
+  /// Begins an answer of `sizeBytes` that comes in pieces, as fast as the peer reads them.
+  default StreamReply<T> inPieces(int sizeBytes) {
+    throw Invariant.unreachable("this caller wants its answer whole");
+  }
+
+  /// Precedes an answer that states a duration: the duration counts from this time on the member's clock.
+  default void validFrom(long nanos) {}
+
+  /// Runs `then` on the caller's loop if he leaves before he is answered. Whoever only computes need not care.
+  default void whenLeft(Runnable then) {}
+
+  /// True once nobody waits any more.
+  default boolean isCancelled() {
+    return false;
+  }
+}

@@ -1,0 +1,44 @@
+package dev.kvorum.member.request;
+
+/// A request at a [FairGate]. A subclass adds what is to be done when it enters.
+public abstract class Ticket {
+  final ClientId client;
+  final Resource resource;
+  final long size;
+  final long cost;
+  final RequestTrace trace;
+  Place place = Place.OUTSIDE;
+  long waitingSinceNanos;
+
+  enum Place {
+    OUTSIDE,
+    ENTERED,
+    IN_RESERVE
+  }
+
+  /// @param size what it takes of the gate's capacity until it leaves
+  /// @param cost what its client is charged in the [FairOrder]
+  protected Ticket(ClientId client, Resource resource, long size, long cost, RequestTrace trace) {
+    this.client = client;
+    this.resource = resource;
+    this.size = size;
+    this.cost = Math.max(1, cost);
+    this.trace = trace;
+  }
+
+  public final boolean isInside() {
+    return place != Place.OUTSIDE;
+  }
+
+  public final long cost() {
+    return cost;
+  }
+
+  public final RequestTrace trace() {
+    return trace;
+  }
+
+  public final long waitingSinceNanos() {
+    return waitingSinceNanos;
+  }
+}

@@ -1,0 +1,180 @@
+package dev.kvorum.member.storage;
+
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.env.Clock;
+import dev.kvorum.member.apply.ApplyLoop;
+import dev.kvorum.member.apply.StateMemory;
+import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.metrics.Meters;
+import dev.kvorum.state.StateMachine;
+import dev.kvorum.state.backend.Backend;
+import dev.kvorum.state.keys.Compaction;
+import dev.kvorum.state.keys.KvHash;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// Carries out accepted compactions, one after another, in steps between which others are served. Owned by the apply
+/// loop.
+public final class CompactionJob {
+  private static final long LONGER_PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private final Clock clock;
+  private final MemberConfig config;
+  private final StateMachine machine;
+  private final ApplyLoop applyLoop;
+  private final BackendLoop backendLoop;
+  private final BackendCommits commits;
+  private final StateMemory memory;
+  private final Meters meters;
+  private final Runnable finished;
+  private final JobWaiters waiters = new JobWaiters();
+  private Runnable listener = () -> {};
+  private Phase phase = Phase.IDLE;
+  private long begunNanos;
+
+  private enum Phase {
+    IDLE,
+    /// On the apply loop, a few leaves between two turns.
+    COMPACTING_INDEX,
+    /// A crash must find the compaction scheduled before its first deletion.
+    AWAITING_RECORD,
+    /// On the backend loop, with pauses.
+    DELETING_REVISIONS
+  }
+
+  /// @param finished runs after each compaction, before the next one begins
+  CompactionJob(
+      Clock clock,
+      MemberConfig config,
+      StateMachine machine,
+      ApplyLoop applyLoop,
+      BackendLoop backendLoop,
+      BackendCommits commits,
+      StateMemory memory,
+      Meters meters,
+      Runnable finished) {
+    this.finished = finished;
+    this.clock = clock;
+    this.config = config;
+    this.machine = machine;
+    this.applyLoop = applyLoop;
+    this.backendLoop = backendLoop;
+    this.commits = commits;
+    this.memory = memory;
+    this.meters = meters;
+  }
+
+  /// Runs `afterEach` on the apply loop when a compaction has ended, before its requests are answered. Call it before
+  /// the loops start.
+  public void listen(Runnable afterEach) {
+    listener = afterEach;
+  }
+
+  /// Resumes a compaction that the last stop interrupted.
+  void resume() {
+    Compaction interrupted = machine.keys().compaction();
+    if (interrupted != null) {
+      BackendLog.resuming(interrupted);
+      proceed();
+    }
+  }
+
+  /// Runs `done`, on the apply loop, when no compaction is under way, or `refused` when the member has stopped before.
+  public void whenIdle(Runnable done, Consumer<EtcdException> refused) {
+    waiters.add(done, refused);
+    proceed();
+  }
+
+  /// Starts an accepted compaction, or the next phase of the current one.
+  void proceed() {
+    Compaction compaction = machine.keys().compaction();
+    if (compaction == null) {
+      phase = Phase.IDLE;
+      memory.look();
+      waiters.done();
+      return;
+    }
+    if (phase == Phase.IDLE) {
+      phase = Phase.COMPACTING_INDEX;
+      begunNanos = clock.nanos();
+      BackendLog.compacting(compaction);
+      compactIndex();
+    }
+    if (phase == Phase.AWAITING_RECORD && compaction.isReady()) {
+      phase = Phase.DELETING_REVISIONS;
+      deleteSome(compaction);
+    }
+  }
+
+  private void compactIndex() {
+    if (machine.keys().compaction() == null) {
+      return;
+    }
+    if (!machine.keys().compactIndexStep(config.batches().indexLeaves())) {
+      applyLoop.loop().execute(this::compactIndex);
+      return;
+    }
+    if (phase == Phase.COMPACTING_INDEX) {
+      meters.indexCompacted(clock.nanos() - begunNanos);
+      phase = Phase.AWAITING_RECORD;
+    }
+    proceed();
+  }
+
+  private void deleteSome(Compaction compaction) {
+    long begun = clock.nanos();
+    Backend backend = machine.backend();
+    backendLoop.compact(
+        backend,
+        compaction,
+        commit ->
+            commits.comeBack(
+                backend,
+                commit,
+                () -> {
+                  machine.keys().compacted(compaction, commit);
+                  long stepNanos = clock.nanos() - begun;
+                  meters.compactionStepped(stepNanos);
+                  if (compaction.isFinished()) {
+                    phase = Phase.IDLE;
+                    tellFinished(compaction, clock.nanos() - begunNanos);
+                    finished.run();
+                    listener.run();
+                    proceed();
+                  } else {
+                    applyLoop.loop().schedule(pauseAfter(stepNanos), () -> deleteMore(compaction));
+                  }
+                }));
+  }
+
+  /// A slow step shows that processors or the disk are scarce. An equally long pause leaves them to the requests.
+  private long pauseAfter(long stepNanos) {
+    return Math.max(config.compaction().pauseNanos(), Math.min(stepNanos, LONGER_PAUSE_NANOS_MAX));
+  }
+
+  private void deleteMore(Compaction compaction) {
+    if (machine.keys().compaction() == compaction) {
+      deleteSome(compaction);
+    }
+  }
+
+  private void tellFinished(Compaction compaction, long tookNanos) {
+    long unixSeconds = TimeUnit.MILLISECONDS.toSeconds(clock.wallMillis());
+    meters.compacted(compaction.deleted(), tookNanos, unixSeconds);
+    KvHash hash =
+        machine.keys().compactionHashes().stream()
+            .filter(one -> one.revision() == compaction.revision())
+            .findFirst()
+            .orElse(null);
+    BackendLog.compacted(compaction, hash, machine.backend().size(), tookNanos);
+  }
+
+  /// A snapshot has replaced the state that was being compacted.
+  void replaced() {
+    phase = Phase.IDLE;
+  }
+
+  void end(EtcdException why) {
+    waiters.refuse(why);
+  }
+}
