@@ -1,6 +1,7 @@
 package dev.kvorum.node.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.kvorum.env.NativeText;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -55,7 +57,8 @@ class RotatingFileTest {
   }
 
   private RotatingFile open(int backups, int days, boolean compress) throws IOException {
-    return new RotatingFile(directory.resolve("etcd.log"), new Rotation(1, days, backups, false, compress), clock);
+    Rotation rotation = new Rotation(1, days, backups, false, compress);
+    return new RotatingFile(directory.resolve("etcd.log"), rotation, clock, Runnable::run);
   }
 
   @Test
@@ -117,6 +120,58 @@ class RotatingFileTest {
     }
   }
 
+  /// Opening a FIFO blocks until it has a writer, so this compression takes as long as the test wants.
+  @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs mkfifo")
+  void linesAreWrittenWhileAnOldFileIsCompressed() throws Exception {
+    Path slow = directory.resolve("etcd-2026-01-01T00-00-00.000.log");
+    assertThat(new ProcessBuilder("mkfifo", slow.toString()).start().waitFor()).isZero();
+    try (RotatingFile file =
+        new RotatingFile(directory.resolve("etcd.log"), new Rotation(1, 0, 0, false, true), clock)) {
+      assertTimeoutPreemptively(
+          Duration.ofSeconds(20),
+          () -> {
+            file.write(ByteBuffer.wrap(MEGABYTE));
+            file.write(ByteBuffer.wrap("more\n".getBytes(StandardCharsets.UTF_8)));
+            Files.writeString(slow, "old\n");
+            while (names().stream().filter(name -> !name.endsWith(".gz")).count() > 1) {
+              Thread.yield();
+            }
+          });
+    }
+    assertThat(directory.resolve("etcd.log")).hasContent("more\n");
+    assertThat(names()).hasSize(3);
+  }
+
+  @Test
+  void aCompressionThatACrashHasInterruptedIsRepeatedAtTheStart() throws IOException {
+    String old = "etcd-2026-01-01T00-00-00.000.log";
+    for (String leftover : List.of(".gz.tmp", ".gz")) {
+      Files.write(directory.resolve(old), MEGABYTE);
+      Files.writeString(directory.resolve(old + leftover), "half");
+
+      open(1, 0, true).close();
+
+      assertThat(names()).containsExactly(old + ".gz", "etcd.log");
+      try (InputStream in = new GZIPInputStream(Files.newInputStream(directory.resolve(old + ".gz")))) {
+        assertThat(in.readAllBytes()).isEqualTo(MEGABYTE);
+      }
+    }
+  }
+
+  @Test
+  void aStopLeavesAnOldFileAsItIs() throws IOException {
+    List<Runnable> later = new ArrayList<>();
+    try (RotatingFile file =
+        new RotatingFile(directory.resolve("etcd.log"), new Rotation(1, 0, 0, false, true), clock, later::add)) {
+      file.write(ByteBuffer.wrap(MEGABYTE));
+      file.write(ByteBuffer.wrap(MEGABYTE));
+    }
+    later.forEach(Runnable::run);
+
+    assertThat(names()).containsExactly("etcd-2026-01-31T09-15-04.123.log", "etcd.log");
+  }
+
   @Test
   void aFullFileThatCannotBePutAsideIsGoneOnWith() throws IOException {
     Path blocked = directory.resolve("etcd-2026-01-31T09-15-04.123.log");
@@ -136,7 +191,7 @@ class RotatingFileTest {
   @EnabledOnOs(value = OS.LINUX, disabledReason = "needs file names that are not UTF-8")
   void theNextFileHasTheRightsOfTheLastAndTheBytesOfItsName() throws IOException {
     Path path = directory.resolve(NativeText.name("donn\uDCE9es.log"));
-    try (RotatingFile file = new RotatingFile(path, new Rotation(1, 0, 1, false, true), clock)) {
+    try (RotatingFile file = new RotatingFile(path, new Rotation(1, 0, 1, false, true), clock, Runnable::run)) {
       assertThat(Files.getPosixFilePermissions(path)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
       Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r-----"));
       for (int i = 0; i < 3; i++) {
