@@ -32,7 +32,7 @@ class GatewayTest {
 
   @BeforeEach
   void start() throws Exception {
-    server = TestServer.start(directory, "--bcrypt-cost=4");
+    server = TestServer.start(directory, "--bcrypt-cost=4", "--max-txn-ops=100000");
     client = new JsonClient("http://127.0.0.1:" + address().getPort());
   }
 
@@ -134,6 +134,22 @@ class GatewayTest {
     HttpResponse<String> watch = client.ask("/v3/watch", "{\"create_request\":" + key + "}");
     assertThat(watch.statusCode()).isEqualTo(429);
     assertThat(watch.body()).isEqualTo("{\"error\":" + error.formatted(2_097_162) + "}\n");
+  }
+
+  @Test
+  void theLimitOfARequestCountsItsMessageAndNotItsJson() throws Exception {
+    String guard = "{\"key\": \"Zm9v\", \"target\": \"VERSION\", \"result\": \"EQUAL\", \"version\": \"0\"}";
+    String txn = "{\"compare\": [" + (guard + ",\n" + " ".repeat(100)).repeat(40_000) + guard + "]}";
+    assertThat(txn.length()).isGreaterThan(6 << 20);
+
+    assertThat(client.ask("/v3/kv/txn", txn).body()).contains("\"succeeded\":true");
+  }
+
+  @Test
+  void aRequestThatGrowsBeyondTheLimitIsRefusedBeforeItEnds() throws Exception {
+    String txn = "{\"compare\":[" + ("{\"key\":\"" + "a".repeat(400) + "\"},").repeat(15_000);
+
+    assertThat(client.ask("/v3/kv/txn", txn).body()).contains("received message larger than max");
   }
 
   @Test

@@ -13,18 +13,17 @@ import org.jspecify.annotations.Nullable;
 /// In a request stream, each JSON value is one request. Otherwise the first value is the only request, and an empty
 /// body is a request with default values. Owned by the connection's loop.
 final class GatewayRequests implements HttpExchange.BodyReader {
-  /// Room for base64, field names and white space. etcd reads JSON of any size, and limits only the message.
-  private static final long JSON_BYTES_PER_MESSAGE_BYTE = 2;
+  /// Room for a string that is still in base64. The JSON itself may have any size, as in etcd.
+  private static final long HELD_BYTES_PER_MESSAGE_BYTE = 2;
 
-  private final Descriptor type;
   private final boolean isStream;
   private final int messageBytesMax;
-  private final JsonValues values = new JsonValues();
+  private final JsonValues values;
   private final CallAccount account;
   private final Receiver receiver;
   private int wanted;
-  /// The bytes that have arrived since the previous request.
-  private long pendingBytes;
+  /// Whether input has arrived since the previous request.
+  private boolean isArriving;
   /// Asks for the next piece of the body; null if that has been done.
   private @Nullable Runnable readMore;
   private boolean bodyEnded;
@@ -42,12 +41,12 @@ final class GatewayRequests implements HttpExchange.BodyReader {
     /// No further request follows.
     void malformed(EtcdException why);
 
-    /// The JSON of a request is too large to be kept. No further request follows.
+    /// An unfinished request is too large to be kept. No further request follows.
     void tooLarge(EtcdException why);
   }
 
   GatewayRequests(Descriptor type, boolean isStream, int messageBytesMax, CallAccount account, Receiver receiver) {
-    this.type = type;
+    this.values = new JsonValues(type);
     this.isStream = isStream;
     this.messageBytesMax = messageBytesMax;
     this.account = account;
@@ -64,7 +63,7 @@ final class GatewayRequests implements HttpExchange.BodyReader {
     done = true;
     readMore = null;
     values.release();
-    if (pendingBytes > 0) {
+    if (isArriving) {
       account.nextRequest();
     }
   }
@@ -86,13 +85,13 @@ final class GatewayRequests implements HttpExchange.BodyReader {
       next.run(); // a closed connection is noticed only by reading
       return;
     }
-    if (pendingBytes == 0) {
+    if (!isArriving) {
+      isArriving = true;
       account.nextRequest();
     }
-    pendingBytes += piece.readableBytes();
     values.add(piece);
     readMore = next;
-    if (!account.requestGrewTo(pendingBytes)) {
+    if (!account.requestGrewTo(values.heldBytes())) {
       stop();
     }
     deliver();
@@ -131,33 +130,32 @@ final class GatewayRequests implements HttpExchange.BodyReader {
 
   /// @return false if the next request has not arrived, or never will
   private boolean deliverNext() {
-    byte[] json = values.next();
-    while (json == null && !isJsonTooLarge() && read()) {
-      json = values.next();
+    byte[] request = values.next();
+    while (request == null && !isTooLarge() && read()) {
+      request = values.next();
     }
-    if (json == null && isJsonTooLarge()) {
+    if (request == null && isTooLarge()) {
       done = true;
       receiver.tooLarge(EtcdException.receivedTooLarge(values.unfinishedBytes(), messageBytesMax));
       return false;
     }
-    if (json == null && bodyEnded) {
-      json = values.last();
-      if (json == null) {
+    if (request == null && bodyEnded) {
+      request = values.last();
+      if (request == null) {
         endRequests();
       }
     }
-    if (json == null) {
+    if (request == null) {
       return false;
     }
-    byte[] request = JsonRequest.encoded(json, type);
-    pendingBytes = 0;
+    isArriving = false;
     done = !isStream;
     receiver.received(request);
     return true;
   }
 
-  private boolean isJsonTooLarge() {
-    return values.unfinishedBytes() > JSON_BYTES_PER_MESSAGE_BYTE * messageBytesMax;
+  private boolean isTooLarge() {
+    return values.unfinishedBytes() > HELD_BYTES_PER_MESSAGE_BYTE * messageBytesMax;
   }
 
   private void endRequests() {

@@ -61,6 +61,7 @@ final class JsonGrammar implements ByteProcessor {
   private int hexLeft;
   private String word = "";
   private int wordAt;
+  private int unfinishedTokenBytes;
 
   /// Whether anything but blanks has come.
   boolean hasBegun() {
@@ -70,6 +71,11 @@ final class JsonGrammar implements ByteProcessor {
   /// Whether the text may end here. Only a number has no closing character.
   boolean mayEnd() {
     return depth == 0 && place.isWholeNumber();
+  }
+
+  /// How many of the last bytes belong to a token that may go on.
+  int unfinishedTokenBytes() {
+    return unfinishedTokenBytes;
   }
 
   /// Consumes the next byte.
@@ -91,6 +97,7 @@ final class JsonGrammar implements ByteProcessor {
     } else {
       number(c);
     }
+    unfinishedTokenBytes = place.isBetweenTokens() ? 0 : unfinishedTokenBytes + 1;
     return place != Place.END;
   }
 

@@ -1,25 +1,31 @@
 package dev.kvorum.server.gateway;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
-import com.google.protobuf.DynamicMessage;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.server.gateway.JsonTokens.Kind;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.CharacterCodingException;
+import java.util.ArrayDeque;
 import java.util.Base64;
+import java.util.Deque;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Converts a JSON request to its protobuf message.
+/// Converts a JSON request to its protobuf message, token by token, so that only the message takes memory.
 ///
 /// It accepts what Go's `protojson` accepts, and refuses the rest with the same errors. That includes both spellings of
 /// names, enums by name or number, 64-bit numbers as strings or numbers, both base64 alphabets with or without padding,
@@ -36,60 +42,152 @@ final class JsonRequest {
 
   private static final int DIGITS_MAX = 20;
 
-  private final JsonTokens in;
+  private final Descriptor type;
+  private final JsonTokens in = new JsonTokens();
+  private final ByteBuf out = Unpooled.buffer(64);
+  /// The messages that have begun and not ended, the innermost first.
+  private final Deque<OpenMessage> open = new ArrayDeque<>();
+
+  /// The open objects and arrays in the value of an unknown field.
+  private int skippedDepth;
+
+  /// The first error. It is reported only at the end, because invalid JSON takes precedence.
+  private @Nullable EtcdException failure;
 
   /// What the token that was read last says.
   private String token = "";
 
-  private JsonRequest(byte[] json) {
-    this.in = new JsonTokens(json);
+  private enum Expected {
+    NAME,
+    VALUE,
+    ELEMENT,
+    UNKNOWN_VALUE
   }
 
-  /// The message that `json` describes, encoded.
+  private static final class OpenMessage {
+    final Descriptor type;
+    /// Where its fields begin in the output.
+    final int start;
+    /// The fields that were named, and the oneofs that were set.
+    final Set<Object> seen = new HashSet<>();
+    Expected expected = Expected.NAME;
+    @Nullable FieldDescriptor field;
+    /// The error if the field has a value, because another field of its oneof has one.
+    @Nullable EtcdException conflict;
+
+    OpenMessage(Descriptor type, int start) {
+      this.type = type;
+      this.start = start;
+    }
+  }
+
+  JsonRequest(Descriptor type) {
+    this.type = type;
+  }
+
+  /// Converts the next tokens of a valid JSON value. They must be whole.
+  void add(byte[] json, int from, int to) {
+    in.continueWith(json, from, to);
+    try {
+      while (failure == null && in.hasNext()) {
+        take(in.next());
+      }
+    } catch (EtcdException e) {
+      failure = e;
+    }
+    token = "";
+    in.release();
+  }
+
+  /// The size of the message so far.
+  int size() {
+    return out.writerIndex();
+  }
+
+  /// The message, after the last token.
   ///
-  /// @param json one JSON value
-  /// @throws EtcdException when it describes none of this type
-  static byte[] encoded(byte[] json, Descriptor type) {
-    return new JsonRequest(json).message(type, 1).toByteArray();
+  /// @throws EtcdException when the JSON describes none of this type
+  byte[] encoded() {
+    if (failure != null) {
+      throw failure;
+    }
+    return ByteBufUtil.getBytes(out);
   }
 
-  private DynamicMessage message(Descriptor type, int depth) {
-    if (depth > DEPTH_MAX) {
+  private void take(Kind kind) {
+    OpenMessage message = open.peek();
+    if (message != null && message.conflict != null && kind != Kind.NULL) {
+      throw message.conflict;
+    }
+    readToken(kind);
+    if (message == null) {
+      begin(type, kind);
+      return;
+    }
+    switch (message.expected) {
+      case NAME -> name(message, kind);
+      case VALUE -> fieldValue(message, Objects.requireNonNull(message.field), kind);
+      case ELEMENT -> {
+        if (kind == Kind.ARRAY_END) {
+          message.expected = Expected.NAME;
+        } else {
+          write(Objects.requireNonNull(message.field), kind);
+        }
+      }
+      case UNKNOWN_VALUE -> skip(message, kind);
+    }
+  }
+
+  private void begin(Descriptor ofMessage, Kind kind) {
+    if (open.size() == DEPTH_MAX) {
       throw invalid("exceeded max recursion depth");
     }
-    expect(Kind.OBJECT);
-    DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
-    Set<FieldDescriptor> seen = new HashSet<>();
-    while (next() == Kind.TEXT) {
-      FieldDescriptor field = field(type, token);
-      if (field == null) {
-        skip();
-        continue;
-      }
-      if (!seen.add(field)) {
-        throw invalid(in.position() + ": duplicate field " + in.raw());
-      }
-      if (in.peek() == Kind.NULL) {
-        next();
-      } else if (field.isRepeated()) {
-        elements(message, field, depth);
-      } else {
-        single(message, field, depth);
-      }
-    }
-    return message.build();
+    expect(Kind.OBJECT, kind);
+    open.push(new OpenMessage(ofMessage, out.writerIndex()));
   }
 
-  /// Passes over the value that comes next, however deep it is.
-  private void skip() {
-    int depth = 0;
-    do {
-      switch (next()) {
-        case OBJECT, ARRAY -> depth++;
-        case OBJECT_END, ARRAY_END -> depth--;
-        default -> {}
+  private void name(OpenMessage message, Kind kind) {
+    if (kind == Kind.OBJECT_END) {
+      open.pop();
+      if (!open.isEmpty()) {
+        insertLength(message.start);
       }
-    } while (depth > 0);
+      return;
+    }
+    FieldDescriptor field = field(message.type, token);
+    message.field = field;
+    message.expected = field == null ? Expected.UNKNOWN_VALUE : Expected.VALUE;
+    if (field != null && !message.seen.add(field)) {
+      throw invalid(in.position() + ": duplicate field " + in.raw());
+    }
+    OneofDescriptor oneof = field == null ? null : field.getContainingOneof();
+    if (oneof != null && message.seen.contains(oneof)) {
+      message.conflict =
+          invalid(in.position() + ": error parsing " + in.raw() + ", oneof " + oneof.getFullName() + " is already set");
+    }
+  }
+
+  private void fieldValue(OpenMessage message, FieldDescriptor field, Kind kind) {
+    message.expected = Expected.NAME;
+    if (kind == Kind.NULL) {
+      message.conflict = null;
+    } else if (field.isRepeated()) {
+      expect(Kind.ARRAY, kind);
+      message.expected = Expected.ELEMENT;
+    } else if (write(field, kind) && field.getContainingOneof() != null) {
+      message.seen.add(field.getContainingOneof());
+    }
+  }
+
+  private void skip(OpenMessage message, Kind kind) {
+    switch (kind) {
+      case OBJECT, ARRAY -> skippedDepth++;
+      case OBJECT_END, ARRAY_END -> skippedDepth--;
+      default -> {}
+    }
+    if (skippedDepth == 0) {
+      message.expected = Expected.NAME;
+    }
   }
 
   private static @Nullable FieldDescriptor field(Descriptor type, String name) {
@@ -101,35 +199,61 @@ final class JsonRequest {
     return type.findFieldByName(name);
   }
 
-  private void single(DynamicMessage.Builder message, FieldDescriptor field, int depth) {
-    OneofDescriptor alternatives = field.getContainingOneof();
-    if (alternatives != null && message.hasOneof(alternatives)) {
-      throw invalid(
-          in.position() + ": error parsing " + in.raw() + ", oneof " + alternatives.getFullName() + " is already set");
+  /// Writes a value, or begins a message.
+  ///
+  /// @return false if the value is ignored
+  private boolean write(FieldDescriptor field, Kind kind) {
+    if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+      writeTag(field);
+      begin(field.getMessageType(), kind);
+      return true;
     }
-    Object value = value(field, depth);
-    if (value != null) {
-      message.setField(field, value);
-    }
-  }
-
-  private void elements(DynamicMessage.Builder message, FieldDescriptor field, int depth) {
-    expect(Kind.ARRAY);
-    while (in.peek() != Kind.ARRAY_END) {
-      Object value = value(field, depth);
-      if (value != null) {
-        message.addRepeatedField(field, value);
+    Object value = value(field, kind);
+    if (value != null && (field.isRepeated() || field.hasPresence() || !value.equals(field.getDefaultValue()))) {
+      writeTag(field);
+      switch (value) {
+        case Boolean flag -> writeVarint(flag ? 1 : 0);
+        case EnumValueDescriptor constant -> writeVarint(constant.getNumber());
+        case Integer number when field.getType() == FieldDescriptor.Type.UINT32 ->
+            writeVarint(Integer.toUnsignedLong(number));
+        case Number number -> writeVarint(number.longValue());
+        case String text -> writeBytes(ByteString.copyFromUtf8(text));
+        default -> writeBytes((ByteString) value);
       }
     }
-    next();
+    return value != null;
+  }
+
+  private void writeTag(FieldDescriptor field) {
+    writeVarint((long) field.getNumber() << 3 | field.getLiteType().getWireType());
+  }
+
+  private void writeBytes(ByteString bytes) {
+    writeVarint(bytes.size());
+    out.writeBytes(bytes.asReadOnlyByteBuffer());
+  }
+
+  private void writeVarint(long value) {
+    long rest = value;
+    for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
+      out.writeByte((int) rest | 0x80);
+    }
+    out.writeByte((int) rest);
+  }
+
+  /// Puts the length of the output from `start` on before that output.
+  private void insertLength(int start) {
+    int length = out.writerIndex() - start;
+    int lengthBytes = CodedOutputStream.computeUInt32SizeNoTag(length);
+    out.ensureWritable(lengthBytes);
+    System.arraycopy(out.array(), start, out.array(), start + lengthBytes, length);
+    out.writerIndex(start);
+    writeVarint(length);
+    out.writerIndex(start + lengthBytes + length);
   }
 
   /// Returns null for an unknown enum name, which counts as an unknown field.
-  private @Nullable Object value(FieldDescriptor field, int depth) {
-    if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-      return message(field.getMessageType(), depth + 1);
-    }
-    Kind kind = next();
+  private @Nullable Object value(FieldDescriptor field, Kind kind) {
     if (field.getJavaType() == FieldDescriptor.JavaType.ENUM && kind == Kind.TEXT) {
       return field.getEnumType().findValueByName(token);
     }
@@ -196,18 +320,16 @@ final class JsonRequest {
   }
 
   /// A malformed string is refused in any position, before any other error.
-  private Kind next() {
+  private void readToken(Kind kind) {
     try {
-      Kind kind = in.next();
       token = kind == Kind.TEXT ? in.text() : in.raw();
-      return kind;
     } catch (CharacterCodingException malformed) {
       throw invalid("syntax error " + in.position() + ": invalid UTF-8 in string");
     }
   }
 
-  private void expect(Kind kind) {
-    if (next() != kind) {
+  private void expect(Kind expected, Kind kind) {
+    if (kind != expected) {
       throw invalid("syntax error " + in.position() + ": unexpected token " + in.raw());
     }
   }

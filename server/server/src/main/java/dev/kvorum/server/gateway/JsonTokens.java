@@ -8,9 +8,15 @@ import java.nio.charset.StandardCharsets;
 
 /// Reads a text that is known to be JSON ([JsonGrammar]) token by token, and knows where each stands.
 final class JsonTokens {
-  private final byte[] json;
+  private static final byte[] NOTHING = {};
+
+  private byte[] json = NOTHING;
+  private int limit;
   private int start;
   private int end;
+  /// Of the byte at [#start], counted from the first token. The line is 0 before that token.
+  private long line;
+  private long column = 1;
 
   enum Kind {
     OBJECT,
@@ -20,24 +26,38 @@ final class JsonTokens {
     TEXT,
     NUMBER,
     BOOL,
-    NULL,
-    END
+    NULL
   }
 
-  JsonTokens(byte[] json) {
-    this.json = json;
+  /// Goes on with the next part of the text, which consists of whole tokens.
+  void continueWith(byte[] part, int from, int to) {
+    json = part;
+    start = from;
+    end = from;
+    limit = to;
   }
 
-  /// Moves to the next token.
-  Kind next() {
-    start = end;
-    while (start < json.length && isBetween(json[start])) {
-      start++;
+  void release() {
+    continueWith(NOTHING, 0, 0);
+  }
+
+  /// Leaves the current token, and tells whether this part has another one.
+  boolean hasNext() {
+    for (; start < end || start < limit && isBetween(json[start]); start++) {
+      if (line > 0 && json[start] == '\n') {
+        line++;
+        column = 1;
+      } else if (line > 0 && (json[start] & 0xc0) != 0x80) { // not in the middle of a character
+        column++;
+      }
     }
     end = start;
-    if (start == json.length) {
-      return Kind.END;
-    }
+    return start < limit;
+  }
+
+  /// Reads the token that [#hasNext] has found.
+  Kind next() {
+    line = Math.max(line, 1);
     return switch (json[end++]) {
       case '{' -> Kind.OBJECT;
       case '}' -> Kind.OBJECT_END;
@@ -53,7 +73,7 @@ final class JsonTokens {
       case 't', 'f' -> word(Kind.BOOL);
       case 'n' -> word(Kind.NULL);
       default -> {
-        while (end < json.length && "0123456789+-.eE".indexOf(json[end]) >= 0) {
+        while (end < limit && "0123456789+-.eE".indexOf(json[end]) >= 0) {
           end++;
         }
         yield Kind.NUMBER;
@@ -62,7 +82,7 @@ final class JsonTokens {
   }
 
   private Kind word(Kind kind) {
-    while (end < json.length && !isBetween(json[end]) && json[end] != '}' && json[end] != ']') {
+    while (end < limit && !isBetween(json[end]) && json[end] != '}' && json[end] != ']') {
       end++;
     }
     return kind;
@@ -70,16 +90,6 @@ final class JsonTokens {
 
   private static boolean isBetween(byte b) {
     return b == ' ' || b == '\n' || b == '\r' || b == '\t' || b == ',' || b == ':';
-  }
-
-  /// What comes next, without moving there.
-  Kind peek() {
-    int startNow = start;
-    int endNow = end;
-    Kind next = next();
-    start = startNow;
-    end = endNow;
-    return next;
   }
 
   /// The token as it was written.
@@ -105,20 +115,6 @@ final class JsonTokens {
 
   /// Where the token stands, for people: counted from the first one.
   String position() {
-    int line = 1;
-    int column = 1;
-    int first = 0;
-    while (first < start && isBetween(json[first])) {
-      first++;
-    }
-    for (int i = first; i < start; i++) {
-      if (json[i] == '\n') {
-        line++;
-        column = 1;
-      } else if ((json[i] & 0xc0) != 0x80) { // not in the middle of a character
-        column++;
-      }
-    }
     return "(line " + line + ":" + column + ")";
   }
 }

@@ -1,17 +1,25 @@
 package dev.kvorum.server.gateway;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
-/// Splits a request body, which arrives in arbitrary chunks, into consecutive JSON values.
+/// Converts the consecutive JSON values of a request body, which arrives in arbitrary chunks, to protobuf messages. Of
+/// an unfinished value it keeps only the message so far and the last token.
 final class JsonValues {
+  private final Descriptor type;
   private ByteBuf unread = Unpooled.EMPTY_BUFFER;
-  /// How much of it [#grammar] has seen.
-  private int seenBytes;
   private JsonGrammar grammar = new JsonGrammar();
+  /// Null between values.
+  private @Nullable JsonRequest request;
+
+  JsonValues(Descriptor type) {
+    this.type = type;
+  }
 
   /// Copies `piece` to the heap, where the memory budget expects it, and releases it.
   void add(ByteBuf piece) {
@@ -23,28 +31,38 @@ final class JsonValues {
     piece.release();
   }
 
-  /// The next value; null when more has to come first.
+  /// The next message; null when more has to come first.
   ///
-  /// @throws EtcdException when what comes is no JSON
+  /// @throws EtcdException when what comes is no JSON, or no such message
   byte @Nullable [] next() {
-    int from = unread.readerIndex() + seenBytes;
+    int from = unread.readerIndex() + grammar.unfinishedTokenBytes();
     int last = unread.forEachByte(from, unread.writerIndex() - from, grammar);
     if (last >= 0) {
-      return take(last + 1 - unread.readerIndex());
+      return finish(last + 1);
     }
-    if (!grammar.hasBegun()) {
-      unread.skipBytes(unread.readableBytes());
+    if (grammar.hasBegun()) {
+      convert(unread.writerIndex() - grammar.unfinishedTokenBytes());
+    } else {
+      unread = Unpooled.EMPTY_BUFFER;
     }
-    seenBytes = unread.readableBytes();
     return null;
   }
 
-  /// The size of the value that [#next] has found incomplete.
+  /// What is kept of the value that [#next] has found incomplete.
   int unfinishedBytes() {
-    return seenBytes;
+    return messageBytes() + grammar.unfinishedTokenBytes();
   }
 
-  /// The last value at the end of the body; null when there is none.
+  /// The same, and the input that [#next] has not seen.
+  int heldBytes() {
+    return messageBytes() + unread.readableBytes();
+  }
+
+  private int messageBytes() {
+    return request == null ? 0 : request.size();
+  }
+
+  /// The last message at the end of the body; null when there is none.
   ///
   /// @throws EtcdException when the value is incomplete
   byte @Nullable [] last() {
@@ -54,21 +72,32 @@ final class JsonValues {
     if (!grammar.mayEnd()) {
       throw EtcdException.of(GrpcCode.INVALID_ARGUMENT, "unexpected EOF");
     }
-    return take(unread.readableBytes());
+    return finish(unread.writerIndex());
   }
 
-  private byte[] take(int length) {
-    byte[] value = new byte[length];
-    unread.readBytes(value);
-    unread = unread.isReadable() ? unread : Unpooled.EMPTY_BUFFER;
-    seenBytes = 0;
+  private JsonRequest convert(int to) {
+    JsonRequest current = request == null ? new JsonRequest(type) : request;
+    request = current;
+    if (to > unread.readerIndex()) {
+      current.add(unread.array(), unread.readerIndex(), to);
+      unread.readerIndex(to);
+      if (unread.readableBytes() < unread.capacity() / 4) {
+        unread = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(unread));
+      }
+    }
+    return current;
+  }
+
+  private byte[] finish(int to) {
+    JsonRequest complete = convert(to);
+    request = null;
     grammar = new JsonGrammar();
-    return value;
+    return complete.encoded();
   }
 
   void release() {
     unread = Unpooled.EMPTY_BUFFER;
-    seenBytes = 0;
+    request = null;
     grammar = new JsonGrammar();
   }
 }

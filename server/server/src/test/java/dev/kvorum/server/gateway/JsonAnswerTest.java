@@ -13,6 +13,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class JsonAnswerTest {
@@ -28,7 +29,10 @@ class JsonAnswerTest {
     for (Route route : Route.byPath().values()) {
       for (Descriptor type : List.of(route.request(), route.answer())) {
         Message message = filled(type, 5);
-        assertThat(DynamicMessage.parseFrom(type, JsonRequest.encoded(json(message), type))).isEqualTo(message);
+        JsonValues values = new JsonValues(type);
+        values.add(Unpooled.wrappedBuffer(json(message)));
+        byte[] encoded = Objects.requireNonNull(values.next());
+        assertThat(DynamicMessage.parseFrom(type, encoded)).isEqualTo(message);
       }
     }
   }

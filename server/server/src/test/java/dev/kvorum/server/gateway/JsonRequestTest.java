@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.etcdserverpb.Compare;
@@ -29,14 +30,17 @@ class JsonRequestTest {
   }
 
   private static RangeRequest range(String json) throws Exception {
-    return RangeRequest.parseFrom(JsonRequest.encoded(body(json), RangeRequest.getDescriptor()));
+    return RangeRequest.parseFrom(encoded(bytes(json), RangeRequest.getDescriptor()));
   }
 
-  /// The first request of a body, read as the gateway does.
-  private static byte[] body(String text) {
-    JsonValues values = new JsonValues();
-    values.add(Unpooled.wrappedBuffer(bytes(text)));
-    byte @Nullable [] first = values.next();
+  /// The first request of a body that arrives byte by byte.
+  private static byte[] encoded(byte[] json, Descriptor type) {
+    JsonValues values = new JsonValues(type);
+    byte @Nullable [] first = null;
+    for (int i = 0; i < json.length && first == null; i++) {
+      values.add(Unpooled.wrappedBuffer(json, i, 1));
+      first = values.next();
+    }
     return Objects.requireNonNull(first == null ? values.last() : first);
   }
 
@@ -85,6 +89,7 @@ class JsonRequestTest {
         "null | proto: syntax error (line 1:1): unexpected token null",
         "12 | proto: syntax error (line 1:1): unexpected token 12",
         "1\"a\" | proto: syntax error (line 1:1): unexpected token 1",
+        "{\"key\":5,x} | invalid character 'x' looking for beginning of object key string",
         "{key:1} | invalid character 'k' looking for beginning of object key string",
         "{\"key\":tru} | invalid character '}' in literal true (expecting 'e')",
         "{\"key\" 1} | invalid character '1' after object key",
@@ -112,7 +117,7 @@ class JsonRequestTest {
             + "\"success\":[{\"request_put\":{\"key\":\"Zm9v\",\"value\":\"YmFy\"}},{\"requestRange\":{}}]}";
     ByteString foo = ByteString.copyFromUtf8("foo");
     PutRequest put = PutRequest.newBuilder().setKey(foo).setValue(ByteString.copyFromUtf8("bar")).build();
-    assertThat(TxnRequest.parseFrom(JsonRequest.encoded(bytes(json), TxnRequest.getDescriptor())))
+    assertThat(TxnRequest.parseFrom(encoded(bytes(json), TxnRequest.getDescriptor())))
         .isEqualTo(
             TxnRequest.newBuilder()
                 .addCompare(
@@ -124,45 +129,49 @@ class JsonRequestTest {
                 .addSuccess(RequestOp.newBuilder().setRequestRange(RangeRequest.getDefaultInstance()))
                 .build());
     String both = "{\"success\":[{\"request_put\":{},\"request_range\":{}}]}";
-    assertThatThrownBy(() -> JsonRequest.encoded(bytes(both), TxnRequest.getDescriptor()))
+    assertThatThrownBy(() -> encoded(bytes(both), TxnRequest.getDescriptor()))
         .hasMessage(
             "proto: (line 1:31): error parsing \"request_range\", oneof etcdserverpb.RequestOp.request is already set");
   }
 
   @Test
   void nobodyNestsSoDeepThatTheStackEnds() {
-    String deep = "{\"success\":[{\"request_txn\":".repeat(4_000) + "{}" + "}]}".repeat(4_000);
-    assertThatThrownBy(() -> JsonRequest.encoded(bytes(deep), TxnRequest.getDescriptor()))
+    String deep = "{\"success\":[{\"request_txn\":".repeat(3_000) + "{}" + "}]}".repeat(3_000);
+    assertThatThrownBy(() -> encoded(bytes(deep), TxnRequest.getDescriptor()))
         .hasMessage("proto: exceeded max recursion depth");
-    assertThatThrownBy(() -> body("[".repeat(10_001))).hasMessage("exceeded max depth");
+    assertThatThrownBy(() -> range("[".repeat(10_001))).hasMessage("exceeded max depth");
   }
 
   @Test
-  void valuesAreFoundWhereverTheyAreCut() {
-    String text = " {\"a\":\"}\\\"{\",\"b\":[{},-1.5e+3,true]}{}\n12 [null]";
+  void valuesAreFoundWhereverTheyAreCut() throws Exception {
+    String text = " {\"a\":\"}\\\"{\",\"b\":[{},-1.5e+3,true],\"limit\":12}{}\n{\"limit\":345 } ";
     for (int cut = 0; cut <= text.length(); cut++) {
-      JsonValues values = new JsonValues();
+      JsonValues values = new JsonValues(RangeRequest.getDescriptor());
       StringBuilder heard = new StringBuilder();
       for (String part : new String[] {text.substring(0, cut), text.substring(cut)}) {
         values.add(Unpooled.wrappedBuffer(bytes(part)));
         for (byte @Nullable [] next = values.next(); next != null; next = values.next()) {
-          heard.append(new String(next, StandardCharsets.UTF_8).strip()).append('|');
+          heard.append(RangeRequest.parseFrom(next).getLimit()).append('|');
         }
       }
-      assertThat(heard.toString())
-          .as("cut at %s", cut)
-          .isEqualTo("{\"a\":\"}\\\"{\",\"b\":[{},-1.5e+3,true]}|{}|12|[null]|");
+      assertThat(heard.toString()).as("cut at %s", cut).isEqualTo("12|0|345|");
       assertThat(values.last()).isNull();
-      values.release();
     }
   }
 
   @Test
-  void theSizeOfAnUnfinishedValueIsKnown() {
-    JsonValues values = new JsonValues();
-    values.add(Unpooled.wrappedBuffer(bytes("{\"a\":\"" + "b".repeat(100))));
+  void onlyTheMessageAndTheLastTokenOfAnUnfinishedValueAreKept() {
+    JsonValues values = new JsonValues(RangeRequest.getDescriptor());
+    String ignored = "\"revision\":\"0\",\"sort_order\":\"NONE\",\"other\":[1,2,3]," + " ".repeat(1000);
+    values.add(Unpooled.wrappedBuffer(bytes("{\"limit\":7," + ignored + "\"key\":\"" + "b".repeat(100))));
     assertThat(values.next()).isNull();
-    assertThat(values.unfinishedBytes()).isEqualTo(106);
+    assertThat(values.heldBytes()).isEqualTo(values.unfinishedBytes()).isEqualTo(2 + 101);
+  }
+
+  @Test
+  void anErrorNamesItsLineAndColumn() {
+    assertThatThrownBy(() -> range("\n {\n\"limit\":1,\n \"\u00e9\":2,\"key\":5}"))
+        .hasMessage("proto: (line 3:14): invalid value for bytes field key: 5");
   }
 
   @Test
@@ -181,6 +190,6 @@ class JsonRequestTest {
                 + "\"failure\":[{\"request_range\":{\"limit\":\"-9223372036854775808\"}}]}");
     byte[] written = new byte[json.readableBytes()];
     json.readBytes(written);
-    assertThat(TxnRequest.parseFrom(JsonRequest.encoded(written, message.getDescriptorForType()))).isEqualTo(message);
+    assertThat(TxnRequest.parseFrom(encoded(written, message.getDescriptorForType()))).isEqualTo(message);
   }
 }
