@@ -1,5 +1,5 @@
 // Command twin is etcd's Go client in the twin trial. Driver.java in dev.kvorum.interop.twin describes the commands and
-// the replies.
+// the replies, and Crowd.java those of the pressure scenarios.
 package main
 
 import (
@@ -30,6 +30,8 @@ type command struct {
 
 var verbs = map[string]func(command) error{
 	"put": command.put, "get": command.get, "watch": command.watch, "lease": command.lease, "lock": command.lock,
+	"store": crowdVerb((*crowd).store), "open-watches": crowdVerb((*crowd).openWatches),
+	"press": crowdVerb((*crowd).press), "end-watches": crowdVerb((*crowd).endWatches),
 }
 
 func main() {

@@ -16,7 +16,9 @@ record Activity(@Nullable Library library, int member, Kind kind) {
     LEASE,
     HELD_LOCK,
     AWAITED_LOCK,
-    PROCESS
+    PROCESS,
+    CROWD_REQUEST,
+    CROWD_WATCH
   }
 
   /// Whether it runs at one member that its library has picked. That can be another member on each twin, so it is

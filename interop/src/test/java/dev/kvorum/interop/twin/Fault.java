@@ -2,6 +2,8 @@ package dev.kvorum.interop.twin;
 
 import dev.kvorum.interop.twin.Scenario.Severity;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 
 /// The faults, with their amounts in milliseconds for each [Severity]. [FaultyCluster] carries them out.
 ///
@@ -22,7 +24,12 @@ enum Fault {
   /// From all other members. Clients still reach the member.
   CUT(600, 2_500, 10_000),
   /// A cut while the leader sends a snapshot to member 2.
-  SNAPSHOT(600, 10_000, 33_000);
+  SNAPSHOT(600, 10_000, 33_000),
+  /// Only in a scenario with [Pressure].
+  NONE(0, 0, 0);
+
+  /// The order decides which scenarios a seed has.
+  static final List<Fault> REAL = Arrays.stream(values()).filter(fault -> fault != NONE).toList();
 
   static final Duration SLOW_PERIOD = Duration.ofSeconds(12);
 

@@ -8,12 +8,14 @@ record Finding(Activity activity, Harm harm, String detail, boolean isAboutMemor
     LOST,
     ERROR,
     FEWER_SERVED,
-    LATER_RECOVERY
+    LATER_RECOVERY,
+    ABOVE_MEMORY
   }
 
   /// Timing can decide which application loses its lease, watch or lock.
   boolean repeats(Finding other) {
-    return sort().equals(other.sort()) && (harm == Harm.LOST || activity.equals(other.activity));
+    return harm == other.harm
+        && (harm == Harm.LOST ? activity.kind() == other.activity.kind() : activity.equals(other.activity));
   }
 
   /// Such as `watch lost`.

@@ -46,7 +46,9 @@ final class Main {
       if (passes(options.trial(), scenario, directory)) {
         Commands.run("rm", "-r", directory.toString());
       } else {
-        System.out.printf("  again: bin/trial twin --seed %d --scenario %d%n", scenario.seed(), scenario.number());
+        System.out.printf(
+            "  again: bin/trial twin%s --seed %d --scenario %d%n",
+            scenario.pressure() == null ? "" : " --pressure all", scenario.seed(), scenario.number());
         System.out.println("  logs and data: " + directory);
       }
     }

@@ -9,10 +9,12 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The command line of `bin/trial twin`.
@@ -23,7 +25,8 @@ record Options(TwinTrial trial, List<Scenario> scenarios, Path directory) {
 
         --seed N            draws the scenarios
         --scenario N        the number of the first scenario (0)
-        --times N           how many scenarios (60; 1 with --scenario or a selection)
+        --times N           how many scenarios (60; 30 with --pressure; 1 with --scenario or a selection)
+        --pressure all      draws scenarios with a load that needs much memory
         --plays N           how many plays of a scenario must have a finding (5)
         --server PATH       the server on trial (bin/etcd); "etcd" plays etcd against itself
         --etcd PATH         the server to compare with (that of interop/build-etcd)
@@ -34,8 +37,17 @@ record Options(TwinTrial trial, List<Scenario> scenarios, Path directory) {
         --target %s
         --severity %s
         --load %s
+        --pressure %s
       """
-          .formatted(words(Fault.values()), words(Target.values()), words(Severity.values()), words(Load.values()));
+          .formatted(
+              words(Fault.values()),
+              words(Target.values()),
+              words(Severity.values()),
+              words(Load.values()),
+              words(Pressure.Kind.values()));
+
+  /// A selection that none of this many consecutive scenarios meets is refused.
+  private static final int SEARCH_LIMIT = 100_000;
 
   private static String words(Enum<?>[] constants) {
     return String.join("|", Arrays.stream(constants).map(Scenario::word).toList());
@@ -50,20 +62,28 @@ record Options(TwinTrial trial, List<Scenario> scenarios, Path directory) {
       }
       given.put(words.get(i), words.get(i + 1));
     }
+    boolean hasPressure = given.containsKey("--pressure");
+    given.remove("--pressure", "all");
     boolean isNarrow =
-        List.of("--scenario", "--fault", "--target", "--severity", "--load").stream().anyMatch(given::containsKey);
+        Stream.of("--scenario", "--fault", "--target", "--severity", "--load", "--pressure")
+            .anyMatch(given::containsKey);
     Predicate<Scenario> isSelected =
         selection(given.remove("--fault"), Fault.values(), Scenario::fault)
             .and(selection(given.remove("--target"), Target.values(), Scenario::target))
             .and(selection(given.remove("--severity"), Severity.values(), Scenario::severity))
-            .and(selection(given.remove("--load"), Load.values(), Scenario::load));
+            .and(selection(given.remove("--load"), Load.values(), Scenario::load))
+            .and(selection(given.remove("--pressure"), Pressure.Kind.values(), Options::kindOfPressure));
     int seed = number(given, "--seed", 0, new SplittableRandom().nextInt(1_000_000_000));
     List<Scenario> scenarios =
         IntStream.iterate(number(given, "--scenario", 0, 0), number -> number + 1)
-            .mapToObj(number -> Scenario.draw(seed, number))
+            .limit(SEARCH_LIMIT)
+            .mapToObj(number -> hasPressure ? PressureScenarios.draw(seed, number) : Scenario.draw(seed, number))
             .filter(isSelected)
-            .limit(number(given, "--times", 1, isNarrow ? 1 : 60))
+            .limit(number(given, "--times", 1, isNarrow ? 1 : hasPressure ? 30 : 60))
             .toList();
+    if (scenarios.isEmpty()) {
+      throw new IllegalArgumentException("there is no such scenario");
+    }
     Program etcd = program(given.remove("--etcd"), tools.resolve("etcd"));
     String path = given.remove("--server");
     Program server = "etcd".equals(path) ? etcd : program(path, root.resolve("bin/etcd"));
@@ -76,6 +96,10 @@ record Options(TwinTrial trial, List<Scenario> scenarios, Path directory) {
         new TwinTrial(root, tools, etcd, server, plays),
         scenarios,
         directory == null ? root.resolve("build/trial") : Path.of(directory).toAbsolutePath());
+  }
+
+  private static Pressure.Kind kindOfPressure(Scenario scenario) {
+    return Objects.requireNonNull(scenario.pressure()).kind();
   }
 
   private static Predicate<Scenario> selection(

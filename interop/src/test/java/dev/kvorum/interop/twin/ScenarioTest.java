@@ -30,7 +30,7 @@ class ScenarioTest {
   @SeededTest
   void anySixtyConsecutiveScenariosHaveEveryPairOfFaultAndTarget(long seed) {
     for (int first = 0; first < 200; first++) {
-      assertThat(pairs(run(seed, first, 60))).isEqualTo(Fault.values().length * (long) Target.values().length);
+      assertThat(pairs(run(seed, first, 60))).isEqualTo(Fault.REAL.size() * (long) Target.values().length);
     }
   }
 
@@ -54,6 +54,17 @@ class ScenarioTest {
         .hasSize(2)
         .allMatch(scenario -> scenario.toString().contains("slow-wal of all [m0, m1, m2], high (1200 ms), steady"))
         .allMatch(scenario -> scenario.equals(Scenario.draw(5, scenario.number())));
+  }
+
+  @Test
+  void pressureScenariosAreSelectedByTheirKind() {
+    assertThat(selected("--seed 5")).allMatch(scenario -> scenario.pressure() == null);
+    List<Scenario> all = selected("--seed 5 --pressure all");
+    assertThat(all).hasSize(30).isNotEqualTo(selected("--seed 6 --pressure all"));
+    assertThat(selected("--seed 5 --pressure all --scenario 17")).containsExactly(all.get(17));
+    assertThat(selected("--seed 5 --pressure watches --times 2")).containsExactly(all.get(2), all.get(6));
+    assertThatIllegalArgumentException().isThrownBy(() -> selected("--pressure high"));
+    assertThatIllegalArgumentException().isThrownBy(() -> selected("--fault none"));
   }
 
   @Test

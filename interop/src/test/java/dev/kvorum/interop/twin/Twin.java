@@ -25,11 +25,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// One cluster with its applications: for each library one at each member, and one with all endpoints.
 final class Twin implements AutoCloseable {
@@ -48,6 +50,7 @@ final class Twin implements AutoCloseable {
   private final PrintStream log;
   private final List<Driver> drivers = new ArrayList<>();
   private final List<Application> applications = new ArrayList<>();
+  private @Nullable Crowd crowd;
   private long leasedNanos;
   private int ticks;
   private long latenessNanos;
@@ -80,6 +83,12 @@ final class Twin implements AutoCloseable {
     }
     onAll(Application::get);
     onAll(Application::open);
+    Pressure pressure = scenario.pressure();
+    if (pressure != null) {
+      Driver driver = new ProcessDriver(List.of(tools + "/twin"), Map.of(), directory.resolve("crowd.log"));
+      drivers.add(driver);
+      crowd = new Crowd(pressure, cluster, driver);
+    }
   }
 
   void elect() {
@@ -87,6 +96,9 @@ final class Twin implements AutoCloseable {
   }
 
   void prepare() {
+    if (crowd != null) {
+      crowd.store();
+    }
     onAll(Application::keepLease);
     leasedNanos = System.nanoTime();
     List<KeyValue> keys = keys();
@@ -111,7 +123,9 @@ final class Twin implements AutoCloseable {
   /// @param leastDowntime see [FaultyCluster#inflict]
   void play(CompletableFuture<Duration> leastDowntime) {
     try {
-      Await.pause(leasedNanos + LEASE_AGE.minus(CALM).toNanos() - System.nanoTime());
+      if (scenario.fault() != Fault.NONE) {
+        Await.pause(leasedNanos + LEASE_AGE.minus(CALM).toNanos() - System.nanoTime());
+      }
       run(scenario.load(), after(CALM));
       log("the fault begins");
       applications.forEach(application -> application.timeOutages(true));
@@ -124,13 +138,20 @@ final class Twin implements AutoCloseable {
     }
     log("the fault is over");
     recover();
+    if (crowd != null) {
+      crowd.probeMembers();
+    }
     finish();
   }
 
   /// Begins between two ticks. Otherwise the same request would race with the fault in each play.
   private void inflict(CompletableFuture<Duration> leastDowntime) {
     Await.pause(Load.TICK.toNanos() / 2);
-    cluster.inflict(leastDowntime);
+    if (crowd == null) {
+      cluster.inflict(leastDowntime);
+    } else {
+      crowd.pressDuring(() -> cluster.inflict(leastDowntime));
+    }
   }
 
   /// A late response to an old request is no recovery: the library can still refuse new ones.
@@ -192,9 +213,10 @@ final class Twin implements AutoCloseable {
     }
   }
 
+  /// All but those of the crowd.
   private List<KeyValue> keys() {
     ByteString zero = ByteString.copyFrom(new byte[1]);
-    RangeRequest all = RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).build();
+    RangeRequest all = RangeRequest.newBuilder().setKey(zero).setRangeEnd(Crowd.FIRST_KEY).build();
     return ask(channel -> kv(channel).range(all)).getKvsList();
   }
 
@@ -231,6 +253,11 @@ final class Twin implements AutoCloseable {
     Map<Activity, Observation> observations = cluster.observations();
     applications.forEach(application -> observations.putAll(application.observations()));
     return observations;
+  }
+
+  /// After [#play] of a scenario with [Pressure].
+  PressureOutcome pressureOutcome() {
+    return Objects.requireNonNull(crowd).outcome();
   }
 
   @Override

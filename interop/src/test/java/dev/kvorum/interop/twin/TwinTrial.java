@@ -2,6 +2,7 @@ package dev.kvorum.interop.twin;
 
 import dev.kvorum.rig.Await;
 import dev.kvorum.rig.Program;
+import dev.kvorum.rig.RigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /// Plays scenarios on etcd and on a server. Both run at the same time, so that a busy machine slows both alike.
+/// Under [Pressure] they take turns, because each needs all processors.
 ///
 /// @param root the repository
 /// @param tools what `interop/build-etcd` has built
@@ -38,6 +40,8 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
 
   /// How much longer those on the server get for what has arrived on etcd.
   private static final Duration EXTRA_WAIT = Duration.ofSeconds(6);
+
+  private static final CompletableFuture<Duration> NO_DOWNTIME = CompletableFuture.completedFuture(Duration.ZERO);
 
   /// @param findings those that every play had, and that are not accepted
   /// @param accepted those of the first play that an [AcceptedDifference] covers
@@ -64,6 +68,7 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
   private List<Finding> play(Scenario scenario, Path firstDirectory) throws IOException {
     Duration etcdLag = scenario.fault().restarts() ? LAG : Duration.ZERO;
     Duration serverLag = LAG.minus(etcdLag);
+    boolean takesTurns = scenario.pressure() != null;
     for (int attempt = 1; ; attempt++) {
       Path directory = attempt == 1 ? firstDirectory : Path.of(firstDirectory + "-attempt" + attempt);
       try (Twin reference = new Twin(scenario, directory.resolve("etcd"));
@@ -71,7 +76,9 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
         try {
           together(() -> reference.start(etcd, root, tools), () -> subject.start(server, root, tools));
           together(reference::elect, subject::elect);
-          together(after(etcdLag, reference::prepare), after(serverLag, subject::prepare));
+          if (!takesTurns) {
+            together(after(etcdLag, reference::prepare), after(serverLag, subject::prepare));
+          }
         } catch (CompletionException e) {
           if (attempt == ATTEMPTS) {
             throw e;
@@ -79,15 +86,34 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
           System.out.println("  starting again after: " + e.getCause());
           continue;
         }
-        together(
-            after(etcdLag, () -> reference.play(subject.downtime())),
-            after(serverLag, () -> subject.play(CompletableFuture.completedFuture(Duration.ZERO))));
+        if (takesTurns) {
+          return playInTurn(scenario, reference, subject, directory.resolve("comparison.txt"));
+        }
+        together(() -> reference.play(subject.downtime()), () -> subject.play(NO_DOWNTIME));
         if (subject.lateness().compareTo(LATENESS_LIMIT) > 0) {
           System.out.println("  the machine is too busy: the load was " + subject.lateness().toMillis() + " ms late");
         }
         return compare(reference, subject, directory.resolve("comparison.txt"));
       }
     }
+  }
+
+  /// The server warms up during etcd's turn. With a restart it goes first, because etcd needs its downtime.
+  private static List<Finding> playInTurn(Scenario scenario, Twin reference, Twin subject, Path report)
+      throws IOException {
+    for (Twin twin : scenario.fault().restarts() ? List.of(subject, reference) : List.of(reference, subject)) {
+      try {
+        twin.prepare();
+        twin.play(twin.equals(reference) ? subject.downtime() : NO_DOWNTIME);
+      } catch (RigException e) {
+        throw new CompletionException(e);
+      }
+    }
+    PressureOutcome expected = reference.pressureOutcome();
+    PressureOutcome observed = subject.pressureOutcome();
+    PressureJudge judge = new PressureJudge(scenario, expected);
+    System.out.printf("  etcd:   %s%n  server: %s%n  required: %s%n", expected, observed, judge.requirement());
+    return judge.findings(observed, compare(reference, subject, report));
   }
 
   /// @param report gets the findings, and all observations of both twins
@@ -114,7 +140,7 @@ record TwinTrial(Path root, Path tools, Program etcd, Program server, int playsM
     return switch (finding.activity().kind()) {
       case PUT, GET -> finding.harm() == Finding.Harm.FEWER_SERVED;
       case WATCH, AWAITED_LOCK -> finding.harm() == Finding.Harm.LOST;
-      case LEASE, HELD_LOCK, PROCESS -> false;
+      case LEASE, HELD_LOCK, PROCESS, CROWD_REQUEST, CROWD_WATCH -> false;
     };
   }
 

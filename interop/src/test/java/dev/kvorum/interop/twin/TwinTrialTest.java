@@ -25,7 +25,7 @@ class TwinTrialTest {
   Path directory;
 
   private static Scenario scenario(Fault fault, Target target, Integer... members) {
-    return new Scenario(0, 0, fault, target, List.of(members), Severity.HIGH, Load.STEADY, 512);
+    return new Scenario(0, 0, fault, target, List.of(members), Severity.HIGH, Load.STEADY, 512, null);
   }
 
   private List<Finding> findings(Program server, Scenario scenario) throws IOException {
