@@ -7,6 +7,7 @@ import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.lease.LeaseClients;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Fairness;
+import dev.kvorum.member.request.WaitingTask;
 import dev.kvorum.member.watch.WatcherScan;
 import dev.kvorum.state.auth.PermissionCheck;
 import dev.kvorum.state.lease.LeasesView;
@@ -48,7 +49,8 @@ public final class ClientView {
         (index, term) -> {
           LeasesView leases = replica.machine.leases().view();
           long revision = replica.machine.keys().currentRevision();
-          replica.applyLoop.whenApplied(index, Runnable::run, () -> then.accept(leases, revision), refused);
+          Runnable answer = () -> then.accept(leases, revision);
+          replica.applyLoop.whenApplied(index, new WaitingTask(Caller.LOCAL, answer, refused));
         });
   }
 

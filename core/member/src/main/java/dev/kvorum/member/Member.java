@@ -1,5 +1,6 @@
 package dev.kvorum.member;
 
+import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Failpoint;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.World;
@@ -17,7 +18,6 @@ import dev.kvorum.member.cluster.DowngradeService;
 import dev.kvorum.member.cluster.ReadReplicas;
 import dev.kvorum.member.concurrency.Turns;
 import dev.kvorum.member.config.MemberConfig;
-import dev.kvorum.member.consensus.ReadIndex;
 import dev.kvorum.member.host.AuditListener;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.HealingLog;
@@ -32,6 +32,7 @@ import dev.kvorum.member.peer.PeerView;
 import dev.kvorum.member.placement.PlacementStatus;
 import dev.kvorum.member.quota.QuotaCheck;
 import dev.kvorum.member.quota.Quotas;
+import dev.kvorum.member.read.ReadIndex;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.Headers;
@@ -95,7 +96,7 @@ public final class Member {
     own.damage.whenFound(finding -> context.lifecycle().servingChanged());
     AppliedState state = own.state;
     Headers headers = own.headers;
-    ReadIndex readIndex = own.raftLoop.readIndex();
+    ReadIndex readIndex = own.readIndex;
     StorageJobs jobs = own.jobs;
     this.admission =
         new Admission(
@@ -117,7 +118,7 @@ public final class Member {
             own.placement);
     this.cluster =
         new ClusterService(
-            world, config, own.raftLoop, own.applyLoop, own.proposals, own.leaderCalls, context.links(),
+            world, config, own.raftLoop, readIndex, own.applyLoop, own.proposals, own.leaderCalls, context.links(),
             state::membership, headers, context.meters(), this::askIfReadReplica);
     this.auth =
         new AuthService(
@@ -356,7 +357,7 @@ public final class Member {
   }
 
   public int proposalsPending() {
-    return replica.waiters.count();
+    return replica.pipeline.unansweredCount();
   }
 
   /// Reads as a health check does. `done` gets null on success, and otherwise the reason.
@@ -366,13 +367,13 @@ public final class Member {
     } else if (linearizable && (!replica.isReady() || replica.raftLoop.isStandingBy())) {
       done.accept("etcdserver: the member is starting");
     } else if (linearizable) {
-      replica.raftLoop.readIndex().probe(caller.home(), () -> done.accept(null), why -> done.accept(why.text()));
+      replica.readIndex.probe(caller, () -> done.accept(null), why -> done.accept(why.text()));
     } else {
       try (KvView view = view()) {
         Objects.requireNonNull(view);
         done.accept(null);
-      } catch (IllegalStateException ended) {
-        done.accept("etcdserver: server stopped");
+      } catch (EtcdException stopped) {
+        done.accept(stopped.text());
       }
     }
   }
@@ -408,6 +409,11 @@ public final class Member {
   }
 
   // ---- Stopping ----
+
+  /// Whether the member takes no more requests, because it stops or has failed.
+  public boolean isStopping() {
+    return replica.raftLoop.isStopping();
+  }
 
   public Turns turns() {
     return turns;

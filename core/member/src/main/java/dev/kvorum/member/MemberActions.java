@@ -3,6 +3,8 @@ package dev.kvorum.member;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.host.Lifecycle;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.WaitingTask;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.membership.MembershipChange;
 import dev.kvorum.state.request.Request;
@@ -43,7 +45,7 @@ public final class MemberActions {
 
   public void changeMembers(MembershipChange change, Runnable applied, Consumer<EtcdException> refused) {
     replica.proposals.reconfigure(
-        change,
+        Caller.LOCAL, change,
         outcome -> {
           if (outcome.refusal() == null) {
             applied.run();
@@ -61,6 +63,6 @@ public final class MemberActions {
 
   /// Both callbacks run on the apply loop.
   public void defragment(Runnable done, Consumer<EtcdException> refused) {
-    replica.jobs.defragmentation().run(done, refused);
+    replica.jobs.defragmentation().run(new WaitingTask(Caller.LOCAL, done, refused));
   }
 }

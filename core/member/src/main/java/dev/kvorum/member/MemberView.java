@@ -22,6 +22,7 @@ import dev.kvorum.member.peer.PeerView;
 import dev.kvorum.member.peer.Survey;
 import dev.kvorum.member.placement.PlacementStatus;
 import dev.kvorum.member.quota.Quotas;
+import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.raft.LogContents;
@@ -171,7 +172,7 @@ public final class MemberView {
   ///
   /// @param failed runs on any thread
   public void afterReadIndex(Runnable then, Consumer<EtcdException> failed) {
-    replica.raftLoop.readIndex().await(loop(), then, failed);
+    replica.readIndex.await(Caller.member(loop()), then, failed);
   }
 
   // ---- The other members ----

@@ -120,12 +120,8 @@ final class Peers implements PeerService {
 
   @Override
   public void isDowngrading(Caller caller, Reply<Boolean> reply) {
-    replica.raftLoop
-        .readIndex()
-        .await(
-            caller.home(),
-            () -> reply.complete(replica.state.membership().downgradeInfo().enabled()),
-            reply::refuse);
+    replica.readIndex.await(
+        caller, () -> reply.complete(replica.state.membership().downgradeInfo().enabled()), reply::refuse);
   }
 
   @Override

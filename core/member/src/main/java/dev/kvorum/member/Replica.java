@@ -1,13 +1,12 @@
 package dev.kvorum.member;
 
-import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.env.World;
 import dev.kvorum.member.access.SimpleTokens;
 import dev.kvorum.member.apply.AppliedState;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.RequestTimes;
-import dev.kvorum.member.apply.Waiters;
+import dev.kvorum.member.apply.Waiter;
 import dev.kvorum.member.auth.AuthLog;
 import dev.kvorum.member.bootstrap.Bootstrap;
 import dev.kvorum.member.bootstrap.MemberDirectory;
@@ -19,7 +18,6 @@ import dev.kvorum.member.cluster.Versions;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.LeaderCalls;
 import dev.kvorum.member.consensus.LogLoop;
-import dev.kvorum.member.consensus.Proposals;
 import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.consensus.RequestIds;
 import dev.kvorum.member.corruption.ClusterHashes;
@@ -39,6 +37,7 @@ import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.member.peer.PeerView;
 import dev.kvorum.member.placement.Placement;
 import dev.kvorum.member.quota.Quotas;
+import dev.kvorum.member.read.ReadIndex;
 import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.Headers;
 import dev.kvorum.member.request.Reply;
@@ -48,6 +47,8 @@ import dev.kvorum.member.storage.ChecksumReports;
 import dev.kvorum.member.storage.SnapshotSending;
 import dev.kvorum.member.storage.StorageJobs;
 import dev.kvorum.member.watch.WatchHub;
+import dev.kvorum.member.write.Proposals;
+import dev.kvorum.member.write.WritePipeline;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.LogStorage;
@@ -68,6 +69,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,12 +87,13 @@ final class Replica {
   final Headers headers;
   final AppliedState state;
   final StateMachine machine;
-  final Waiters waiters;
   final RequestTimes times;
   final SimpleTokens tokens;
   final ApplyLoop applyLoop;
   final BackendLoop backendLoop;
   final RaftLoop raftLoop;
+  final ReadIndex readIndex;
+  final WritePipeline pipeline;
   final StorageJobs jobs;
   final SnapshotSending snapshotSending;
   final Proposals proposals;
@@ -132,7 +136,6 @@ final class Replica {
     this.machine = boot.machine();
     this.state = new AppliedState(machine, memberId);
     this.membershipLog = new MembershipLog(boot.clusterId(), memberId);
-    this.waiters = new Waiters(world.clock(), config.requestTimeoutNanos());
     this.tokens = new SimpleTokens(world.clock(), context.credentials().tokenNanos());
     this.times = new RequestTimes(world.clock(), config.requests().slowNanos(), context.meters());
     RequestIds ids = new RequestIds(memberId, world.clock().wallMillis());
@@ -141,36 +144,41 @@ final class Replica {
         new LogLoop(world, config, boot.wal(), boot.snapStore(), boot.snapshotIndex(), context.meters(), this::halt);
     this.applyLoop =
         new ApplyLoop(
-            world, machine, waiters, new Effects(), times, boot.snapshotIndex(), boot.snapshotTerm(), this::halt);
+            world, machine, this::takeWaiter, fairness, new Effects(), times, boot.snapshotIndex(), boot.snapshotTerm(),
+            this::halt);
     this.backendLoop =
         new BackendLoop(world, config, machine.backend(), context.meters(), this::halt);
     this.jobs =
         new StorageJobs(
             world, config, machine, applyLoop, backendLoop, logLoop, boot.snapStore(), this::pruneLog,
-            context.memory(), context.meters(), memberId, boot.snapshotIndex());
+            context.memory(), fairness, context.meters(), memberId, boot.snapshotIndex());
     this.snapshotSending = new SnapshotSending(machine, applyLoop, backendLoop, jobs.commits(), links, damage);
     this.raftLoop =
         new RaftLoop(
-            context, config, boot.node(), boot.log(), logLoop, applyLoop, snapshotSending, ids, waiters,
-            jobs.memory(), backendLoop.progress(), fairness, state::view, this::peerView, this::haltRaft);
+            context, config, boot.node(), boot.log(), logLoop, applyLoop, snapshotSending, jobs.memory(),
+            backendLoop.progress(), this::peerView, this::haltRaft);
+    this.readIndex = new ReadIndex(fairness, config, boot.node(), raftLoop, applyLoop, ids, context.meters());
+    this.pipeline = new WritePipeline(context, config, boot.node(), raftLoop, readIndex, fairness, state::view);
+    raftLoop.serve(readIndex, pipeline);
 
     this.headers = new Headers(boot.clusterId(), memberId, () -> raftLoop.status().term());
-    this.proposals = new Proposals(config, ids, waiters, raftLoop, applyLoop, jobs.memory(), times, state, fairness);
+    LongSupplier applyLag = () -> raftLoop.status().committed() - applyLoop.appliedIndex();
+    this.proposals = new Proposals(config, ids, pipeline, applyLag, jobs.memory(), times, state, fairness);
     this.quota = new QuotaGuard(new Quota(config.backend().quotaBytes()), machine, memberId);
     this.quotas =
         new Quotas(
-            world, applyLoop.loop(), state::view, machine.keys().currentRevision(),
+            world, fairness, applyLoop.loop(), state::view, machine.keys().currentRevision(),
             failure -> halt("quota loop", failure));
     jobs.compaction().listen(quotas::compacted);
     this.leaderCalls = new LeaderCalls(world, config, raftLoop, applyLoop, links);
     this.leaseKeeper =
         new LeaseKeeper(
-            world, config, applyLoop, proposals, raftLoop, links, context.meters(), leaseExpiry(world));
+            world, config, applyLoop, proposals, raftLoop, readIndex, links, context.meters(), leaseExpiry(world));
     this.autoCompactor = new AutoCompactor(world.clock(), config.compaction().auto(), applyLoop, proposals);
     this.keyHasher = new KeyHasher(state, world, context.meters());
     this.restoreCheck =
         new RestoreCheck(
-            world, config, applyLoop.loop(), memberId, boot.founds(), state, raftLoop.readIndex(), keyHasher, links,
+            world, config, applyLoop.loop(), memberId, boot.founds(), state, readIndex, keyHasher, links,
             this::halt);
     Readiness readiness =
         new Readiness(
@@ -182,7 +190,7 @@ final class Replica {
     this.corruption =
         new CorruptionChecks(
             new ClusterHashes(
-                memberId, applyLoop, raftLoop.readIndex(), keyHasher, proposals, links, config.requestTimeoutNanos()),
+                memberId, applyLoop, readIndex, keyHasher, proposals, links, config.requestTimeoutNanos()),
             applyLoop.loop(), config.corruption(), config.requestTimeoutNanos());
     this.roster = new Roster(state, boot.joined(), links, this::retire);
     this.peers =
@@ -263,6 +271,10 @@ final class Replica {
     return ready;
   }
 
+  private @Nullable Waiter takeWaiter(long id) {
+    return pipeline.take(id);
+  }
+
   private PeerView peerView() {
     return peers.view();
   }
@@ -316,7 +328,7 @@ final class Replica {
           .setCause(cause)
           .log("{} failed; the member stops", what);
       raftLoop.stop(); // refuses new and waiting requests at once
-      waiters.refuseAll(EtcdError.STOPPED);
+      pipeline.refuseAll();
       if (recordDamage() && startCheck.replacesData(config)) {
         context.lifecycle().restartRequired();
       } else {
@@ -494,7 +506,7 @@ final class Replica {
     raftLoop.stop();
     boolean ended = raftLoop.awaitStopped(timeoutNanos);
     context.links().stop();
-    waiters.refuseAll(EtcdError.STOPPED);
+    pipeline.refuseAll();
     logLoop.stop();
     applyLoop.stop();
     boolean applied = applyLoop.awaitStopped(timeoutNanos);

@@ -2,8 +2,6 @@ package dev.kvorum.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.api.Encoded;
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.DeleteRangeResponse;
 import dev.kvorum.api.etcdserverpb.PutResponse;
 import dev.kvorum.api.etcdserverpb.TxnResponse;
@@ -13,7 +11,7 @@ import dev.kvorum.member.config.BatchSizes;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Delays;
-import dev.kvorum.member.request.Reply;
+import dev.kvorum.member.request.Lifetime;
 import dev.kvorum.member.request.Resource;
 import dev.kvorum.state.request.Compare;
 import dev.kvorum.state.request.Request;
@@ -89,7 +87,9 @@ class FairProposalsTest {
         for (int i = 0; i < FLOOD; i++) {
           noisy.add(put(live, NOISY, "noisy" + i));
         }
-        live.member.kv().put(put("abandoned"), NOISY, new Cancelled());
+        Lifetime lifetime = new Lifetime(null, 1);
+        var _ = put(live, NOISY.with(lifetime), "abandoned");
+        lifetime.end();
         LiveMember.awaitThat("the write is dropped", () -> totals(live).dropped() == 1);
       }
       for (CompletableFuture<byte[]> put : noisy) {
@@ -154,18 +154,5 @@ class FairProposalsTest {
   private static CompletableFuture<byte[]> deletePrefix(LiveMember live, String prefix) {
     Request.DeleteRange delete = Request.DeleteRange.of(Bytes.utf8(prefix), Bytes.utf8(prefix + "~"));
     return LiveMember.call(reply -> live.member.kv().deleteRange(delete, NOISY, reply));
-  }
-
-  private static final class Cancelled implements Reply<Encoded> {
-    @Override
-    public void complete(Encoded answer) {}
-
-    @Override
-    public void refuse(EtcdException why) {}
-
-    @Override
-    public boolean isCancelled() {
-      return true;
-    }
   }
 }

@@ -1,14 +1,15 @@
 package dev.kvorum.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.bootstrap.FirstStart;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Lifetime;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.MemoryPlan.Part;
+import dev.kvorum.member.request.Resource;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.RequestCodec;
@@ -55,6 +56,20 @@ class SlowDiskTest {
     return puts.stream().filter(CompletableFuture::isCompletedExceptionally).count();
   }
 
+  /// Only the member holds the charge of the write.
+  private static CompletableFuture<byte[]> putCharged(LiveMember live, String key, Lifetime lifetime) {
+    assertThat(lifetime.tryCharge(VALUE.length(), true)).isTrue();
+    Request.Put put = Request.Put.of(Bytes.utf8(key), Bytes.utf8(VALUE));
+    CompletableFuture<byte[]> answer =
+        LiveMember.call(reply -> live.member.kv().put(put, Caller.LOCAL.with(lifetime), reply));
+    lifetime.release();
+    return answer;
+  }
+
+  private static long waitingOf(LiveMember live) {
+    return live.member.fairness().delays().totals(Resource.LOG).waiting();
+  }
+
   /// Their clients give up after a while, and others come.
   @Test
   void entriesThatAHungLogKeepsFromBeingCommittedAreBounded() throws Exception {
@@ -63,16 +78,16 @@ class SlowDiskTest {
       List<CompletableFuture<byte[]>> puts = new ArrayList<>();
       puts.add(live.putSoon("k0", VALUE));
       assertThat(hangs.await(30, TimeUnit.SECONDS)).isTrue(); // what comes first always fits
+      List<Lifetime> lifetimes = new ArrayList<>();
       for (int i = 1; i < 40; i++) {
-        puts.add(live.putSoon("k" + i, VALUE));
+        lifetimes.add(new Lifetime(null, 1));
+        puts.add(putCharged(live, "k" + i, lifetimes.getLast()));
       }
+      LiveMember.awaitThat("a full backlog", () -> waitingOf(live) >= 29);
+      lifetimes.forEach(Lifetime::end);
       LiveMember.awaitThat("refusals", () -> refusedOf(puts) >= 29);
       goesOn.countDown();
-      for (CompletableFuture<byte[]> put : puts) {
-        if (!put.isCompletedExceptionally()) {
-          LiveMember.await(put);
-        }
-      }
+      LiveMember.awaitThat("all outcomes", () -> puts.stream().allMatch(CompletableFuture::isDone));
       assertThat(live.all().getCount()).isEqualTo(40 - refusedOf(puts)).isPositive();
     }
   }
@@ -84,17 +99,17 @@ class SlowDiskTest {
     try (LiveMember live = LiveMember.start(config, disk, memory)) {
       hang("db");
       List<CompletableFuture<byte[]>> puts = new ArrayList<>();
-      for (int i = 0; i < 20; i++) {
-        puts.add(live.putSoon("k" + i, VALUE));
+      for (int i = 0; i < 19; i++) {
+        puts.add(putCharged(live, "k" + i, new Lifetime(memory, 1)));
       }
       live.put("small", "v");
       assertThat(live.all().getCount() * VALUE.length()).isLessThan(memory.share(Part.WRITES));
-      assertThat(memory.usedBytes()).as("the waiting writes are charged").isGreaterThan(10L * VALUE.length());
+      assertThat(memory.usedBytes()).as("the waiting writes are charged").isGreaterThanOrEqualTo(10L * VALUE.length());
       goesOn.countDown();
       for (CompletableFuture<byte[]> put : puts) {
         LiveMember.await(put);
       }
-      assertThat(memory.usedBytes()).isZero();
+      LiveMember.awaitThat("the end of all charges", () -> memory.usedBytes() == 0);
     }
   }
 
@@ -104,11 +119,11 @@ class SlowDiskTest {
     MemoryBudget memory = new MemoryBudget(1L << 20);
     try (LiveMember live = startAmongOthers(memory)) {
       hang("db");
-      assertThatThrownBy(() -> {
-        for (int i = 0; i < 40; i++) {
-          live.put("k" + i, VALUE);
-        }
-      }).isInstanceOf(EtcdException.class).hasMessageContaining("too many requests");
+      for (int i = 0; waitingOf(live) == 0; i++) {
+        assertThat(i).isLessThan(40);
+        CompletableFuture<byte[]> put = live.putSoon("k" + i, VALUE);
+        LiveMember.awaitThat("an outcome or a wait", () -> put.isDone() || waitingOf(live) > 0);
+      }
       List<Entry> both = List.of(put(0, 0, "large", VALUE + VALUE), put(0, 0, "small", ""));
       network.service(id).receive(new Message.Propose(id, 1, both));
       live.put("last", "v");

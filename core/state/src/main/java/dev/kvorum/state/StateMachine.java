@@ -1,5 +1,6 @@
 package dev.kvorum.state;
 
+import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disk;
 import dev.kvorum.state.alarm.Alarms;
@@ -162,7 +163,7 @@ public final class StateMachine implements AutoCloseable {
       KvStore current = loaded.keys();
       try {
         return current.view();
-      } catch (IllegalStateException closed) {
+      } catch (EtcdException closed) {
         if (loaded.keys() == current) {
           throw closed; // not replaced meanwhile: the member has stopped
         }

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// The proxy's calls that renew leases at the members. Owned by one loop.
@@ -46,7 +47,7 @@ final class RenewalCalls {
 
   record Renewal(ClientMetadata metadata, long leaseId) {}
 
-  record Waiter(Metadata headers, Reply<Encoded> reply) {}
+  record Waiter(Metadata headers, Reply<Encoded> reply, BooleanSupplier isCancelled) {}
 
   /// @param newCall makes a `LeaseKeepAlive` call whose listener runs on `home`
   RenewalCalls(Supplier<ClientCall<byte[], byte[]>> newCall, Executor home) {
@@ -62,7 +63,7 @@ final class RenewalCalls {
   /// Forgets the waiting requests of streams that have ended.
   void dropCancelled() {
     for (Map<Renewal, List<Waiter>> waiting : List.of(startable, following)) {
-      waiting.values().forEach(waiters -> waiters.removeIf(waiter -> waiter.reply().isCancelled()));
+      waiting.values().forEach(waiters -> waiters.removeIf(waiter -> waiter.isCancelled().getAsBoolean()));
       waiting.values().removeIf(List::isEmpty);
     }
   }
@@ -152,7 +153,7 @@ final class RenewalCalls {
     }
 
     private void waitAgain(Renewal renewal, List<Waiter> waiters) {
-      waiters.stream().filter(waiter -> !waiter.reply().isCancelled()).forEach(waiter -> enqueue(renewal, waiter));
+      waiters.stream().filter(waiter -> !waiter.isCancelled().getAsBoolean()).forEach(waiter -> enqueue(renewal, waiter));
     }
   }
 }

@@ -103,7 +103,8 @@ final class SharedLeases implements ServerCallHandler<byte[], byte[]> {
 
     @Override
     public void renew(LeaseKeepAliveRequest request, Reply<Encoded> reply) {
-      calls.add(new RenewalCalls.Renewal(metadata, request.getID()), new RenewalCalls.Waiter(headers, reply));
+      RenewalCalls.Waiter waiter = new RenewalCalls.Waiter(headers, reply, renewals::isClosed);
+      calls.add(new RenewalCalls.Renewal(metadata, request.getID()), waiter);
     }
 
     @Override

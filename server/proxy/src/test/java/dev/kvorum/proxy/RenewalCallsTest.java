@@ -59,7 +59,7 @@ class RenewalCallsTest {
     for (long id : leases) {
       Reply<Encoded> reply = Reply.of(_ -> replies.add(id + " renewed"), why -> replies.add(id + " " + why.code()));
       RenewalCalls.Renewal renewal = new RenewalCalls.Renewal(new ClientMetadata(token, false), id);
-      calls.add(renewal, new RenewalCalls.Waiter(new Metadata(), reply));
+      calls.add(renewal, new RenewalCalls.Waiter(new Metadata(), reply, () -> false));
     }
   }
 

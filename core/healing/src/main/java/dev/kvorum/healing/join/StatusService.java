@@ -1,5 +1,6 @@
 package dev.kvorum.healing.join;
 
+import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.healingpb.LeaderRecord;
 import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.api.healingpb.StatusQuery;
@@ -83,7 +84,7 @@ public record StatusService(MemberView local, OwnOutline outline) {
             .addAllMembers(local.knownMembers().members().stream().map(Statuses::listed).toList());
     try {
       return status.setRevision(local.state().currentRevision()).setIsReady(local.isReady());
-    } catch (IllegalStateException stopped) {
+    } catch (EtcdException stopped) {
       return status;
     }
   }

@@ -1,5 +1,6 @@
 package dev.kvorum.healing.space;
 
+import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.healingpb.SpaceStatus;
 import dev.kvorum.env.ByteSize;
 import dev.kvorum.env.GoDuration;
@@ -84,7 +85,7 @@ final class QuotaCompactor {
             long allBytes = view.obsoleteBytes(view.currentRevision());
             Facts facts = new Facts(fullest.getLiveBytes(), fullest.getQuotaBytes(), oldBytes, allBytes);
             local.loop().execute(() -> measured(facts, revision, compacted, isBlocked));
-          } catch (IllegalStateException closed) {
+          } catch (EtcdException stopped) {
             local.loop().execute(() -> isMeasuring = false);
           }
         };

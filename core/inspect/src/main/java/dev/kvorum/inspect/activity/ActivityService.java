@@ -49,7 +49,7 @@ public final class ActivityService {
         ACTIVITY,
         TopRequest.newBuilder().setSeconds(seconds).build(),
         caller,
-        answers -> inspection.read(Inspection.toClient(caller, reply), view -> merge(answers, measure, limit)));
+        answers -> inspection.read(caller, Inspection.toClient(caller, reply), view -> merge(answers, measure, limit)));
   }
 
   private TopResponse merge(Survey<TopResponse> answers, ToLongFunction<Counts> measure, int limit) {

@@ -87,44 +87,35 @@ public final class Inspection {
 
   /// Sends a message to a client, if the memory budget has room for it.
   public static <A extends MessageLite> Reply<A> toClient(Caller caller, Reply<Encoded> reply) {
-    return new Reply<>() {
-      @Override
-      public void complete(A answer) {
-        if (caller.account().chargeAnswer(answer.getSerializedSize())) {
-          reply.complete(Encoded.wrap(answer.toByteArray()));
-        } else {
-          reply.refuse(MemoryBudget.refusal());
-        }
-      }
-
-      @Override
-      public void refuse(EtcdException why) {
-        reply.refuse(why);
-      }
-
-      @Override
-      public boolean isCancelled() {
-        return reply.isCancelled();
-      }
-    };
+    return Reply.of(
+        answer -> {
+          if (caller.lifetime().tryCharge(answer.getSerializedSize(), true)) {
+            reply.complete(Encoded.wrap(answer.toByteArray()));
+          } else {
+            reply.refuse(MemoryBudget.refusal());
+          }
+        },
+        reply::refuse);
   }
 
   /// Reads the newest view on a worker, after the inspections that came earlier.
-  public <A> void read(Reply<A> reply, Reading<A> reading) {
-    queue.submit(() -> readNow(reply, reading), () -> reply.refuse(EtcdException.of(EtcdError.TOO_MANY_REQUESTS)));
+  public <A> void read(Caller caller, Reply<A> reply, Reading<A> reading) {
+    queue.submit(
+        () -> readNow(caller, reply, reading), () -> reply.refuse(EtcdException.of(EtcdError.TOO_MANY_REQUESTS)));
   }
 
   /// As [#read], for work that users can make slow. All other inspections go first.
-  public <A> void readLast(Reply<A> reply, Reading<A> reading) {
-    queue.submitSlow(() -> readNow(reply, reading), () -> reply.refuse(EtcdException.of(EtcdError.TOO_MANY_REQUESTS)));
+  public <A> void readLast(Caller caller, Reply<A> reply, Reading<A> reading) {
+    queue.submitSlow(
+        () -> readNow(caller, reply, reading), () -> reply.refuse(EtcdException.of(EtcdError.TOO_MANY_REQUESTS)));
   }
 
-  private <A> void readNow(Reply<A> reply, Reading<A> reading) {
-    if (reply.isCancelled()) {
+  private <A> void readNow(Caller caller, Reply<A> reply, Reading<A> reading) {
+    if (caller.hasEnded()) {
       reply.refuse(EtcdException.of(EtcdError.CONTEXT_CANCELED));
       return;
     }
-    try (KvView view = newestView()) {
+    try (KvView view = local.state().view()) {
       reply.complete(reading.from(view));
     } catch (EtcdException refusal) {
       reply.refuse(refusal);
@@ -133,14 +124,6 @@ public final class Inspection {
     } catch (RuntimeException e) {
       LOG.atError().setCause(e).log("failed to handle a request");
       reply.refuse(EtcdException.of(GrpcCode.INTERNAL, "etcdserver: the request failed; see the member's log"));
-    }
-  }
-
-  private KvView newestView() {
-    try {
-      return local.state().view();
-    } catch (IllegalStateException closed) {
-      throw EtcdException.of(EtcdError.STOPPED);
     }
   }
 

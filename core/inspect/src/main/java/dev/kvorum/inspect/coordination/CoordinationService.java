@@ -40,6 +40,7 @@ public final class CoordinationService {
 
   public void leases(LeasesRequest request, Caller caller, Reply<Encoded> reply) {
     read(
+        caller,
         (view, leases, revision) ->
             new LeasePage(leases, state.rights(), caller.login(), Inspection.pageSize(request.getLimit()))
                 .read(request)
@@ -51,6 +52,7 @@ public final class CoordinationService {
   public void locks(LocksRequest request, Caller caller, Reply<Encoded> reply) {
     Reply<LocksResponse> client = Inspection.toClient(caller, reply);
     read(
+        caller,
         (view, leases, revision) ->
             new LockPage(new LockKeys(view, leases, revision), request, LockPage.STEPS_MAX)
                 .read(range -> inspection.readable(caller, range))
@@ -65,9 +67,10 @@ public final class CoordinationService {
         reply);
   }
 
-  private <P> void read(PageReader<P> reader, Consumer<P> then, Reply<?> reply) {
+  private <P> void read(Caller caller, PageReader<P> reader, Consumer<P> then, Reply<?> reply) {
     Reply<P> page = Reply.of(then, reply::refuse);
     inspection.local().clients().leases(
-        (leases, revision) -> inspection.read(page, view -> reader.read(view, leases, revision)), reply::refuse);
+        (leases, revision) -> inspection.read(caller, page, view -> reader.read(view, leases, revision)),
+        reply::refuse);
   }
 }

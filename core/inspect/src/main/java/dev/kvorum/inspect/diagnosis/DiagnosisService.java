@@ -2,7 +2,6 @@ package dev.kvorum.inspect.diagnosis;
 
 import com.google.protobuf.MessageLite;
 import dev.kvorum.api.Encoded;
-import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.etcdserverpb.ResponseHeader;
@@ -104,9 +103,6 @@ public final class DiagnosisService {
       message = response.apply(inspection.header()).build();
     } catch (EtcdException refusal) {
       reply.refuse(refusal);
-      return;
-    } catch (IllegalStateException closed) {
-      reply.refuse(EtcdException.of(EtcdError.STOPPED));
       return;
     }
     Inspection.toClient(caller, reply).complete(message);

@@ -4,6 +4,7 @@ import dev.kvorum.api.doctor.ClusterFacts;
 import dev.kvorum.api.inspectpb.PeerFacts;
 import dev.kvorum.env.Loop;
 import dev.kvorum.inspect.common.Inspection;
+import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.keys.KeyRange;
 import java.util.Collection;
@@ -33,7 +34,7 @@ record HistorySize(Inspection inspection) {
     Reply<Long> reply = Reply.on(first, then, why -> then.accept(ClusterFacts.UNKNOWN));
     Loop timers = inspection.local().loop();
     timers.execute(() -> timers.schedule(WAIT_NANOS, () -> reply.complete(ClusterFacts.UNKNOWN)));
-    inspection.read(reply, view -> view.sums(KeyRange.all()).historyBytes());
+    inspection.read(Caller.LOCAL, reply, view -> view.sums(KeyRange.all()).historyBytes());
   }
 
   private static boolean isShortOfSpace(PeerFacts facts) {

@@ -1,6 +1,5 @@
 package dev.kvorum.inspect.diagnosis;
 
-import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.doctor.Certificate;
 import dev.kvorum.api.doctor.DelayFacts;
@@ -56,8 +55,8 @@ final class LocalFacts {
     Reading now;
     try {
       now = sampler.read();
-    } catch (IllegalStateException closed) {
-      reply.refuse(EtcdException.of(EtcdError.STOPPED));
+    } catch (EtcdException stopped) {
+      reply.refuse(stopped);
       return;
     }
     PeerFacts.Builder facts =

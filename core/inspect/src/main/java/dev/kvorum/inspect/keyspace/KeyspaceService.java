@@ -32,6 +32,7 @@ public final class KeyspaceService {
 
   public void usage(UsageRequest request, Caller caller, Reply<Encoded> reply) {
     inspection.read(
+        caller,
         Inspection.toClient(caller, reply),
         view ->
             new UsagePage(request, inspection.local().world().clock())
@@ -42,6 +43,7 @@ public final class KeyspaceService {
 
   public void search(SearchRequest request, Caller caller, Reply<Encoded> reply) {
     inspection.readLast(
+        caller,
         Inspection.toClient(caller, reply),
         view ->
             new SearchPage(request, inspection.local().world().clock())
@@ -51,7 +53,7 @@ public final class KeyspaceService {
   }
 
   public void versions(VersionsRequest request, Caller caller, Reply<Encoded> reply) {
-    inspection.read(Inspection.toClient(caller, reply), view -> readVersions(view, request, caller));
+    inspection.read(caller, Inspection.toClient(caller, reply), view -> readVersions(view, request, caller));
   }
 
   private VersionsResponse readVersions(KvView view, VersionsRequest request, Caller caller) {

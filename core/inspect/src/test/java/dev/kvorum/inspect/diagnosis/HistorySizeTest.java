@@ -8,6 +8,7 @@ import dev.kvorum.api.inspectpb.PeerFacts;
 import dev.kvorum.inspect.common.Inspection;
 import dev.kvorum.member.LiveMember;
 import dev.kvorum.member.MemberView;
+import dev.kvorum.member.request.Caller;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -43,7 +44,7 @@ class HistorySizeTest {
         release.run();
       }
       // inspections run in order, so the sum is done before this one
-      LiveMember.ask(reply -> inspection.read(reply, keys -> Encoded.wrap(new byte[0])));
+      LiveMember.ask(reply -> inspection.read(Caller.LOCAL, reply, keys -> Encoded.wrap(new byte[0])));
       assertThat(answers).isEmpty();
     }
   }

@@ -10,7 +10,6 @@ import dev.kvorum.state.auth.PermissionCheck;
 import dev.kvorum.state.request.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -40,8 +39,8 @@ public final class Admission {
   /// Waits until this member has applied all entries that were committed before the call.
   @FunctionalInterface
   public interface News {
-    /// Runs one of the two, at once or on `home`.
-    void await(Executor home, Runnable then, Consumer<EtcdException> refuse);
+    /// Runs one of the two, at once or at the caller's home.
+    void await(Caller caller, Runnable then, Consumer<EtcdException> refuse);
   }
 
   public Admission(
@@ -86,7 +85,7 @@ public final class Admission {
     // without a leader the member cannot catch up, and a stray token must not block a request that needs none
     if (access != Access.ANYBODY && isOpen() && showsNewerToken(caller) && hasLeader.getAsBoolean()) {
       Runnable decide = () -> decide(access, caller, in, refuse);
-      news.await(caller.home(), decide, why -> decide.run());
+      news.await(caller, decide, why -> decide.run());
     } else {
       decide(access, caller, in, refuse);
     }
@@ -134,7 +133,7 @@ public final class Admission {
       Consumer<Caller> in,
       BiConsumer<Caller, EtcdException> refuse) {
     news.await(
-        known.home(),
+        known,
         () -> {
           EtcdError refusal = access.refusal(judge(known));
           if (refusal == null) {
@@ -159,7 +158,7 @@ public final class Admission {
       known.accept(caller.as(login));
     } else if (signed == null && SimpleTokens.mayBeToCome(token, appliedIndex.getAsLong())) {
       news.await(
-          caller.home(),
+          caller,
           () -> {
             Login late = login(token);
             if (late == null) {

@@ -1,12 +1,14 @@
 package dev.kvorum.member.apply;
 
-import dev.kvorum.api.EtcdError;
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Failpoint;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.Invariant;
 import dev.kvorum.env.Loop;
 import dev.kvorum.env.World;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Fairness;
+import dev.kvorum.member.request.Reply;
+import dev.kvorum.member.request.WaitingTask;
 import dev.kvorum.raft.ConfChange;
 import dev.kvorum.raft.ConfChangeCodec;
 import dev.kvorum.raft.Entry;
@@ -24,10 +26,10 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Applies committed entries in order to the state machine, which it owns.
@@ -38,11 +40,10 @@ public final class ApplyLoop {
   private final Loop loop;
   private final Failpoints failpoints;
   private final StateMachine machine;
-  private final Waiters waiters;
+  private final LongFunction<@Nullable Waiter> waiters;
   private final EffectHandler effects;
   private final RequestTimes times;
-  private final PriorityQueue<Blocked> blocked = new PriorityQueue<>();
-  private long blockedMade;
+  private final AppliedWaits blocked;
   /// The term in which this member leads, as far as this loop has heard; 0 when it does not.
   private long leadership;
 
@@ -114,20 +115,12 @@ public final class ApplyLoop {
 
   private record Done(Waiter waiter, ApplyOutcome outcome) {}
 
-  /// Someone who waits for an index to be applied; first come, first served among equals.
-  private record Blocked(long index, long order, Executor home, Runnable then, Consumer<EtcdException> refuse)
-      implements Comparable<Blocked> {
-    @Override
-    public int compareTo(Blocked other) {
-      int byIndex = Long.compare(index, other.index);
-      return byIndex != 0 ? byIndex : Long.compare(order, other.order);
-    }
-  }
-
+  /// @param waiters takes the waiter of a request ID
   public ApplyLoop(
       World world,
       StateMachine machine,
-      Waiters waiters,
+      LongFunction<@Nullable Waiter> waiters,
+      Fairness fairness,
       EffectHandler effects,
       RequestTimes times,
       long startIndex,
@@ -136,6 +129,7 @@ public final class ApplyLoop {
     this.failpoints = world.failpoints();
     this.machine = machine;
     this.waiters = waiters;
+    this.blocked = new AppliedWaits(fairness, this::appliedIndex);
     this.effects = effects;
     this.times = times;
     this.index = startIndex;
@@ -146,6 +140,7 @@ public final class ApplyLoop {
 
   private void failed(Throwable failure, Halt halt) {
     done.forEach(unanswered -> unanswered.outcome().discard()); // their views would keep the db open
+    blocked.close();
     halt.because("apply loop", failure);
   }
 
@@ -183,20 +178,14 @@ public final class ApplyLoop {
     return installing != null;
   }
 
-  /// Runs `then` on `home` once `wanted` is applied and published, or `refuse` when the member stops first. Any thread.
-  public void whenApplied(long wanted, Executor home, Runnable then, Consumer<EtcdException> refuse) {
-    if (appliedIndex >= wanted) {
-      home.execute(then);
-      return;
-    }
-    loop.executeShort(
-        () -> {
-          if (appliedIndex >= wanted) {
-            home.execute(then);
-          } else {
-            blocked.add(new Blocked(wanted, blockedMade++, home, then, refuse));
-          }
-        });
+  /// Runs `task` once `wanted` is applied and published, or refuses it when the member stops first. Any thread.
+  public void whenApplied(long wanted, WaitingTask task) {
+    blocked.add(wanted, task);
+  }
+
+  /// Runs a client's task on this loop, unless its request has ended by then. It stays charged meanwhile. Any thread.
+  public void runFor(Caller caller, Runnable task, Reply<?> reply) {
+    new WaitingTask(caller.on(loop), task, reply::refuse).run();
   }
 
   /// Entries that raft says are committed. From the raft loop.
@@ -283,7 +272,7 @@ public final class ApplyLoop {
     appliedIndex = index;
     effects.installed(snapshot); // first, so that watchers who lost their rights hear nothing new
     effects.readable(machine.keys().currentRevision());
-    runBlocked();
+    blocked.advanced();
     installing = null;
     for (Runnable next = waiting.poll(); next != null; next = waiting.poll()) {
       if (installing == null) {
@@ -323,7 +312,7 @@ public final class ApplyLoop {
 
   private void applyRequest(Entry entry, CommitTime time) throws IOException {
     Proposal proposal = RequestCodec.decode(entry.data().array());
-    Waiter waiter = waiters.take(proposal.header().id());
+    Waiter waiter = waiters.apply(proposal.header().id());
     if (waiter != null) {
       waiter.committed(time);
     }
@@ -346,7 +335,7 @@ public final class ApplyLoop {
   private void applyConfChange(Entry entry, Source from) throws IOException {
     ConfChange.V1 change = ConfChangeCodec.decodeV1(entry.data());
     MembershipChange membership = Memberships.ofRaft(change);
-    Waiter waiter = waiters.take(change.id());
+    Waiter waiter = waiters.apply(change.id());
     ApplyOutcome outcome =
         machine.applier().applyMembershipChange(entry.index(), entry.term(), membership);
     if (outcome.result() != ApplyOutcome.Result.Skipped.REPLAYED) {
@@ -391,7 +380,7 @@ public final class ApplyLoop {
     overflown = false;
     events.clear();
     answer(done);
-    runBlocked();
+    blocked.advanced();
     from.applied(List.copyOf(responses)); // before its log may let go of them
     responses.clear();
     answer(reconfigured); // only now: raft drops their next change unless it has heard that this one is applied
@@ -405,13 +394,6 @@ public final class ApplyLoop {
     }
   }
 
-  private void runBlocked() {
-    while (!blocked.isEmpty() && blocked.peek().index() <= index) {
-      Blocked ready = blocked.poll();
-      ready.home().execute(ready.then());
-    }
-  }
-
   /// From the raft loop. A leader counts as such here once all before its term is applied.
   ///
   /// @param inTerm in which this member leads from now on; 0 when it leads no more
@@ -422,7 +404,7 @@ public final class ApplyLoop {
           if (inTerm == 0) {
             effects.leadsNoMore();
           } else {
-            whenApplied(untilIndex, loop, () -> leadsIfStill(inTerm), why -> {});
+            whenApplied(untilIndex, new WaitingTask(Caller.member(loop), () -> leadsIfStill(inTerm), why -> {}));
           }
         });
   }
@@ -435,16 +417,8 @@ public final class ApplyLoop {
   }
 
   public void stop() {
-    loop.execute(this::refuseBlocked);
+    loop.execute(blocked::close);
     loop.stop();
-  }
-
-  /// What they wait for may be committed, but will not be applied any more.
-  private void refuseBlocked() {
-    for (Blocked one = blocked.poll(); one != null; one = blocked.poll()) {
-      Blocked late = one;
-      late.home().execute(() -> late.refuse().accept(EtcdException.of(EtcdError.STOPPED)));
-    }
   }
 
   public boolean awaitStopped(long timeoutNanos) throws InterruptedException {

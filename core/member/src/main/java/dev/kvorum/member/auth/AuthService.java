@@ -6,11 +6,11 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.AuthenticateRequest;
 import dev.kvorum.member.access.Credentials;
 import dev.kvorum.member.access.SimpleTokens;
-import dev.kvorum.member.consensus.Proposals;
-import dev.kvorum.member.consensus.ReadIndex;
+import dev.kvorum.member.read.ReadIndex;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Headers;
 import dev.kvorum.member.request.Reply;
+import dev.kvorum.member.write.Proposals;
 import dev.kvorum.state.ApplyOutcome;
 import dev.kvorum.state.Response;
 import dev.kvorum.state.ResponseCodec;
@@ -61,7 +61,7 @@ public final class AuthService {
   /// Whether authentication is enabled. etcd proposes this request without authenticating it; Kvorum uses ReadIndex.
   public void status(AuthRequest.Status request, Caller caller, Reply<Encoded> reply) {
     readIndex.await(
-        caller.home(),
+        caller,
         () -> {
           AuthView now = rights.get();
           Response status = new Response.AuthStatus(currentRevision.getAsLong(), now.isEnabled(), now.revision());
@@ -112,7 +112,7 @@ public final class AuthService {
   // ---- Signing in ----
 
   public void authenticate(AuthenticateRequest request, Caller caller, Reply<Encoded> reply) {
-    readIndex.await(caller.home(), () -> checkPassword(request, caller, reply), reply::refuse);
+    readIndex.await(caller, () -> checkPassword(request, caller, reply), reply::refuse);
   }
 
   private void checkPassword(AuthenticateRequest request, Caller caller, Reply<Encoded> reply) {

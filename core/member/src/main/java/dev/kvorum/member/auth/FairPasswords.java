@@ -1,6 +1,5 @@
 package dev.kvorum.member.auth;
 
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Loops;
 import dev.kvorum.member.access.Passwords;
@@ -31,37 +30,16 @@ public final class FairPasswords {
 
   /// @param reply gets a refusal
   void hash(String password, Caller caller, Consumer<Bytes> then, Reply<?> reply) {
-    slots.submit(caller, HASH_NANOS, new Hashing<>(done -> passwords.hash(password, done), then, reply));
+    submit(caller, done -> passwords.hash(password, done), then, reply);
   }
 
   /// @param reply gets a refusal
   void check(String password, Bytes hash, Caller caller, Consumer<Boolean> then, Reply<?> reply) {
-    slots.submit(caller, HASH_NANOS, new Hashing<>(done -> passwords.check(password, hash, done), then, reply));
+    submit(caller, done -> passwords.check(password, hash, done), then, reply);
   }
 
-  private record Hashing<A>(Consumer<Reply<A>> start, Consumer<A> then, Reply<?> reply) implements FairSlots.Job {
-    @Override
-    public void begin(Runnable end) {
-      start.accept(
-          Reply.of(
-              result -> {
-                end.run();
-                then.accept(result);
-              },
-              why -> {
-                end.run();
-                reply.refuse(why);
-              }));
-    }
-
-    @Override
-    public void refuse(EtcdException why) {
-      reply.refuse(why);
-    }
-
-    @Override
-    public boolean isCancelled() {
-      return reply.isCancelled();
-    }
+  private <A> void submit(Caller caller, Consumer<Reply<A>> start, Consumer<A> then, Reply<?> reply) {
+    FairSlots.Job job = end -> start.accept(Reply.after(end, Reply.of(then, reply::refuse)));
+    slots.submit(caller, 1, HASH_NANOS, job, reply::refuse);
   }
 }

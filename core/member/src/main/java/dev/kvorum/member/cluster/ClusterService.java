@@ -19,15 +19,16 @@ import dev.kvorum.env.World;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.LeaderCalls;
-import dev.kvorum.member.consensus.Proposals;
 import dev.kvorum.member.consensus.RaftLoop;
-import dev.kvorum.member.consensus.ReadIndex;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerQuestion;
+import dev.kvorum.member.read.ReadIndex;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Headers;
 import dev.kvorum.member.request.Reply;
+import dev.kvorum.member.request.WaitingTask;
+import dev.kvorum.member.write.Proposals;
 import dev.kvorum.raft.Status;
 import dev.kvorum.raft.tracker.Progress;
 import dev.kvorum.state.membership.ClusterMember;
@@ -67,6 +68,7 @@ public final class ClusterService {
       World world,
       MemberConfig config,
       RaftLoop raftLoop,
+      ReadIndex readIndex,
       ApplyLoop applyLoop,
       Proposals proposals,
       LeaderCalls leader,
@@ -77,7 +79,7 @@ public final class ClusterService {
       ReadReplicas readReplicas) {
     this.world = world;
     this.config = config;
-    this.readIndex = raftLoop.readIndex();
+    this.readIndex = readIndex;
     this.raftLoop = raftLoop;
     this.applyLoop = applyLoop;
     this.proposals = proposals;
@@ -92,7 +94,7 @@ public final class ClusterService {
 
   public void memberList(MemberListRequest request, Caller caller, Reply<Encoded> reply) {
     if (request.getLinearizable()) {
-      readIndex.await(caller.home(), () -> reply.complete(list()), reply::refuse);
+      readIndex.await(caller, () -> reply.complete(list()), reply::refuse);
     } else {
       reply.complete(list());
     }
@@ -114,6 +116,7 @@ public final class ClusterService {
     ClusterMember added = request.getIsLearner() ? ClusterMember.learner(id, urls) : ClusterMember.voter(id, urls);
     EtcdError refusal = config.cluster().strictReconfigCheck() ? strict.addition(membership.get(), added) : null;
     propose(
+        caller,
         refusal,
         MembershipChange.add(0, added),
         () ->
@@ -130,6 +133,7 @@ public final class ClusterService {
     long id = request.getID();
     EtcdError refusal = config.cluster().strictReconfigCheck() ? strict.removal(membership.get(), id) : null;
     propose(
+        caller,
         refusal,
         MembershipChange.remove(0, id),
         () -> MemberRemoveResponse.newBuilder().setHeader(headers.at(0)).addAllMembers(members()).build(),
@@ -140,6 +144,7 @@ public final class ClusterService {
   public void memberUpdate(MemberUpdateRequest request, Caller caller, Reply<Encoded> reply) {
     ClusterMember updated = ClusterMember.voter(request.getID(), List.copyOf(request.getPeerURLsList()));
     propose(
+        caller,
         refusalOf(request),
         MembershipChange.update(0, updated),
         () -> MemberUpdateResponse.newBuilder().setHeader(headers.at(0)).addAllMembers(members()).build(),
@@ -156,15 +161,14 @@ public final class ClusterService {
   }
 
   private void propose(
-      @Nullable EtcdError refusal,
-      MembershipChange change,
-      Supplier<MessageLite> answer,
+      Caller caller, @Nullable EtcdError refusal, MembershipChange change, Supplier<MessageLite> answer,
       Reply<Encoded> reply) {
     if (refusal != null) {
       reply.refuse(EtcdException.of(refusal));
       return;
     }
     proposals.reconfigure(
+        caller,
         change,
         outcome -> {
           if (outcome.refusal() == null) {
@@ -182,6 +186,7 @@ public final class ClusterService {
     long id = request.getID();
     PeerQuestion<List<ClusterMember>> there = (peer, answer) -> peer.promoteMember(caller, id, answer);
     leader.ask(
+        caller,
         here -> promoteHere(id, here),
         there,
         why ->
@@ -207,17 +212,16 @@ public final class ClusterService {
             reply.refuse(EtcdException.of(EtcdError.NOT_LEADER));
             return;
           }
-          applyLoop.whenApplied(
-              status.commit(),
-              applyLoop.loop(),
+          Runnable promote =
               () -> {
                 if (world.clock().nanos() - deadline > 0) {
                   reply.refuse(EtcdException.of(EtcdError.TIMEOUT_WAIT_APPLIED_INDEX));
                 } else {
                   readReplicas.askIfReadReplica(id, isReplica -> promoteIfReady(id, isReplica, status, reply));
                 }
-              },
-              reply::refuse);
+              };
+          applyLoop.whenApplied(
+              status.commit(), new WaitingTask(Caller.member(applyLoop.loop()), promote, reply::refuse));
         });
   }
 
@@ -251,6 +255,7 @@ public final class ClusterService {
     }
     MembershipChange change = MembershipChange.promote(0, id);
     proposals.reconfigure(
+        Caller.LOCAL,
         change,
         outcome -> {
           if (outcome.refusal() == null) {

@@ -5,11 +5,11 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.DowngradeRequest;
 import dev.kvorum.api.etcdserverpb.DowngradeResponse;
-import dev.kvorum.member.consensus.Proposals;
-import dev.kvorum.member.consensus.ReadIndex;
+import dev.kvorum.member.read.ReadIndex;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Headers;
 import dev.kvorum.member.request.Reply;
+import dev.kvorum.member.write.Proposals;
 import dev.kvorum.state.membership.MembershipView;
 import dev.kvorum.state.membership.VersionMonitor;
 import dev.kvorum.state.request.Request;
@@ -48,7 +48,7 @@ public final class DowngradeService {
     switch (request.getAction()) {
       case VALIDATE -> validate(request.getVersion(), caller, target -> reply.complete(answer()), reply);
       case ENABLE -> validate(request.getVersion(), caller, target -> enable(target, caller, reply), reply);
-      case CANCEL -> readIndex.await(caller.home(), () -> cancel(caller, reply), why -> notCancelled(why, reply));
+      case CANCEL -> readIndex.await(caller, () -> cancel(caller, reply), why -> notCancelled(why, reply));
       case UNRECOGNIZED -> reply.refuse(EtcdException.of(EtcdError.UNKNOWN_DOWNGRADE_ACTION));
     }
   }
@@ -66,7 +66,7 @@ public final class DowngradeService {
       refuse(EtcdError.CLUSTER_VERSION_UNAVAILABLE, text, reply);
     } else {
       readIndex.await(
-          caller.home(),
+          caller,
           () -> {
             EtcdError refusal = refusal(target.majorMinor(), membership.get());
             if (refusal == null) {

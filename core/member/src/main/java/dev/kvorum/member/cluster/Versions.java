@@ -2,7 +2,6 @@ package dev.kvorum.member.cluster;
 
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.config.MemberConfig;
-import dev.kvorum.member.consensus.Proposals;
 import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.Survey;
@@ -10,6 +9,7 @@ import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Login;
 import dev.kvorum.member.storage.BackendCommits;
 import dev.kvorum.member.storage.SnapshotJob;
+import dev.kvorum.member.write.Proposals;
 import dev.kvorum.state.Effect;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.membership.DowngradeInfo;

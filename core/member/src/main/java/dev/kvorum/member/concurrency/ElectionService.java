@@ -87,7 +87,7 @@ public final class ElectionService {
     Place place = joined.place();
     Runnable elected =
         () -> {
-          if (reply.isCancelled()) {
+          if (caller.hasEnded()) {
             calls.forget(place.leaving(), caller);
           } else {
             answer(reply, CampaignResponse.newBuilder().setHeader(joined.header()).setLeader(self).build());

@@ -9,6 +9,7 @@ import dev.kvorum.api.etcdserverpb.TxnResponse;
 import dev.kvorum.member.kv.KvService;
 import dev.kvorum.member.lease.LeaseService;
 import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Lifetime;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.rpc.Rpc;
 import dev.kvorum.state.request.Compare;
@@ -34,7 +35,7 @@ record InnerCalls(KvService kv, LeaseService leases) {
 
   /// Deletes an abandoned key. If that fails, the key is deleted when its lease ends.
   void forget(Request.Txn deletion, Caller caller) {
-    txn(deletion, caller, done -> {}, refusal -> {});
+    txn(deletion, caller.with(Lifetime.ENDLESS), done -> {}, refusal -> {});
   }
 
   /// Passes `id` to `then`, or the ID of a new lease if `id` is 0.
@@ -56,8 +57,9 @@ record InnerCalls(KvService kv, LeaseService leases) {
 
   private static <A> Reply<Encoded> reply(
       Caller caller, Rpc.Parse<A> parse, Consumer<A> then, Consumer<EtcdException> refuse) {
-    return Reply.on(
-        caller.home(), answer -> then.accept(parsed(parse, answer)), why -> refuse.accept(why.asInnerCall()));
+    return Reply.after(
+        caller.lifetime()::refundAnswer, // the call may go on for long
+        Reply.on(caller.home(), answer -> then.accept(parsed(parse, answer)), why -> refuse.accept(why.asInnerCall())));
   }
 
   static <A> A parsed(Rpc.Parse<A> parse, Encoded answer) {

@@ -56,7 +56,7 @@ public final class LockService {
   }
 
   private void answer(Place place, ResponseHeader header, Caller caller, Reply<Encoded> reply) {
-    if (reply.isCancelled()) {
+    if (caller.hasEnded()) {
       calls.forget(place.leaving(), caller);
       return;
     }

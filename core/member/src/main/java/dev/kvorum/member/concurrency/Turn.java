@@ -9,6 +9,7 @@ import dev.kvorum.api.mvccpb.Event;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.concurrency.Queue.Place;
 import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Lifetime;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.watch.WatchHub;
 import dev.kvorum.state.request.Request;
@@ -56,7 +57,7 @@ final class Turn {
 
   void await() {
     turns.add(this);
-    reply.whenLeft(this::leave);
+    caller.lifetime().whenEnded(() -> fail(EtcdException.of(EtcdError.CONTEXT_CANCELED)));
     own(
         answer -> {
           changes.follow(OWN, place.key(), Bytes.EMPTY, answer.getHeader().getRevision());
@@ -134,7 +135,7 @@ final class Turn {
         () -> {
           if (!over) {
             end();
-            calls.txn(place.leaving(), caller, done -> refuse.run(), why -> refuse.run());
+            calls.txn(place.leaving(), caller.with(Lifetime.ENDLESS), done -> refuse.run(), why -> refuse.run());
           }
         });
   }

@@ -7,6 +7,7 @@ import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerQuestion;
+import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Reply;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -36,8 +37,10 @@ public final class LeaderCalls {
   /// @param here asks this member, if it leads
   /// @param there asks another
   /// @param isAnswer whether a refusal is the leader's answer, and no reason to ask again
-  public <A> void ask(Consumer<Reply<A>> here, PeerQuestion<A> there, Predicate<EtcdException> isAnswer, Reply<A> reply) {
-    ask(here, there, isAnswer, reply, world.clock().nanos() + config.requestTimeoutNanos());
+  public <A> void ask(
+      Caller caller, Consumer<Reply<A>> here, PeerQuestion<A> there, Predicate<EtcdException> isAnswer,
+      Reply<A> reply) {
+    ask(caller, here, there, isAnswer, reply, world.clock().nanos() + config.requestTimeoutNanos());
   }
 
   /// This member is removed: those whom it asks would hear it no more, and it is about to stop.
@@ -46,9 +49,10 @@ public final class LeaderCalls {
   }
 
   private <A> void ask(
-      Consumer<Reply<A>> here, PeerQuestion<A> there, Predicate<EtcdException> isAnswer, Reply<A> reply, long deadlineNanos) {
-    if (removed) {
-      reply.refuse(EtcdException.of(EtcdError.STOPPED));
+      Caller caller, Consumer<Reply<A>> here, PeerQuestion<A> there, Predicate<EtcdException> isAnswer, Reply<A> reply,
+      long deadlineNanos) {
+    if (removed || caller.hasEnded()) {
+      reply.refuse(EtcdException.of(removed ? EtcdError.STOPPED : EtcdError.CONTEXT_CANCELED));
       return;
     }
     long left = deadlineNanos - world.clock().nanos();
@@ -57,7 +61,7 @@ public final class LeaderCalls {
       reply.refuse(EtcdException.of(raft.lead() == 0 ? EtcdError.NO_LEADER : EtcdError.TIMEOUT));
       return;
     }
-    Runnable askAgain = () -> ask(here, there, isAnswer, reply, deadlineNanos);
+    Runnable askAgain = () -> ask(caller, here, there, isAnswer, reply, deadlineNanos);
     AtomicBoolean isOpen = new AtomicBoolean(true);
     Reply<A> retrying =
         new Reply<>() {
@@ -85,22 +89,22 @@ public final class LeaderCalls {
       here.accept(retrying);
     } else if (raft.lead() != 0) {
       links.ask(raft.lead(), there, left, retrying);
-      watchLeader(raft.lead(), isOpen, askAgain);
+      watchLeader(caller, raft.lead(), isOpen, askAgain);
     } else {
       retrying.refuse(EtcdException.of(EtcdError.NO_LEADER));
     }
   }
 
   /// A leader that has lost its power never answers, so the call is given up when another member leads.
-  private void watchLeader(long asked, AtomicBoolean isOpen, Runnable askAgain) {
+  private void watchLeader(Caller caller, long asked, AtomicBoolean isOpen, Runnable askAgain) {
     applyLoop.loop().schedule(
         RETRY_NANOS,
         () -> {
           long lead = raftLoop.status().lead();
-          if (lead != 0 && lead != asked && isOpen.getAndSet(false)) {
+          if ((lead != 0 && lead != asked || caller.hasEnded()) && isOpen.getAndSet(false)) {
             askAgain.run();
           } else if (isOpen.get()) {
-            watchLeader(asked, isOpen, askAgain);
+            watchLeader(caller, asked, isOpen, askAgain);
           }
         });
   }

@@ -5,6 +5,7 @@ import dev.kvorum.env.Clock;
 import dev.kvorum.env.Loop;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.peer.PeerLinks;
+import dev.kvorum.member.request.Caller;
 import dev.kvorum.raft.Message;
 import dev.kvorum.raft.RawNode;
 import java.util.ArrayList;
@@ -49,7 +50,6 @@ public final class PlannedStop {
   private final Loop loop;
   private final PeerLinks links;
   private final LeaderTransfers transfers;
-  private final ReadIndex readIndex;
   private final LeadershipLog log;
 
   /// When each member last answered this member as its leader.
@@ -71,14 +71,13 @@ public final class PlannedStop {
 
   PlannedStop(
       RawNode node, MemberConfig config, Clock clock, Loop loop, PeerLinks links, LeaderTransfers transfers,
-      ReadIndex readIndex, LeadershipLog log) {
+      LeadershipLog log) {
     this.node = node;
     this.config = config;
     this.clock = clock;
     this.loop = loop;
     this.links = links;
     this.transfers = transfers;
-    this.readIndex = readIndex;
     this.log = log;
   }
 
@@ -128,7 +127,7 @@ public final class PlannedStop {
   /// Call it in each turn of the loop.
   ///
   /// @param holdsProposals whether proposals of other members still wait here
-  void advance(boolean holdsProposals) {
+  void advance(boolean holdsProposals, RaftLoop.Reads reads) {
     noteLeadership();
     if (stage == Stage.RUNNING || stage == Stage.DONE) {
       return;
@@ -145,7 +144,7 @@ public final class PlannedStop {
     } else if (!isConnected(node.lead())) {
       giveUp("the next leader is out of reach");
     } else {
-      passOn(holdsProposals);
+      passOn(holdsProposals, reads);
     }
   }
 
@@ -190,7 +189,7 @@ public final class PlannedStop {
     return senders.contains(id) && !triedTargets.contains(id);
   }
 
-  private void passOn(boolean holdsProposals) {
+  private void passOn(boolean holdsProposals, RaftLoop.Reads reads) {
     if (stage == Stage.TRANSFERRING) {
       collect();
     }
@@ -200,7 +199,7 @@ public final class PlannedStop {
     }
     if (stage == Stage.COLLECTING && senders.isEmpty() && !holdsProposals) {
       stage = Stage.CONFIRMING;
-      readIndex.await(loop, () -> isConfirmed = true, why -> isConfirmed = true);
+      reads.await(Caller.member(loop), () -> isConfirmed = true, why -> isConfirmed = true);
     }
     if (stage == Stage.CONFIRMING && isConfirmed && isFetched) {
       end();

@@ -11,7 +11,6 @@ import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.CommitProgress;
 import dev.kvorum.member.apply.Halt;
 import dev.kvorum.member.apply.StateMemory;
-import dev.kvorum.member.apply.Waiters;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.host.Lifecycle;
 import dev.kvorum.member.host.MemberContext;
@@ -19,7 +18,7 @@ import dev.kvorum.member.host.RaftTap;
 import dev.kvorum.member.host.ServingStatus;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerView;
-import dev.kvorum.member.request.Fairness;
+import dev.kvorum.member.request.Caller;
 import dev.kvorum.raft.ConfChange;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.raft.Entry;
@@ -33,10 +32,10 @@ import dev.kvorum.raft.ReadState;
 import dev.kvorum.raft.Ready;
 import dev.kvorum.raft.Status;
 import dev.kvorum.raft.tracker.ProgressState;
-import dev.kvorum.state.keys.KvView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -51,7 +50,7 @@ import java.util.stream.Stream;
 ///
 /// Raft works in memory only, so the tasks of a request are short tasks, which the thread that brings them may run.
 public final class RaftLoop implements ApplyLoop.Source {
-  /// Proposals and reads that may wait for a turn.
+  /// Reads and forwarded proposals that may wait for a turn.
   private static final int OFFERED_MAX = 16_384;
 
   /// Messages of others that may wait for a turn.
@@ -61,9 +60,6 @@ public final class RaftLoop implements ApplyLoop.Source {
   private static final int ADVANCE_TRIES = 100;
 
   private static final long ADVANCE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
-  /// For proposals that mean the same whoever leads.
-  static final long ANY_TERM = -1;
 
   private final World world;
   private final MemberConfig config;
@@ -76,34 +72,26 @@ public final class RaftLoop implements ApplyLoop.Source {
   private final RaftTap tap;
   private final SnapshotSender snapshots;
   private final SnapshotReceivers receivers;
-  private final Waiters waiters;
-  private final ReadIndex readIndex;
-  private final TimeoutCause timeoutCause;
   private final Heartbeats heartbeats;
   private final ConfChangeFence fence;
   private final OwnRemoval ownRemoval;
   private final WriteBacklog backlog;
-  private final CostlyProposals costly;
-  private final ProposalQueue proposals;
-  private final ProposedChanges changes;
-  private final InterruptedProposals interrupted;
-  private final ForwardedProposals forwarded;
   private final Standby standby;
   private final FastElection fastElection;
   private final Availability availability;
   private final LeadershipLog leadershipLog;
   private final LeaderTransfers transfers;
   private final PlannedStop plannedStop;
-  private final PauseCheck pauseCheck;
   private final RepeatedAcks repeatedAcks = new RepeatedAcks();
   private final Loop loop;
   private final Consumer<List<Message.StorageAppend>> whenDurable;
   private final AppendTimes appends;
   private final Stalls stalls;
 
-  /// The leader that has got the proposals in Raft, and its term.
-  private long proposedLead;
-  private long proposedTerm;
+  // Set before the start.
+  private Reads reads;
+  private Writes writes;
+
   private boolean unflushed;
   private boolean soleVoter;
   private int voters;
@@ -122,6 +110,42 @@ public final class RaftLoop implements ApplyLoop.Source {
     void send(Message.InstallSnapshot message, Runnable failed);
   }
 
+  /// The linearizable reads of the member. Called on this loop, apart from [#await].
+  public interface Reads {
+    void await(Caller caller, Runnable serve, Consumer<EtcdException> refuse);
+
+    /// Called in each turn, before its Readies.
+    void begin();
+
+    void confirmed(ReadState state);
+
+    /// An append has become durable.
+    void logAdvanced();
+
+    void leaderChanged(long leader);
+
+    void tick(Stalls stalls);
+
+    void close();
+  }
+
+  /// The writes of the member, and those that other members forward. Called on this loop.
+  public interface Writes {
+    /// Called in each turn, before its Readies.
+    void propose();
+
+    void receive(Message.Propose forwarded);
+
+    boolean holdsForwarded();
+
+    void processEnded(long member);
+
+    void tick(int voters, long appliedTerm);
+
+    /// Called after the loop has ended.
+    void close();
+  }
+
   public RaftLoop(
       MemberContext context,
       MemberConfig config,
@@ -130,12 +154,8 @@ public final class RaftLoop implements ApplyLoop.Source {
       LogLoop logLoop,
       ApplyLoop applyLoop,
       SnapshotSender snapshots,
-      RequestIds ids,
-      Waiters waiters,
       StateMemory stateMemory,
       CommitProgress commits,
-      Fairness fairness,
-      Supplier<KvView> views,
       Supplier<PeerView> peers,
       Halt halt) {
     this.world = context.world();
@@ -149,12 +169,10 @@ public final class RaftLoop implements ApplyLoop.Source {
     this.tap = context.tap();
     this.snapshots = snapshots;
     this.peers = peers;
-    this.waiters = waiters;
     this.appends = new AppendTimes(world.clock());
     this.stalls = new Stalls(config.raft(), node, appends, applyLoop, commits, stateMemory);
     this.availability = new Availability(config.raft().electionTicks(), config.raft().tickNanos(), lifecycle);
     this.leadershipLog = new LeadershipLog(node.id());
-    this.timeoutCause = new TimeoutCause(config, node, links);
     this.heartbeats = new Heartbeats(world.clock(), config.raft().tickNanos(), context.meters()::heartbeatLate);
     this.whenDurable = done -> loop().executeShort(() -> persisted(done));
     List<Entry> uncommitted =
@@ -168,22 +186,19 @@ public final class RaftLoop implements ApplyLoop.Source {
         world
             .loops()
             .loop("raft", OFFERED_MAX, this::afterBatch, failure -> halt.because("raft loop", failure));
-    int electionTicks = config.raft().electionTicks();
     this.transfers = new LeaderTransfers(node, config, world.clock(), loop, leadershipLog);
     this.receivers = new SnapshotReceivers(node, logLoop, loop, world.loops().workers(), config.raft().tickNanos());
     node.useCompactedLog(receivers);
     this.backlog = new WriteBacklog(node, context.memory(), stateMemory);
-    this.costly = new CostlyProposals(node, backlog, config, world.clock(), views, loop);
-    this.proposals = new ProposalQueue(node, config, backlog, costly, context.memory(), waiters, fairness);
-    this.changes = new ProposedChanges(node, waiters);
-    this.interrupted = new InterruptedProposals(node, waiters, electionTicks);
-    long requestTicks = config.requestTimeoutNanos() / config.raft().tickNanos();
-    this.forwarded = new ForwardedProposals(this::takesProposals, backlog, context.memory(), requestTicks);
     this.standby = new Standby(node, links, world.clock());
     this.fastElection = new FastElection(node, config, loop, links, peers, standby, stalls);
-    this.readIndex = new ReadIndex(world.clock(), config, this, applyLoop, ids, context.meters());
-    this.pauseCheck = new PauseCheck(world.clock(), loop, readIndex, config.raft().electionNanos());
-    this.plannedStop = new PlannedStop(node, config, world.clock(), loop, links, transfers, readIndex, leadershipLog);
+    this.plannedStop = new PlannedStop(node, config, world.clock(), loop, links, transfers, leadershipLog);
+  }
+
+  /// Call it once, before any other method.
+  public void serve(Reads ownReads, Writes ownWrites) {
+    reads = ownReads;
+    writes = ownWrites;
   }
 
   public void start(LeaderTransfers.Successors successors) {
@@ -279,28 +294,27 @@ public final class RaftLoop implements ApplyLoop.Source {
     return standby.isActive();
   }
 
-  public ReadIndex readIndex() {
-    return readIndex;
-  }
-
   public Loop loop() {
     return loop;
   }
 
-  /// Proposes a normal entry. Its waiter is refused from here if the entry is not taken. Any thread.
-  void propose(PendingProposal proposal) {
-    if (!loop.offerShort(() -> proposals.add(proposal))) {
-      waiters.refuse(proposal.id, refusal());
-    }
+  /// This loop, for tasks that keep the rules of a [dev.kvorum.env.ShortTask].
+  public Executor shortTasks() {
+    return task -> loop.executeShort(task::run);
   }
 
-  /// See [ProposalQueue#ended]. The loop notices it in its next turn, which each applied entry causes.
-  void ended(PendingProposal proposal) {
-    proposals.ended(proposal);
+  /// On this loop.
+  public WriteBacklog backlog() {
+    return backlog;
+  }
+
+  /// Any thread.
+  public boolean isStopping() {
+    return stopping;
   }
 
   /// Why this loop takes nothing in. Any thread.
-  EtcdException refusal() {
+  public EtcdException refusal() {
     return EtcdException.of(stopping ? EtcdError.STOPPED : EtcdError.TOO_MANY_REQUESTS);
   }
 
@@ -349,7 +363,7 @@ public final class RaftLoop implements ApplyLoop.Source {
       return; // despite its name, etcd's failpoint drops every message that a stream brings
     }
     if (message instanceof Message.Propose proposal) {
-      loop.offerShort(() -> receiveForwarded(proposal));
+      loop.offerShort(() -> writes.receive(proposal));
     } else if (received.incrementAndGet() <= RECEIVED_MAX) {
       loop.executeShort(
           () -> {
@@ -358,13 +372,6 @@ public final class RaftLoop implements ApplyLoop.Source {
           });
     } else {
       received.decrementAndGet();
-    }
-  }
-
-  private void receiveForwarded(Message.Propose proposal) {
-    Message.Propose others = costly.holdCostly(proposal);
-    if (others != null) {
-      forwarded.receive(others);
     }
   }
 
@@ -395,7 +402,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   public void ended(long member) {
     loop.execute(
         () -> {
-          interrupted.ended(member);
+          writes.processEnded(member);
           fastElection.ended(member);
         });
   }
@@ -403,15 +410,6 @@ public final class RaftLoop implements ApplyLoop.Source {
   /// How sending a snapshot to `member` ended. Any thread.
   public void snapshotSent(long member, boolean success) {
     loop.execute(() -> node.reportSnapshot(member, !success));
-  }
-
-  /// Proposes a change of the configuration. Any thread.
-  ///
-  /// @param id what its waiter is parked under; refused from here if the change is not taken
-  void proposeConfChange(ConfChange change, long id) {
-    if (!loop.offer(() -> changes.add(change, id))) {
-      waiters.refuse(id, refusal());
-    }
   }
 
   public LeaderTransfers transfers() {
@@ -464,7 +462,7 @@ public final class RaftLoop implements ApplyLoop.Source {
       }
       respond(append);
     }
-    readIndex.logAdvanced();
+    reads.logAdvanced();
   }
 
   /// All that `append` and the appends before it need on disk is durable.
@@ -498,15 +496,11 @@ public final class RaftLoop implements ApplyLoop.Source {
         () -> {
           tick();
           standby.check();
-          forwarded.tick();
           plannedStop.tick();
           receivers.tick(log.firstIndex());
           availability.tick(observe());
-          readIndex.tick(stalls.isWalStalled(), stalls.isCommitLate());
-          waiters.refuseLate(timeoutCause);
-          proposals.tick(voters, node.lead() != 0 && !pauseCheck.holdsProposals());
-          changes.tick();
-          interrupted.tick(applyLoop.appliedTerm());
+          reads.tick(stalls);
+          writes.tick(voters, applyLoop.appliedTerm());
           scheduleTick();
         });
   }
@@ -518,7 +512,7 @@ public final class RaftLoop implements ApplyLoop.Source {
   }
 
   /// Whether an append is not durable yet. On this loop.
-  boolean isAppending() {
+  public boolean isAppending() {
     return appends.hasPending();
   }
 
@@ -545,15 +539,14 @@ public final class RaftLoop implements ApplyLoop.Source {
     if (!started) {
       return;
     }
-    forwarded.release();
-    proposeAll();
+    writes.propose();
     if (soleVoter && node.state() == RaftState.FOLLOWER && node.applied() == node.committed()) {
       node.campaign(); // alone there is nobody to wait for
     }
     campaignIfWanted();
     ownRemoval.handOver();
-    plannedStop.advance(forwarded.holdsAny() || costly.holdsAny());
-    readIndex.begin();
+    plannedStop.advance(writes.holdsForwarded(), reads);
+    reads.begin();
     while (node.hasReady()) {
       if (node.isLeader()) {
         world.failpoints().reach(Failpoint.RAFT_BEFORE_LEADER_SEND); // also without peers
@@ -572,29 +565,13 @@ public final class RaftLoop implements ApplyLoop.Source {
     }
   }
 
-  private boolean takesProposals() {
-    return !pauseCheck.holdsProposals() && node.takesProposals();
-  }
-
-  private void proposeAll() {
-    if (proposedLead != node.lead() || proposedTerm != node.term()) {
-      interrupted.leaderChanged(changes.leaderChanged(), proposedLead);
-      interrupted.leaderChanged(proposals.leaderChanged(), proposedLead);
-      proposedLead = node.lead();
-      proposedTerm = node.term();
-    }
-    changes.propose();
-    proposals.propose(takesProposals());
-    costly.release();
-  }
-
   /// A candidate asks for votes once its term and the log it boasts of are durable. Did it forget them, it might stand in
   /// that term again with less in its log, and win by votes that were given for more. Raft's storage work comes last in
   /// a Ready, and is never missing in one that begins a term.
   private void handle(Ready ready) {
     publish();
     for (ReadState state : ready.readStates()) {
-      readIndex.confirmed(state);
+      reads.confirmed(state);
     }
     ownRemoval.logged(ready.entries());
     boolean decides = fence.closesWith(ready);
@@ -667,12 +644,9 @@ public final class RaftLoop implements ApplyLoop.Source {
     availability.changed(before, now);
     status = now;
     if (now.lead() != before.lead()) {
-      if (now.lead() != 0) {
-        timeoutCause.elected(world.clock().nanos());
-      }
       leadershipLog.changed(before.lead(), now.lead(), now.term());
       lifecycle.leaderChanged(before.lead(), now.lead(), now.term());
-      readIndex.leaderChanged(now.lead());
+      reads.leaderChanged(now.lead());
       heartbeats.leaderChanged();
       standby.check();
     }
@@ -685,14 +659,9 @@ public final class RaftLoop implements ApplyLoop.Source {
     }
   }
 
-  /// Asks raft to confirm a read round. On this loop.
-  void requestReadIndex(Bytes context) {
-    node.readIndex(context);
-  }
-
   public void stop() {
     stopping = true;
-    loop.execute(readIndex::stop);
+    loop.execute(reads::close);
     loop.execute(plannedStop::end);
     loop.stop();
   }
@@ -701,8 +670,8 @@ public final class RaftLoop implements ApplyLoop.Source {
     if (!loop.awaitStopped(timeoutNanos)) {
       return false;
     }
-    proposals.clear(); // the memory budget outlives a member
-    forwarded.clear();
+    reads.close(); // also after a failure of the loop: the memory budget outlives a member
+    writes.close();
     return true;
   }
 }

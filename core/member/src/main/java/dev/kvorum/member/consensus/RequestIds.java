@@ -16,12 +16,12 @@ public final class RequestIds {
     suffix = new AtomicLong((wallMillis & ((1L << 40) - 1)) << 8);
   }
 
-  long next() {
+  public long next() {
     return prefix | (suffix.incrementAndGet() & SUFFIX_MASK);
   }
 
   /// A positive, non-zero id for a lease whose creator chose none.
-  long nextLeaseId() {
+  public long nextLeaseId() {
     long id;
     do {
       id = next() & Long.MAX_VALUE;

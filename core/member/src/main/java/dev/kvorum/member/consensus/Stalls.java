@@ -110,11 +110,11 @@ public final class Stalls {
     return wal.ticks() > 0;
   }
 
-  boolean isWalStalled() {
+  public boolean isWalStalled() {
     return wal.ticks() >= options.electionTicks();
   }
 
-  boolean isCommitLate() {
+  public boolean isCommitLate() {
     return database.ticks() >= options.electionTicks();
   }
 

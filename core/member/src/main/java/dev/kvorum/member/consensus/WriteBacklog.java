@@ -15,7 +15,10 @@ import java.util.List;
 ///
 /// Large proposals leave room for small ones. The leader's own large proposals also leave room for those of followers,
 /// which cannot be refused, only dropped.
-final class WriteBacklog {
+public final class WriteBacklog {
+  /// The work for an entry besides its bytes, in units of the work for one byte.
+  public static final int ENTRY_COST = 1024;
+
   private static final int SMALL_BYTES_MAX = 4 * 1024;
 
   /// What an entry takes besides its data.
@@ -40,16 +43,16 @@ final class WriteBacklog {
     this.state = state;
   }
 
-  static boolean isSmall(long bytes) {
+  public static boolean isSmall(long bytes) {
     return bytes <= SMALL_BYTES_MAX;
   }
 
   /// @param batchBytes of the proposals that were admitted and are not appended yet
-  boolean admitsOwn(long bytes, long batchBytes) {
+  public boolean admitsOwn(long bytes, long batchBytes) {
     return admits(bytes, batchBytes, OWN_EIGHTHS);
   }
 
-  boolean admitsForwarded(long bytes) {
+  public boolean admitsForwarded(long bytes) {
     return admits(bytes, 0, FORWARDED_EIGHTHS);
   }
 
@@ -77,14 +80,14 @@ final class WriteBacklog {
   }
 
   /// Steps an append or a proposal, and counts its entries if they have entered the log.
-  void step(Message message, List<Entry> entries) {
+  public void step(Message message, List<Entry> entries) {
     long before = node.lastIndex();
     node.step(message);
     count(before, entries.size(), EntrySize.payload(entries));
   }
 
   /// @param before the last index before Raft was given the entries
-  void count(long before, int entries, long payloadBytes) {
+  public void count(long before, int entries, long payloadBytes) {
     long last = node.lastIndex();
     while (!unapplied.isEmpty() && unapplied.getLast().lastIndex() > last) {
       unappliedBytes -= unapplied.removeLast().bytes(); // overwritten by a new leader
@@ -96,10 +99,10 @@ final class WriteBacklog {
     }
   }
 
-  /// Rises by the [ProposalCost#ofLog] of each entry that is applied, whichever member has proposed it.
-  long appliedCost() {
+  /// Rises by the bytes and the [#ENTRY_COST] of each entry that is applied, whichever member has proposed it.
+  public long appliedCost() {
     removeApplied();
-    return appliedBytes + node.applied() * (ProposalCost.ENTRY - ENTRY_BYTES);
+    return appliedBytes + node.applied() * (ENTRY_COST - ENTRY_BYTES);
   }
 
   private long heldBytes() {

@@ -1,4 +1,4 @@
-/// Replication and leadership. Start at [RaftLoop], which owns Raft, and [Proposals], where writes enter.
+/// Replication and leadership. Start at [RaftLoop], which owns Raft.
 @NullMarked
 package dev.kvorum.member.consensus;
 

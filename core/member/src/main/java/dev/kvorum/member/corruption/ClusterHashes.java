@@ -2,16 +2,16 @@ package dev.kvorum.member.corruption;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.apply.ApplyLoop;
-import dev.kvorum.member.consensus.Proposals;
-import dev.kvorum.member.consensus.ReadIndex;
 import dev.kvorum.member.maintenance.KeyHasher;
 import dev.kvorum.member.peer.PeerApi.KeyHash;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.peer.Survey;
+import dev.kvorum.member.read.ReadIndex;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.Reply;
+import dev.kvorum.member.write.Proposals;
 import dev.kvorum.state.alarm.AlarmType;
 import dev.kvorum.state.keys.KvHash;
 import dev.kvorum.state.membership.MemberIds;
@@ -63,7 +63,7 @@ public record ClusterHashes(
 
   /// Runs `then` once this member has applied everything that was committed when it was asked.
   void whenUpToDate(Runnable then, Consumer<EtcdException> refused) {
-    readIndex.await(applyLoop.loop(), then, refused);
+    readIndex.await(Caller.member(applyLoop.loop()), then, refused);
   }
 
   /// Raises the CORRUPT alarm for `member`, or for 0 if the wrong member is unknown. The outcome is not awaited,

@@ -10,13 +10,13 @@ import dev.kvorum.member.apply.Halt;
 import dev.kvorum.member.bootstrap.MemberDirectory;
 import dev.kvorum.member.bootstrap.StartupException;
 import dev.kvorum.member.config.MemberConfig;
-import dev.kvorum.member.consensus.ReadIndex;
 import dev.kvorum.member.corruption.RestoreComparison.Result;
 import dev.kvorum.member.maintenance.KeyHasher;
 import dev.kvorum.member.peer.PeerApi.KeyHash;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.peer.Survey;
+import dev.kvorum.member.read.ReadIndex;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.keys.KvView;
@@ -151,7 +151,7 @@ public final class RestoreCheck {
         others,
         (other, reply) -> ask(other.id(), own.hashRevision(), hashTimeoutNanos, reply),
         loop,
-        survey -> readIndex.await(loop, () -> conclude(own, survey.answers()), why -> loop.execute(() -> retry(why))));
+        survey -> readIndex.await(Caller.member(loop), () -> conclude(own, survey.answers()), this::retry));
   }
 
   /// The question about a downgrade is the only one of etcd's peer API that makes a member do a linearizable read.

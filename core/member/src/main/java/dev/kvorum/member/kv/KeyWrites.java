@@ -2,12 +2,12 @@ package dev.kvorum.member.kv;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.member.access.Admission;
-import dev.kvorum.member.consensus.Proposals;
 import dev.kvorum.member.host.Damage;
+import dev.kvorum.member.read.FairWorkers;
 import dev.kvorum.member.request.Caller;
-import dev.kvorum.member.request.FairWorkers;
 import dev.kvorum.member.request.Headers;
 import dev.kvorum.member.request.Reply;
+import dev.kvorum.member.write.Proposals;
 import dev.kvorum.state.ApplyOutcome;
 import dev.kvorum.state.request.Request;
 import java.io.IOException;
@@ -54,10 +54,9 @@ final class KeyWrites {
     workers.run(
         caller,
         LATE_READ_NANOS,
-        reply::isCancelled,
         () -> completeAndAnswer(outcome, reply),
         why -> {
-          if (reply.isCancelled()) {
+          if (caller.hasEnded()) {
             headers.answer(outcome.withoutLateReads(), reply); // for the audit log, which must show the write
           } else {
             completeAndAnswer(outcome, reply); // `too many requests` would say that nothing was written

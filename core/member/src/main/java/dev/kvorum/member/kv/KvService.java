@@ -8,11 +8,12 @@ import dev.kvorum.env.World;
 import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.apply.RequestTimes;
 import dev.kvorum.member.config.MemberConfig;
-import dev.kvorum.member.consensus.Proposals;
-import dev.kvorum.member.consensus.ReadIndex;
 import dev.kvorum.member.quota.QuotaCheck;
+import dev.kvorum.member.read.AnswerMemory;
+import dev.kvorum.member.read.FairWorkers;
+import dev.kvorum.member.read.LargeReads;
+import dev.kvorum.member.read.ReadIndex;
 import dev.kvorum.member.request.Caller;
-import dev.kvorum.member.request.FairWorkers;
 import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.Headers;
 import dev.kvorum.member.request.MemoryBudget;
@@ -20,7 +21,9 @@ import dev.kvorum.member.request.PacedAnswer;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.request.RequestTrace;
 import dev.kvorum.member.request.StreamReply;
+import dev.kvorum.member.request.WaitingTask;
 import dev.kvorum.member.storage.CompactionJob;
+import dev.kvorum.member.write.Proposals;
 import dev.kvorum.state.KvReader;
 import dev.kvorum.state.RequestChecks;
 import dev.kvorum.state.ResponseCodec;
@@ -45,6 +48,7 @@ public final class KvService {
   private final FairWorkers workers;
   private final RequestTimes times;
   private final LargeReads largeReads;
+  private final AnswerMemory answers;
   private final ViewReader reader;
   private final RangeReads ranges;
   private final KeyWrites writes;
@@ -75,8 +79,9 @@ public final class KvService {
     this.workers = new FairWorkers(fairness, world.loops(), config.batches().waitingRequests());
     this.times = times;
     this.largeReads = new LargeReads(memory, fairness);
-    this.reader = new ViewReader(views, admission, workers, config.batches().inlineKeys());
-    this.ranges = new RangeReads(reader, workers, largeReads, headers, times);
+    this.answers = new AnswerMemory(memory, fairness, config.batches().waitingRequests());
+    this.reader = new ViewReader(views, admission, workers, answers, config.batches().inlineKeys());
+    this.ranges = new RangeReads(reader, workers, answers, largeReads, headers, times);
     this.writes = new KeyWrites(proposals, admission, reader, workers, headers);
   }
 
@@ -95,7 +100,7 @@ public final class KvService {
   private void awaitReadIndex(Caller caller, Runnable read, Consumer<EtcdException> refuse) {
     caller.trace().enter(RequestTrace.Phase.READ_INDEX);
     readIndex.await(
-        caller.home(),
+        caller,
         () -> {
           caller.trace().enter(RequestTrace.Phase.APPLY);
           read.run();
@@ -119,15 +124,17 @@ public final class KvService {
       reply.refuse(EtcdException.of(wrong));
       return;
     }
-    if (!caller.account().chargeAnswer(RangeStreamer.heldBytes(config))) {
-      reply.refuse(MemoryBudget.refusal());
-      return;
-    }
     int bytesMax = config.requests().bytesMax();
     Supplier<KvView> seen = () -> reader.judged(request, caller);
     PacedAnswer.Workers steps = workers.forSteps(caller);
-    Runnable serve =
+    Runnable start =
         () -> new RangeStreamer(request, seen, headers, bytesMax, world.failpoints(), steps, times, reply).start();
+    Runnable serve =
+        () -> {
+          if (answers.tryCharge(caller, RangeStreamer.heldBytes(config), start, reply::refuse)) {
+            start.run();
+          }
+        };
     if (request.serializable()) {
       serve.run();
     } else {
@@ -179,7 +186,7 @@ public final class KvService {
         compact,
         outcome -> {
           if (compact.physical() && outcome.response() != null) {
-            compaction.whenIdle(() -> headers.answer(outcome, reply), reply::refuse);
+            compaction.whenIdle(new WaitingTask(caller, () -> headers.answer(outcome, reply), reply::refuse));
           } else {
             headers.answer(outcome, reply);
           }
@@ -199,11 +206,6 @@ public final class KvService {
       public StreamReply<Encoded> inPieces(int sizeBytes) {
         times.read(type, request, null, sizeBytes, null, begun);
         return reply.inPieces(sizeBytes);
-      }
-
-      @Override
-      public boolean isCancelled() {
-        return reply.isCancelled();
       }
 
       @Override

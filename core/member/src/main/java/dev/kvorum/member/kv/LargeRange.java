@@ -1,15 +1,14 @@
 package dev.kvorum.member.kv;
 
 import dev.kvorum.api.Encoded;
-import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.member.apply.DiskFailure;
+import dev.kvorum.member.read.FairWorkers;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.FairSlots;
-import dev.kvorum.member.request.FairWorkers;
 import dev.kvorum.member.request.Headers;
 import dev.kvorum.member.request.PacedAnswer;
 import dev.kvorum.member.request.Reply;
@@ -68,22 +67,12 @@ final class LargeRange implements FairSlots.Job {
     pace.proceed();
   }
 
-  @Override
-  public boolean isCancelled() {
-    return reply.isCancelled();
-  }
-
-  @Override
-  public void refuse(EtcdException why) {
-    reply.refuse(why);
-  }
-
   private void step() {
     try {
-      if (reply.isCancelled()) {
-        end();
-      } else if (stream == null) {
+      if (stream == null) {
         measure();
+      } else if (stream.isCancelled()) {
+        end();
       } else if (stream.isReady()) {
         deliver(stream);
       }
@@ -91,8 +80,6 @@ final class LargeRange implements FairSlots.Job {
       fail(refusal);
     } catch (IOException e) {
       fail(DiskFailure.refusal(e));
-    } catch (IllegalStateException closed) {
-      fail(EtcdException.of(EtcdError.STOPPED)); // the store is closed
     }
   }
 

@@ -3,10 +3,11 @@ package dev.kvorum.member.kv;
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.apply.RequestTimes;
+import dev.kvorum.member.read.AnswerMemory;
+import dev.kvorum.member.read.FairWorkers;
+import dev.kvorum.member.read.LargeReads;
 import dev.kvorum.member.request.Caller;
-import dev.kvorum.member.request.FairWorkers;
 import dev.kvorum.member.request.Headers;
-import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.state.keys.KeyScan;
 import dev.kvorum.state.keys.KvView;
@@ -16,7 +17,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Serves a Range from the newest view. A response that is too large for memory is sent in chunks ([LargeRange]). Any
-/// other is charged to the caller's account. Any thread.
+/// other needs room in the [AnswerMemory]. Any thread.
 final class RangeReads {
   /// A range with more keys is chunked without first trying to read it whole.
   private static final long KEYS_WHOLE_MAX = 16_384;
@@ -26,11 +27,15 @@ final class RangeReads {
 
   private final ViewReader reader;
   private final FairWorkers workers;
+  private final AnswerMemory answers;
   private final LargeReads largeReads;
   private final Headers headers;
   private final RequestTimes times;
 
-  RangeReads(ViewReader reader, FairWorkers workers, LargeReads largeReads, Headers headers, RequestTimes times) {
+  RangeReads(
+      ViewReader reader, FairWorkers workers, AnswerMemory answers, LargeReads largeReads, Headers headers,
+      RequestTimes times) {
+    this.answers = answers;
     this.reader = reader;
     this.workers = workers;
     this.largeReads = largeReads;
@@ -58,8 +63,9 @@ final class RangeReads {
       throws IOException {
     Encoded answer = encodeIfSmall(view, request);
     if (answer != null) {
-      charge(answer.size(), caller);
-      reply.complete(answer);
+      if (tryCharge(answer.size(), request, caller, reply)) {
+        reply.complete(answer);
+      }
     } else if (inPieces(request, reply)) {
       readInPieces(request, KEYS_WHOLE_MAX, caller, reply);
     } else {
@@ -84,20 +90,20 @@ final class RangeReads {
   }
 
   private void readInPieces(Request.Range request, long keys, Caller caller, Reply<Encoded> reply) {
+    caller.lifetime().refundAnswer(); // the response may have grown during a wait
     LargeRange range = new LargeRange(request, () -> reader.judged(request, caller), headers, workers, caller, reply);
-    largeReads.submit(caller, keys * ViewReader.KEY_NANOS, range);
+    largeReads.submit(caller, keys * ViewReader.KEY_NANOS, range, reply::refuse);
   }
 
   /// Reads a large range that cannot be streamed, because the caller needs it whole or sorted. The range is measured
   /// first, and read only if it fits the memory budget. Runs on a worker.
   private void readWhole(KvView view, Request.Range request, Caller caller, Reply<Encoded> reply) throws IOException {
-    charge(AnswerSize.ofWhole(view, request), caller);
-    reply.complete(Objects.requireNonNull(RangeResponses.encode(view, request, headers, Long.MAX_VALUE)));
+    if (tryCharge(AnswerSize.ofWhole(view, request), request, caller, reply)) {
+      reply.complete(Objects.requireNonNull(RangeResponses.encode(view, request, headers, Long.MAX_VALUE)));
+    }
   }
 
-  private static void charge(long answerBytes, Caller caller) {
-    if (!caller.account().chargeAnswer(answerBytes)) {
-      throw MemoryBudget.refusal();
-    }
+  private boolean tryCharge(long answerBytes, Request.Range request, Caller caller, Reply<Encoded> reply) {
+    return answers.tryCharge(caller, answerBytes, () -> serve(request, caller, reply), reply::refuse);
   }
 }

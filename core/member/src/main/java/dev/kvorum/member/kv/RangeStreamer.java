@@ -1,7 +1,6 @@
 package dev.kvorum.member.kv;
 
 import dev.kvorum.api.Encoded;
-import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
@@ -92,8 +91,6 @@ final class RangeStreamer {
       refuse(refusal);
     } catch (IOException e) {
       refuse(DiskFailure.refusal(e));
-    } catch (IllegalStateException closed) {
-      refuse(EtcdException.of(EtcdError.STOPPED)); // the store is closed
     }
   }
 

@@ -5,9 +5,9 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.apply.DiskFailure;
+import dev.kvorum.member.read.AnswerMemory;
+import dev.kvorum.member.read.FairWorkers;
 import dev.kvorum.member.request.Caller;
-import dev.kvorum.member.request.FairWorkers;
-import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.request.RequestTrace;
 import dev.kvorum.state.keys.KvView;
@@ -25,6 +25,7 @@ final class ViewReader {
   private final Supplier<KvView> views;
   private final Admission admission;
   private final FairWorkers workers;
+  private final AnswerMemory answers;
 
   /// A read of more keys runs on a worker.
   private final long inlineKeys;
@@ -35,7 +36,8 @@ final class ViewReader {
     void run(KvView view) throws IOException;
   }
 
-  ViewReader(Supplier<KvView> views, Admission admission, FairWorkers workers, long inlineKeys) {
+  ViewReader(Supplier<KvView> views, Admission admission, FairWorkers workers, AnswerMemory answers, long inlineKeys) {
+    this.answers = answers;
     this.views = views;
     this.admission = admission;
     this.workers = workers;
@@ -47,7 +49,7 @@ final class ViewReader {
   /// Permissions are published before the keys that were written under them, and are checked after the view is taken. A
   /// caller therefore never reads data that is newer than the loss of its permission.
   ///
-  /// @throws EtcdException when permission is denied
+  /// @throws EtcdException when permission is denied, or the member has stopped
   KvView judged(Request request, Caller caller) {
     KvView view = views.get();
     EtcdError forbidden = admission.refusal(request, caller);
@@ -62,11 +64,8 @@ final class ViewReader {
   @Nullable KvView newest(Request request, Caller caller, Reply<Encoded> reply) {
     try {
       return judged(request, caller);
-    } catch (EtcdException forbidden) {
-      reply.refuse(forbidden);
-      return null;
-    } catch (IllegalStateException closed) {
-      reply.refuse(EtcdException.of(EtcdError.STOPPED));
+    } catch (EtcdException refusal) {
+      reply.refuse(refusal);
       return null;
     }
   }
@@ -97,11 +96,10 @@ final class ViewReader {
     }
     Read charged =
         seen -> {
-          long bytes = AnswerSize.of(seen, request);
-          if (bytes > 0 && !caller.account().chargeAnswer(bytes)) {
-            throw MemoryBudget.refusal();
+          Runnable again = () -> chargeAnswerThen(request, caller, reply, read);
+          if (answers.tryCharge(caller, AnswerSize.of(seen, request), again, reply::refuse)) {
+            read.run(seen);
           }
-          read.run(seen);
         };
     long keys = AnswerSize.keysAtMost(view, request);
     if (isShort(view, request, keys)) {
@@ -128,7 +126,6 @@ final class ViewReader {
     workers.run(
         caller,
         keys * KEY_NANOS,
-        reply::isCancelled,
         () -> {
           caller.trace().enter(RequestTrace.Phase.APPLY);
           here(view, reply, read);

@@ -9,17 +9,17 @@ import dev.kvorum.env.World;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.LeaderTransfers;
-import dev.kvorum.member.consensus.Proposals;
 import dev.kvorum.member.consensus.RaftLoop;
-import dev.kvorum.member.consensus.ReadIndex;
 import dev.kvorum.member.metrics.Meters;
 import dev.kvorum.member.peer.PeerApi;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.PeerQuestion;
+import dev.kvorum.member.read.ReadIndex;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.Reply;
+import dev.kvorum.member.write.Proposals;
 import dev.kvorum.state.Effect;
 import dev.kvorum.state.lease.LeaseClock;
 import dev.kvorum.state.lease.LeaseExpiry;
@@ -89,6 +89,7 @@ public final class LeaseKeeper {
       ApplyLoop applyLoop,
       Proposals proposals,
       RaftLoop raftLoop,
+      ReadIndex readIndex,
       PeerLinks links,
       Meters meters,
       LeaseExpiry expiry) {
@@ -96,7 +97,7 @@ public final class LeaseKeeper {
     this.config = config;
     this.applyLoop = applyLoop;
     this.proposals = proposals;
-    this.readIndex = raftLoop.readIndex();
+    this.readIndex = readIndex;
     this.transfers = raftLoop.transfers();
     this.links = links;
     this.offer = new TtlOffer(applyLoop, transfers, config.requestTimeoutNanos());
@@ -249,7 +250,7 @@ public final class LeaseKeeper {
   /// applied that was committed when it was asked.
   private void confirm(Executor home, Runnable then, Consumer<EtcdException> refuse) {
     readIndex.await(
-        home,
+        Caller.member(home),
         () -> {
           if (expiry.isPrimary()) {
             renewable();

@@ -23,7 +23,6 @@ import dev.kvorum.member.apply.AppliedState;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.LeaderCalls;
-import dev.kvorum.member.consensus.Proposals;
 import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.kv.QuotaGuard;
 import dev.kvorum.member.peer.PeerApi;
@@ -34,6 +33,8 @@ import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Headers;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.Reply;
+import dev.kvorum.member.request.WaitingTask;
+import dev.kvorum.member.write.Proposals;
 import dev.kvorum.state.auth.AuthView;
 import dev.kvorum.state.auth.PermissionCheck;
 import dev.kvorum.state.lease.Lease;
@@ -140,7 +141,7 @@ public final class LeaseService {
     long id = request.getID();
     // With authentication, a renewal checks the permission for every key of the lease.
     Executor home = state.rights().isEnabled() ? applyLoop.loop() : applyLoop.shortTasks();
-    home.execute(
+    Runnable renew =
         () -> {
           ResponseHeader before = headers.at(applyLoop.machine().keys().currentRevision());
           if (refused(judge(caller).writingKeysOf(id), reply)) {
@@ -149,27 +150,31 @@ public final class LeaseService {
           rememberClient(id, caller);
           renewals.renew(
               id,
+              caller,
               answering(
                   reply,
                   ttlSeconds ->
                       LeaseKeepAliveResponse.newBuilder().setHeader(before).setID(id).setTTL(ttlSeconds).build(),
                   0L));
-        });
+        };
+    new WaitingTask(caller.on(home), renew, reply::refuse).run();
   }
 
   public void timeToLive(LeaseTimeToLiveRequest request, Caller caller, Reply<Encoded> reply) {
     long id = request.getID();
     boolean keys = request.getKeys();
     Reply<PeerApi.LeaseTimes> told = answering(reply, times -> timeToLive(id, times), UNKNOWN_LEASE);
-    applyLoop
-        .loop()
-        .execute(
-            () ->
-                leader.ask(
-                    here -> timeToLiveHere(id, keys, caller.account()::chargeAnswer, here),
-                    (peer, there) -> peer.leaseTimeToLive(caller, id, keys, there),
-                    why -> why.error() == EtcdError.LEASE_NOT_FOUND,
-                    toReader(id, caller, told)));
+    LongPredicate room = bytes -> caller.lifetime().tryCharge(bytes, true);
+    applyLoop.runFor(
+        caller,
+        () ->
+            leader.ask(
+                caller,
+                here -> timeToLiveHere(id, keys, room, here),
+                (peer, there) -> peer.leaseTimeToLive(caller, id, keys, there),
+                why -> why.error() == EtcdError.LEASE_NOT_FOUND,
+                toReader(id, caller, told)),
+        reply);
   }
 
   /// Passes on the keys of a lease if `caller` may read them all. The check uses the keys in the response, because the
@@ -235,11 +240,6 @@ public final class LeaseService {
       public void validFrom(long nanos) {
         reply.validFrom(nanos);
       }
-
-      @Override
-      public boolean isCancelled() {
-        return reply.isCancelled();
-      }
     };
   }
 
@@ -283,7 +283,7 @@ public final class LeaseService {
       reply.refuse(EtcdException.of(EtcdError.NOT_LEADER));
       return;
     }
-    applyLoop.whenApplied(raftLoop.status().committed(), home, then, reply::refuse);
+    applyLoop.whenApplied(raftLoop.status().committed(), new WaitingTask(Caller.member(home), then, reply::refuse));
   }
 
   /// @param room says whether an answer of so many bytes may be made
@@ -314,21 +314,19 @@ public final class LeaseService {
 
   /// Lists this member's leases, the earliest expiry first.
   public void list(LeaseLeasesRequest request, Caller caller, Reply<Encoded> reply) {
-    applyLoop
-        .loop()
-        .execute(
-            () -> {
-              LeaseLeasesResponse.Builder answer =
-                  LeaseLeasesResponse.newBuilder()
-                      .setHeader(headers.at(applyLoop.machine().keys().currentRevision()));
-              PermissionCheck check = judge(caller);
-              for (long id : keeper.expiry().idsByExpiry()) {
-                if (refused(check.readingKeysOf(id), reply)) {
-                  return;
-                }
-                answer.addLeases(LeaseStatus.newBuilder().setID(id));
-              }
-              reply.complete(Encoded.wrap(answer.build().toByteArray()));
-            });
+    applyLoop.runFor(caller, () -> listNow(caller, reply), reply);
+  }
+
+  private void listNow(Caller caller, Reply<Encoded> reply) {
+    LeaseLeasesResponse.Builder answer =
+        LeaseLeasesResponse.newBuilder().setHeader(headers.at(applyLoop.machine().keys().currentRevision()));
+    PermissionCheck check = judge(caller);
+    for (long id : keeper.expiry().idsByExpiry()) {
+      if (refused(check.readingKeysOf(id), reply)) {
+        return;
+      }
+      answer.addLeases(LeaseStatus.newBuilder().setID(id));
+    }
+    reply.complete(Encoded.wrap(answer.build().toByteArray()));
   }
 }

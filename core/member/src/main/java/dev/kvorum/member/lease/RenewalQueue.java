@@ -49,7 +49,7 @@ final class RenewalQueue {
     }
   }
 
-  private record Renewal(long id, Reply<Long> ttlSeconds, long deadlineNanos) {}
+  private record Renewal(long id, Caller caller, Reply<Long> ttlSeconds, long deadlineNanos) {}
 
   private final Clock clock;
   private final long timeoutNanos;
@@ -84,8 +84,8 @@ final class RenewalQueue {
   }
 
   /// @param ttlSeconds takes 0 if the lease is gone
-  void renew(long id, Reply<Long> ttlSeconds) {
-    waiting.add(new Renewal(id, ttlSeconds, clock.nanos() + timeoutNanos));
+  void renew(long id, Caller caller, Reply<Long> ttlSeconds) {
+    waiting.add(new Renewal(id, caller, ttlSeconds, clock.nanos() + timeoutNanos));
     if (sent.isEmpty()) {
       send();
     } else {
@@ -158,7 +158,7 @@ final class RenewalQueue {
     failed.clear();
     long nowNanos = clock.nanos();
     List<Renewal> late = waiting.stream().filter(renewal -> nowNanos - renewal.deadlineNanos() >= 0).toList();
-    waiting.removeIf(renewal -> nowNanos - renewal.deadlineNanos() >= 0 || renewal.ttlSeconds().isCancelled());
+    waiting.removeIf(renewal -> nowNanos - renewal.deadlineNanos() >= 0 || renewal.caller().hasEnded());
     EtcdError why = leader == 0 ? EtcdError.NO_LEADER : EtcdError.TIMEOUT;
     late.forEach(renewal -> renewal.ttlSeconds().refuse(EtcdException.of(why)));
     send();
@@ -214,7 +214,7 @@ final class RenewalQueue {
       for (int i = 0; i < renewals.size(); i++) {
         Renewal renewal = renewals.get(i);
         if (ttlSeconds.get(i) == LeaseKeeper.EXPIRED) { // the leader works, so the timeout starts again
-          failed.add(new Renewal(renewal.id(), renewal.ttlSeconds(), clock.nanos() + timeoutNanos));
+          failed.add(new Renewal(renewal.id(), renewal.caller(), renewal.ttlSeconds(), clock.nanos() + timeoutNanos));
         } else {
           renewal.ttlSeconds().validFrom(sentNanos);
           renewal.ttlSeconds().complete(ttlSeconds.get(i));

@@ -61,7 +61,7 @@ public final class RenewalStream<R> {
   private @Nullable EtcdException invalidRequest;
   private boolean advancing;
   private boolean advanceAgain;
-  private volatile boolean closed;
+  private boolean closed;
 
   /// The client's call, and what renews a lease for it. Each method may call back into the stream.
   public interface Transport<R> {
@@ -124,7 +124,11 @@ public final class RenewalStream<R> {
     return charged > 0;
   }
 
-  /// Cancels the renewals in flight and returns their memory.
+  public boolean isClosed() {
+    return closed;
+  }
+
+  /// Forgets the renewals in flight and returns their memory.
   ///
   /// @return the requests without a response
   public List<R> close() {
@@ -283,11 +287,6 @@ public final class RenewalStream<R> {
             refused = true;
             advance();
           });
-    }
-
-    @Override
-    public boolean isCancelled() {
-      return closed;
     }
   }
 }

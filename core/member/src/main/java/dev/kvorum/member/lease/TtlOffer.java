@@ -5,7 +5,9 @@ import dev.kvorum.api.placementpb.TtlQuery;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.consensus.LeaderTransfers;
 import dev.kvorum.member.peer.PeerMethod;
+import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Reply;
+import dev.kvorum.member.request.WaitingTask;
 import dev.kvorum.state.lease.RemainingTtl;
 import java.util.HashSet;
 import java.util.List;
@@ -67,7 +69,8 @@ final class TtlOffer {
   void answer(TtlQuery query, Reply<TtlPage> reply) {
     if (transfers.wasPlannedIn(query.getTerm())) {
       Runnable answer = () -> reply.complete(page(query));
-      applyLoop.whenApplied(query.getAppliedIndex(), applyLoop.loop(), answer, reply::refuse);
+      applyLoop.whenApplied(
+          query.getAppliedIndex(), new WaitingTask(Caller.member(applyLoop.loop()), answer, reply::refuse));
     } else {
       reply.complete(TtlPage.getDefaultInstance()); // at once, because a leader that has resigned may apply nothing
     }

@@ -48,8 +48,6 @@ public final class KeyHasher {
       reply.refuse(refusal);
     } catch (IOException e) {
       reply.refuse(DiskFailure.refusal(e));
-    } catch (IllegalStateException closed) {
-      reply.refuse(EtcdException.of(EtcdError.STOPPED)); // the store is closed
     }
   }
 }

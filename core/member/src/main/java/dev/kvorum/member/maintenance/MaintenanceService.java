@@ -24,7 +24,6 @@ import dev.kvorum.env.World;
 import dev.kvorum.member.apply.AppliedState;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.config.MemberConfig;
-import dev.kvorum.member.consensus.Proposals;
 import dev.kvorum.member.consensus.RaftLoop;
 import dev.kvorum.member.consensus.RaftStatus;
 import dev.kvorum.member.host.Damage;
@@ -35,9 +34,11 @@ import dev.kvorum.member.request.Headers;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.request.StreamReply;
+import dev.kvorum.member.request.WaitingTask;
 import dev.kvorum.member.storage.BackendCommits;
 import dev.kvorum.member.storage.BackendLoop;
 import dev.kvorum.member.storage.DefragmentationJob;
+import dev.kvorum.member.write.Proposals;
 import dev.kvorum.state.alarm.AlarmMember;
 import dev.kvorum.state.alarm.AlarmType;
 import dev.kvorum.state.backend.BackendSize;
@@ -179,24 +180,24 @@ public final class MaintenanceService {
 
   public void defragment(DefragmentRequest request, Caller caller, Reply<Encoded> reply) {
     LOG.info("starting defragment");
-    defragmentation.request(
+    Runnable done =
         () -> {
           LOG.info("finished defragment");
           reply.complete(Encoded.wrap(DefragmentResponse.getDefaultInstance().toByteArray()));
-        },
-        reply::refuse);
+        };
+    applyLoop.runFor(caller, () -> defragmentation.run(new WaitingTask(caller, done, reply::refuse)), reply);
   }
 
   public void hash(HashRequest request, Caller caller, Reply<Encoded> reply) {
     long begun = clock.nanos();
-    applyLoop
-        .loop()
-        .execute(
-            () -> {
-              long revision = state.currentRevision();
-              Reply<Integer> hashed = Reply.asMessage(reply, hash -> hashResponse(hash, revision, begun));
-              commits.openSnapshot(snapshot -> BackendHasher.start(snapshot, workers, hashed));
-            });
+    applyLoop.runFor(
+        caller,
+        () -> {
+          long revision = state.currentRevision();
+          Reply<Integer> hashed = Reply.asMessage(reply, hash -> hashResponse(hash, revision, begun));
+          commits.openSnapshot(snapshot -> BackendHasher.start(snapshot, workers, hashed));
+        },
+        reply);
   }
 
   private HashResponse hashResponse(int hash, long revision, long begunNanos) {
@@ -219,7 +220,7 @@ public final class MaintenanceService {
   }
 
   public void snapshot(SnapshotRequest request, Caller caller, StreamReply<Encoded> reply) {
-    if (!caller.account().chargeAnswer(SnapshotStreamer.HELD_BYTES)) {
+    if (!caller.lifetime().tryCharge(SnapshotStreamer.HELD_BYTES, true)) {
       reply.refuse(MemoryBudget.refusal());
       return;
     }

@@ -38,7 +38,7 @@ public final class QuotaCheck {
       return;
     }
     Runnable decide = () -> decide(write, caller, reply, propose);
-    Runnable catchUp = () -> news.await(caller.home(), decide, why -> decide.run());
+    Runnable catchUp = () -> news.await(caller, decide, why -> decide.run());
     if (admission.refusal(write, caller) == null) {
       quotas.loop().tryReserve(reservation, outcome(reservation, caller, reply, propose, catchUp));
     } else {
@@ -57,7 +57,7 @@ public final class QuotaCheck {
       propose.accept(reply);
     } else {
       Runnable again = () -> decide(write, caller, reply, propose);
-      quotas.loop().reserve(reservation, outcome(reservation, caller, reply, propose, again));
+      quotas.loop().reserve(caller, reservation, outcome(reservation, caller, reply, propose, again));
     }
   }
 
@@ -68,7 +68,7 @@ public final class QuotaCheck {
         caller.home(),
         isReserved -> {
           if (isReserved) {
-            propose.accept(new ReleasingReply(reply, () -> quotas.loop().release(reservation)));
+            propose.accept(Reply.after(() -> quotas.loop().release(reservation), reply));
           } else {
             undecided.run();
           }

@@ -4,11 +4,14 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Loop;
 import dev.kvorum.env.World;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.Reply;
+import dev.kvorum.member.request.WaitQueue;
+import dev.kvorum.member.request.WaitingTask;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KeySums;
 import dev.kvorum.state.keys.KvView;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
@@ -29,7 +32,7 @@ final class QuotaLoop {
   private final Supplier<KvView> views;
   private final Runnable askForView;
   private final Loop loop;
-  private final List<Runnable> waiting = new ArrayList<>();
+  private final WaitQueue<WaitingTask> waiting;
 
   /// The revision up to which the accounts have all changes.
   private long revision;
@@ -41,19 +44,20 @@ final class QuotaLoop {
   private boolean hasLostTrack;
 
   /// @param askForView makes the apply loop call [#measure] once
-  QuotaLoop(World world, Supplier<KvView> views, Runnable askForView, Consumer<Throwable> onFailure) {
+  QuotaLoop(
+      World world, Fairness fairness, Supplier<KvView> views, Runnable askForView, Consumer<Throwable> onFailure) {
     this.world = world;
     this.views = views;
     this.askForView = askForView;
     this.loop = world.loops().loop("quota", Integer.MAX_VALUE, () -> {}, onFailure);
+    this.waiting = new WaitQueue<>(fairness, loop);
   }
 
-  /// The writes that wait go on, and find the loop stopped.
   boolean stop(long timeoutNanos) throws InterruptedException {
     loop.stop();
     boolean hasEnded = loop.awaitStopped(timeoutNanos);
     if (hasEnded) {
-      resumeWaiting();
+      waiting.close();
     }
     return hasEnded;
   }
@@ -72,7 +76,7 @@ final class QuotaLoop {
           differences.forEach(difference -> difference.addTo(accounts));
           revision = upTo;
           if (!isMeasuring) {
-            resumeWaiting();
+            waiting.drain(WaitingTask::run);
           }
         });
   }
@@ -133,13 +137,7 @@ final class QuotaLoop {
     if (isMeasurementDue) {
       requestMeasurement();
     }
-    resumeWaiting();
-  }
-
-  private void resumeWaiting() {
-    List<Runnable> ready = List.copyOf(waiting);
-    waiting.clear();
-    ready.forEach(Runnable::run);
+    waiting.drain(WaitingTask::run);
   }
 
   // ---- What is in flight ----
@@ -154,8 +152,9 @@ final class QuotaLoop {
   /// Reserves the room, or refuses `reply`, once the accounts are current.
   ///
   /// @param reply completes with false if the usage is still unknown
-  void reserve(Reservation reservation, Reply<Boolean> reply) {
-    whenCurrent(() -> runOrRefuse(reservation, reply, () -> decide(reservation, reply)));
+  void reserve(Caller caller, Reservation reservation, Reply<Boolean> reply) {
+    Runnable decide = () -> runOrRefuse(reservation, reply, () -> decide(reservation, reply));
+    whenCurrent(new WaitingTask(caller.on(Runnable::run), decide, reply::refuse));
   }
 
   private void runOrRefuse(Reservation reservation, Reply<Boolean> reply, Runnable task) {
@@ -188,15 +187,14 @@ final class QuotaLoop {
     run(reservation.size(), reservation::release);
   }
 
-  /// Runs `then` once the accounts have what is applied now and the measurement under way has ended, or once the loop
-  /// has stopped.
-  void whenCurrent(Runnable then) {
+  /// Runs `then` once the accounts have what is applied now, and the measurement under way has ended.
+  void whenCurrent(WaitingTask then) {
     if (!loop.offerShort(() -> runOrWait(then))) {
-      then.run();
+      then.refuse(EtcdException.of(EtcdError.STOPPED));
     }
   }
 
-  private void runOrWait(Runnable then) {
+  private void runOrWait(WaitingTask then) {
     try (KvView view = views.get()) {
       if (isMeasuring || revision < view.currentRevision()) {
         waiting.add(then);

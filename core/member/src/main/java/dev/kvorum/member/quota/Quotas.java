@@ -3,6 +3,7 @@ package dev.kvorum.member.quota;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Loop;
 import dev.kvorum.env.World;
+import dev.kvorum.member.request.Fairness;
 import dev.kvorum.state.keys.Event;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.request.Request;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// had quotas has no such loop.
 public final class Quotas {
   private final World world;
+  private final Fairness fairness;
   private final Loop applyLoop;
   private final Supplier<KvView> views;
   private final Consumer<Throwable> onFailure;
@@ -37,7 +39,10 @@ public final class Quotas {
   private boolean isViewWanted;
 
   /// @param revision the current one
-  public Quotas(World world, Loop applyLoop, Supplier<KvView> views, long revision, Consumer<Throwable> onFailure) {
+  public Quotas(
+      World world, Fairness fairness, Loop applyLoop, Supplier<KvView> views, long revision,
+      Consumer<Throwable> onFailure) {
+    this.fairness = fairness;
     this.world = world;
     this.applyLoop = applyLoop;
     this.views = views;
@@ -50,7 +55,7 @@ public final class Quotas {
   /// @param quotas with different prefixes
   public void set(List<PrefixQuota> quotas) {
     if (loop == null) {
-      loop = new QuotaLoop(world, views, () -> applyLoop.execute(this::sendView), onFailure);
+      loop = new QuotaLoop(world, fairness, views, () -> applyLoop.execute(this::sendView), onFailure);
     }
     table = table.with(quotas);
     loop().measureSoon();

@@ -1,13 +1,15 @@
 package dev.kvorum.member.request;
 
 import dev.kvorum.env.Clock;
+import dev.kvorum.env.Invariant;
 import dev.kvorum.member.request.Ticket.Place;
-import java.util.List;
+import java.util.LinkedHashSet;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
-/// Limits how much work is in progress. The rest waits in a [FairOrder]. Not thread-safe.
+/// Limits how much work is in progress. The rest waits in a [FairOrder]. Owned like a [WaitQueue].
 ///
 /// Requests enter while the capacity is not used up, so the last one may exceed it. Beyond the capacity there is a
 /// *reserve* of another quarter, of which each connection may use a little. With it, a quiet connection does not even
@@ -21,7 +23,8 @@ public final class FairGate<T extends Ticket> {
   private final int waitingMax;
   private final Clock clock;
   private final Delays delays;
-  private final FairOrder<T> waiting;
+  private final FairOrder<T> order;
+  private final WaitQueue<T> waiting;
   private final Holdings reserve = new Holdings();
   private long enteredSize;
 
@@ -31,8 +34,9 @@ public final class FairGate<T extends Ticket> {
 
   /// @param capacity at 0, requests enter one at a time
   /// @param burstCost see [FairOrder#FairOrder]
-  public FairGate(Fairness fairness, LongSupplier capacity, int waitingMax, long burstCost) {
-    this.waiting = new FairOrder<>(burstCost);
+  public FairGate(Fairness fairness, Executor owner, LongSupplier capacity, int waitingMax, long burstCost) {
+    this.order = new FairOrder<>(burstCost);
+    this.waiting = new WaitQueue<>(fairness, owner, new LinkedHashSet<>(), order, this::abandoned);
     this.capacity = capacity;
     this.waitingMax = waitingMax;
     this.clock = fairness.clock();
@@ -46,7 +50,7 @@ public final class FairGate<T extends Ticket> {
 
   /// Lets a new request in, unless it has to wait.
   public boolean tryEnter(T ticket) {
-    if (waiting.isEmpty() && hasRoom()) {
+    if (order.isEmpty() && hasRoom()) {
       enter(ticket);
     } else if (fitsReserve(ticket)) {
       ticket.place = Place.IN_RESERVE;
@@ -57,7 +61,7 @@ public final class FairGate<T extends Ticket> {
 
   /// A request does not overtake those of its own connection, unless it is much cheaper.
   private boolean fitsReserve(T ticket) {
-    if (ticket.cost > waiting.nextCost(ticket.client) / 2) {
+    if (ticket.cost > order.nextCost(ticket.client) / 2) {
       return false;
     }
     long size = Math.ceilDiv(capacity.getAsLong(), RESERVE_PARTS);
@@ -66,43 +70,43 @@ public final class FairGate<T extends Ticket> {
         && reserve.ofConnection(ticket.client) + ticket.size <= Math.ceilDiv(size, RESERVE_PARTS_OF_CONNECTION);
   }
 
-  /// @return false if the request is to be refused, because its client has its share of the queue
-  public boolean tryWait(T ticket) {
-    ClientId client = ticket.client;
-    if (!mayWait(client)) {
-      countRefusal(ticket);
-      return false;
+  /// Adds a request to the queue, or refuses it if its client has its share of the queue.
+  public void await(T ticket) {
+    if (!mayWait(ticket.client)) {
+      refuseAsOverload(ticket);
+      return;
     }
     ticket.waitingSinceNanos = clock.nanos();
-    waiting.add(client, ticket, ticket.cost);
-    ticket.trace.waiting(ticket.resource, ticket.waitingSinceNanos);
+    ticket.trace().waiting(ticket.resource, ticket.waitingSinceNanos);
     delays.waiting(ticket.resource);
-    return true;
+    waiting.add(ticket);
   }
 
   /// A connection's first request may wait whatever its client's other connections hold, up to twice the limit.
   private boolean mayWait(ClientId client) {
     int free = waitingMax - waiting.size();
-    int ofConnection = waiting.sizeOfConnection(client);
+    int ofConnection = order.sizeOfConnection(client);
     return ofConnection == 0
         ? free > -waitingMax
-        : Holdings.isWithinShare(waiting.sizeOfClient(client), ofConnection, free);
+        : Holdings.isWithinShare(order.sizeOfClient(client), ofConnection, free);
   }
 
-  public boolean hasRoom() {
+  public boolean isFull() {
+    return !order.isEmpty() && !hasRoom();
+  }
+
+  private boolean hasRoom() {
     return enteredSize < capacity.getAsLong() || enteredSize + reserve.total() == 0;
   }
 
-  /// The waiting request whose turn is next, or null.
-  public @Nullable T next() {
-    return waiting.peek();
-  }
-
-  /// Lets [#next] in.
-  public void enterNext() {
-    T ticket = waiting.remove();
-    endWait(ticket);
-    enter(ticket);
+  /// Lets waiting requests in, as long as there is room and the next one fits.
+  public void admit(Predicate<T> fits, Consumer<T> entered) {
+    for (T next = waiting.peek(); next != null && hasRoom() && fits.test(next); next = waiting.peek()) {
+      waiting.poll(any -> true);
+      endWait(next);
+      enter(next);
+      entered.accept(next);
+    }
   }
 
   private void enter(T ticket) {
@@ -112,11 +116,16 @@ public final class FairGate<T extends Ticket> {
 
   private void endWait(T ticket) {
     long nanos = clock.nanos() - ticket.waitingSinceNanos;
-    ticket.trace.delayed(ticket.resource, nanos);
+    ticket.trace().delayed(ticket.resource, nanos);
     delays.waited(ticket.resource, nanos);
   }
 
-  /// Frees what a request has taken. Does nothing unless it is inside.
+  private void abandoned(T ticket) {
+    endWait(ticket);
+    delays.dropped(ticket.resource);
+  }
+
+  /// Takes a request out of the queue, or frees what it has taken. A second call does nothing.
   public void leave(T ticket) {
     if (ticket.place == Place.ENTERED) {
       enteredSize -= ticket.size;
@@ -124,35 +133,24 @@ public final class FairGate<T extends Ticket> {
     } else if (ticket.place == Place.IN_RESERVE) {
       reserve.add(ticket.client, -ticket.size);
       ticket.place = Place.OUTSIDE;
+    } else if (waiting.remove(ticket)) {
+      endWait(ticket);
     }
+    Invariant.check(enteredSize >= 0, "more has left a gate than has entered it");
   }
 
   /// Charges the rest, if a request has turned out to cost more than its estimate.
   public void charge(T ticket, long actualCost) {
     if (actualCost > ticket.cost) {
-      waiting.charge(ticket.client, actualCost - ticket.cost);
+      order.charge(ticket.client, actualCost - ticket.cost);
     }
   }
 
-  /// Takes requests out of the queue. The caller ends them.
-  public List<T> removeWaiting(Predicate<T> isUnwanted) {
-    List<T> removed = waiting.removeIf(isUnwanted);
-    removed.forEach(this::endWait);
-    return removed;
-  }
-
-  /// Records that a request is refused with `too many requests`.
-  public void countRefusal(T ticket) {
-    ticket.trace.overShare(ticket.resource);
+  /// Refuses a request that has not entered, with `too many requests`.
+  public void refuseAsOverload(T ticket) {
+    leave(ticket);
+    ticket.trace().overShare(ticket.resource);
     delays.refused(ticket.resource);
-  }
-
-  /// Records that a request was not run, because its client had gone before its turn.
-  public void countDrop(T ticket) {
-    delays.dropped(ticket.resource);
-  }
-
-  public int waitingCount() {
-    return waiting.size();
+    ticket.refuse(MemoryBudget.refusal());
   }
 }

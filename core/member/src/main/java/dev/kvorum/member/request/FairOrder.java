@@ -1,12 +1,12 @@
 package dev.kvorum.member.request;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
+import dev.kvorum.env.Invariant;
 import java.util.HashMap;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A queue that serves clients in equal shares of cost, and the connections of a client likewise. The items of one
@@ -24,14 +24,25 @@ public final class FairOrder<T> {
   private Flow<T> current = root;
   private long burstLeft;
 
-  private record Item<T>(T value, long cost) {}
+  /// The place of a value in the queue.
+  public static final class Item<T> {
+    private final T value;
+    private final long cost;
+    private final ClientId client;
+
+    private Item(T value, long cost, ClientId client) {
+      this.value = value;
+      this.cost = cost;
+      this.client = client;
+    }
+  }
 
   /// All clients, one client, or one connection. Only a connection has items.
   private static final class Flow<T> implements Comparable<Flow<T>> {
     final String name;
     final @Nullable Flow<T> parent;
     final long number;
-    final ArrayDeque<Item<T>> items = new ArrayDeque<>(1);
+    final SequencedSet<Item<T>> items = new LinkedHashSet<>(2);
     final Map<String, Flow<T>> children = new HashMap<>();
     final TreeSet<Flow<T>> byFinish = new TreeSet<>();
 
@@ -69,18 +80,20 @@ public final class FairOrder<T> {
   }
 
   /// @param cost positive
-  public void add(ClientId client, T value, long cost) {
+  public Item<T> add(ClientId client, T value, long cost) {
     Flow<T> connection = child(child(root, client.name()), client.connection());
-    connection.items.add(new Item<>(value, cost));
+    Item<T> item = new Item<>(value, cost, client);
+    connection.items.add(item);
     resize(connection, 1);
     if (connection.size == 1) {
       reorder(connection);
     }
+    return item;
   }
 
   /// The next item, or null if there is none.
   public @Nullable T peek() {
-    return isEmpty() ? null : nextConnection().items.element().value();
+    return isEmpty() ? null : nextConnection().items.getFirst().value;
   }
 
   /// Removes the next item, and charges its cost. The queue must not be empty.
@@ -88,11 +101,11 @@ public final class FairOrder<T> {
     Flow<T> connection = nextConnection();
     burstLeft = isInBurst() ? burstLeft : burstCost;
     current = connection;
-    Item<T> item = connection.items.remove();
-    burstLeft -= item.cost();
+    Item<T> item = connection.items.removeFirst();
+    burstLeft -= item.cost;
     resize(connection, -1);
-    charge(connection, item.cost());
-    return item.value();
+    charge(connection, item.cost);
+    return item.value;
   }
 
   private Flow<T> nextConnection() {
@@ -100,7 +113,7 @@ public final class FairOrder<T> {
   }
 
   private boolean isInBurst() {
-    return !current.items.isEmpty() && current.items.element().cost() <= burstLeft;
+    return !current.items.isEmpty() && current.items.getFirst().cost <= burstLeft;
   }
 
   /// Charges a cost that has become known only afterwards. It delays the items that the client has in the queue.
@@ -111,26 +124,16 @@ public final class FairOrder<T> {
     }
   }
 
-  /// Removes items without charging them.
-  public List<T> removeIf(Predicate<T> isUnwanted) {
-    List<T> removed = new ArrayList<>();
-    for (Flow<T> client : List.copyOf(root.byFinish)) {
-      for (Flow<T> connection : List.copyOf(client.byFinish)) {
-        if (connection.items.removeIf(item -> isUnwanted.test(item.value()) && removed.add(item.value()))) {
-          resize(connection, connection.items.size() - connection.size);
-          reorder(connection);
-        }
-      }
-    }
-    return removed;
+  /// Removes an item without charging it.
+  void remove(Item<?> item) {
+    Flow<T> connection = Objects.requireNonNull(find(item.client));
+    Invariant.check(connection.items.remove(item), "an item is removed twice");
+    resize(connection, -1);
+    reorder(connection);
   }
 
   public boolean isEmpty() {
     return root.size == 0;
-  }
-
-  public int size() {
-    return root.size;
   }
 
   int sizeOfClient(ClientId client) {
@@ -146,7 +149,7 @@ public final class FairOrder<T> {
   /// The cost of the connection's next item, or [Long#MAX_VALUE] if it has none.
   long nextCost(ClientId client) {
     Flow<T> connection = find(client);
-    return connection == null ? Long.MAX_VALUE : connection.items.element().cost();
+    return connection == null ? Long.MAX_VALUE : connection.items.getFirst().cost;
   }
 
   private @Nullable Flow<T> find(ClientId client) {
@@ -180,7 +183,7 @@ public final class FairOrder<T> {
       if (flow.size == 0) {
         parent.children.remove(flow.name);
       } else {
-        flow.finish = flow.served + flow.nextConnection().items.element().cost();
+        flow.finish = flow.served + flow.nextConnection().items.getFirst().cost;
         parent.byFinish.add(flow);
       }
     }

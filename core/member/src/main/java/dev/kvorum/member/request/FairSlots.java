@@ -2,10 +2,12 @@ package dev.kvorum.member.request;
 
 import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
+import dev.kvorum.env.Invariant;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// A [FairGate] for jobs that each take one of a few slots. A client is charged the time that its jobs hold one.
-/// Any thread; never blocks.
+/// A [FairGate] for jobs that take a part of a capacity while they run. A client is charged the time that its jobs
+/// hold their parts. Any thread; never blocks.
 public final class FairSlots {
   private final Fairness fairness;
   private final Resource resource;
@@ -15,71 +17,68 @@ public final class FairSlots {
 
   private final FairGate<Slot> gate;
 
-  /// Exactly one of [#begin] and [#refuse] is called, on any thread. Neither may block.
+  /// Runs on any thread, and must not block.
+  @FunctionalInterface
   public interface Job {
     /// @param end to be run exactly once, on any thread, when the job has finished
     void begin(Runnable end);
-
-    /// The job does not run: too many of its client's jobs wait, or it is cancelled.
-    void refuse(EtcdException why);
-
-    /// Asked when a job that has waited gets its turn.
-    boolean isCancelled();
   }
 
-  private static final class Slot extends Ticket {
-    final Job job;
+  private final class Slot extends Ticket {
+    private final Job job;
+    private final Consumer<EtcdException> refused;
 
-    Slot(ClientId client, Resource resource, long nanos, RequestTrace trace, Job job) {
-      super(client, resource, 1, nanos, trace);
+    Slot(Caller caller, long size, long nanos, Job job, Consumer<EtcdException> refused) {
+      super(fairness, caller, FairSlots.this.resource, size, nanos);
       this.job = job;
+      this.refused = refused;
+    }
+
+    void begin() {
+      if (caller().hasEnded()) {
+        gate.leave(this);
+        refuse(EtcdException.of(EtcdError.CONTEXT_CANCELED));
+        return;
+      }
+      long begunNanos = fairness.clock().nanos();
+      job.begin(() -> serial.execute(() -> end(begunNanos)));
+      release();
+    }
+
+    private void end(long begunNanos) {
+      Invariant.check(isInside(), "a job ends twice");
+      gate.leave(this);
+      gate.charge(this, fairness.clock().nanos() - begunNanos);
+      gate.admit(any -> true, Slot::begin);
+    }
+
+    @Override
+    public void refuse(EtcdException why) {
+      refused.accept(why);
+      release();
     }
   }
 
-  /// @param slots without the gate's reserve
-  public FairSlots(Fairness fairness, Resource resource, LongSupplier slots, int waitingMax) {
+  /// @param capacity without the gate's reserve
+  public FairSlots(Fairness fairness, Resource resource, LongSupplier capacity, int waitingMax) {
     this.fairness = fairness;
     this.resource = resource;
-    this.gate = new FairGate<>(fairness, slots, waitingMax, 0);
+    this.gate = new FairGate<>(fairness, serial, capacity, waitingMax, 0);
   }
 
-  /// @param estimateNanos for how long the job is expected to hold its slot
-  public void submit(Caller caller, long estimateNanos, Job job) {
-    Slot slot = new Slot(fairness.queuedAs(caller.client()), resource, estimateNanos, caller.trace(), job);
+  /// @param estimateNanos for how long the job is expected to hold `size` of the capacity
+  /// @param refused runs instead of the job, on any thread, if too many jobs of the client wait or the request has ended
+  public void submit(Caller caller, long size, long estimateNanos, Job job, Consumer<EtcdException> refused) {
+    Slot slot = new Slot(caller, size, estimateNanos, job, refused);
     serial.execute(() -> arrive(slot));
   }
 
   private void arrive(Slot slot) {
     if (gate.tryEnter(slot)) {
-      begin(slot);
-    } else if (gate.tryWait(slot)) {
-      startWaiting(); // the number of slots may have grown
+      slot.begin();
     } else {
-      slot.job.refuse(MemoryBudget.refusal());
-    }
-  }
-
-  private void begin(Slot slot) {
-    long begunNanos = fairness.clock().nanos();
-    slot.job.begin(() -> serial.execute(() -> end(slot, begunNanos)));
-  }
-
-  private void end(Slot slot, long begunNanos) {
-    gate.leave(slot);
-    gate.charge(slot, fairness.clock().nanos() - begunNanos);
-    startWaiting();
-  }
-
-  private void startWaiting() {
-    for (Slot slot = gate.next(); slot != null && gate.hasRoom(); slot = gate.next()) {
-      gate.enterNext();
-      if (slot.job.isCancelled()) {
-        gate.countDrop(slot);
-        gate.leave(slot);
-        slot.job.refuse(EtcdException.of(EtcdError.CONTEXT_CANCELED));
-      } else {
-        begin(slot);
-      }
+      gate.await(slot);
+      gate.admit(any -> true, Slot::begin); // the capacity may have grown
     }
   }
 

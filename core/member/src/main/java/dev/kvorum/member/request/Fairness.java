@@ -1,10 +1,11 @@
 package dev.kvorum.member.request;
 
 import dev.kvorum.env.Clock;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// What the gates of one member share. Any thread.
+/// What the queues and gates of one member share. Any thread.
 ///
 /// If fair admission is turned off, all requests belong to one client, so that each queue is first come, first served.
 public final class Fairness {
@@ -15,6 +16,7 @@ public final class Fairness {
   private final Delays delays = new Delays();
   private final MemoryShares memory;
   private final List<FairGate<?>> gates = new CopyOnWriteArrayList<>();
+  private final List<WaitQueue<?>> queues = new CopyOnWriteArrayList<>();
 
   public Fairness(boolean isEnabled, Clock clock, MemoryBudget budget) {
     this.isEnabled = isEnabled;
@@ -33,6 +35,14 @@ public final class Fairness {
 
   void add(FairGate<?> gate) {
     gates.add(gate);
+  }
+
+  void add(WaitQueue<?> queue) {
+    queues.add(queue);
+  }
+
+  public List<WaitQueue<?>> queues() {
+    return Collections.unmodifiableList(queues);
   }
 
   /// For the simulator, which has one thread. The gates are read without synchronization.

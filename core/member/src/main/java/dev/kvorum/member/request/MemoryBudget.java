@@ -35,23 +35,11 @@ public final class MemoryBudget {
   private final AtomicLong refusals = new AtomicLong();
   private final AtomicLong shortages = new AtomicLong();
   private final AtomicLong closedConnections = new AtomicLong();
-  private final AtomicInteger waiters = new AtomicInteger();
+  private final Holdings waiters = new Holdings();
+  private final Holdings streams = new Holdings();
   private final AtomicInteger members = new AtomicInteger();
   private final AtomicReference<MemoryPlan> plan;
   private final AtomicReference<@Nullable MemoryBudget> ofPeers = new AtomicReference<>();
-
-  /// Where a request's bytes are booked, until it has ended. Kept by the front: only it knows when an answer has left.
-  ///
-  /// Any thread. Charging a request that has ended costs nothing and says no.
-  public interface Account {
-    /// For calls from inside, and tests.
-    Account FREE = bytes -> true;
-
-    /// Charges an answer.
-    ///
-    /// @return false when there is no room: the request is to be refused
-    boolean chargeAnswer(long bytes);
-  }
 
   public MemoryBudget(MemoryPlan plan) {
     this.plan = new AtomicReference<>(plan);
@@ -95,6 +83,11 @@ public final class MemoryBudget {
     return false;
   }
 
+  /// Counts a response that even an empty budget has no room for.
+  public void countRefusal() {
+    refusals.incrementAndGet();
+  }
+
   /// Counts a request that was refused because its client holds its share of the budget.
   public void countShortage() {
     refusals.incrementAndGet();
@@ -129,11 +122,21 @@ public final class MemoryBudget {
   ///
   /// @param change 1 when the wait begins, -1 when it ends
   public void countWaiter(int change) {
-    waiters.addAndGet(change);
+    countWaiter(Caller.LOCAL.remote(), change);
+  }
+
+  /// The same for a request of the connection from `remote`.
+  public void countWaiter(String remote, int change) {
+    waiters.add(new ClientId(remote, remote), change);
   }
 
   public boolean hasWaiters() {
-    return waiters.get() > 0;
+    return waiters.total() > 0;
+  }
+
+  /// Whether anything waits apart from the requests of that connection.
+  public boolean hasWaitersBesides(String remote) {
+    return waiters.total() > waiters.ofClient(new ClientId(remote, remote));
   }
 
   /// How often something was refused that an empty budget has room for.
@@ -150,6 +153,26 @@ public final class MemoryBudget {
   public void countConnection(long bytes) {
     connectionBytes.addAndGet(bytes);
     plan.updateAndGet(current -> current.withConnections(connectionBytes.get()));
+  }
+
+  /// Counts a call that lasts as long as its client wants. It counts like a connection, so that idle streams and busy
+  /// requests do not displace each other.
+  ///
+  /// @return false if there is no room, or if the client has its share
+  public boolean tryOpenStream(ClientId client, long bytes) {
+    long free = plan().connectionBytesMax() / 16 * 15 - connectionBytes.get();
+    if (free < bytes || !Holdings.isWithinShare(streams.ofClient(client), streams.ofConnection(client), free)) {
+      refusals.incrementAndGet();
+      return false;
+    }
+    streams.add(client, bytes);
+    countConnection(bytes);
+    return true;
+  }
+
+  public void closeStream(ClientId client, long bytes) {
+    streams.add(client, -bytes);
+    countConnection(-bytes);
   }
 
   public long connectionBytes() {

@@ -9,9 +9,6 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class MemoryShares {
   private static final int UNRECORDED_PARTS = 4;
 
-  /// A connection that holds at most this part of the budget is *quiet*.
-  private static final int QUIET_PARTS = 64;
-
   /// The first call of a connection may take this much, whatever the client's other connections hold.
   private static final long FIRST_CALL_BYTES = 16 * 1024;
 
@@ -32,16 +29,20 @@ public final class MemoryShares {
     return new Share(client);
   }
 
+  /// Whether the connection is known to hold at most `bytesMax`.
+  public boolean isQuiet(ClientId client, long bytesMax) {
+    return isEnabled && holdings.ofConnection(client) <= bytesMax;
+  }
+
   private boolean isRecording() {
     return isEnabled && budget.usedBytes() > budget.limitBytes() / UNRECORDED_PARTS;
   }
 
   /// What one holder, such as a call, has taken in the name of a client. It does not take from the budget itself.
   public final class Share {
-    private static final long CLOSED = -1;
-
     private final ClientId client;
     private final AtomicLong recordedBytes = new AtomicLong();
+    private volatile boolean isExceeded;
 
     // Owned by the holder's loop.
     private boolean isWaiting;
@@ -54,7 +55,7 @@ public final class MemoryShares {
     /// @return false if the client holds its share already
     public boolean tryAdd(long bytes) {
       long own = recordedBytes.get();
-      if (own == CLOSED || !isRecording()) {
+      if (!isRecording()) {
         return true;
       }
       long ofConnection = holdings.ofConnection(client);
@@ -64,29 +65,35 @@ public final class MemoryShares {
           && !Holdings.isWithinShare(holdings.ofClient(client) - own, ofConnection - own, free)) {
         budget.countShortage();
         delays.refused(Resource.MEMORY);
+        isExceeded = true;
         return false;
       }
-      if (recordedBytes.getAndUpdate(before -> before == CLOSED ? CLOSED : before + bytes) != CLOSED) {
-        holdings.add(client, bytes);
-      }
+      add(bytes);
       return true;
     }
 
-    /// Whether the connection holds little, even with `bytes` more, while memory is short.
-    public boolean isQuiet(long bytes) {
-      return isRecording() && holdings.ofConnection(client) + bytes <= budget.limitBytes() / QUIET_PARTS;
+    void add(long bytes) {
+      if (isRecording()) {
+        holdings.add(client, bytes);
+        recordedBytes.addAndGet(bytes);
+      }
+    }
+
+    /// Whether the holder was refused something because its client had its share.
+    public boolean isExceeded() {
+      return isExceeded;
     }
 
     public void remove(long bytes) {
-      long before = recordedBytes.getAndUpdate(now -> now == CLOSED ? CLOSED : Math.max(0, now - bytes));
-      holdings.add(client, -Math.clamp(before, 0, bytes));
+      long before = recordedBytes.getAndUpdate(now -> Math.max(0, now - bytes));
+      holdings.add(client, -Math.min(before, bytes));
     }
 
     public boolean isEnforced() {
       return isEnabled;
     }
 
-    /// Counts a wait for memory, until [#endWait] or [#close].
+    /// Counts a wait for memory, until [#endWait].
     public void beginWait() {
       isWaiting = true;
       waitingSinceNanos = clock.nanos();
@@ -107,12 +114,7 @@ public final class MemoryShares {
     public void refuseWaiting() {
       endWait();
       delays.refused(Resource.MEMORY);
-    }
-
-    /// Removes everything. Later additions are not recorded. On the holder's loop.
-    public void close() {
-      endWait();
-      holdings.add(client, -Math.max(0, recordedBytes.getAndSet(CLOSED)));
+      isExceeded = true;
     }
   }
 }

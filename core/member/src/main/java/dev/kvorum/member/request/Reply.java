@@ -27,6 +27,16 @@ public interface Reply<T> {
     return on(Runnable::run, complete, refuse);
   }
 
+  /// Runs `first` before `reply` gets its answer or refusal.
+  static <A> Reply<A> after(Runnable first, Reply<A> reply) {
+    Executor inOrder =
+        task -> {
+          first.run();
+          task.run();
+        };
+    return on(inOrder, reply::complete, reply::refuse);
+  }
+
   /// Hands the answer or the refusal over to `loop`.
   static <A> Reply<A> on(Executor loop, Consumer<A> complete, Consumer<EtcdException> refuse) {
     return new Reply<>() {
@@ -54,12 +64,4 @@ public interface Reply<T> {
 
   /// Precedes an answer that states a duration: the duration counts from this time on the member's clock.
   default void validFrom(long nanos) {}
-
-  /// Runs `then` on the caller's loop if he leaves before he is answered. Whoever only computes need not care.
-  default void whenLeft(Runnable then) {}
-
-  /// True once nobody waits any more.
-  default boolean isCancelled() {
-    return false;
-  }
 }

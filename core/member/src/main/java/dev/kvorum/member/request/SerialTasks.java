@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// Runs short tasks one at a time and in order, without a thread or a lock. A thread that adds a task while none runs
 /// also runs those that other threads add meanwhile. Any thread.
-final class SerialTasks implements Executor {
+public final class SerialTasks implements Executor {
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicInteger unfinished = new AtomicInteger();
 

@@ -1,12 +1,11 @@
 package dev.kvorum.member.request;
 
 /// A request at a [FairGate]. A subclass adds what is to be done when it enters.
-public abstract class Ticket {
+public abstract class Ticket extends Wait {
   final ClientId client;
   final Resource resource;
   final long size;
   final long cost;
-  final RequestTrace trace;
   Place place = Place.OUTSIDE;
   long waitingSinceNanos;
 
@@ -18,12 +17,12 @@ public abstract class Ticket {
 
   /// @param size what it takes of the gate's capacity until it leaves
   /// @param cost what its client is charged in the [FairOrder]
-  protected Ticket(ClientId client, Resource resource, long size, long cost, RequestTrace trace) {
-    this.client = client;
+  protected Ticket(Fairness fairness, Caller caller, Resource resource, long size, long cost) {
+    super(caller);
+    this.client = fairness.queuedAs(caller.client());
     this.resource = resource;
     this.size = size;
     this.cost = Math.max(1, cost);
-    this.trace = trace;
   }
 
   public final boolean isInside() {
@@ -35,7 +34,7 @@ public abstract class Ticket {
   }
 
   public final RequestTrace trace() {
-    return trace;
+    return caller().trace();
   }
 
   public final long waitingSinceNanos() {

@@ -35,14 +35,4 @@ record AuditedReply(AuditListener audit, AuditListener.Asked asked, Reply<Encode
   public void validFrom(long nanos) {
     reply.validFrom(nanos);
   }
-
-  @Override
-  public void whenLeft(Runnable then) {
-    reply.whenLeft(then);
-  }
-
-  @Override
-  public boolean isCancelled() {
-    return reply.isCancelled();
-  }
 }

@@ -97,15 +97,5 @@ public record DamageGuard(Damage damage) {
     public void validFrom(long nanos) {
       reply.validFrom(nanos);
     }
-
-    @Override
-    public void whenLeft(Runnable then) {
-      reply.whenLeft(then);
-    }
-
-    @Override
-    public boolean isCancelled() {
-      return reply.isCancelled();
-    }
   }
 }

@@ -1,17 +1,17 @@
 package dev.kvorum.member.storage;
 
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Clock;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.apply.StateMemory;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.metrics.Meters;
+import dev.kvorum.member.request.WaitQueue;
+import dev.kvorum.member.request.WaitingTask;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.keys.Compaction;
 import dev.kvorum.state.keys.KvHash;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /// Carries out accepted compactions, one after another, in steps between which others are served. Owned by the apply
 /// loop.
@@ -27,7 +27,7 @@ public final class CompactionJob {
   private final StateMemory memory;
   private final Meters meters;
   private final Runnable finished;
-  private final JobWaiters waiters = new JobWaiters();
+  private final WaitQueue<WaitingTask> waiters;
   private Runnable listener = () -> {};
   private Phase phase = Phase.IDLE;
   private long begunNanos;
@@ -52,7 +52,9 @@ public final class CompactionJob {
       BackendCommits commits,
       StateMemory memory,
       Meters meters,
-      Runnable finished) {
+      Runnable finished,
+      WaitQueue<WaitingTask> waiters) {
+    this.waiters = waiters;
     this.finished = finished;
     this.clock = clock;
     this.config = config;
@@ -79,9 +81,9 @@ public final class CompactionJob {
     }
   }
 
-  /// Runs `done`, on the apply loop, when no compaction is under way, or `refused` when the member has stopped before.
-  public void whenIdle(Runnable done, Consumer<EtcdException> refused) {
-    waiters.add(done, refused);
+  /// Runs `task` when no compaction is under way.
+  public void whenIdle(WaitingTask task) {
+    waiters.add(task);
     proceed();
   }
 
@@ -91,7 +93,7 @@ public final class CompactionJob {
     if (compaction == null) {
       phase = Phase.IDLE;
       memory.look();
-      waiters.done();
+      waiters.drain(WaitingTask::run);
       return;
     }
     if (phase == Phase.IDLE) {
@@ -174,7 +176,7 @@ public final class CompactionJob {
     phase = Phase.IDLE;
   }
 
-  void end(EtcdException why) {
-    waiters.refuse(why);
+  void end() {
+    waiters.close();
   }
 }

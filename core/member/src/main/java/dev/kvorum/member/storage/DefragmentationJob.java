@@ -5,13 +5,14 @@ import dev.kvorum.api.GrpcCode;
 import dev.kvorum.env.Clock;
 import dev.kvorum.member.apply.ApplyLoop;
 import dev.kvorum.member.metrics.Meters;
+import dev.kvorum.member.request.WaitQueue;
+import dev.kvorum.member.request.WaitingTask;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.backend.Backend;
 import dev.kvorum.state.backend.BackendCommit;
 import dev.kvorum.state.backend.BackendSize;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.function.Consumer;
 
 /// Defragments the db file online. Requests that arrive during a run share its result. Owned by the apply loop.
 public final class DefragmentationJob {
@@ -23,7 +24,8 @@ public final class DefragmentationJob {
   private final BackendCommits commits;
   private final Runnable finished;
   private final Meters meters;
-  private final JobWaiters waiters = new JobWaiters();
+  private final WaitQueue<WaitingTask> waiters;
+  private volatile boolean isRunning;
 
   /// @param finished runs after each
   DefragmentationJob(
@@ -34,7 +36,9 @@ public final class DefragmentationJob {
       BackendLoop backendLoop,
       BackendCommits commits,
       Runnable finished,
-      Meters meters) {
+      Meters meters,
+      WaitQueue<WaitingTask> waiters) {
+    this.waiters = waiters;
     this.clock = clock;
     this.file = file;
     this.machine = machine;
@@ -45,22 +49,18 @@ public final class DefragmentationJob {
     this.meters = meters;
   }
 
-  /// Any thread; one of the two is called on some loop.
-  public void request(Runnable done, Consumer<EtcdException> refused) {
-    applyLoop.loop().execute(() -> run(done, refused));
-  }
-
-  /// Like [#request], on the apply loop. Only the refusal at the member's stop comes from another thread.
-  public void run(Runnable done, Consumer<EtcdException> refused) {
-    waiters.add(done, refused);
-    if (waiters.count() == 1) { // otherwise a defragmentation is already running
+  /// Begins a defragmentation, unless one is running. On the apply loop.
+  public void run(WaitingTask done) {
+    waiters.add(done);
+    if (!isRunning) {
+      isRunning = true;
       meters.defragmentationBegun();
       begin();
     }
   }
 
   public boolean isRunning() {
-    return waiters.count() > 0;
+    return isRunning;
   }
 
   /// Starts again if a snapshot from the leader replaces the database meanwhile.
@@ -94,7 +94,8 @@ public final class DefragmentationJob {
 
   private void giveUp(EtcdException why, long begunNanos) {
     meters.defragmentationEnded(clock.nanos() - begunNanos);
-    waiters.refuse(why);
+    isRunning = false;
+    waiters.drain(waiter -> waiter.refuse(why));
   }
 
   private void install(BackendCommit commit, BackendSize before, long begunNanos) {
@@ -102,11 +103,12 @@ public final class DefragmentationJob {
     long tookNanos = clock.nanos() - begunNanos;
     meters.defragmentationEnded(tookNanos);
     BackendLog.defragmented(file, before, commit.size(), tookNanos);
-    waiters.done();
+    isRunning = false;
+    waiters.drain(WaitingTask::run);
     finished.run();
   }
 
-  void end(EtcdException why) {
-    waiters.refuse(why);
+  void end() {
+    waiters.close();
   }
 }

@@ -1,7 +1,5 @@
 package dev.kvorum.member.storage;
 
-import dev.kvorum.api.EtcdError;
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Failpoint;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.World;
@@ -11,8 +9,10 @@ import dev.kvorum.member.apply.StateMemory;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.consensus.LogLoop;
 import dev.kvorum.member.metrics.Meters;
+import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.MemoryPlan.Part;
+import dev.kvorum.member.request.WaitQueue;
 import dev.kvorum.raft.ConfState;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.wal.SnapStore;
@@ -64,6 +64,7 @@ public final class StorageJobs {
       SnapStore snapStore,
       RaftLog raftLog,
       MemoryBudget budget,
+      Fairness fairness,
       Meters meters,
       long memberId,
       long snapshotIndex) {
@@ -78,10 +79,12 @@ public final class StorageJobs {
     this.indexFile = new IndexFileJob(world, config, machine, applyLoop.loop(), backendLoop);
     this.compaction =
         new CompactionJob(
-            world.clock(), config, machine, applyLoop, backendLoop, commits, memory, meters, indexFile::proceed);
+            world.clock(), config, machine, applyLoop, backendLoop, commits, memory, meters, indexFile::proceed,
+            new WaitQueue<>(fairness, applyLoop.loop()));
     this.defragmentation =
         new DefragmentationJob(
-            world.clock(), config.dbFile(), machine, applyLoop, backendLoop, commits, compaction::proceed, meters);
+            world.clock(), config.dbFile(), machine, applyLoop, backendLoop, commits, compaction::proceed, meters,
+            new WaitQueue<>(fairness, applyLoop.loop()));
     this.snapshots =
         new SnapshotJob(
             world.clock(), meters, config.log(), machine, applyLoop, backendLoop, logLoop, commits, snapStore, budget,
@@ -209,9 +212,8 @@ public final class StorageJobs {
   /// Refuses waiting requests, and releases commits and snapshots that came too late to be installed. Call it after
   /// both loops have stopped.
   public void end() throws IOException {
-    EtcdException stopped = EtcdException.of(EtcdError.STOPPED);
-    defragmentation.end(stopped);
-    compaction.end(stopped);
+    defragmentation.end();
+    compaction.end();
     commits.end();
     indexFile.abandon();
     StateMachine late = arriving;

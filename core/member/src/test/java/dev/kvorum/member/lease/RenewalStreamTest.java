@@ -189,7 +189,7 @@ class RenewalStreamTest {
     assertThat(wantsRequest).isTrue();
     assertThat(stream.close()).hasSize(RenewalStream.IN_FLIGHT_MAX - 1);
     assertThat(memory.usedBytes()).isZero();
-    assertThat(take(2).isCancelled()).isTrue();
+    assertThat(stream.isClosed()).isTrue();
   }
 
   @Test

@@ -66,7 +66,8 @@ class QuotaModelTest {
               return List.of();
             });
     applyLoop = started.join().loop();
-    quotas = new Quotas(started.join().world(), applyLoop, live.member::view, 1, live.halts::add);
+    quotas =
+        new Quotas(started.join().world(), live.member.fairness(), applyLoop, live.member::view, 1, live.halts::add);
     Writes.limit(quotas, QUOTAS);
   }
 

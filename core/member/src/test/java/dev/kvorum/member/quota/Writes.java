@@ -7,6 +7,7 @@ import dev.kvorum.env.Bytes;
 import dev.kvorum.member.LiveMember;
 import dev.kvorum.member.kv.KvService;
 import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.WaitingTask;
 import dev.kvorum.state.request.Compare;
 import dev.kvorum.state.request.Request;
 import dev.kvorum.state.request.Request.Op;
@@ -105,7 +106,8 @@ final class Writes {
 
   static void awaitCurrent(Quotas member) {
     CompletableFuture<byte[]> current = new CompletableFuture<>();
-    member.loop().whenCurrent(() -> current.complete(new byte[0]));
+    member.loop().whenCurrent(
+        new WaitingTask(Caller.LOCAL, () -> current.complete(new byte[0]), current::completeExceptionally));
     current.orTimeout(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS).join();
   }
 }

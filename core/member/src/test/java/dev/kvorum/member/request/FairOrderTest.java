@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kvorum.testing.SeededTest;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -101,25 +103,27 @@ class FairOrderTest {
     Random random = new Random(seed);
     FairOrder<Item> items = new FairOrder<>(random.nextInt(2_000));
     List<Item> model = new ArrayList<>();
+    Map<Item, FairOrder.Item<Item>> places = new HashMap<>();
     for (int i = 0; i < 5_000; i++) {
       ClientId client = new ClientId("c" + random.nextInt(4), "p" + random.nextInt(4));
       int step = random.nextInt(100);
       if (step < 50) {
         model.add(new Item(client, i));
-        items.add(client, model.getLast(), 1 + random.nextInt(1_000));
+        places.put(model.getLast(), items.add(client, model.getLast(), 1 + random.nextInt(1_000)));
       } else if (step < 55) {
         items.charge(client, random.nextInt(1_000));
       } else if (step < 56) {
         Predicate<Item> isUnwanted = item -> item.number() % 3 == 0;
-        assertThat(items.removeIf(isUnwanted))
-            .containsExactlyInAnyOrderElementsOf(model.stream().filter(isUnwanted).toList());
+        model.stream().filter(isUnwanted).map(places::get).forEach(items::remove);
         model.removeIf(isUnwanted);
       } else if (!model.isEmpty()) {
         Item next = items.remove();
         assertThat(model.stream().filter(item -> item.client().equals(next.client())).findFirst()).contains(next);
         model.remove(next);
       }
-      assertThat(items.size()).isEqualTo(model.size());
+      assertThat(items.sizeOfClient(client))
+          .isEqualTo(model.stream().filter(item -> item.client().name().equals(client.name())).count());
+      assertThat(items.isEmpty()).isEqualTo(model.isEmpty());
     }
   }
 }

@@ -2,7 +2,6 @@ package dev.kvorum.member.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.SteppedClock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,7 +20,6 @@ class FairSlotsTest {
   private final Queue<Runnable> running = new ArrayDeque<>();
   private Fairness fairness = new Fairness(true, clock, new MemoryBudget(1));
   private FairSlots slots = new FairSlots(fairness, Resource.WORKERS, () -> 1, 100);
-  private boolean noisyHasGone;
 
   private static Caller caller(String remote) {
     return new Caller(null, null, remote, Runnable::run);
@@ -31,24 +29,13 @@ class FairSlotsTest {
     for (int i = 0; i < count; i++) {
       slots.submit(
           caller,
+          1,
           10,
-          new FairSlots.Job() {
-            @Override
-            public void begin(Runnable end) {
-              begun.add(name);
-              running.add(end);
-            }
-
-            @Override
-            public void refuse(EtcdException why) {
-              refused.add(name + ": " + why.text());
-            }
-
-            @Override
-            public boolean isCancelled() {
-              return noisyHasGone && name.equals("noisy");
-            }
-          });
+          end -> {
+            begun.add(name);
+            running.add(end);
+          },
+          why -> refused.add(name + ": " + why.text()));
     }
   }
 
@@ -114,8 +101,10 @@ class FairSlotsTest {
 
   @Test
   void jobsWhoseClientHasGoneDoNotRun() {
-    submit(NOISY, "noisy", 50);
-    noisyHasGone = true;
+    Lifetime lifetime = new Lifetime(null, 1);
+    submit(NOISY.with(lifetime), "noisy", 50);
+    lifetime.end();
+    assertThat(refused).as("before their turn").hasSize(48);
     finish(2);
 
     assertThat(begun).hasSize(2);

@@ -47,7 +47,7 @@ class MemorySharesTest {
   @Test
   void closedCallsCountNoLonger() {
     long first = fill("noisy", "1");
-    open.forEach(MemoryShares.Share::close);
+    open.forEach(share -> share.remove(CALL));
     budget.give(first);
 
     assertThat(fill("noisy", "1")).isEqualTo(first);

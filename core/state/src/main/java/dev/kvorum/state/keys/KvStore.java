@@ -100,12 +100,12 @@ public final class KvStore implements AutoCloseable {
 
   /// The last published view. The caller must close it.
   ///
-  /// @throws IllegalStateException when the store is closed
+  /// @throws EtcdException `STOPPED`, when the store is closed
   public KvView view() {
     while (true) {
       KvView current = view;
       if (current == null) {
-        throw new IllegalStateException("the key store is closed");
+        throw EtcdException.of(EtcdError.STOPPED);
       }
       if (current.tryRetain()) {
         return current;

@@ -57,12 +57,7 @@ public final class BcryptPasswords implements Passwords {
 
   private <A> void run(Reply<A> reply, Supplier<A> work) {
     try {
-      pool.execute(
-          () -> {
-            if (!reply.isCancelled()) {
-              reply.complete(work.get());
-            }
-          });
+      pool.execute(() -> reply.complete(work.get()));
     } catch (RejectedExecutionException full) {
       reply.refuse(EtcdException.of(EtcdError.TOO_MANY_REQUESTS));
     }

@@ -1,9 +1,10 @@
 package dev.kvorum.node.call;
 
+import dev.kvorum.member.request.ClientId;
+import dev.kvorum.member.request.Lifetime;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.MemoryShares;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// One call's share of the memory budget, from the moment its headers are read until its last byte has left.
@@ -11,23 +12,26 @@ import org.jspecify.annotations.Nullable;
 /// A request is charged while it arrives, at three times its size: as it was read, as the log entry that it becomes,
 /// and as the record that waits for the disk. The fixed charge of every call covers a small request.
 ///
-/// Only [#charge] and [#chargeAnswer] may be called outside the call's loop.
-public final class CallAccount implements MemoryBudget.Account {
+/// Owned by the call's loop. The member knows the account as a [Lifetime].
+public final class CallAccount {
   /// The fixed charge: stream, headers, a small request and a small response.
   public static final long CALL_BYTES = 4 * 1024;
 
   private static final long SMALL_MESSAGE_BYTES = 1024;
   private static final long LARGE_MESSAGE_BYTES = 16 * 1024;
   private static final int REQUEST_COPIES = 3;
-  private static final long CLOSED = -1;
 
   private final MemoryBudget budget;
-  /// The bytes taken from the budget, or [#CLOSED].
-  private final AtomicLong held = new AtomicLong();
-  /// Null until the call's client is known.
-  private volatile MemoryShares.@Nullable Share share;
+  private final Lifetime lifetime;
+  private final long fixedBytes;
 
-  private volatile boolean isOverShare;
+  /// Null until the call's client is known.
+  private MemoryShares.@Nullable Share share;
+
+  /// Null unless the call is counted as a stream.
+  private @Nullable ClientId streamClient;
+
+  private boolean isClosed;
 
   private long chargedForRequest;
   private long waitedNanos;
@@ -36,34 +40,42 @@ public final class CallAccount implements MemoryBudget.Account {
 
   /// @param headerBytes the total length of the names and values of the request headers
   public CallAccount(MemoryBudget budget, long headerBytes) {
+    this(budget, headerBytes, 1);
+  }
+
+  /// @param answerCopies see [Lifetime#Lifetime]
+  public CallAccount(MemoryBudget budget, long headerBytes, int answerCopies) {
     this.budget = budget;
-    exhausted = !charge(CALL_BYTES + headerBytes);
+    this.lifetime = new Lifetime(budget, answerCopies);
+    this.fixedBytes = CALL_BYTES + headerBytes;
+    exhausted = !lifetime.tryCharge(fixedBytes, false);
+  }
+
+  public Lifetime lifetime() {
+    return lifetime;
+  }
+
+  /// Moves the fixed charge of a new call out of the budget: see [MemoryBudget#tryOpenStream].
+  void countAsStream(ClientId client) {
+    lifetime.refund(lifetime.chargedBytes());
+    exhausted = !budget.tryOpenStream(client, fixedBytes);
+    streamClient = exhausted ? null : client;
   }
 
   /// From now on, the call is also limited by its client's share of the budget.
   public void limitBy(MemoryShares.Share ofClient) {
     share = ofClient;
-    exhausted = exhausted || !addToShare(held.get());
+    exhausted |= !lifetime.limitBy(ofClient);
   }
 
   /// Whether a charge has failed because the client had its share, although the budget had room.
   boolean isOverShare() {
-    return isOverShare;
-  }
-
-  private boolean addToShare(long bytes) {
-    MemoryShares.Share own = share;
-    if (own == null || own.tryAdd(bytes)) {
-      return true;
-    }
-    isOverShare = true;
-    return false;
+    return share != null && share.isExceeded();
   }
 
   /// Whether the transport may hold a large request back, for fair admission.
   public boolean mayWait() {
-    MemoryShares.Share own = share;
-    return own != null && own.isEnforced();
+    return share != null && share.isEnforced();
   }
 
   public void beginWait() {
@@ -73,7 +85,6 @@ public final class CallAccount implements MemoryBudget.Account {
   /// Ends the wait with a refusal.
   public void refuseWaiting() {
     Objects.requireNonNull(share).refuseWaiting();
-    isOverShare = true;
     exhaust();
   }
 
@@ -101,7 +112,7 @@ public final class CallAccount implements MemoryBudget.Account {
 
   private void refundRequest() {
     if (chargedForRequest > 0) {
-      refund(chargedForRequest);
+      lifetime.refund(chargedForRequest);
       chargedForRequest = 0;
     }
   }
@@ -119,7 +130,7 @@ public final class CallAccount implements MemoryBudget.Account {
     if (exhausted || bytes <= SMALL_MESSAGE_BYTES || due <= 0) {
       return !exhausted;
     }
-    if (bytes > LARGE_MESSAGE_BYTES ? budget.tryTakeForLargeRequest(due) && keep(due) : charge(due)) {
+    if (!isClosed && lifetime.tryCharge(due, bytes > LARGE_MESSAGE_BYTES)) {
       chargedForRequest += due;
       return true;
     }
@@ -135,59 +146,28 @@ public final class CallAccount implements MemoryBudget.Account {
     }
   }
 
-  /// @return false when there is no room
-  boolean charge(long bytes) {
-    return budget.tryTake(bytes) && keep(bytes);
-  }
-
-  @Override
+  /// Charges a response for which its request has not reserved the room.
+  ///
+  /// @return false if there is no room
   public boolean chargeAnswer(long bytes) {
-    if (bytes <= SMALL_MESSAGE_BYTES) {
-      return true;
-    }
-    // The requests of other clients can fill more of the budget than responses may use.
-    MemoryShares.Share own = share;
-    boolean isQuiet = own != null && own.isQuiet(bytes);
-    return (isQuiet ? budget.tryTakeForLargeRequest(bytes) : budget.tryTakeForAnswer(bytes)) && keep(bytes);
+    return bytes <= SMALL_MESSAGE_BYTES
+        || lifetime.answerBytes() > 0
+        || lifetime.tryCharge(lifetime.costOfAnswer(bytes), true);
   }
 
-  /// Returns everything to the budget. Later charges fail.
+  /// Releases the call's charge. It returns to the budget when no part of the member holds the request any more.
   public void close() {
-    long all = held.getAndSet(CLOSED);
-    if (all != CLOSED) {
-      budget.give(all);
+    if (isClosed) {
+      return;
     }
-    MemoryShares.Share own = share;
-    if (own != null) {
-      own.close();
+    isClosed = true;
+    chargedForRequest = 0;
+    if (share != null) {
+      share.endWait();
     }
-  }
-
-  private boolean keep(long bytes) {
-    if (addToShare(bytes) && add(bytes)) {
-      return true;
+    if (streamClient != null) {
+      budget.closeStream(streamClient, fixedBytes);
     }
-    budget.give(bytes);
-    return false;
-  }
-
-  private void refund(long bytes) {
-    if (add(-bytes)) {
-      budget.give(bytes);
-    }
-    MemoryShares.Share own = share;
-    if (own != null) {
-      own.remove(bytes);
-    }
-  }
-
-  /// @return false if the account is closed
-  private boolean add(long bytes) {
-    for (long now = held.get(); now != CLOSED; now = held.get()) {
-      if (held.compareAndSet(now, now + bytes)) {
-        return true;
-      }
-    }
-    return false;
+    lifetime.release();
   }
 }

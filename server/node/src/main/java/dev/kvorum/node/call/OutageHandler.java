@@ -72,11 +72,6 @@ final class OutageHandler {
       boolean isTemporary = why.code() == GrpcCode.UNAVAILABLE || why.code() == GrpcCode.DEADLINE_EXCEEDED;
       reply.refuse(outage != null && isTemporary ? outage.refusal() : why);
     }
-
-    @Override
-    public boolean isCancelled() {
-      return reply.isCancelled();
-    }
   }
 
   /// Reads the status itself, so that the calls of two threads cannot leave an old one in force.

@@ -41,6 +41,11 @@ public record RpcMethod(String fullName, Type type, boolean isInspection) {
         || isHealth();
   }
 
+  /// Whether a call can wait for any time without doing anything.
+  boolean isLongLived() {
+    return isEndless() || fullName.equals("v3lockpb.Lock/Lock") || fullName.equals("v3electionpb.Election/Campaign");
+  }
+
   boolean isRenewal() {
     return fullName.equals("etcdserverpb.Lease/LeaseKeepAlive");
   }

@@ -28,6 +28,10 @@ abstract class ServedCall<Q> implements CallListener {
   private static final Logger LOG = LoggerFactory.getLogger(ServedCall.class);
   private static final String SNAPSHOT = "etcdserverpb.Maintenance/Snapshot";
 
+  /// Clients open a watch or a stream of renewals again only after `Unavailable`.
+  private static final EtcdException NO_ROOM_FOR_STREAM =
+      EtcdException.of(GrpcCode.UNAVAILABLE, "etcdserver: no memory for another stream");
+
   final Call call;
   final Endpoint<Q> endpoint;
   final CallServices services;
@@ -49,8 +53,8 @@ abstract class ServedCall<Q> implements CallListener {
     this.services = endpoint.services();
     this.caller =
         new Caller(
-            call.token(), call.certificateName(), call.remoteAddress(), call.loop(), call.account(), Login.NOBODY,
-            new RequestTrace());
+            call.token(), call.certificateName(), call.remoteAddress(), call.loop(), call.account().lifetime(),
+            Login.NOBODY, new RequestTrace());
   }
 
   /// Starts to serve the call, unless the memory budget has no room for it.
@@ -58,6 +62,9 @@ abstract class ServedCall<Q> implements CallListener {
     services.running().started(endpoint.method());
     if (endpoint.method().hasResponseStream()) {
       count();
+    }
+    if (endpoint.method().isLongLived()) {
+      call.account().countAsStream(memoryClient());
     }
     call.account().limitBy(services.memoryShares().open(memoryClient()));
     call.account().onExhausted(this::rejectForMemory);
@@ -253,6 +260,7 @@ abstract class ServedCall<Q> implements CallListener {
       services.streams().remove(this);
     }
     observer.ended(code);
+    caller.lifetime().end();
   }
 
   private void rejectForMemory() {
@@ -260,7 +268,7 @@ abstract class ServedCall<Q> implements CallListener {
     if (timed == null && !ended) {
       beginRequest(EndedRequest.UNPARSED, 0);
     }
-    refuse(MemoryBudget.refusal());
+    refuse(endpoint.method().isLongLived() ? NO_ROOM_FOR_STREAM : MemoryBudget.refusal());
   }
 
   private void fail(RuntimeException cause) {

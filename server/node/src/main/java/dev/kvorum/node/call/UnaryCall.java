@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 final class UnaryCall<Q> extends SingleRequestCall<Q> implements Reply<Encoded> {
   private final Rpc.Handler<Q> handler;
   private volatile @Nullable ChunkedReply chunks;
-  private @Nullable Runnable onCancel;
 
   UnaryCall(Call call, Endpoint<Q> endpoint, Rpc.Handler<Q> handler) {
     super(call, endpoint);
@@ -64,19 +63,6 @@ final class UnaryCall<Q> extends SingleRequestCall<Q> implements Reply<Encoded> 
   }
 
   @Override
-  public boolean isCancelled() {
-    return hasEnded();
-  }
-
-  @Override
-  public void whenLeft(Runnable then) {
-    onCancel = then;
-    if (hasEnded()) {
-      then.run();
-    }
-  }
-
-  @Override
   public void onReady() {
     ChunkedReply reply = chunks;
     if (reply != null) {
@@ -94,9 +80,6 @@ final class UnaryCall<Q> extends SingleRequestCall<Q> implements Reply<Encoded> 
 
   @Override
   void release(boolean cancelled) {
-    if (cancelled && onCancel != null) {
-      onCancel.run();
-    }
     ChunkedReply reply = chunks;
     if (reply != null) {
       reply.cancel();

@@ -94,7 +94,7 @@ class CallAccountTest {
     CallAccount call = call();
     call.close();
     assertThat(call.chargeAnswer(50_000)).isFalse();
-    assertThat(call.charge(10)).isFalse();
+    assertThat(call.lifetime().tryCharge(10, false)).isFalse();
     assertThat(memory.usedBytes()).isZero();
   }
 }

@@ -54,7 +54,7 @@ class UnaryCallTest {
   void aCancelledCallTellsItsHandlerAndSendsNothing() {
     UnaryCall<byte[]> unary = waiting();
     AtomicInteger told = new AtomicInteger();
-    unary.whenLeft(told::incrementAndGet);
+    unary.caller.lifetime().whenEnded(told::incrementAndGet);
     unary.onClosed();
     unary.complete(CHUNK);
     assertThat(told).hasValue(1);

@@ -52,7 +52,7 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
     this.certificateName = certificateName;
     this.method = Objects.requireNonNull(dispatcher.method(route.method()), route.method());
     this.loop = new NettyCallLoop((EventExecutor) exchange.query().home());
-    this.account = new CallAccount(dispatcher.memory(), 0);
+    this.account = new CallAccount(dispatcher.memory(), 0, method.hasResponseStream() ? 1 : 3); // with its JSON
     this.requests =
         new GatewayRequests(route.request(), method.hasRequestStream(), dispatcher.requestBytesMax(), account, this);
     this.answers = new GatewayAnswers(exchange, route.answer(), method.hasResponseStream(), this::ready);
@@ -230,7 +230,7 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
     if (ended) {
       return;
     }
-    if (method.hasResponseStream() || account.chargeAnswer(2L * message.size())) {
+    if (method.hasResponseStream() || account.chargeAnswer(message.size())) {
       answers.add(message);
     } else {
       responseTooLarge = true;

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// - The buffers of the connections exceed the loop's share of [Part#CONNECTION_BUFFERS]. Connections are closed at
 ///   once. Each loop has its own share, because it can free only its own connections without delay.
-/// - The memory budget refuses requests, or watchers and large ranges wait for it. Then only connections are closed
-///   that have made no progress for [#STALL_NANOS].
+/// - The memory budget refuses requests, or watchers and reads wait for it. Then only connections are closed
+///   that have made no progress for [#STALL_NANOS]. A connection is not closed for the sake of its own reads.
 final class LoopConnections {
   private static final Logger LOG = LoggerFactory.getLogger(LoopConnections.class);
 
@@ -105,10 +105,12 @@ final class LoopConnections {
       shortages = memory.shortages();
       shortUntilNanos = now() + REFUSAL_NANOS;
     }
-    if (memory.hasWaiters() || now() - shortUntilNanos < 0) {
+    boolean isRefusing = now() - shortUntilNanos < 0;
+    if (isRefusing || memory.hasWaiters()) {
       List.copyOf(open).forEach(ConnectionMemory::tryWrite);
       List<Holding> stalled = observe();
       stalled.removeIf(holding -> holding.stalledNanos() < STALL_NANOS || holding.waitingBytes() < STALLED_BYTES_MIN);
+      stalled.removeIf(holding -> !isRefusing && !memory.hasWaitersBesides(holding.connection().address()));
       close(stalled, Holding::waitingBytes, memory.limitBytes() / 4 / loops, false);
     } else if (isShortOfBuffers()) {
       observe();

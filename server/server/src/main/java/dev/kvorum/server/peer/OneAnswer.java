@@ -65,9 +65,4 @@ final class OneAnswer<A> implements Reply<A> {
       reply.refuse(why);
     }
   }
-
-  @Override
-  public boolean isCancelled() {
-    return answered.get() || reply.isCancelled();
-  }
 }

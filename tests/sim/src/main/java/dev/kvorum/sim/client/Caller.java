@@ -5,6 +5,8 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.request.ClientId;
+import dev.kvorum.member.request.Lifetime;
+import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.rpc.DamageGuard;
 import dev.kvorum.sim.cluster.Cluster;
@@ -13,15 +15,17 @@ import dev.kvorum.sim.world.Promise;
 import dev.kvorum.sim.world.Scheduler;
 import dev.kvorum.sim.world.SimHost;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /// One client's way to the members. Questions and answers take time and may be lost. A call that times out is
-/// cancelled.
+/// cancelled. Each call is charged to the member's memory budget and to its client's share, as a transport does it.
 final class Caller {
+  private static final long CALL_BYTES = 4_096;
+
   private final Cluster cluster;
   private final Scheduler scheduler;
   private final SplittableRandom random;
   private final String remote;
+  private int weight = 1;
 
   /// A question, put to a running member.
   interface Question {
@@ -34,6 +38,11 @@ final class Caller {
     this.scheduler = cluster.scheduler();
     this.random = random;
     this.remote = remote;
+  }
+
+  /// Multiplies what calls and responses are charged, so that a few small ones fill the memory budget.
+  void weigh(int factor) {
+    weight = factor;
   }
 
   ClientId client() {
@@ -58,51 +67,16 @@ final class Caller {
 
   /// For a question that goes through the member's `RpcTable`, which has its own [DamageGuard].
   Heard askUnguarded(Node node, long timeoutNanos, Question question) {
-    Promise<Heard> heard = new Promise<>(scheduler);
-    AtomicBoolean isCancelled = new AtomicBoolean();
+    Call call = new Call(node);
     if (!isLost()) {
-      scheduler.after(delay(), () -> arrive(node, question, heard, isCancelled));
+      scheduler.after(delay(), () -> call.arrive(question));
     }
-    Heard came = heard.await(timeoutNanos);
+    Heard came = call.heard.await(timeoutNanos);
     if (came == null) {
-      scheduler.after(delay(), () -> isCancelled.set(true));
+      scheduler.after(delay(), call::close);
       return Heard.NOTHING;
     }
     return came;
-  }
-
-  private void arrive(Node node, Question question, Promise<Heard> heard, AtomicBoolean isCancelled) {
-    Member member = node.member();
-    SimHost host = node.host();
-    if (member == null || host == null) {
-      scheduler.after(delay(), () -> heard.keep(Heard.NOT_ASKED));
-      return;
-    }
-    front(
-        host,
-        () ->
-            question.ask(
-                member,
-                new dev.kvorum.member.request.Caller(null, null, remote, task -> front(host, task)).as(cluster.login()),
-                new Reply<>() {
-                  @Override
-                  public void complete(Encoded answer) {
-                    back(new Heard.Answered(answer.toByteArray()), heard);
-                  }
-
-                  @Override
-                  public boolean isCancelled() {
-                    return isCancelled.get();
-                  }
-
-                  @Override
-                  public void refuse(EtcdException why) {
-                    if (why.code() == GrpcCode.DATA_LOSS && !node.isDiskSpoilt() && !cluster.ledger().isDamaged(node.id())) {
-                      cluster.found("runs", node.name() + " takes for damaged what nothing was done to: " + why.getMessage());
-                    }
-                    back(new Heard.Refused(why), heard);
-                  }
-                }));
   }
 
   /// What the front's threads are in a real member.
@@ -112,9 +86,70 @@ final class Caller {
     }
   }
 
-  private void back(Heard what, Promise<Heard> heard) {
-    if (!isLost()) {
-      scheduler.after(delay(), () -> heard.keep(what));
+  private final class Call implements Reply<Encoded> {
+    private final Node node;
+    private final Promise<Heard> heard = new Promise<>(scheduler);
+    private Runnable endLifetime = () -> {};
+    private boolean isClosed;
+
+    Call(Node node) {
+      this.node = node;
+    }
+
+    void arrive(Question question) {
+      Member member = node.member();
+      SimHost host = node.host();
+      if (member == null || host == null) {
+        scheduler.after(delay(), () -> heard.keep(Heard.NOT_ASKED));
+      } else {
+        front(host, () -> begin(member, host, question));
+      }
+    }
+
+    private void begin(Member member, SimHost host, Question question) {
+      if (isClosed) {
+        return;
+      }
+      Lifetime lifetime = new Lifetime(member.memory(), weight * 16 - 15);
+      endLifetime = () -> cluster.admissionJudge().end(node, member, host, lifetime);
+      if (lifetime.limitBy(member.fairness().memory().open(client())) && lifetime.tryCharge(CALL_BYTES * weight, false)) {
+        var from = new dev.kvorum.member.request.Caller(null, null, remote, task -> front(host, task));
+        question.ask(member, from.with(lifetime).as(cluster.login()), this);
+      } else {
+        refuse(MemoryBudget.refusal());
+      }
+    }
+
+    void close() {
+      if (!isClosed) {
+        isClosed = true;
+        endLifetime.run();
+      }
+    }
+
+    @Override
+    public void complete(Encoded answer) {
+      back(new Heard.Answered(answer.toByteArray()));
+    }
+
+    @Override
+    public void refuse(EtcdException why) {
+      if (why.code() == GrpcCode.DATA_LOSS && !node.isDiskSpoilt() && !cluster.ledger().isDamaged(node.id())) {
+        cluster.found("runs", node.name() + " takes for damaged what nothing was done to: " + why.getMessage());
+      }
+      back(new Heard.Refused(why));
+    }
+
+    private void back(Heard what) {
+      boolean isLost = isLost();
+      scheduler.after(
+          delay(),
+          () -> {
+            close();
+            if (!isLost) {
+              heard.keep(what);
+            }
+          });
     }
   }
 }

@@ -7,7 +7,7 @@ import dev.kvorum.sim.world.Scheduler;
 import java.util.SplittableRandom;
 
 /// The noisy clients of act one. Each has one burst, during which the members work slowly. Half of the bursts begin
-/// right after a fault.
+/// right after a fault, and half are charged so much that they fill the memory budget.
 public final class NoisyBursts {
   private static final int BURSTS_MAX = 3;
   private static final int REQUESTS_MAX = 120;
@@ -60,6 +60,7 @@ public final class NoisyBursts {
     Noise noise = Noise.values()[random.nextInt(Noise.values().length)];
     NoisyClient client = new NoisyClient(cluster, random.split(), memory, values, noise, node, number);
     client.fill();
+    client.weigh(random.nextBoolean() ? 1 : 256 << random.nextInt(4));
     Node leader = cluster.leader();
     int troubles = trouble.happened();
     long nanosPerCost = 500L << random.nextInt(5);

@@ -50,6 +50,11 @@ public final class NoisyClient {
     }
   }
 
+  /// See [Caller#weigh].
+  void weigh(int factor) {
+    connections.forEach(connection -> connection.caller().weigh(factor));
+  }
+
   public String address() {
     return "noisy" + number;
   }

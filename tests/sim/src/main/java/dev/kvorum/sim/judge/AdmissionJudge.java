@@ -8,12 +8,16 @@ import dev.kvorum.member.Member;
 import dev.kvorum.member.quota.QuotaStatus;
 import dev.kvorum.member.request.Delays;
 import dev.kvorum.member.request.FairGate;
+import dev.kvorum.member.request.Lifetime;
 import dev.kvorum.member.request.RequestTrace;
 import dev.kvorum.member.request.Resource;
+import dev.kvorum.member.request.Wait;
+import dev.kvorum.member.request.WaitQueue;
 import dev.kvorum.sim.client.Noise;
 import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.model.Operation;
+import dev.kvorum.sim.world.SimHost;
 import dev.kvorum.state.RequestCodec;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.request.Request;
@@ -54,6 +58,35 @@ public final class AdmissionJudge {
     if (request instanceof Request.Put put) {
       cancelled.add(new Cancelled(put, timeoutNanos, trace));
     }
+  }
+
+  /// Ends a call, at any time of a run. Each of its requests that still waits must be charged, and must have left its
+  /// queue when the queue's owner has had a turn.
+  public void end(Node node, Member member, SimHost host, Lifetime lifetime) {
+    if (!host.isAlive()) {
+      return;
+    }
+    lifetime.release();
+    List<WaitQueue<?>> queues =
+        member.fairness().queues().stream().filter(queue -> !waitsOf(queue, lifetime).isEmpty()).toList();
+    if (!queues.isEmpty() && lifetime.chargedBytes() == 0 && !member.isStopping()) {
+      cluster.found("what waits is charged", node.name() + " has a waiting request without a charge");
+    }
+    lifetime.end();
+    for (WaitQueue<?> queue : queues) {
+      cluster.countOnce("admission: request abandoned in a queue");
+      List<Wait> abandoned = waitsOf(queue, lifetime);
+      queue.owner().execute(
+          () -> {
+            if (abandoned.stream().anyMatch(queue.waiting()::contains)) {
+              cluster.found("what waits is wanted", node.name() + " keeps a request whose client has gone");
+            }
+          });
+    }
+  }
+
+  private static List<Wait> waitsOf(WaitQueue<?> queue, Lifetime lifetime) {
+    return queue.waiting().stream().filter(wait -> wait.caller().lifetime() == lifetime).map(Wait.class::cast).toList();
   }
 
   /// At the end of a run.

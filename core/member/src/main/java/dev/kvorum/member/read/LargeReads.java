@@ -1,4 +1,4 @@
-package dev.kvorum.member.kv;
+package dev.kvorum.member.read;
 
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.request.Caller;
@@ -8,12 +8,13 @@ import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.MemoryPlan.Part;
 import dev.kvorum.member.request.Resource;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /// Limits the number of concurrent large reads. The others wait for their turn.
 ///
 /// A running read takes [#SLOT_BYTES] of the memory budget, whatever the size of its response. That covers the current
 /// chunk and the unsent output. Any thread.
-final class LargeReads {
+public final class LargeReads {
   /// One chunk as records, the same chunk encoded, and up to two chunks in the network's buffers.
   static final long SLOT_BYTES = 4L << 20;
 
@@ -26,7 +27,7 @@ final class LargeReads {
   private final FairSlots slots;
   private final AtomicInteger running = new AtomicInteger();
 
-  LargeReads(MemoryBudget memory, Fairness fairness) {
+  public LargeReads(MemoryBudget memory, Fairness fairness) {
     this.memory = memory;
     this.slots = new FairSlots(fairness, Resource.LARGE_READS, this::slots, WAITING_MAX);
   }
@@ -37,44 +38,37 @@ final class LargeReads {
     return memory.hasRoomForAnswers() ? Math.clamp(fitting * 4 / 5, 1, SLOTS_MAX) : 0;
   }
 
-  void submit(Caller caller, long estimateNanos, FairSlots.Job read) {
-    memory.countWaiter(1);
+  /// See [FairSlots#submit].
+  public void submit(Caller caller, long estimateNanos, FairSlots.Job read, Consumer<EtcdException> refuse) {
+    memory.countWaiter(caller.remote(), 1);
     slots.submit(
         caller,
+        1,
         estimateNanos,
-        new FairSlots.Job() {
-          @Override
-          public void begin(Runnable end) {
-            memory.countWaiter(-1);
-            memory.force(SLOT_BYTES); // without room, only one read runs
-            running.incrementAndGet();
-            read.begin(
-                () -> {
-                  memory.give(SLOT_BYTES);
-                  running.decrementAndGet();
-                  end.run();
-                });
-          }
-
-          @Override
-          public void refuse(EtcdException why) {
-            memory.countWaiter(-1);
-            read.refuse(why);
-          }
-
-          @Override
-          public boolean isCancelled() {
-            return read.isCancelled();
-          }
+        end -> {
+          memory.countWaiter(caller.remote(), -1);
+          memory.force(SLOT_BYTES); // without room, only one read runs
+          running.incrementAndGet();
+          read.begin(() -> end(end));
+        },
+        why -> {
+          memory.countWaiter(caller.remote(), -1);
+          refuse.accept(why);
         });
   }
 
+  private void end(Runnable freeSlot) {
+    memory.give(SLOT_BYTES);
+    running.decrementAndGet();
+    freeSlot.run();
+  }
+
   /// Reads that wait for their turn.
-  int waiting() {
+  public int waiting() {
     return slots.waitingCount();
   }
 
-  int running() {
+  public int running() {
     return running.get();
   }
 }

@@ -1,6 +1,8 @@
-package dev.kvorum.member.consensus;
+package dev.kvorum.member.write;
 
+import dev.kvorum.api.EtcdException;
 import dev.kvorum.member.config.MemberConfig;
+import dev.kvorum.member.consensus.WriteBacklog;
 import dev.kvorum.member.request.Resource;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
@@ -16,9 +18,6 @@ import java.util.function.Supplier;
 /// @param ofLog for the entry and its bytes
 /// @param ofApply for the operations of a transaction, and the keys that it compares or deletes
 record ProposalCost(long ofLog, long ofApply) {
-  /// For an entry, besides its bytes.
-  static final int ENTRY = 1024;
-
   private static final int OPERATION = 256;
   private static final int DELETED_KEY = 256;
 
@@ -31,14 +30,14 @@ record ProposalCost(long ofLog, long ofApply) {
 
   /// @param views asked only for a request with a range
   static ProposalCost of(Request request, int bytes, Supplier<KvView> views) {
-    return new ProposalCost(ENTRY + (long) bytes, request instanceof Request.Op op ? ofKeys(op, views) : 0);
+    return new ProposalCost(WriteBacklog.ENTRY_COST + (long) bytes, request instanceof Request.Op op ? ofKeys(op, views) : 0);
   }
 
   long total() {
     return ofLog + ofApply;
   }
 
-  /// See [CostlyProposals].
+  /// See [HeldProposals].
   boolean isCostly(MemberConfig config) {
     return config.requests().isFair() && ofApply >= COSTLY_WINDOWS * config.batches().windowCost();
   }
@@ -75,7 +74,7 @@ record ProposalCost(long ofLog, long ofApply) {
     }
     try (KvView view = views.get()) {
       return view.count(keys, 0);
-    } catch (IllegalStateException closed) {
+    } catch (EtcdException stopped) {
       return 0; // the member has stopped, and refuses the proposal
     }
   }

@@ -1,7 +1,9 @@
-package dev.kvorum.member.consensus;
+package dev.kvorum.member.write;
 
 import dev.kvorum.env.Clock;
 import dev.kvorum.env.Loop;
+import dev.kvorum.member.read.ReadIndex;
+import dev.kvorum.member.request.Caller;
 
 /// Holds back own and forwarded proposals after a pause of this process, until a round of [ReadIndex] has ended. Owned
 /// by the raft loop.
@@ -29,7 +31,7 @@ final class PauseCheck {
     long now = clock.nanos();
     if (hasHadTurn && now - lastTurnNanos >= pauseNanosMin && !isHolding) {
       isHolding = true;
-      readIndex.await(loop, () -> isHolding = false, why -> loop.execute(() -> isHolding = false));
+      readIndex.await(Caller.member(loop), () -> isHolding = false, why -> isHolding = false);
     }
     hasHadTurn = true;
     lastTurnNanos = now;

@@ -1,4 +1,4 @@
-package dev.kvorum.member.kv;
+package dev.kvorum.member.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,7 @@ import dev.kvorum.member.SteppedClock;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.FairSlots;
 import dev.kvorum.member.request.Fairness;
+import dev.kvorum.member.request.Lifetime;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.MemoryPlan;
 import java.util.ArrayDeque;
@@ -27,7 +28,7 @@ class LargeReadsTest {
 
   private FakeRead submit(LargeReads reads, int name) {
     FakeRead read = new FakeRead(name);
-    reads.submit(Caller.LOCAL, 1, read);
+    reads.submit(Caller.LOCAL.with(read.lifetime), 1, read, why -> read.refusal = why);
     return read;
   }
 
@@ -39,7 +40,7 @@ class LargeReadsTest {
     assertThat(begun).containsExactly(0, 1);
     assertThat(reads.waiting()).isEqualTo(3);
     assertThat(memory.usedBytes()).isEqualTo(2 * LargeReads.SLOT_BYTES);
-    all.get(2).cancelled = true;
+    all.get(2).lifetime.end();
     running.remove().run();
     assertThat(begun).as("a cancelled read is passed over").containsExactly(0, 1, 3);
     while (!running.isEmpty()) {
@@ -73,7 +74,7 @@ class LargeReadsTest {
 
   private final class FakeRead implements FairSlots.Job {
     private final int name;
-    private boolean cancelled;
+    private final Lifetime lifetime = new Lifetime(null, 1);
     private @Nullable EtcdException refusal;
 
     FakeRead(int name) {
@@ -84,16 +85,6 @@ class LargeReadsTest {
     public void begin(Runnable end) {
       begun.add(name);
       running.add(end);
-    }
-
-    @Override
-    public boolean isCancelled() {
-      return cancelled;
-    }
-
-    @Override
-    public void refuse(EtcdException why) {
-      refusal = why;
     }
   }
 }

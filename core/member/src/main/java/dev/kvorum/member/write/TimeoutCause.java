@@ -1,14 +1,13 @@
-package dev.kvorum.member.consensus;
+package dev.kvorum.member.write;
 
 import dev.kvorum.api.EtcdError;
-import dev.kvorum.member.apply.Waiters;
 import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.peer.PeerLinks;
 import dev.kvorum.raft.RawNode;
 import java.util.List;
 
 /// Why a proposal was not answered in time, as far as this member can tell. Owned by the raft loop.
-final class TimeoutCause implements Waiters.TimeoutReason {
+final class TimeoutCause {
   private final MemberConfig config;
   private final RawNode node;
   private final PeerLinks links;
@@ -27,8 +26,8 @@ final class TimeoutCause implements Waiters.TimeoutReason {
     leaderSinceNanos = nowNanos;
   }
 
-  @Override
-  public EtcdError since(long sinceNanos) {
+  /// The error for a proposal that has waited since `sinceNanos`.
+  EtcdError since(long sinceNanos) {
     long elected = leaderSinceNanos;
     if (hadLeader && sinceNanos - (elected - 2 * config.raft().electionNanos()) > 0 && elected - sinceNanos > 0) {
       return EtcdError.TIMEOUT_DUE_TO_LEADER_FAIL;

@@ -1,4 +1,4 @@
-package dev.kvorum.member.consensus;
+package dev.kvorum.member.write;
 
 import dev.kvorum.member.apply.CommitTime;
 import java.util.concurrent.TimeUnit;

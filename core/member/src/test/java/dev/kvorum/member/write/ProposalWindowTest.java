@@ -1,10 +1,10 @@
-package dev.kvorum.member.consensus;
+package dev.kvorum.member.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.member.apply.CommitTime;
 import dev.kvorum.member.config.BatchSizes;
-import dev.kvorum.member.consensus.ProposalWindow.Sample;
+import dev.kvorum.member.write.ProposalWindow.Sample;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -1,0 +1,5 @@
+/// What a read waits for: the [ReadIndex], the memory of its response ([AnswerMemory], [LargeReads]) and a worker.
+@NullMarked
+package dev.kvorum.member.read;
+
+import org.jspecify.annotations.NullMarked;
