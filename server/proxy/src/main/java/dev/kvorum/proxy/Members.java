@@ -122,7 +122,9 @@ final class Members {
   }
 
   /// Makes a unary call to one member.
-  void ask(String method, byte[] question, Answered answered, Consumer<Status> refused) {
+  ///
+  /// @return cancels the call
+  Runnable ask(String method, byte[] question, Answered answered, Consumer<Status> refused) {
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
     ClientCall<byte[], byte[]> call = call(ForwardedCalls.method(method), options);
     call.start(
@@ -151,6 +153,7 @@ final class Members {
     call.request(2);
     call.sendMessage(question);
     call.halfClose();
+    return () -> call.cancel("the client has left", null);
   }
 
   /// A connected channel if there is one, and otherwise one that may connect soon.

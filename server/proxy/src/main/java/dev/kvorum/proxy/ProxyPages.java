@@ -53,7 +53,7 @@ final class ProxyPages implements HttpHandler {
       case "/health", "/proxy/health" -> {
         if (exchange.query().isGet()) {
           Consumer<Status> done = status -> exchange.answer(health(status));
-          members.ask("etcdserverpb.KV/Range", QUESTION, answer -> done.accept(Status.OK), done);
+          exchange.whenClosed(members.ask("etcdserverpb.KV/Range", QUESTION, answer -> done.accept(Status.OK), done));
         } else {
           exchange.answer(HttpAnswer.methodNotAllowed("GET"));
         }

@@ -43,7 +43,7 @@ final class RenewalCalls {
   private final SequencedMap<Renewal, List<Waiter>> startable = new LinkedHashMap<>();
   /// For running renewals, the requests that wait for the next one.
   private final Map<Renewal, List<Waiter>> following = new LinkedHashMap<>();
-  private int callCount;
+  private final Set<Call> calls = new HashSet<>();
 
   record Renewal(ClientMetadata metadata, long leaseId) {}
 
@@ -60,12 +60,13 @@ final class RenewalCalls {
     startCalls();
   }
 
-  /// Forgets the waiting requests of streams that have ended.
+  /// Forgets the waiting requests of streams that have ended, and cancels the calls that serve no other stream.
   void dropCancelled() {
     for (Map<Renewal, List<Waiter>> waiting : List.of(startable, following)) {
       waiting.values().forEach(waiters -> waiters.removeIf(waiter -> waiter.isCancelled().getAsBoolean()));
       waiting.values().removeIf(List::isEmpty);
     }
+    List.copyOf(calls).forEach(Call::cancelIfUnwanted);
   }
 
   private void enqueue(Renewal renewal, Waiter waiter) {
@@ -73,7 +74,7 @@ final class RenewalCalls {
   }
 
   private void startCalls() {
-    while (callCount < CALLS_MAX && !startable.isEmpty()) {
+    while (calls.size() < CALLS_MAX && !startable.isEmpty()) {
       new Call(startable.firstEntry().getKey().metadata()).start();
     }
   }
@@ -98,6 +99,7 @@ final class RenewalCalls {
   private final class Call extends ClientCall.Listener<byte[]> {
     private final ClientMetadata metadata;
     private final SequencedMap<Renewal, List<Waiter>> unanswered = new LinkedHashMap<>();
+    private final ClientCall<byte[], byte[]> call = newCall.get();
     private final long startNanos = System.nanoTime();
 
     Call(ClientMetadata metadata) {
@@ -112,16 +114,22 @@ final class RenewalCalls {
         unanswered.put(oldest.getKey(), oldest.getValue());
       }
       running.addAll(unanswered.keySet());
-      callCount++;
+      calls.add(this);
       Metadata headers = new Metadata();
       headers.merge(unanswered.firstEntry().getValue().getFirst().headers());
-      ClientCall<byte[], byte[]> call = newCall.get();
       call.start(this, headers);
       call.request(unanswered.size() + 1);
       for (Renewal renewal : unanswered.keySet()) {
         call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(renewal.leaseId()).build().toByteArray());
       }
       call.halfClose();
+    }
+
+    void cancelIfUnwanted() {
+      if (!unanswered.isEmpty()
+          && unanswered.values().stream().flatMap(List::stream).allMatch(one -> one.isCancelled().getAsBoolean())) {
+        call.cancel("the clients have left", null);
+      }
     }
 
     @Override
@@ -141,7 +149,7 @@ final class RenewalCalls {
     /// An error belongs to the first unanswered renewal. The later ones may be of other streams, and wait again.
     @Override
     public void onClose(Status status, Metadata trailers) {
-      callCount--;
+      calls.remove(this);
       unanswered.keySet().forEach(RenewalCalls.this::ended);
       if (!unanswered.isEmpty()) {
         EtcdException refusal = refusalOf(status);

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 class RenewalCallsTest {
   private final List<MemberCall> started = new ArrayList<>();
   private final List<String> replies = new ArrayList<>();
+  private final List<Long> gone = new ArrayList<>();
   private final RenewalCalls calls = new RenewalCalls(MemberCall::new, Runnable::run);
 
   private final class MemberCall extends ClientCall<byte[], byte[]> {
@@ -45,7 +46,9 @@ class RenewalCallsTest {
     public void halfClose() {}
 
     @Override
-    public void cancel(@Nullable String message, @Nullable Throwable cause) {}
+    public void cancel(@Nullable String message, @Nullable Throwable cause) {
+      end(Status.CANCELLED);
+    }
 
     void end(Status status, long... answered) {
       for (long id : answered) {
@@ -59,7 +62,7 @@ class RenewalCallsTest {
     for (long id : leases) {
       Reply<Encoded> reply = Reply.of(_ -> replies.add(id + " renewed"), why -> replies.add(id + " " + why.code()));
       RenewalCalls.Renewal renewal = new RenewalCalls.Renewal(new ClientMetadata(token, false), id);
-      calls.add(renewal, new RenewalCalls.Waiter(new Metadata(), reply, () -> false));
+      calls.add(renewal, new RenewalCalls.Waiter(new Metadata(), reply, () -> gone.contains(id)));
     }
   }
 
@@ -98,6 +101,21 @@ class RenewalCallsTest {
     started.getLast().end(Status.PERMISSION_DENIED, 1);
     assertThat(replies).containsExactly("100 renewed", "1 renewed", "2 PERMISSION_DENIED");
     assertThat(started.getLast().leases).containsExactly(3L, 4L);
+  }
+
+  @Test
+  void aCallIsCancelledWhenAllOfItsClientsHaveLeft() {
+    useAllCalls();
+    renew("a", 1, 2);
+    started.getFirst().end(Status.OK, 100);
+    gone.add(1L);
+    calls.dropCancelled();
+    assertThat(replies).containsExactly("100 renewed");
+
+    gone.add(2L);
+    calls.dropCancelled();
+    assertThat(replies).containsExactly("100 renewed", "1 CANCELED");
+    assertThat(started).hasSize(RenewalCalls.CALLS_MAX + 1);
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.kvorum.member.Member;
 import dev.kvorum.member.RpcTable;
 import dev.kvorum.member.metrics.MetricsRegistry;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.MemoryShares;
 import dev.kvorum.member.rpc.Rpc;
 import dev.kvorum.node.call.RpcMethod.Type;
 import java.nio.charset.StandardCharsets;
@@ -151,6 +152,10 @@ public final class RpcDispatcher implements CallHandler {
   /// The budget in which transports open each call's [CallAccount].
   public MemoryBudget memory() {
     return memory;
+  }
+
+  public MemoryShares memoryShares() {
+    return services.memoryShares();
   }
 
   public RunningCalls running() {

@@ -6,6 +6,7 @@ import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.node.call.CallAccount;
 import dev.kvorum.node.call.CallListener;
 import dev.kvorum.server.http2.StreamListener;
+import dev.kvorum.server.net.Sender;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -13,23 +14,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Turns the events of a stream into those of its call. An exception of the handler ends only that call.
-final class GrpcReceiver implements StreamListener, LargeRequests.Request {
+final class GrpcReceiver implements StreamListener, Sender.Request {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcReceiver.class);
 
   private final GrpcCall call;
   private final MessageReader messages;
-  private final LargeRequests largeRequests;
+  private final Sender sender;
   /// Null if the handler failed to start the call.
   private @Nullable CallListener listener;
 
   private boolean hasReceivedMessage;
-  private boolean isLarge;
+  /// Null unless the request is too large for the fixed charge of its call.
+  private Sender.@Nullable Permit permit;
+
   private boolean isHeldBack;
 
-  GrpcReceiver(GrpcCall call, MessageReader messages, LargeRequests largeRequests) {
+  GrpcReceiver(GrpcCall call, MessageReader messages, Sender sender) {
     this.call = call;
     this.messages = messages;
-    this.largeRequests = largeRequests;
+    this.sender = sender;
   }
 
   void start(Function<GrpcCall, CallListener> handler) {
@@ -50,9 +53,7 @@ final class GrpcReceiver implements StreamListener, LargeRequests.Request {
         byte[] message = messages.read(data);
         if (message != null) {
           hasReceivedMessage = true;
-          if (isLarge) {
-            largeRequests.received(this);
-          }
+          received(message.length);
           call.countMessage();
           listener.onMessage(message);
         }
@@ -63,20 +64,30 @@ final class GrpcReceiver implements StreamListener, LargeRequests.Request {
     if (call.hasEnded()) {
       data.skipBytes(data.readableBytes());
     } else {
-      holdBackIfLarge();
+      if (askForRoom(messages.announcedBytes()) instanceof Sender.Permit asked && asked.isWaiting()) {
+        isHeldBack = true;
+        call.account().beginWait();
+      }
       expectRest();
     }
   }
 
-  /// Only the calls of the KV service wait, because others can stay open for as long as their client wants.
-  private void holdBackIfLarge() {
-    boolean isFirstLook = !isLarge && messages.announcedBytes() > LargeRequests.SMALL_BYTES_MAX;
-    if (isFirstLook && call.account().mayWait() && call.method().startsWith("etcdserverpb.KV/")) {
-      isLarge = true;
-      isHeldBack = !largeRequests.tryAdmit(this, messages.announcedBytes());
-      if (isHeldBack) {
-        call.account().beginWait();
-      }
+  /// @return null if the request needs no permit, or has asked before
+  private Sender.@Nullable Permit askForRoom(long bytes) {
+    if (permit != null || !Sender.needsPermit(call.method(), bytes) || !call.account().mayWait()) {
+      return null;
+    }
+    permit = sender.ask(this, bytes);
+    return permit;
+  }
+
+  private void received(int bytes) {
+    askForRoom(bytes);
+    if (permit != null) {
+      permit.received();
+    }
+    if (isHeldBack) {
+      resume();
     }
   }
 
@@ -144,8 +155,8 @@ final class GrpcReceiver implements StreamListener, LargeRequests.Request {
   @Override
   public void onClosed() {
     call.account().close();
-    if (isLarge) {
-      largeRequests.ended(this);
+    if (permit != null) {
+      permit.close();
     }
     try {
       if (listener != null) {

@@ -9,6 +9,7 @@ import dev.kvorum.server.http2.Http2Connection;
 import dev.kvorum.server.http2.Http2Stream;
 import dev.kvorum.server.http2.StreamHandler;
 import dev.kvorum.server.http2.StreamListener;
+import dev.kvorum.server.net.Sender;
 import java.util.function.Function;
 
 /// Starts a [GrpcCall] for each valid gRPC request of one connection, and rejects the others as grpc-go does.
@@ -16,14 +17,13 @@ final class GrpcRequests implements StreamHandler {
   private final GrpcClient client;
   private final Function<GrpcCall, CallListener> calls;
   private final MemoryBudget memory;
-  private final LargeRequests largeRequests;
+  private final Sender sender;
   private final int messageBytesMax;
 
   GrpcRequests(
       Http2Connection connection, Function<GrpcCall, CallListener> calls, MemoryBudget memory, int messageBytesMax) {
     this.client = GrpcClient.of(connection.channel());
-    this.largeRequests =
-        new LargeRequests(memory, connection.channel().eventLoop().ticker()::nanoTime, connection::narrowWindows);
+    this.sender = connection.sender();
     this.calls = calls;
     this.memory = memory;
     this.messageBytesMax = messageBytesMax;
@@ -70,7 +70,7 @@ final class GrpcRequests implements StreamHandler {
     stream.cancelAfter(timeoutNanos);
     CallAccount account = new CallAccount(memory, headers.sizeBytes());
     GrpcCall call = new GrpcCall(client, stream, headers, timeoutNanos, account);
-    GrpcReceiver receiver = new GrpcReceiver(call, new MessageReader(account, messageBytesMax, gzip), largeRequests);
+    GrpcReceiver receiver = new GrpcReceiver(call, new MessageReader(account, messageBytesMax, gzip), sender);
     receiver.start(calls);
     return receiver;
   }

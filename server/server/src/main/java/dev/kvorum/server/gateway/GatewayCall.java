@@ -3,7 +3,10 @@ package dev.kvorum.server.gateway;
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.member.request.ClientId;
+import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.MemoryShares;
 import dev.kvorum.node.call.Call;
 import dev.kvorum.node.call.CallAccount;
 import dev.kvorum.node.call.CallListener;
@@ -13,6 +16,7 @@ import dev.kvorum.node.call.RpcMethod;
 import dev.kvorum.server.http.HttpExchange;
 import dev.kvorum.server.net.NettyCallLoop;
 import dev.kvorum.server.net.RemoteAddress;
+import dev.kvorum.server.net.Sender;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.concurrent.EventExecutor;
@@ -26,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A call with a single request starts only when that request has been read, because a malformed request is not counted
 /// as a call.
-final class GatewayCall implements Call, GatewayRequests.Receiver {
+final class GatewayCall implements Call, GatewayRequests.Receiver, Sender.Request {
   private static final EtcdException EXPIRED =
       EtcdException.of(GrpcCode.DEADLINE_EXCEEDED, "context deadline exceeded");
 
@@ -41,6 +45,10 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
   /// Null before the call has started and after it is closed.
   private @Nullable CallListener listener;
   private @Nullable ScheduledFuture<?> deadline;
+  /// Null unless the request has come in several pieces, and is too large for the fixed charge of its call.
+  private Sender.@Nullable Permit permit;
+  /// Counts the wait for the permit. The account has no share before the call has started.
+  private MemoryShares.@Nullable Share wait;
   private boolean hasReceivedRequest;
   private boolean responseTooLarge;
   private volatile boolean ended;
@@ -103,7 +111,7 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
 
   /// A single request is read first: if it is malformed, that error takes precedence.
   private void expire() {
-    if (hasReceivedRequest || method.hasRequestStream()) {
+    if (hasReceivedRequest || method.hasRequestStream() || requests.isHeldBack()) {
       reject(EXPIRED);
     }
   }
@@ -115,6 +123,9 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
   @Override
   public void received(byte[] request) {
     hasReceivedRequest = true;
+    if (permit != null) {
+      permit.received();
+    }
     if (method.hasRequestStream()) {
       Objects.requireNonNull(listener).onMessage(request);
     } else if (isExpired()) {
@@ -125,6 +136,40 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
       started.onMessage(request);
       started.onHalfClose();
     }
+  }
+
+  /// A body without a length counts as the largest request once it is not small.
+  @Override
+  public boolean mayReadOn(int heldBytes) {
+    if (permit != null) {
+      return true;
+    }
+    long bytes =
+        Math.min(exchange.query().headers().getInt(HttpHeaderNames.CONTENT_LENGTH, 0), dispatcher.requestBytesMax());
+    bytes = bytes == 0 && heldBytes > Sender.SMALL_BYTES_MAX ? dispatcher.requestBytesMax() : bytes;
+    if (!Sender.needsPermit(method(), bytes)) {
+      return true;
+    }
+    MemoryShares.Share share =
+        dispatcher.memoryShares().open(ClientId.of(Login.NOBODY, certificateName, remoteAddress()));
+    permit = share.isEnforced() ? exchange.sender().ask(this, bytes) : null;
+    if (permit != null && permit.isWaiting()) {
+      wait = share;
+      share.beginWait();
+    }
+    return wait == null;
+  }
+
+  @Override
+  public void resume() {
+    Objects.requireNonNull(wait).endWait();
+    loop.execute(requests::resume);
+  }
+
+  @Override
+  public void refuse() {
+    Objects.requireNonNull(wait).refuseWaiting();
+    reject(MemoryBudget.refusal());
   }
 
   @Override
@@ -177,6 +222,12 @@ final class GatewayCall implements Call, GatewayRequests.Receiver {
       deadline.cancel(false);
     }
     account.close();
+    if (wait != null) {
+      wait.endWait();
+    }
+    if (permit != null) {
+      permit.close();
+    }
     CallListener last = listener;
     listener = null;
     if (last != null) {

@@ -28,12 +28,18 @@ final class GatewayRequests implements HttpExchange.BodyReader {
   private @Nullable Runnable readMore;
   private boolean bodyEnded;
   private boolean delivering;
+  private boolean isHeldBack;
   /// Whether the receiver gets no more requests.
   private boolean done;
 
   /// Takes the requests, encoded as protobuf.
   interface Receiver {
     void received(byte[] request);
+
+    /// More of a request must be read, of which so much is kept.
+    ///
+    /// @return false to hold the rest back until [GatewayRequests#resume]
+    boolean mayReadOn(int heldBytes);
 
     /// A request stream has ended.
     void requestsEnded();
@@ -58,6 +64,15 @@ final class GatewayRequests implements HttpExchange.BodyReader {
     deliver();
   }
 
+  void resume() {
+    isHeldBack = false;
+    deliver();
+  }
+
+  boolean isHeldBack() {
+    return isHeldBack;
+  }
+
   /// The call has ended. The rest of the body may take long to arrive, so an unfinished request is dropped now.
   void stop() {
     done = true;
@@ -75,7 +90,7 @@ final class GatewayRequests implements HttpExchange.BodyReader {
 
   @Override
   public long unfinishedBytes() {
-    return done || wanted == 0 ? 0 : values.unfinishedBytes();
+    return done || isHeldBack || wanted == 0 ? 0 : values.unfinishedBytes();
   }
 
   @Override
@@ -131,7 +146,7 @@ final class GatewayRequests implements HttpExchange.BodyReader {
   /// @return false if the next request has not arrived, or never will
   private boolean deliverNext() {
     byte[] request = values.next();
-    while (request == null && !isTooLarge() && read()) {
+    while (request == null && !isTooLarge() && mayReadOn() && read()) {
       request = values.next();
     }
     if (request == null && isTooLarge()) {
@@ -152,6 +167,11 @@ final class GatewayRequests implements HttpExchange.BodyReader {
     done = !isStream;
     receiver.received(request);
     return true;
+  }
+
+  private boolean mayReadOn() {
+    isHeldBack = isHeldBack || readMore != null && !receiver.mayReadOn(values.unfinishedBytes());
+    return !isHeldBack;
   }
 
   private boolean isTooLarge() {

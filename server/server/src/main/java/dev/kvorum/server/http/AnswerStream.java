@@ -73,6 +73,10 @@ final class AnswerStream implements HttpStream {
     persistent = false;
   }
 
+  boolean hasBegun() {
+    return begun;
+  }
+
   /// Whether it has begun, and not ended.
   boolean isUnderWay() {
     return begun && !ended;

@@ -1,6 +1,7 @@
 package dev.kvorum.server.http;
 
 import dev.kvorum.server.net.EventLoops;
+import dev.kvorum.server.net.Sender;
 import dev.kvorum.server.tls.ClientCertificate;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.DuplexChannel;
@@ -67,6 +68,12 @@ final class Exchange implements HttpExchange {
       channel.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
     }
     body.read(reader);
+  }
+
+  /// The connection has no other request, and TCP holds back a body that is not read.
+  @Override
+  public Sender sender() {
+    return new Sender(channel, isNarrow -> {});
   }
 
   /// Only the next read shows the end of the input. The loop reads before it runs a task that another task has

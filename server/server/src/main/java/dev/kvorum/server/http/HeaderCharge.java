@@ -3,6 +3,7 @@ package dev.kvorum.server.http;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.server.http.HttpConnection.Reading;
 import dev.kvorum.server.net.MemoryHolder;
+import dev.kvorum.server.net.ReadSize;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
@@ -17,7 +18,7 @@ import java.nio.charset.StandardCharsets;
 /// buffers it.
 ///
 /// The connection's base charge covers an ordinary request, so health checks work even with a full budget. It also
-/// covers the one read of the next request that is allowed during a response.
+/// covers what is read of the next requests during a response.
 final class HeaderCharge extends ChannelDuplexHandler implements MemoryHolder {
   private static final int COVERED_BYTES = 16 * 1024;
 
@@ -57,7 +58,8 @@ final class HeaderCharge extends ChannelDuplexHandler implements MemoryHolder {
 
   @Override
   public void read(ChannelHandlerContext context) {
-    if (aheadBytes == 0) {
+    if (aheadBytes < ReadAhead.AHEAD_BYTES_MAX) {
+      ReadSize.setSmall(context.channel(), reading != Reading.BODY); // a body may have to stay with the client
       context.read();
     }
   }

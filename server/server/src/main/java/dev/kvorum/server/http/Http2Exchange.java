@@ -1,10 +1,12 @@
 package dev.kvorum.server.http;
 
 import dev.kvorum.server.http2.HeaderBlock;
+import dev.kvorum.server.http2.Http2Connection;
 import dev.kvorum.server.http2.Http2Stream;
 import dev.kvorum.server.http2.StreamListener;
 import dev.kvorum.server.net.EventLoops;
 import dev.kvorum.server.net.IdleTimeout;
+import dev.kvorum.server.net.Sender;
 import dev.kvorum.server.tls.ClientCertificate;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -32,6 +34,7 @@ final class Http2Exchange implements HttpExchange, StreamListener {
   private static final int PIECE_BYTES_MAX = 64 * 1024;
 
   private final Channel channel;
+  private final Sender sender;
   private final Http2Stream stream;
   private final HttpRequest request;
   private final RequestCharge charge;
@@ -49,8 +52,10 @@ final class Http2Exchange implements HttpExchange, StreamListener {
   private boolean closed;
 
   Http2Exchange(
-      Channel channel, Http2Stream stream, HttpRequest request, RequestCharge charge, HttpDeadlines deadlines) {
-    this.channel = channel;
+      Http2Connection connection, Http2Stream stream, HttpRequest request, RequestCharge charge,
+      HttpDeadlines deadlines) {
+    this.channel = connection.channel();
+    this.sender = connection.sender();
     this.stream = stream;
     this.request = request;
     this.charge = charge;
@@ -112,6 +117,11 @@ final class Http2Exchange implements HttpExchange, StreamListener {
   }
 
   @Override
+  public Sender sender() {
+    return sender;
+  }
+
+  @Override
   public void answerWith(String name, String value) {
     response.addHeader(name, value);
   }
@@ -161,6 +171,7 @@ final class Http2Exchange implements HttpExchange, StreamListener {
       body.came(LastHttpContent.EMPTY_LAST_CONTENT);
     } else {
       pieceWanted = true;
+      stream.expect(0, 0);
       stream.resumeReading();
     }
   }
@@ -187,6 +198,9 @@ final class Http2Exchange implements HttpExchange, StreamListener {
       if (discardsBody) {
         discardBody();
       }
+    }
+    if (!pieceWanted) {
+      stream.holdBack();
     }
   }
 

@@ -52,7 +52,7 @@ final class Http2Requests implements StreamHandler, MemoryHolder {
     }
     exempt = openRequests == 0 ? charge : exempt;
     openRequests++;
-    Http2Exchange exchange = new Http2Exchange(connection.channel(), stream, request, charge, front.deadlines());
+    Http2Exchange exchange = new Http2Exchange(connection, stream, request, charge, front.deadlines());
     exchange.whenOver(() -> closed(stream, exchange, charge));
     exchange.start(front.handler());
     return exchange;

@@ -15,6 +15,7 @@ import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.util.ReferenceCountUtil;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,10 +23,13 @@ import org.slf4j.LoggerFactory;
 
 /// Serves the requests of one connection in order. It is the last handler of the pipeline, after a codec.
 ///
-/// It reads only on demand. During a response it reads at most the next request, because only a read detects that the
-/// client has closed the connection.
+/// It reads only on demand. During a response it reads a little ahead, because only a read detects that the client has
+/// closed the connection.
 final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadAhead.Taker, Drainable, MemoryHolder {
   private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
+
+  /// A closed connection looks like a half-closed one, so its request is abandoned if its response takes longer.
+  static final long HALF_CLOSED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Channel channel;
   private final HttpHandler handler;
@@ -35,6 +39,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
   private final IdleTimeout forHead;
   private final IdleTimeout forBody;
   private final IdleTimeout forReader;
+  private final IdleTimeout forAnswer;
   private @Nullable Exchange current;
   /// The answer to [#current] has left.
   private boolean answered;
@@ -61,6 +66,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
     this.forHead = new IdleTimeout(channel.eventLoop(), deadlines.headNanos(), cut);
     this.forBody = new IdleTimeout(channel.eventLoop(), deadlines.silenceNanos(), cut);
     this.forReader = new IdleTimeout(channel.eventLoop(), deadlines.stallNanos(), cut);
+    this.forAnswer = new IdleTimeout(channel.eventLoop(), HALF_CLOSED_NANOS, this::abandon);
   }
 
   @Override
@@ -101,6 +107,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
     forHead.end();
     watch.accept(Reading.BODY);
     answered = false;
+    if (input.hasEnded()) {
+      forAnswer.begin();
+    }
     AnswerStream answer = new AnswerStream(channel, request, forReader, this::answered);
     HttpAnswer refusal = Malformed.refusal(request);
     if (refusal != null) {
@@ -224,6 +233,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event == ChannelInputShutdownEvent.INSTANCE) {
+      forAnswer.begin();
       input.inputEnded();
     } else if (event == Reading.HEAD && !forHead.isWaiting()) {
       forHead.begin();
@@ -231,12 +241,24 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
     context.fireUserEventTriggered(event);
   }
 
-  /// After a half-close, a complete request still gets its response. A streaming response ends.
+  /// After a half-close, a complete request still gets a prompt response. A streaming response ends.
   @Override
   public void inputEnded() {
     if (current == null || !current.body().isWhole() || current.stream().isUnderWay()) {
       channel.close();
     }
+  }
+
+  /// A single response that has begun goes on: its writes fail if the client has gone.
+  private void abandon() {
+    if (current != null && (!current.stream().hasBegun() || current.body().isPatient())) {
+      channel.close();
+    }
+  }
+
+  @Override
+  public boolean isAwaited() {
+    return current != null && !answered && (current.body().isWhole() || current.body().isPatient());
   }
 
   @Override
@@ -264,6 +286,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
     forHead.stop();
     forBody.stop();
     forReader.stop();
+    forAnswer.stop();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.kvorum.server.http;
 
+import dev.kvorum.server.net.Sender;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -21,6 +22,9 @@ public interface HttpExchange {
 
   /// Starts to deliver the request body. Call it at most once. Otherwise the body is discarded.
   void read(BodyReader reader);
+
+  /// Where the reader of a body asks for room before it reads on. Only on a port for clients.
+  Sender sender();
 
   /// Receives a body, with back-pressure.
   interface BodyReader {

@@ -3,6 +3,7 @@ package dev.kvorum.server.http;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Lifetime;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -45,24 +46,26 @@ public final class HttpRoutes implements HttpHandler {
     if (exchange.query().path().startsWith("/debug/")) {
       debug.handle(exchange);
     } else {
-      answer(exchange.query(), exchange::answer);
+      answer(exchange);
     }
   }
 
-  private void answer(HttpQuery query, Consumer<HttpAnswer> reply) {
+  private void answer(HttpExchange exchange) {
+    HttpQuery query = exchange.query();
+    Consumer<HttpAnswer> reply = exchange::answer;
     switch (query.path()) {
       case "/version" -> reply.accept(version(query, member));
       case "/metrics" -> metrics(query, reply);
       case "/health" -> {
         if (query.isGet()) {
-          health.health(query, caller(query), reply);
+          health.health(query, caller(exchange), reply);
         } else {
           reply.accept(HttpAnswer.methodNotAllowed("GET"));
         }
       }
       default -> {
         if (query.path().startsWith("/livez") || query.path().startsWith("/readyz")) {
-          health.kubernetes(query, caller(query), reply);
+          health.kubernetes(query, caller(exchange), reply);
         } else {
           reply.accept(HttpAnswer.notFound());
         }
@@ -70,8 +73,11 @@ public final class HttpRoutes implements HttpHandler {
     }
   }
 
-  private static Caller caller(HttpQuery query) {
-    return new Caller(null, null, "http", query.home());
+  /// Health checks are not charged, so that they work with a full budget.
+  private static Caller caller(HttpExchange exchange) {
+    Lifetime lifetime = new Lifetime(null, 1);
+    exchange.whenOver(lifetime::end);
+    return new Caller(null, null, "http", exchange.query().home()).with(lifetime);
   }
 
   public static HttpAnswer version(HttpQuery query, Member member) {

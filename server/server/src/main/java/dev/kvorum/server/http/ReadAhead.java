@@ -3,17 +3,22 @@ package dev.kvorum.server.http;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 
 /// Queues a connection's decoded messages until they are requested. One read can contain hundreds of requests. They are
-/// passed on one at a time, and the next read waits until the queue is empty.
+/// passed on one at a time, and the next read waits until the queue is empty. Only a read detects that the client has
+/// gone, so a little more is read while the client waits for a response.
 ///
 /// Netty's `FlowControlHandler` does the same, but recurses once for each message.
 final class ReadAhead {
   /// What a parsed request or a piece takes besides its content.
   private static final long MESSAGE_BYTES = 256;
+
+  static final int AHEAD_BYTES_MAX = 16 * 1024;
 
   private final Channel channel;
   private final Taker taker;
@@ -29,6 +34,9 @@ final class ReadAhead {
 
     /// The client has closed its output. Reported at each further request for input.
     void inputEnded();
+
+    /// Whether the client waits for a response, or for more of one.
+    boolean isAwaited();
   }
 
   ReadAhead(Channel channel, Taker taker) {
@@ -68,14 +76,18 @@ final class ReadAhead {
 
   /// Reads from the socket if the requested message is not queued.
   void readOn() {
-    if (!asked || handingOn) {
+    if (handingOn) {
       return;
     }
-    if (ended) {
+    if (ended && asked) {
       taker.inputEnded();
-    } else {
+    } else if (asked || !ended && heldBytes < AHEAD_BYTES_MAX && taker.isAwaited()) {
       channel.read();
     }
+  }
+
+  boolean hasEnded() {
+    return ended;
   }
 
   void inputEnded() {
@@ -95,6 +107,14 @@ final class ReadAhead {
   }
 
   private static long sizeOf(HttpObject message) {
-    return MESSAGE_BYTES + (message instanceof HttpContent piece ? piece.content().readableBytes() : 0);
+    long bytes = MESSAGE_BYTES + (message instanceof HttpContent piece ? piece.content().readableBytes() : 0);
+    if (message instanceof HttpRequest request) {
+      bytes += request.uri().length();
+      for (var fields = request.headers().iteratorCharSequence(); fields.hasNext(); ) {
+        Map.Entry<CharSequence, CharSequence> field = fields.next();
+        bytes += field.getKey().length() + field.getValue().length();
+      }
+    }
+    return bytes;
   }
 }

@@ -34,6 +34,11 @@ final class RequestBody {
     return reader == null || whole || over ? 0 : reader.unfinishedBytes();
   }
 
+  /// See [BodyReader#isPatient].
+  boolean isPatient() {
+    return reader != null && reader.isPatient();
+  }
+
   boolean hasReader() {
     return reader != null;
   }
@@ -48,7 +53,7 @@ final class RequestBody {
 
   private void next() {
     if (!whole) {
-      if (reader == null || !reader.isPatient()) {
+      if (!isPatient()) {
         silence.begin();
       }
       ask.run();

@@ -1,5 +1,6 @@
 package dev.kvorum.server.http2;
 
+import dev.kvorum.member.request.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -13,9 +14,9 @@ import io.netty.handler.codec.http2.Http2Settings;
 /// Acts on the frames that Netty has parsed. An error of one stream resets that stream. An error of the connection is
 /// thrown. Priorities, unknown frames and the client's GOAWAY are ignored.
 final class FrameDispatcher extends Http2FrameAdapter {
-  /// The connection's receive window. It is refilled as data arrives, whether or not the streams read the data, so a
-  /// stream that does not read cannot block the others. So its size costs no memory.
-  static final int WINDOW_BYTES = 32 << 20;
+  private static final int WINDOW_BYTES_MAX = 32 << 20;
+
+  private static final int WINDOW_BUDGET_PARTS = 32;
 
   private static final int WINDOW_UPDATE_BYTES = 1 << 20;
 
@@ -28,7 +29,7 @@ final class FrameDispatcher extends Http2FrameAdapter {
   private final PingPolicy pingPolicy;
   private final GracefulClose gracefulClose;
   private final StreamHandler handler;
-  private int bytesSinceWindowUpdate;
+  private long bytesSinceWindowUpdate;
   private int consecutiveEmptyFrames;
 
   FrameDispatcher(
@@ -39,6 +40,20 @@ final class FrameDispatcher extends Http2FrameAdapter {
     this.pingPolicy = pingPolicy;
     this.gracefulClose = gracefulClose;
     this.handler = handler;
+  }
+
+  /// The connection's receive window. It is refilled as data arrives, whether or not the streams read the data, so a
+  /// stream that does not read cannot block the others. It limits what a client sends before it applies narrower
+  /// stream windows: Go's client first sends the requests that it has queued, as far as this window lets it.
+  static int windowBytes(MemoryBudget memory) {
+    return Math.clamp(memory.limitBytes() / WINDOW_BUDGET_PARTS, 2 * WINDOW_UPDATE_BYTES, WINDOW_BYTES_MAX);
+  }
+
+  private void refillWindow() {
+    if (bytesSinceWindowUpdate >= WINDOW_UPDATE_BYTES && !streams.isNarrowing()) {
+      frames.windowUpdate(0, (int) Math.min(bytesSinceWindowUpdate, WINDOW_BYTES_MAX));
+      bytesSinceWindowUpdate = 0;
+    }
   }
 
   @Override
@@ -85,10 +100,7 @@ final class FrameDispatcher extends Http2FrameAdapter {
       throw new Http2Exception(Http2Error.ENHANCE_YOUR_CALM, "too many empty DATA frames");
     }
     bytesSinceWindowUpdate += data.readableBytes() + padding;
-    if (bytesSinceWindowUpdate >= WINDOW_UPDATE_BYTES) {
-      frames.windowUpdate(0, bytesSinceWindowUpdate);
-      bytesSinceWindowUpdate = 0;
-    }
+    refillWindow();
     Http2Stream stream = streams.get(id);
     if (stream != null) {
       stream.input.receive(data, padding, endOfStream);
@@ -131,6 +143,12 @@ final class FrameDispatcher extends Http2FrameAdapter {
       frames.confirmSmallerHeaderTable();
     }
     frames.settingsAck();
+  }
+
+  @Override
+  public void onSettingsAckRead(ChannelHandlerContext context) {
+    streams.settingsAcknowledged();
+    refillWindow();
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.kvorum.server.http2;
 import dev.kvorum.server.net.ConnectionMemory;
 import dev.kvorum.server.net.Drainable;
 import dev.kvorum.server.net.MemoryHolder;
+import dev.kvorum.server.net.Sender;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -41,6 +42,7 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
   private final GracefulClose gracefulClose;
   private final FrameDispatcher dispatcher;
   private final Http2FrameReader reader;
+  private final Sender sender;
 
   /// Of the header block that Netty's reader collects until its last frame.
   private long unfinishedHeaderBytes;
@@ -54,6 +56,7 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
     this.options = options;
     this.flusher = new Flusher(channel);
     this.streams = new StreamTable(channel.eventLoop(), flusher, options);
+    this.sender = new Sender(channel, streams::narrowReceiveWindow);
     this.keepAlive = new KeepAlive(channel, flusher.frames, options);
     this.pingPolicy = new PingPolicy(options.clientPingNanosMin());
     this.gracefulClose = new GracefulClose(channel, flusher.frames, streams);
@@ -71,10 +74,9 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
     keepAlive.disableTimeout();
   }
 
-  /// While windows are narrow, a stream receives only little beyond what its listener has read or
-  /// [Http2Stream#expect]s.
-  public void narrowWindows(boolean isNarrow) {
-    streams.narrowReceiveWindow(isNarrow);
+  /// While one of its requests waits, a stream receives only little before its listener [Http2Stream#expect]s more.
+  public Sender sender() {
+    return sender;
   }
 
   @Override
@@ -105,7 +107,7 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
     channel.config().setWriteBufferWaterMark(UNSENT_BYTES);
     ConnectionMemory.add(channel, this);
     flusher.frames.settings(options.streamsMax(), streams.receiveWindowBytes());
-    flusher.frames.windowUpdate(0, FrameDispatcher.WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+    flusher.frames.windowUpdate(0, FrameDispatcher.windowBytes(options.memory()) - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     keepAlive.onInput();
   }
 

@@ -8,6 +8,9 @@ import io.netty.handler.codec.http2.Http2Error;
 /// The receiving half of a stream. It offers data to the listener and keeps what the listener does not read. The
 /// client's window grows only by what the listener has read.
 final class StreamInput {
+  /// What a stream that is being read may receive while the windows of new streams are narrow.
+  private static final int READING_WINDOW_BYTES = 16 * 1024;
+
   private final Http2Stream stream;
   private final StreamTable table;
   private final FrameWriter frames;
@@ -134,10 +137,20 @@ final class StreamInput {
     }
   }
 
+  /// What a narrow window lacks for the rest of the request, or for the next requests of a stream.
+  private int lackingBytes(int openBytes) {
+    int restBytes = Math.clamp(contentLength - receivedBytes, 0, table.widestReceiveWindowBytes());
+    int wantedBytes = Math.max(expectedBytes, restBytes);
+    boolean isRead = receivedBytes > 0 && !hasUnreadData();
+    return isRead && openBytes < Math.max(wantedBytes, READING_WINDOW_BYTES / 4)
+        ? Math.max(wantedBytes, READING_WINDOW_BYTES) - openBytes
+        : 0;
+  }
+
   private void updateWindow() {
     int window = table.receiveWindowBytes();
     int readBytes = usedWindowBytes - unread.readableBytes();
-    int lackingBytes = window < table.widestReceiveWindowBytes() ? expectedBytes - (window - readBytes) : 0;
+    int lackingBytes = window < table.widestReceiveWindowBytes() ? lackingBytes(window - usedWindowBytes) : 0;
     int increment = Math.max(readBytes >= window / 4 ? readBytes : 0, lackingBytes);
     if (increment > 0 && !isHeldBack) {
       usedWindowBytes -= increment;

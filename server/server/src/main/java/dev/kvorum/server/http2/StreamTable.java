@@ -1,6 +1,7 @@
 package dev.kvorum.server.http2;
 
 import dev.kvorum.member.request.Allowance;
+import dev.kvorum.server.net.Sender;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
@@ -12,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The open streams of a connection, and the values with which a new one starts.
 final class StreamTable {
-  static final int NARROW_WINDOW_BYTES = 16 * 1024;
-
   final StreamDeadlines deadlines;
   /// For the data that streams have not read yet. The first window is free, so that watch and keep-alive streams
   /// survive a full budget.
@@ -26,6 +25,7 @@ final class StreamTable {
   private int receiveWindowBytes;
   private int sendWindowBytes = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
   private boolean isNarrow;
+  private int unacknowledgedSettings = 1;
   private int lastId;
   private int highestResetId;
   /// Set when no more streams are accepted.
@@ -51,7 +51,7 @@ final class StreamTable {
 
   /// How much a client may send on a stream beyond what the stream has read.
   int receiveWindowBytes() {
-    return isNarrow ? NARROW_WINDOW_BYTES : receiveWindowBytes;
+    return isNarrow ? Sender.FREE_BYTES_MAX : receiveWindowBytes;
   }
 
   /// The same before the window was narrowed. A client can have sent that much before it knew.
@@ -62,16 +62,30 @@ final class StreamTable {
   void narrowReceiveWindow(boolean narrow) {
     if (narrow != isNarrow) {
       isNarrow = narrow;
-      flusher.frames.streamWindow(receiveWindowBytes());
+      announceReceiveWindow();
       open.values().forEach(Http2Stream::deferEvents); // which updates their windows, or one could be left without any
     }
+  }
+
+  /// Whether the window is narrow, and the client may not know that yet.
+  boolean isNarrowing() {
+    return isNarrow && unacknowledgedSettings > 0;
+  }
+
+  void settingsAcknowledged() {
+    unacknowledgedSettings = Math.max(0, unacknowledgedSettings - 1);
+  }
+
+  private void announceReceiveWindow() {
+    unacknowledgedSettings++;
+    flusher.frames.streamWindow(receiveWindowBytes());
   }
 
   /// Enlarges the receive window of all streams, so that a request of this size takes one round trip.
   void fitReceiveWindow(long requestBytes) {
     if (!isNarrow && requestBytes > receiveWindowBytes && receiveWindowBytes < receiveWindowBytesMax) {
       receiveWindowBytes = (int) Math.min(receiveWindowBytesMax, 2 * Math.min(requestBytes, receiveWindowBytesMax));
-      flusher.frames.streamWindow(receiveWindowBytes);
+      announceReceiveWindow();
     }
   }
 

@@ -4,9 +4,11 @@ import dev.kvorum.member.request.MemoryBudget;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.MultithreadEventExecutorGroup;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,11 +22,17 @@ public final class ClientMemory {
 
   private static final long TLS_BYTES = 8 * 1024;
 
+  private static final AttributeKey<OfLoop> OF_LOOP = AttributeKey.valueOf(ClientMemory.class, "loop");
+
   private final MemoryBudget memory;
-  private final Map<EventLoop, LoopConnections> byLoop = new ConcurrentHashMap<>();
+  private final Map<EventLoop, OfLoop> byLoop = new ConcurrentHashMap<>();
+  private final AtomicLong smallRequestBytes = new AtomicLong();
+  private final AtomicLong largeRequestBytes = new AtomicLong();
 
   /// Whether a refusal has been logged since the last accepted connection.
   private volatile boolean isRefusing;
+
+  private record OfLoop(LoopConnections connections, SenderRound small, SenderRound large) {}
 
   public ClientMemory(MemoryBudget memory) {
     this.memory = memory;
@@ -53,7 +61,9 @@ public final class ClientMemory {
 
   /// Counts a connection that must be served however many others there are.
   public void add(Channel connection) {
-    LoopConnections loop = byLoop.computeIfAbsent(connection.eventLoop(), this::newLoop);
+    OfLoop ofLoop = byLoop.computeIfAbsent(connection.eventLoop(), this::newLoop);
+    connection.attr(OF_LOOP).set(ofLoop);
+    LoopConnections loop = ofLoop.connections();
     ConnectionMemory measured = new ConnectionMemory(connection, loop);
     connection.pipeline().addFirst(measured);
     SslHandler tls = connection.pipeline().get(SslHandler.class);
@@ -72,8 +82,16 @@ public final class ClientMemory {
             });
   }
 
-  private LoopConnections newLoop(EventLoop loop) {
+  /// Where the small or the large requests of an added connection wait.
+  static SenderRound round(Channel connection, boolean isLarge) {
+    OfLoop loop = connection.attr(OF_LOOP).get();
+    return isLarge ? loop.large() : loop.small();
+  }
+
+  private OfLoop newLoop(EventLoop loop) {
     int loops = loop.parent() instanceof MultithreadEventExecutorGroup group ? group.executorCount() : 1;
-    return new LoopConnections(loop, memory, loops);
+    return new OfLoop(
+        new LoopConnections(loop, memory, loops), new SenderRound(loop, memory, smallRequestBytes),
+        new SenderRound(loop, memory, largeRequestBytes));
   }
 }

@@ -105,6 +105,7 @@ public final class Listener {
   }
 
   private void accepted(Channel connection) {
+    ReadSize.addTo(connection);
     connections.opened(connection);
     service.accept(connection);
   }

@@ -8,6 +8,7 @@ import dev.kvorum.server.net.Drainable;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -201,6 +203,24 @@ class HttpFrontTest {
   void requestsSentAheadAreAnsweredInTheirOrder() {
     send("GET /1 HTTP/1.1\r\nHost: a\r\n\r\nGET /2 HTTP/1.1\r\nHost: a\r\n\r\n");
     assertThat(answer()).containsSubsequence("at /1", "at /2");
+  }
+
+  @Test
+  void aRequestWhoseClientHasClosedItsSideIsAbandonedUnlessItsResponseIsPrompt() {
+    List<HttpExchange> waiting = new ArrayList<>();
+    handler = waiting::add;
+    send("GET /1 HTTP/1.1\r\nHost: a\r\n\r\nGET /2 HTTP/1.1\r\nHost: a\r\n\r\n");
+    connection.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+    assertThat(isOpenAfter(Duration.ofMillis(900))).isTrue();
+    waiting.getFirst().answer(HttpAnswer.plain(200, "prompt"));
+    assertThat(answer()).endsWith("prompt");
+
+    AtomicBoolean isOver = new AtomicBoolean();
+    waiting.get(1).whenOver(() -> isOver.set(true));
+    assertThat(isOpenAfter(Duration.ofMillis(900))).isTrue();
+    assertThat(isOpenAfter(Duration.ofMillis(100))).isFalse();
+    connection.runPendingTasks();
+    assertThat(isOver).isTrue();
   }
 
   // ---- In pieces ----

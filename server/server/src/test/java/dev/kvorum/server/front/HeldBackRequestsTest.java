@@ -7,13 +7,16 @@ import dev.kvorum.env.RealWorld;
 import dev.kvorum.member.request.ClientId;
 import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.Resource;
+import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class LargeRequestsTest {
-  private static final int FIRST_BYTES = 16 * 1024;
+class HeldBackRequestsTest {
+  private static final int FIRST_BYTES = 1024;
 
   /// The budget has room for one of these at a time.
   private static final byte[] LARGE = TestConnection.message(0, new byte[60_000]);
@@ -51,7 +54,7 @@ class LargeRequestsTest {
     RecordedCall first = send(1, LARGE);
     connection.read();
     RecordedCall second = send(3, Arrays.copyOf(LARGE, FIRST_BYTES));
-    assertThat(connection.read()).contains("SETTINGS window=16384").noneMatch(frame -> frame.startsWith("3 "));
+    assertThat(connection.read()).contains("SETTINGS window=1024").noneMatch(frame -> frame.startsWith("3 "));
     assertThat(send(5, TestConnection.message("small")).events).containsExactly("small");
 
     first.call.close(GrpcCode.OK, "");
@@ -97,7 +100,7 @@ class LargeRequestsTest {
     send(1, Arrays.copyOf(LARGE, 16_000));
     send(3, Arrays.copyOf(LARGE, FIRST_BYTES));
 
-    assertThat(connection.read()).containsExactly("SETTINGS window=16384", "1 WINDOW " + (LARGE.length - FIRST_BYTES));
+    assertThat(connection.read()).containsExactly("SETTINGS window=1024", "1 WINDOW " + (LARGE.length - FIRST_BYTES));
   }
 
   @Test
@@ -112,11 +115,54 @@ class LargeRequestsTest {
   }
 
   @Test
+  void smallRequestsWaitTooButNotForLargeOnes() {
+    byte[] small = TestConnection.message(0, new byte[20_000]);
+    send(1, LARGE);
+    send(3, Arrays.copyOf(LARGE, FIRST_BYTES));
+    RecordedCall first = send(5, Arrays.copyOf(small, FIRST_BYTES));
+    String rest = " WINDOW " + (small.length - FIRST_BYTES);
+    assertThat(connection.read()).contains("5" + rest);
+    for (int stream = 7; stream <= 15; stream += 2) {
+      send(stream, Arrays.copyOf(small, FIRST_BYTES));
+    }
+    List<String> granted = connection.read();
+    assertThat(granted).contains("7" + rest).doesNotContain("15" + rest);
+
+    first.call.close(GrpcCode.OK, "");
+    assertThat(connection.read()).anyMatch(frame -> frame.endsWith(rest) && !granted.contains(frame));
+  }
+
+  @Test
+  void aStreamOfRequestsKeepsAWindowWhileOthersWait() {
+    connection.call(1).request(100);
+    connection.data(1, TestConnection.message("renew"), false);
+    send(3, LARGE);
+    send(5, Arrays.copyOf(LARGE, FIRST_BYTES));
+
+    assertThat(connection.read()).contains("1 WINDOW " + (16_384 - FIRST_BYTES + 10));
+  }
+
+  @Test
+  void theConnectionsWindowIsRefilledOnlyWhenTheClientKnowsOfTheNarrowWindows() {
+    connection.call(1).request(100);
+    send(3, Arrays.copyOf(LARGE, FIRST_BYTES));
+    send(5, Arrays.copyOf(LARGE, FIRST_BYTES));
+    for (int i = 0; i < 20; i++) {
+      connection.data(1, LARGE, false);
+    }
+    connection.frame(Http2FrameTypes.SETTINGS, Http2Flags.ACK, 0, new byte[0]);
+    assertThat(connection.read()).noneMatch(frame -> frame.startsWith("0 WINDOW"));
+
+    connection.frame(Http2FrameTypes.SETTINGS, Http2Flags.ACK, 0, new byte[0]);
+    assertThat(connection.read()).containsExactly("0 WINDOW " + (20 * LARGE.length + 2 * FIRST_BYTES));
+  }
+
+  @Test
   void nothingWaitsWithoutFairAdmission() {
     fairness = fairness(false);
     send(1, LARGE);
-    send(3, Arrays.copyOf(LARGE, FIRST_BYTES));
+    send(3, Arrays.copyOf(LARGE, 16_384));
 
-    assertThat(connection.read()).contains("3 WINDOW " + FIRST_BYTES).noneMatch(frame -> frame.contains("SETTINGS"));
+    assertThat(connection.read()).contains("3 WINDOW 16384").noneMatch(frame -> frame.contains("SETTINGS"));
   }
 }
