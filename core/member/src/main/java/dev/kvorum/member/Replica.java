@@ -173,7 +173,8 @@ final class Replica {
     this.leaderCalls = new LeaderCalls(world, config, raftLoop, applyLoop, links);
     this.leaseKeeper =
         new LeaseKeeper(
-            world, config, applyLoop, proposals, raftLoop, readIndex, links, context.meters(), leaseExpiry(world));
+            world, config, applyLoop, proposals, raftLoop, readIndex, fairness, links, context.meters(),
+            leaseExpiry(world));
     this.autoCompactor = new AutoCompactor(world.clock(), config.compaction().auto(), applyLoop, proposals);
     this.keyHasher = new KeyHasher(state, world, context.meters());
     this.restoreCheck =

@@ -3,6 +3,7 @@ package dev.kvorum.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import dev.kvorum.api.etcdserverpb.CompactionRequest;
 import dev.kvorum.api.etcdserverpb.DeleteRangeRequest;
@@ -159,6 +160,20 @@ class MemoryCeilingTest {
     for (Future<RangeResponse> answer : ranges) {
       assertIsEverything(answer.get(60, TimeUnit.SECONDS));
     }
+  }
+
+  @Test
+  void aBurstOfReadsWaitsForMemory() throws Exception {
+    KVGrpc.KVFutureStub kv = KVGrpc.newFutureStub(channel());
+    List<Future<Integer>> sizes = new ArrayList<>();
+    for (int i = 0; i < 1_000; i++) {
+      RangeRequest get = RangeRequest.newBuilder().setKey(key(i % KEYS)).build();
+      sizes.add(Futures.transform(kv.range(get), answer -> answer.getKvs(0).getValue().size(), Runnable::run));
+    }
+    for (Future<Integer> size : sizes) {
+      assertThat(size.get(60, TimeUnit.SECONDS)).isEqualTo(VALUE_BYTES);
+    }
+    assertThat(server.member().memory().refusals()).isZero();
   }
 
   @Test

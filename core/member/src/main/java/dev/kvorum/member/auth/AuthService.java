@@ -27,36 +27,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The Auth RPCs. Any thread. Passwords are hashed on other threads, and only the hashes are proposed.
-public final class AuthService {
+public record AuthService(
+    ReadIndex readIndex, Proposals proposals, Supplier<AuthView> rights, Credentials credentials,
+    FairPasswords passwords, LongSupplier currentRevision, Headers headers) {
   private static final Logger LOG = LoggerFactory.getLogger(AuthService.class);
 
   /// bcrypt ignores further bytes.
   private static final int PASSWORD_BYTES_MAX = 72;
-
-  private final ReadIndex readIndex;
-  private final Proposals proposals;
-  private final Supplier<AuthView> rights;
-  private final Credentials credentials;
-  private final FairPasswords passwords;
-  private final LongSupplier currentRevision;
-  private final Headers headers;
-
-  public AuthService(
-      ReadIndex readIndex,
-      Proposals proposals,
-      Supplier<AuthView> rights,
-      Credentials credentials,
-      FairPasswords passwords,
-      LongSupplier currentRevision,
-      Headers headers) {
-    this.readIndex = readIndex;
-    this.proposals = proposals;
-    this.rights = rights;
-    this.credentials = credentials;
-    this.passwords = passwords;
-    this.currentRevision = currentRevision;
-    this.headers = headers;
-  }
 
   /// Whether authentication is enabled. etcd proposes this request without authenticating it; Kvorum uses ReadIndex.
   public void status(AuthRequest.Status request, Caller caller, Reply<Encoded> reply) {

@@ -22,27 +22,10 @@ import org.slf4j.LoggerFactory;
 
 /// The Downgrade RPC, which returns the cluster to etcd's previous minor version. It only records the target version;
 /// [Versions] carries out the downgrade. Any thread.
-public final class DowngradeService {
+public record DowngradeService(
+    ReadIndex readIndex, Proposals proposals, Supplier<MembershipView> membership, LongSupplier currentRevision,
+    Headers headers) {
   private static final Logger LOG = LoggerFactory.getLogger(DowngradeService.class);
-
-  private final ReadIndex readIndex;
-  private final Proposals proposals;
-  private final Supplier<MembershipView> membership;
-  private final LongSupplier currentRevision;
-  private final Headers headers;
-
-  public DowngradeService(
-      ReadIndex readIndex,
-      Proposals proposals,
-      Supplier<MembershipView> membership,
-      LongSupplier currentRevision,
-      Headers headers) {
-    this.readIndex = readIndex;
-    this.proposals = proposals;
-    this.membership = membership;
-    this.currentRevision = currentRevision;
-    this.headers = headers;
-  }
 
   public void downgrade(DowngradeRequest request, Caller caller, Reply<Encoded> reply) {
     switch (request.getAction()) {

@@ -13,23 +13,9 @@ import dev.kvorum.state.request.Request;
 import java.io.IOException;
 
 /// Proposes a put, a deletion or a transaction, and answers it. Any thread.
-final class KeyWrites {
+record KeyWrites(Proposals proposals, Admission admission, ViewReader reader, FairWorkers workers, Headers headers) {
   /// For the estimate of the long reads in a response.
   private static final long LATE_READ_NANOS = 2_000 * ViewReader.KEY_NANOS;
-
-  private final Proposals proposals;
-  private final Admission admission;
-  private final ViewReader reader;
-  private final FairWorkers workers;
-  private final Headers headers;
-
-  KeyWrites(Proposals proposals, Admission admission, ViewReader reader, FairWorkers workers, Headers headers) {
-    this.proposals = proposals;
-    this.admission = admission;
-    this.reader = reader;
-    this.workers = workers;
-    this.headers = headers;
-  }
 
   /// A write that returns key values is charged before it is proposed, because it cannot be refused afterwards.
   void propose(Request request, Caller caller, Reply<Encoded> reply) {

@@ -15,18 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /// The backend quota as a writer meets it first. Requests that make nothing grow always pass, so that space can be
 /// won back. Any thread.
-public final class QuotaGuard {
+public record QuotaGuard(Quota quota, StateMachine machine, long memberId) {
   private static final Logger LOG = LoggerFactory.getLogger(QuotaGuard.class);
-
-  private final Quota quota;
-  private final StateMachine machine;
-  private final long memberId;
-
-  public QuotaGuard(Quota quota, StateMachine machine, long memberId) {
-    this.quota = quota;
-    this.machine = machine;
-    this.memberId = memberId;
-  }
 
   public boolean admits(Request request) {
     return quota.admits(request, machine.backend().size());

@@ -18,30 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves a Range from the newest view. A response that is too large for memory is sent in chunks ([LargeRange]). Any
 /// other needs room in the [AnswerMemory]. Any thread.
-final class RangeReads {
+record RangeReads(
+    ViewReader reader, FairWorkers workers, AnswerMemory answers, LargeReads largeReads, Headers headers,
+    RequestTimes times) {
   /// A range with more keys is chunked without first trying to read it whole.
   private static final long KEYS_WHOLE_MAX = 16_384;
 
   /// A response with more bytes of records is chunked, if the request allows that.
   private static final long WHOLE_BYTES_MAX = 1L << 20;
-
-  private final ViewReader reader;
-  private final FairWorkers workers;
-  private final AnswerMemory answers;
-  private final LargeReads largeReads;
-  private final Headers headers;
-  private final RequestTimes times;
-
-  RangeReads(
-      ViewReader reader, FairWorkers workers, AnswerMemory answers, LargeReads largeReads, Headers headers,
-      RequestTimes times) {
-    this.answers = answers;
-    this.reader = reader;
-    this.workers = workers;
-    this.largeReads = largeReads;
-    this.headers = headers;
-    this.times = times;
-  }
 
   void serve(Request.Range request, Caller caller, Reply<Encoded> reply) {
     KvView view = reader.newest(request, caller, reply);

@@ -18,30 +18,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Takes the view for a request, and chooses the thread that reads it. Short reads from memory run on the caller's
 /// loop, and others on a worker. Any thread.
-final class ViewReader {
+///
+/// @param inlineKeys a read of more keys runs on a worker
+record ViewReader(
+    Supplier<KvView> views, Admission admission, FairWorkers workers, AnswerMemory answers, long inlineKeys) {
   /// For the estimate of a read. The time that it really takes is charged afterwards.
   static final long KEY_NANOS = 100;
-
-  private final Supplier<KvView> views;
-  private final Admission admission;
-  private final FairWorkers workers;
-  private final AnswerMemory answers;
-
-  /// A read of more keys runs on a worker.
-  private final long inlineKeys;
 
   /// Answers a request, or throws its refusal.
   @FunctionalInterface
   interface Read {
     void run(KvView view) throws IOException;
-  }
-
-  ViewReader(Supplier<KvView> views, Admission admission, FairWorkers workers, AnswerMemory answers, long inlineKeys) {
-    this.answers = answers;
-    this.views = views;
-    this.admission = admission;
-    this.workers = workers;
-    this.inlineKeys = inlineKeys;
   }
 
   /// Returns the newest view, if the caller may read what `request` asks for.

@@ -17,8 +17,11 @@ import dev.kvorum.member.peer.PeerMethods;
 import dev.kvorum.member.peer.PeerQuestion;
 import dev.kvorum.member.read.ReadIndex;
 import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.Reply;
+import dev.kvorum.member.request.WaitQueue;
+import dev.kvorum.member.request.WaitingTask;
 import dev.kvorum.member.write.Proposals;
 import dev.kvorum.state.Effect;
 import dev.kvorum.state.lease.LeaseClock;
@@ -74,14 +77,12 @@ public final class LeaseKeeper {
   private final TtlOffer offer;
   private @Nullable TtlFetch fetch;
   private LeaseExpiry expiry;
-  /// Who asked before this member could know.
-  private final List<Early> early = new ArrayList<>();
+  /// The questions that came before this member could answer them.
+  private final WaitQueue<WaitingTask> early;
   /// The term in which this member led last: the ends and the checkpoints that it decides on count in that alone.
   private long leadership;
   private int revoking;
   private boolean retired;
-
-  private record Early(Runnable then, Consumer<EtcdException> refuse, long deadlineNanos) {}
 
   public LeaseKeeper(
       World world,
@@ -90,6 +91,7 @@ public final class LeaseKeeper {
       Proposals proposals,
       RaftLoop raftLoop,
       ReadIndex readIndex,
+      Fairness fairness,
       PeerLinks links,
       Meters meters,
       LeaseExpiry expiry) {
@@ -100,6 +102,7 @@ public final class LeaseKeeper {
     this.readIndex = readIndex;
     this.transfers = raftLoop.transfers();
     this.links = links;
+    this.early = new WaitQueue<>(fairness, applyLoop.loop());
     this.offer = new TtlOffer(applyLoop, transfers, config.requestTimeoutNanos());
     this.meters = meters;
     this.time = new LeaseClock(2 * SCAN_NANOS + config.raft().electionNanos()); // who takes longer leads no more
@@ -173,14 +176,14 @@ public final class LeaseKeeper {
     if (predecessor != 0 && expiry.size() > 0) {
       fetchFrom(predecessor);
     }
-    serveEarly();
+    early.drain(WaitingTask::run);
   }
 
   private void fetchFrom(long predecessor) {
     Runnable onEnd =
         () -> {
           fetch = null;
-          serveEarly();
+          early.drain(WaitingTask::run);
         };
     long timeoutNanos = FETCH_ELECTIONS * config.raft().electionNanos();
     fetch = new TtlFetch(world.clock(), applyLoop.loop(), links, predecessor, timeoutNanos, this::adopt, onEnd);
@@ -211,46 +214,45 @@ public final class LeaseKeeper {
         });
   }
 
-  private void serveEarly() {
-    List<Early> asked = List.copyOf(early);
-    early.clear();
-    asked.forEach(one -> confirm(applyLoop.loop(), one.then(), one.refuse()));
-  }
-
   /// Like [#whenPrimary], and after the fetch of the remaining TTLs: a lease must not end before the time that a client
   /// was told.
-  void whenTtlsKnown(Runnable then, Consumer<EtcdException> refuse) {
-    whenPrimary(applyLoop.loop(), () -> afterFetch(then, refuse), refuse);
+  void whenTtlsKnown(Caller caller, Runnable then, Consumer<EtcdException> refuse) {
+    Runnable afterFetch =
+        () -> {
+          if (fetch == null) {
+            then.run();
+          } else {
+            await(caller, () -> whenTtlsKnown(caller, then, refuse), refuse);
+          }
+        };
+    whenPrimary(caller.on(applyLoop.loop()), afterFetch, refuse);
   }
 
-  private void afterFetch(Runnable then, Consumer<EtcdException> refuse) {
-    if (fetch == null) {
-      then.run();
-    } else {
-      early.add(new Early(() -> afterFetch(then, refuse), refuse, world.clock().nanos() + config.requestTimeoutNanos()));
-    }
+  private void await(Caller caller, Runnable again, Consumer<EtcdException> refuse) {
+    long deadlineNanos = world.clock().nanos() + config.requestTimeoutNanos();
+    early.add(new WaitingTask(caller.on(Runnable::run), again, refuse), deadlineNanos);
   }
 
   /// Runs `then` while this member is the one who knows: now, or once it has begun to lead and applied all before its
   /// term, and in either case once that is [#confirm]ed. A client that comes in between must not hear that its lease is
   /// gone.
   ///
-  /// @param home the apply loop, or [ApplyLoop#shortTasks] if `then` is short
-  private void whenPrimary(Executor home, Runnable then, Consumer<EtcdException> refuse) {
+  /// @param caller at home on the apply loop, or [ApplyLoop#shortTasks] if `then` is short
+  private void whenPrimary(Caller caller, Runnable then, Consumer<EtcdException> refuse) {
     if (retired) {
       refuse.accept(EtcdException.of(EtcdError.NO_LEADER));
     } else if (expiry.isPrimary()) {
-      confirm(home, then, refuse);
+      confirm(caller, then, refuse);
     } else {
-      early.add(new Early(then, refuse, world.clock().nanos() + config.requestTimeoutNanos()));
+      await(caller, () -> confirm(caller, then, refuse), refuse);
     }
   }
 
   /// Runs `then` if this member leads still, after a round to the others in which it would hear of its end, and with all
   /// applied that was committed when it was asked.
-  private void confirm(Executor home, Runnable then, Consumer<EtcdException> refuse) {
+  private void confirm(Caller caller, Runnable then, Consumer<EtcdException> refuse) {
     readIndex.await(
-        Caller.member(home),
+        caller,
         () -> {
           if (expiry.isPrimary()) {
             renewable();
@@ -271,12 +273,6 @@ public final class LeaseKeeper {
     }
   }
 
-  private void refuseLate(long nowNanos) {
-    List<Early> late = early.stream().filter(one -> nowNanos - one.deadlineNanos() >= 0).toList();
-    early.removeAll(late);
-    late.forEach(one -> one.refuse().accept(EtcdException.of(EtcdError.TIMEOUT)));
-  }
-
   public void demote() {
     if (expiry.isPrimary() && transfers.wasPlannedIn(leadership)) {
       time.renewable(world.clock().nanos()); // a stall that lasts until now does not count
@@ -287,9 +283,7 @@ public final class LeaseKeeper {
       fetch = null;
     }
     expiry.demote();
-    List<Early> asked = List.copyOf(early);
-    early.clear();
-    asked.forEach(one -> one.refuse().accept(EtcdException.of(EtcdError.NO_LEADER)));
+    early.drain(one -> one.refuse(EtcdException.of(EtcdError.NO_LEADER)));
   }
 
   /// This member is removed. Raft may have it lead on for a while, but the others elect without it.
@@ -311,7 +305,7 @@ public final class LeaseKeeper {
   ///
   /// @param ttlSeconds for each lease its TTL, 0 if it is gone, or [#EXPIRED]
   void renew(List<Long> ids, Reply<List<Long>> ttlSeconds) {
-    whenPrimary(homeFor(ids.size()), () -> renewNow(ids, ttlSeconds), ttlSeconds::refuse);
+    whenPrimary(Caller.member(homeFor(ids.size())), () -> renewNow(ids, ttlSeconds), ttlSeconds::refuse);
   }
 
   private void renewNow(List<Long> ids, Reply<List<Long>> reply) {
@@ -362,12 +356,12 @@ public final class LeaseKeeper {
   }
 
   private void scan() {
-    refuseLate(world.clock().nanos());
+    early.timeOut(world.clock().nanos());
     if (!expiry.isPrimary() || expiry.size() == 0) {
       return;
     }
     // what was committed by now is applied then: a lease granted anew under the same id is not taken for the old one
-    confirm(applyLoop.loop(), this::revokeExpired, why -> {});
+    confirm(Caller.member(applyLoop.loop()), this::revokeExpired, why -> {});
     List<Request.LeaseCheckpoint.Remaining> due =
         expiry.dueCheckpoints(now(), LeaseExpiry.CHECKPOINTS_PER_REQUEST_MAX);
     if (!due.isEmpty()) {

@@ -170,7 +170,7 @@ public final class LeaseService {
         () ->
             leader.ask(
                 caller,
-                here -> timeToLiveHere(id, keys, room, here),
+                here -> timeToLiveHere(caller, id, keys, room, here),
                 (peer, there) -> peer.leaseTimeToLive(caller, id, keys, there),
                 why -> why.error() == EtcdError.LEASE_NOT_FOUND,
                 toReader(id, caller, told)),
@@ -274,7 +274,7 @@ public final class LeaseService {
   /// Another member asks for a lease's TTL. Any thread.
   public void timeToLiveForPeer(long id, boolean keys, Reply<PeerApi.LeaseTimes> reply) {
     world.failpoints().reach(Failpoint.BEFORE_LOOKUP_WHEN_FORWARD_LEASE_TIME_TO_LIVE);
-    onceApplied(applyLoop.loop(), () -> timeToLiveHere(id, keys, memory::hasRoomForAnswer, reply), reply);
+    onceApplied(applyLoop.loop(), () -> timeToLiveHere(Caller.LOCAL, id, keys, memory::hasRoomForAnswer, reply), reply);
   }
 
   /// A follower refuses. The leader runs `then` when all committed entries are applied.
@@ -287,8 +287,9 @@ public final class LeaseService {
   }
 
   /// @param room says whether an answer of so many bytes may be made
-  private void timeToLiveHere(long id, boolean keys, LongPredicate room, Reply<PeerApi.LeaseTimes> reply) {
-    keeper.whenTtlsKnown(() -> timeToLiveNow(id, keys, room, reply), reply::refuse);
+  private void timeToLiveHere(
+      Caller caller, long id, boolean keys, LongPredicate room, Reply<PeerApi.LeaseTimes> reply) {
+    keeper.whenTtlsKnown(caller, () -> timeToLiveNow(id, keys, room, reply), reply::refuse);
   }
 
   private void timeToLiveNow(long id, boolean withKeys, LongPredicate room, Reply<PeerApi.LeaseTimes> reply) {

@@ -15,17 +15,7 @@ import java.util.function.Consumer;
 ///
 /// This member may not have applied a deletion or a new permission that the client already knows of. So it catches up
 /// before it refuses a write.
-public final class QuotaCheck {
-  private final Quotas quotas;
-  private final Admission admission;
-  private final Admission.News news;
-
-  public QuotaCheck(Quotas quotas, Admission admission, Admission.News news) {
-    this.quotas = quotas;
-    this.admission = admission;
-    this.news = news;
-  }
-
+public record QuotaCheck(Quotas quotas, Admission admission, Admission.News news) {
   /// Refuses `reply`, or calls `propose` with the reply that the write must use.
   ///
   /// @param write a put or a transaction that has passed [dev.kvorum.state.RequestChecks]

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 /// reach into the overdraft. So the waiting requests cannot keep each other from finishing.
 public final class AnswerMemory {
   /// The fixed charge of a call covers such a response.
-  private static final long SMALL_BYTES = 1024;
+  public static final long SMALL_BYTES = 512;
 
   /// With the reserve of the gate, that is a quarter of the budget.
   private static final int WAITED_PARTS = 5;
@@ -67,21 +67,9 @@ public final class AnswerMemory {
     if (bytes > memory.limitBytes() / 4 * 3) {
       memory.countRefusal();
       read.refuse(MemoryBudget.refusal());
-      return;
+    } else { // a byte takes about a nanosecond to send
+      memory.await(slots, caller, bytes, bytes, end -> begin(bytes, read, end), read::refuse);
     }
-    memory.countWaiter(caller.remote(), 1);
-    slots.submit(
-        caller,
-        bytes,
-        bytes, // a byte takes about a nanosecond to send
-        end -> {
-          memory.countWaiter(caller.remote(), -1);
-          begin(bytes, read, end);
-        },
-        why -> {
-          memory.countWaiter(caller.remote(), -1);
-          read.refuse(why);
-        });
   }
 
   /// The last response that enters may exceed the gate's capacity, but not the overdraft.

@@ -40,21 +40,13 @@ public final class LargeReads {
 
   /// See [FairSlots#submit].
   public void submit(Caller caller, long estimateNanos, FairSlots.Job read, Consumer<EtcdException> refuse) {
-    memory.countWaiter(caller.remote(), 1);
-    slots.submit(
-        caller,
-        1,
-        estimateNanos,
+    FairSlots.Job charged =
         end -> {
-          memory.countWaiter(caller.remote(), -1);
           memory.force(SLOT_BYTES); // without room, only one read runs
           running.incrementAndGet();
           read.begin(() -> end(end));
-        },
-        why -> {
-          memory.countWaiter(caller.remote(), -1);
-          refuse.accept(why);
-        });
+        };
+    memory.await(slots, caller, 1, estimateNanos, charged, refuse);
   }
 
   private void end(Runnable freeSlot) {

@@ -53,6 +53,8 @@ public final class ReadIndex implements RaftLoop.Reads {
   private final ApplyLoop applyLoop;
   private final RequestIds ids;
   private final Meters meters;
+
+  /// The rank of a reader is the first round that can serve it.
   private final WaitQueue<Reader> readers;
 
   /// Health checks that wait for the disk before they become readers.
@@ -72,9 +74,6 @@ public final class ReadIndex implements RaftLoop.Reads {
 
   private final class Reader extends WaitingTask {
     final long deadlineNanos = clock.nanos() + config.requestTimeoutNanos();
-
-    /// The first round that can serve it.
-    long round;
 
     Reader(Caller caller, Runnable serve, Consumer<EtcdException> refuse) {
       super(caller, serve, refuse);
@@ -138,8 +137,7 @@ public final class ReadIndex implements RaftLoop.Reads {
   }
 
   private void addReader(Reader reader) {
-    reader.round = nextRound;
-    readers.add(reader);
+    readers.add(reader, nextRound);
   }
 
   private void addProbe(Reader probe) {
@@ -166,7 +164,7 @@ public final class ReadIndex implements RaftLoop.Reads {
     }
     if (rounds.isEmpty()) {
       send();
-    } else if (!isBeginScheduled && readers.waiting().getLast().round == nextRound) {
+    } else if (!isBeginScheduled && readers.waiting().getLast().rank() == nextRound) {
       long waitNanos = rounds.getLast().sentNanos() + ROUND_SPACING_NANOS - clock.nanos();
       if (waitNanos > 0) {
         isBeginScheduled = true;
@@ -191,7 +189,7 @@ public final class ReadIndex implements RaftLoop.Reads {
       return;
     }
     rounds.removeIf(round -> round.number() <= answered.number());
-    readers.drain(reader -> reader.round <= answered.number(), reader -> applyLoop.whenApplied(state.index(), reader));
+    readers.drain(one -> one.rank() <= answered.number(), one -> applyLoop.whenApplied(state.index(), one));
     begin();
   }
 
@@ -223,7 +221,7 @@ public final class ReadIndex implements RaftLoop.Reads {
     }
     Round last = rounds.getLast();
     boolean isOverdue = now - last.sentNanos() >= RETRY_NANOS;
-    if (readers.size() == 0 || readers.waiting().getFirst().round > last.number()) {
+    if (readers.size() == 0 || readers.waiting().getFirst().rank() > last.number()) {
       if (hasTimedOut) {
         meters.readIndexSlow();
         LOG.atWarn()

@@ -101,12 +101,13 @@ public final class FairGate<T extends Ticket> {
 
   /// Lets waiting requests in, as long as there is room and the next one fits.
   public void admit(Predicate<T> fits, Consumer<T> entered) {
-    for (T next = waiting.peek(); next != null && hasRoom() && fits.test(next); next = waiting.peek()) {
-      waiting.poll(any -> true);
-      endWait(next);
-      enter(next);
-      entered.accept(next);
-    }
+    waiting.drain(
+        next -> hasRoom() && fits.test(next),
+        next -> {
+          endWait(next);
+          enter(next);
+          entered.accept(next);
+        });
   }
 
   private void enter(T ticket) {

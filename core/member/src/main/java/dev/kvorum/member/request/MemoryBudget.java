@@ -9,15 +9,15 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The memory that clients' requests and responses may take together, in bytes. Code that is about to hold
-/// some takes it here first, and gives it back afterwards. Over the limit a request is refused, so that load ends in
-/// `too many requests` and never in an out-of-memory error.
+/// some takes it here first, and gives it back afterwards. A response waits for room. A new request for which
+/// even the wait does not fit is refused, so that load ends in `too many requests` and never in an out-of-memory error.
 ///
-/// Small requests may fill the whole budget, large requests fifteen sixteenths, and responses three quarters. So reads
-/// leave room for writes, and large writes leave room for small ones. [#force] is for what must not be refused and has
-/// its own bound. Any thread.
+/// Small requests may fill the whole budget, and large requests fifteen sixteenths. [#force] is for what must not be
+/// refused and has its own bound. Any thread.
 ///
 /// The budget also publishes the current [MemoryPlan]. All members of a process share one budget, and each has an equal
 /// share of the plan's other parts.
@@ -125,9 +125,16 @@ public final class MemoryBudget {
     countWaiter(Caller.LOCAL.remote(), change);
   }
 
-  /// The same for a request of the connection from `remote`.
-  public void countWaiter(String remote, int change) {
+  private void countWaiter(String remote, int change) {
     waiters.add(new ClientId(remote, remote), change);
+  }
+
+  /// Waits for memory at `slots`, and counts the wait. See [FairSlots#submit].
+  public void await(
+      FairSlots slots, Caller caller, long size, long estimateNanos, FairSlots.Job job, Consumer<EtcdException> refuse) {
+    countWaiter(caller.remote(), 1);
+    Reply<Runnable> turn = Reply.after(() -> countWaiter(caller.remote(), -1), Reply.of(job::begin, refuse));
+    slots.submit(caller, size, estimateNanos, turn::complete, turn::refuse);
   }
 
   public boolean hasWaiters() {

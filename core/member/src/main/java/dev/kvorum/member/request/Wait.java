@@ -10,6 +10,8 @@ public abstract class Wait {
   // Owned by the owner of the queue.
   @Nullable Runnable endListener;
   FairOrder.@Nullable Item<?> item;
+  long rank;
+  long arrival;
 
   protected Wait(Caller caller) {
     this.caller = caller;
@@ -18,6 +20,11 @@ public abstract class Wait {
 
   public final Caller caller() {
     return caller;
+  }
+
+  /// See [WaitQueue#add(Wait,long)].
+  public final long rank() {
+    return rank;
   }
 
   /// Ends a request that is in no queue, and releases the charge. Any thread; must not block.

@@ -7,7 +7,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.SequencedCollection;
 import java.util.SequencedSet;
 import java.util.TreeSet;
@@ -24,6 +23,7 @@ public final class WaitQueue<T extends Wait> {
   private final @Nullable FairOrder<T> fairOrder;
   private final Consumer<T> whenAbandoned;
   private volatile int size;
+  private long arrivals;
   private boolean isClosed;
 
   /// @param whenAbandoned runs before such a request is refused
@@ -42,13 +42,21 @@ public final class WaitQueue<T extends Wait> {
     this(fairness, owner, new LinkedHashSet<>(), null, wait -> {});
   }
 
-  /// @param order must tell all requests apart
-  public WaitQueue(Fairness fairness, Executor owner, Comparator<T> order) {
-    this(fairness, owner, new TreeSet<>(order), null, wait -> {});
+  /// A queue in the order of the ranks, for ranks that do not arrive in order.
+  public static <T extends Wait> WaitQueue<T> sorted(Fairness fairness, Executor owner) {
+    Comparator<Wait> order = Comparator.comparingLong(Wait::rank).thenComparingLong(wait -> wait.arrival);
+    return new WaitQueue<>(fairness, owner, new TreeSet<>(order), null, wait -> {});
   }
 
   public void add(T wait) {
+    add(wait, 0);
+  }
+
+  /// @param rank what the request waits for, such as an index, a round or a time
+  public void add(T wait, long rank) {
     Invariant.check(wait.endListener == null, "a request waits in two queues");
+    wait.rank = rank;
+    wait.arrival = arrivals++;
     if (isClosed) {
       wait.refuse(EtcdException.of(EtcdError.STOPPED));
       return;
@@ -70,30 +78,25 @@ public final class WaitQueue<T extends Wait> {
     }
   }
 
-  /// The request whose turn is next, or null.
-  public @Nullable T peek() {
+  private @Nullable T peek() {
     return fairOrder != null ? fairOrder.peek() : waiting.isEmpty() ? null : waiting.getFirst();
   }
 
-  /// Takes the next request out, if there is one and it is due.
-  public @Nullable T poll(Predicate<T> isDue) {
-    T next = peek();
-    if (next == null || !isDue.test(next)) {
-      return null;
-    }
-    if (fairOrder != null) {
-      fairOrder.remove();
-      next.item = null;
-    }
-    remove(next);
-    return next;
-  }
-
-  /// Passes the requests to `action` in their turn, until one is not due.
+  /// Takes the requests out in their turn and passes them to `action`, until one is not due.
   public void drain(Predicate<T> isDue, Consumer<T> action) {
-    for (T next = poll(isDue); next != null; next = poll(isDue)) {
+    for (T next = peek(); next != null && isDue.test(next); next = peek()) {
+      if (fairOrder != null) {
+        fairOrder.remove();
+        next.item = null;
+      }
+      remove(next);
       action.accept(next);
     }
+  }
+
+  /// Refuses the requests whose rank is a deadline that has passed.
+  public void timeOut(long nowNanos) {
+    drain(wait -> nowNanos - wait.rank >= 0, late -> late.refuse(EtcdException.of(EtcdError.TIMEOUT)));
   }
 
   /// Takes all requests out. Those that `action` adds stay in the queue.
@@ -107,14 +110,14 @@ public final class WaitQueue<T extends Wait> {
 
   /// @return false if the request is not in this queue
   public boolean remove(T wait) {
-    if (!waiting.remove(wait)) {
+    if (wait.endListener == null || !waiting.remove(wait)) {
       return false;
     }
     size = waiting.size();
     if (fairOrder != null && wait.item != null) {
       fairOrder.remove(wait.item);
     }
-    wait.caller().lifetime().removeListener(Objects.requireNonNull(wait.endListener));
+    wait.caller().lifetime().removeListener(wait.endListener);
     wait.endListener = null;
     wait.item = null;
     return true;
@@ -126,7 +129,7 @@ public final class WaitQueue<T extends Wait> {
     drain(wait -> wait.refuse(EtcdException.of(EtcdError.STOPPED)));
   }
 
-  /// A view, in the order of arrival unless the queue has a comparator.
+  /// A view, in the order of arrival unless the queue is sorted.
   public SequencedCollection<T> waiting() {
     return Collections.unmodifiableSequencedSet(waiting);
   }

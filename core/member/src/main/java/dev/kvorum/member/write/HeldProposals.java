@@ -1,6 +1,5 @@
 package dev.kvorum.member.write;
 
-import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Clock;
 import dev.kvorum.member.config.MemberConfig;
@@ -70,7 +69,6 @@ final class HeldProposals {
 
   private final class Held extends Wait {
     final Message.Propose message;
-    final long deadlineNanos = clock.nanos() + config.requestTimeoutNanos();
 
     /// Null for a proposal of another member.
     private final @Nullable Proposal own;
@@ -120,7 +118,8 @@ final class HeldProposals {
     if (!own.isCostly || !node.isLeader() || costly.size() >= COSTLY_MAX) {
       return false;
     }
-    costly.add(new Held(new Message.Propose(node.id(), node.id(), List.of(Entry.normal(0, 0, own.content.data()))), own));
+    List<Entry> entry = List.of(Entry.normal(0, 0, own.content.data()));
+    costly.add(new Held(new Message.Propose(node.id(), node.id(), entry), own), deadlineNanos());
     return true;
   }
 
@@ -182,8 +181,12 @@ final class HeldProposals {
 
   private void hold(WaitQueue<Held> queue, Message.Propose message) {
     if (memory.tryTake(sizeOf(message))) {
-      queue.add(new Held(message, null));
+      queue.add(new Held(message, null), deadlineNanos());
     }
+  }
+
+  private long deadlineNanos() {
+    return clock.nanos() + config.requestTimeoutNanos();
   }
 
   private static long sizeOf(Message.Propose message) {
@@ -225,10 +228,8 @@ final class HeldProposals {
 
   /// Drops the proposals whose clients have had a timeout by now.
   void tick() {
-    long now = clock.nanos();
-    for (WaitQueue<Held> queue : List.of(forwarded, costly)) {
-      queue.drain(next -> now - next.deadlineNanos >= 0, late -> late.refuse(EtcdException.of(EtcdError.TIMEOUT)));
-    }
+    forwarded.timeOut(clock.nanos());
+    costly.timeOut(clock.nanos());
   }
 
   boolean holdsAny() {

@@ -30,32 +30,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The way into the log: checks that the member keeps up, encodes a request, and gives it to the [WritePipeline]. Any
 /// thread.
-public final class Proposals {
+///
+/// @param applyLag the number of entries that are committed and not applied
+public record Proposals(
+    MemberConfig config, RequestIds ids, WritePipeline pipeline, LongSupplier applyLag, StateMemory memory,
+    RequestTimes times, AppliedState state, Fairness fairness) {
   /// How far applying may lag behind the commit index before writes are turned away.
   private static final long APPLY_LAG_MAX = 5_000;
-
-  private final MemberConfig config;
-  private final RequestIds ids;
-  private final WritePipeline pipeline;
-  private final LongSupplier applyLag;
-  private final StateMemory memory;
-  private final RequestTimes times;
-  private final AppliedState state;
-  private final Fairness fairness;
-
-  /// @param applyLag the number of entries that are committed and not applied
-  public Proposals(
-      MemberConfig config, RequestIds ids, WritePipeline pipeline, LongSupplier applyLag, StateMemory memory,
-      RequestTimes times, AppliedState state, Fairness fairness) {
-    this.config = config;
-    this.ids = ids;
-    this.pipeline = pipeline;
-    this.applyLag = applyLag;
-    this.memory = memory;
-    this.times = times;
-    this.state = state;
-    this.fairness = fairness;
-  }
 
   /// Proposes `request` for a client. The permissions are checked when the entry is applied. If the client goes while
   /// the proposal waits for its turn, nothing is proposed.
@@ -128,13 +109,14 @@ public final class Proposals {
     return who.isNobody() ? RequestHeader.of(id) : new RequestHeader(id, who.user(), who.authRevision());
   }
 
-  /// Proposes a change of the members.
+  /// Proposes a change of the members. It waits in the member's name, so the client's writes do not delay it.
   public void reconfigure(
       Caller caller, MembershipChange change, Consumer<ApplyOutcome> applied, Consumer<EtcdException> refused) {
     long id = ids.next();
     ProposalCost cost = new ProposalCost(WriteBacklog.ENTRY_COST, 0);
     ConfChange inRaft = Memberships.toRaft(id, change);
-    add(caller, new Proposal.Content(id, Bytes.EMPTY, inRaft, Proposal.ANY_TERM, cost), Reply.of(applied, refused));
+    Caller member = Caller.member(caller.home()).with(caller.lifetime());
+    add(member, new Proposal.Content(id, Bytes.EMPTY, inRaft, Proposal.ANY_TERM, cost), Reply.of(applied, refused));
   }
 
   private void add(Caller caller, Proposal.Content content, Reply<ApplyOutcome> reply) {

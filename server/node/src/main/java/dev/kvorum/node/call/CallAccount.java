@@ -1,5 +1,6 @@
 package dev.kvorum.node.call;
 
+import dev.kvorum.member.read.AnswerMemory;
 import dev.kvorum.member.request.ClientId;
 import dev.kvorum.member.request.Lifetime;
 import dev.kvorum.member.request.MemoryBudget;
@@ -9,17 +10,21 @@ import org.jspecify.annotations.Nullable;
 
 /// One call's share of the memory budget, from the moment its headers are read until its last byte has left.
 ///
-/// A request is charged while it arrives, at three times its size: as it was read, as the log entry that it becomes,
-/// and as the record that waits for the disk. The fixed charge of every call covers a small request.
+/// A request is charged while it arrives, at twice its size: as it was decoded, and as the log entry that it becomes.
+/// The fixed charge of every call covers a small request.
 ///
 /// Owned by the call's loop. The member knows the account as a [Lifetime].
 public final class CallAccount {
   /// The fixed charge: stream, headers, a small request and a small response.
-  public static final long CALL_BYTES = 4 * 1024;
+  public static final long CALL_BYTES = 2_560;
 
-  private static final long SMALL_MESSAGE_BYTES = 1024;
+  /// What a stream takes more, with a request of up to [#STREAM_MESSAGE_BYTES].
+  private static final long STREAM_BYTES = 1_536;
+
+  private static final long SMALL_MESSAGE_BYTES = 256;
+  private static final long STREAM_MESSAGE_BYTES = 1024;
   private static final long LARGE_MESSAGE_BYTES = 16 * 1024;
-  private static final int REQUEST_COPIES = 3;
+  private static final int REQUEST_COPIES = 2;
 
   private final MemoryBudget budget;
   private final Lifetime lifetime;
@@ -58,7 +63,7 @@ public final class CallAccount {
   /// Moves the fixed charge of a new call out of the budget: see [MemoryBudget#tryOpenStream].
   void countAsStream(ClientId client) {
     lifetime.refund(lifetime.chargedBytes());
-    exhausted = !budget.tryOpenStream(client, fixedBytes);
+    exhausted = !budget.tryOpenStream(client, fixedBytes + STREAM_BYTES);
     streamClient = exhausted ? null : client;
   }
 
@@ -127,7 +132,7 @@ public final class CallAccount {
   /// @return false if the budget is exhausted; the transport then discards the request
   public boolean requestGrewTo(long bytes) {
     long due = REQUEST_COPIES * bytes - chargedForRequest;
-    if (exhausted || bytes <= SMALL_MESSAGE_BYTES || due <= 0) {
+    if (exhausted || bytes <= (streamClient == null ? SMALL_MESSAGE_BYTES : STREAM_MESSAGE_BYTES) || due <= 0) {
       return !exhausted;
     }
     if (!isClosed && lifetime.tryCharge(due, bytes > LARGE_MESSAGE_BYTES)) {
@@ -150,7 +155,7 @@ public final class CallAccount {
   ///
   /// @return false if there is no room
   public boolean chargeAnswer(long bytes) {
-    return bytes <= SMALL_MESSAGE_BYTES
+    return lifetime.costOfAnswer(bytes) <= AnswerMemory.SMALL_BYTES
         || lifetime.answerBytes() > 0
         || lifetime.tryCharge(lifetime.costOfAnswer(bytes), true);
   }
@@ -166,7 +171,7 @@ public final class CallAccount {
       share.endWait();
     }
     if (streamClient != null) {
-      budget.closeStream(streamClient, fixedBytes);
+      budget.closeStream(streamClient, fixedBytes + STREAM_BYTES);
     }
     lifetime.release();
   }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /// What a call takes from the memory budget.
 class CallAccountTest {
-  private static final long LIMIT_BYTES = 110_000;
+  private static final long LIMIT_BYTES = 75_000;
 
   private final MemoryBudget memory = new MemoryBudget(LIMIT_BYTES);
 
@@ -20,7 +20,7 @@ class CallAccountTest {
   void aSmallCallCostsTheSameWhateverItSays() {
     CallAccount call = call();
     call.nextRequest();
-    call.requestGrewTo(300);
+    call.requestGrewTo(200);
     assertThat(call.chargeAnswer(400)).isTrue();
     assertThat(memory.usedBytes()).isEqualTo(CallAccount.CALL_BYTES);
     call.close();
@@ -34,7 +34,7 @@ class CallAccountTest {
     call.requestGrewTo(10_000);
     call.requestGrewTo(20_000);
     call.requestGrewTo(20_000);
-    assertThat(memory.usedBytes()).isEqualTo(CallAccount.CALL_BYTES + 60_000);
+    assertThat(memory.usedBytes()).isEqualTo(CallAccount.CALL_BYTES + 40_000);
     call.close();
     call.close();
     assertThat(memory.usedBytes()).isZero();
@@ -47,7 +47,7 @@ class CallAccountTest {
     call.requestGrewTo(100);
     call.requestGrewTo(15_000);
     call.requestGrewTo(30_000);
-    assertThat(memory.usedBytes()).isEqualTo(CallAccount.CALL_BYTES + 90_000);
+    assertThat(memory.usedBytes()).isEqualTo(CallAccount.CALL_BYTES + 60_000);
     call.close();
   }
 
@@ -57,7 +57,7 @@ class CallAccountTest {
     for (int i = 0; i < 10; i++) {
       call.nextRequest();
       call.requestGrewTo(20_000);
-      assertThat(memory.usedBytes()).isEqualTo(CallAccount.CALL_BYTES + 60_000);
+      assertThat(memory.usedBytes()).isEqualTo(CallAccount.CALL_BYTES + 40_000);
     }
     call.close();
     assertThat(memory.usedBytes()).isZero();

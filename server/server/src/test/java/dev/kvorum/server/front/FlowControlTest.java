@@ -162,15 +162,15 @@ class FlowControlTest {
   @Test
   void aWholeWindowOfUnreadDataIsKeptEvenIfTheBudgetIsFull() {
     RecordedCall served = client.call(1);
-    byte[] request = message(0, bytes(1019));
+    byte[] request = message(0, bytes(251));
     client.memory.force(TestConnection.BUDGET_BYTES);
     for (int sent = 0; sent < WINDOW_BYTES; sent += request.length) {
       client.data(1, request, false);
     }
-    served.request(64);
+    served.request(256);
     List<String> frames = client.read();
     client.memory.give(TestConnection.BUDGET_BYTES);
     assertThat(frames).containsExactly("1 WINDOW " + WINDOW_BYTES);
-    assertThat(served.events).hasSize(64).containsOnly("1019 bytes");
+    assertThat(served.events).hasSize(256).containsOnly("251 bytes");
   }
 }

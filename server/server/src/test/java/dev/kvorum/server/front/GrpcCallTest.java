@@ -114,7 +114,7 @@ class GrpcCallTest {
     long before = client.memory.usedBytes();
     assertThat(before).isBetween(CallAccount.CALL_BYTES, CallAccount.CALL_BYTES + 1024);
     client.data(1, Arrays.copyOf(message(0, new byte[200_000]), 10_005), false);
-    assertThat(client.memory.usedBytes()).isEqualTo(before + 30_000);
+    assertThat(client.memory.usedBytes()).isEqualTo(before + 20_000);
   }
 
   @Test
@@ -153,7 +153,7 @@ class GrpcCallTest {
     client.data(1, gzip(largest), false);
     assertThat(served.events).containsExactly("plain", "200000 bytes");
     assertThat(served.lastMessage).isEqualTo(largest);
-    assertThat(client.memory.usedBytes()).isGreaterThan(3L * largest.length);
+    assertThat(client.memory.usedBytes()).isGreaterThan(2L * largest.length);
     client.data(1, gzip(new byte[largest.length + 1]), true);
     assertThat(client.read())
         .containsExactly(status(8, "grpc: received message after decompression larger than max 200000"));
