@@ -290,10 +290,10 @@ public final class WritePipeline implements RaftLoop.Writes {
     interrupted.tick(appliedTerm);
   }
 
-  /// As in etcd, a proposal that has found no leader gets another status.
+  /// As in etcd, a proposal that has not reached this loop, or has found no leader, gets another status.
   private void timeOut(Proposal proposal) {
-    boolean isLeaderless = proposal.state.compareTo(State.IN_RAFT) < 0 && node.lead() == 0;
-    EtcdError why = isLeaderless ? EtcdError.CONTEXT_DEADLINE_EXCEEDED : timeoutCause.since(proposal.begunNanos);
+    boolean isUnsent = proposal.state == State.NEW || proposal.state == State.QUEUED && node.lead() == 0;
+    EtcdError why = isUnsent ? EtcdError.CONTEXT_DEADLINE_EXCEEDED : timeoutCause.since(proposal.begunNanos);
     refuse(proposal, EtcdException.of(why));
   }
 
