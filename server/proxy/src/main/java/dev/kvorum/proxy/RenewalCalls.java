@@ -161,7 +161,7 @@ final class RenewalCalls {
     }
 
     private void waitAgain(Renewal renewal, List<Waiter> waiters) {
-      waiters.stream().filter(waiter -> !waiter.isCancelled().getAsBoolean()).forEach(waiter -> enqueue(renewal, waiter));
+      waiters.stream().filter(one -> !one.isCancelled().getAsBoolean()).forEach(one -> enqueue(renewal, one));
     }
   }
 }

@@ -67,7 +67,7 @@ public final class FairSlots {
   }
 
   /// @param estimateNanos for how long the job is expected to hold `size` of the capacity
-  /// @param refused runs instead of the job, on any thread, if too many jobs of the client wait or the request has ended
+  /// @param refused runs instead of the job, on any thread, if the queue is full or the request has ended
   public void submit(Caller caller, long size, long estimateNanos, Job job, Consumer<EtcdException> refused) {
     Slot slot = new Slot(caller, size, estimateNanos, job, refused);
     serial.execute(() -> arrive(slot));

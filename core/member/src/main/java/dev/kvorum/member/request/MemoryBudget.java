@@ -131,7 +131,8 @@ public final class MemoryBudget {
 
   /// Waits for memory at `slots`, and counts the wait. See [FairSlots#submit].
   public void await(
-      FairSlots slots, Caller caller, long size, long estimateNanos, FairSlots.Job job, Consumer<EtcdException> refuse) {
+      FairSlots slots, Caller caller, long size, long estimateNanos, FairSlots.Job job,
+      Consumer<EtcdException> refuse) {
     countWaiter(caller.remote(), 1);
     Reply<Runnable> turn = Reply.after(() -> countWaiter(caller.remote(), -1), Reply.of(job::begin, refuse));
     slots.submit(caller, size, estimateNanos, turn::complete, turn::refuse);

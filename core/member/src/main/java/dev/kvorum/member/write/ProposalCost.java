@@ -30,7 +30,8 @@ record ProposalCost(long ofLog, long ofApply) {
 
   /// @param views asked only for a request with a range
   static ProposalCost of(Request request, int bytes, Supplier<KvView> views) {
-    return new ProposalCost(WriteBacklog.ENTRY_COST + (long) bytes, request instanceof Request.Op op ? ofKeys(op, views) : 0);
+    long ofLog = WriteBacklog.ENTRY_COST + (long) bytes;
+    return new ProposalCost(ofLog, request instanceof Request.Op op ? ofKeys(op, views) : 0);
   }
 
   long total() {

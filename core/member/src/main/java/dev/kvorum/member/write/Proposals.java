@@ -86,9 +86,10 @@ public record Proposals(
       return;
     }
     caller.trace().enter(RequestTrace.Phase.QUEUE, begun);
+    ProposalCost cost = ProposalCost.of(request, data.length, state::view);
     add(
         caller,
-        new Proposal.Content(id, Bytes.wrap(data), null, leadership, ProposalCost.of(request, data.length, state::view)),
+        new Proposal.Content(id, Bytes.wrap(data), null, leadership, cost),
         Reply.of(
             outcome -> {
               times.answered(type, true, begun);

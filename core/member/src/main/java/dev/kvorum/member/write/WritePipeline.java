@@ -297,8 +297,8 @@ public final class WritePipeline implements RaftLoop.Writes {
     refuse(proposal, EtcdException.of(why));
   }
 
-  /// Whether a proposal has waited so long behind others that it would not be applied in time. If such proposals entered
-  /// the log, all would time out. A wait for a leader, a quorum or a disk is no overload.
+  /// Whether a proposal has waited so long behind others that it would not be applied in time. If such proposals
+  /// entered the log, all would time out. A wait for a leader, a quorum or a disk is no overload.
   private boolean isOverload(Proposal proposal, long nowNanos) {
     long electionNanos = config.raft().electionNanos();
     long waitedNanos = Math.min(nowNanos - proposal.begunNanos, nowNanos - movingSinceNanos);

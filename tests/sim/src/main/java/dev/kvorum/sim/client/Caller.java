@@ -7,6 +7,7 @@ import dev.kvorum.member.Member;
 import dev.kvorum.member.request.ClientId;
 import dev.kvorum.member.request.Lifetime;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.MemoryShares;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.rpc.DamageGuard;
 import dev.kvorum.sim.cluster.Cluster;
@@ -112,7 +113,8 @@ final class Caller {
       }
       Lifetime lifetime = new Lifetime(member.memory(), weight * 16 - 15);
       endLifetime = () -> cluster.admissionJudge().end(node, member, host, lifetime);
-      if (lifetime.limitBy(member.fairness().memory().open(client())) && lifetime.tryCharge(CALL_BYTES * weight, false)) {
+      MemoryShares.Share share = member.fairness().memory().open(client());
+      if (lifetime.limitBy(share) && lifetime.tryCharge(CALL_BYTES * weight, false)) {
         var from = new dev.kvorum.member.request.Caller(null, null, remote, task -> front(host, task));
         question.ask(member, from.with(lifetime).as(cluster.login()), this);
       } else {

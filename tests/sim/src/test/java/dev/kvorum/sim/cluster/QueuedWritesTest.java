@@ -1,0 +1,62 @@
+package dev.kvorum.sim.cluster;
+
+import static dev.kvorum.sim.cluster.Stage.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kvorum.env.Bytes;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.Reply;
+import dev.kvorum.state.request.Request;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/// A write that waits is refused only behind other writes. Otherwise it times out, as in etcd.
+class QueuedWritesTest {
+  private static final String REFUSED = "etcdserver: too many requests";
+
+  private final Stage stage = new Stage(1, Scenarios.quiet(3, false, 100_000, 100_000));
+  private final List<String> results = new ArrayList<>();
+
+  private Node leader() {
+    stage.cluster.heal(List.of());
+    stage.cluster.startAll();
+    assertThat(stage.within(30 * SECOND, () -> stage.cluster.nodes().stream().allMatch(Node::isReady))).isTrue();
+    stage.pass(SECOND);
+    return Objects.requireNonNull(stage.cluster.leader());
+  }
+
+  private void put(Node node, int count) {
+    for (int i = 0; i < count; i++) {
+      Objects.requireNonNull(node.member()).kv().put(
+          Request.Put.of(Bytes.utf8("k"), Bytes.utf8("v" + i)),
+          Caller.LOCAL,
+          Reply.of(response -> results.add("OK"), error -> results.add(error.text())));
+    }
+    assertThat(stage.within(30 * SECOND, () -> results.size() == count)).isTrue();
+  }
+
+  @Test
+  void behindTooManyOthersItIsRefusedAndNoneHasAnUnknownOutcome() {
+    Node leader = leader();
+    leader.slowWork(2_000, 0);
+
+    put(leader, 5_000);
+
+    assertThat(results).containsOnly("OK", REFUSED);
+    assertThat(Objects.requireNonNull(leader.member()).currentRevision() - 1)
+        .isEqualTo(Collections.frequency(results, "OK"));
+  }
+
+  @Test
+  void atAHungApplyLoopItTimesOut() {
+    Node leader = leader();
+    stage.cluster.nodes().forEach(node -> Objects.requireNonNull(node.host()).starve("apply", 20 * SECOND));
+
+    put(leader, 1_000);
+
+    assertThat(results).containsOnly("etcdserver: request timed out");
+  }
+}
