@@ -35,7 +35,6 @@
   <suppress files="member/.*/MaintenanceService[.]java" checks="CustomImportOrder"/>
   <suppress files="member/.*/MaintenanceService[.]java" checks="LineLength"/>
   <suppress files="member/.*/MemoryBudget[.]java" checks="LineLength"/>
-  <suppress files="member/.*/Proposals[.]java" checks="LineLength"/>
   <suppress files="member/.*/QuotaGuard[.]java" checks="CustomImportOrder"/>
   <suppress files="member/.*/RaftLoop[.]java" checks="LineLength"/>
   <suppress files="member/.*/Reply[.]java" checks="LineLength"/>
