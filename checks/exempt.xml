@@ -26,7 +26,6 @@
   <suppress files="member/.*/ApplyLoop[.]java" checks="LineLength"/>
   <suppress files="member/.*/Bootstrap[.]java" checks="LineLength"/>
   <suppress files="member/.*/BootstrapTest[.]java" checks="LineLength"/>
-  <suppress files="member/.*/CatchUp[.]java" checks="LineLength"/>
   <suppress files="member/.*/Halt[.]java" checks="LineLength"/>
   <suppress files="member/.*/HistoryWindow[.]java" checks="LineLength"/>
   <suppress files="member/.*/LeaderCalls[.]java" checks="LineLength"/>
@@ -43,7 +42,6 @@
   <suppress files="member/.*/TestDisk[.]java" checks="LineLength"/>
   <suppress files="member/.*/WatchGuaranteesTest[.]java" checks="CustomImportOrder"/>
   <suppress files="member/.*/WatchGuaranteesTest[.]java" checks="LineLength"/>
-  <suppress files="member/.*/WatchHub[.]java" checks="LineLength"/>
   <suppress files="member/.*/WatchMemoryTest[.]java" checks="LineLength"/>
   <suppress files="node/.*/MetricsSource[.]java" checks="LineLength"/>
   <suppress files="raft/.*/Describe[.]java" checks="ParameterName"/>

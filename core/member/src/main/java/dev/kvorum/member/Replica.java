@@ -203,8 +203,7 @@ final class Replica {
         new WatchHub(
             world, state::view, state::rights, headers, context.meters().watches(), context.memory(), fairness,
             config.requests().bytesMax() + WatchHub.FRAGMENT_OVERHEAD_BYTES, config.requests().progressNanos(),
-            config.batches(), machine.keys().currentRevision(), damage::isFound,
-            failure -> halt("watch loop", failure));
+            config.batches(), damage::isFound, failure -> halt("watch loop", failure));
   }
 
   /// @param log as recovered from the WAL

@@ -16,6 +16,7 @@ final class TestWatch {
 
   TestWatch(LiveMember live) {
     session = live.member.watches().open(signal::release);
+    session.transport(null, true);
   }
 
   void create(WatchCreateRequest.Builder request) {
@@ -23,10 +24,25 @@ final class TestWatch {
   }
 
   WatchResponse next() throws Exception {
+    return complete(nextChunk());
+  }
+
+  /// Reads the rest of the message that begins with `first`.
+  WatchResponse complete(Encoded first) throws Exception {
+    WatchResponse.Builder whole = WatchResponse.newBuilder().mergeFrom(first.toByteArray());
+    int size = first.size() + session.missingBytes();
+    while (session.missingBytes() > 0) {
+      whole.mergeFrom(nextChunk().toByteArray());
+    }
+    assertThat(whole.build().getSerializedSize()).as("the announced size").isEqualTo(size);
+    return whole.build();
+  }
+
+  Encoded nextChunk() throws Exception {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LiveMember.DEADLINE_SECONDS);
     for (Encoded next = session.poll(); ; next = session.poll()) {
       if (next != null) {
-        return WatchResponse.parseFrom(next.toByteArray());
+        return next;
       }
       boolean came = signal.tryAcquire(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       assertThat(came).as("a watch response in time").isTrue();

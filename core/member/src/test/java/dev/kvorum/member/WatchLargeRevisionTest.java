@@ -3,6 +3,7 @@ package dev.kvorum.member;
 import static dev.kvorum.member.LiveMember.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.api.Encoded;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest.FilterType;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Watchers of a request that changes more keys than are held as events hear of it as of any other.
 class WatchLargeRevisionTest {
   private static final int KEYS = 3_000;
-  private static final String VALUE = "v".repeat(1_000);
+  private static final String VALUE = "v".repeat(2_000);
 
   @TempDir Path directory;
   @AutoClose private LiveMember live;
@@ -35,9 +36,9 @@ class WatchLargeRevisionTest {
         LiveMember.config(directory)
             .withRequests(requests -> requests.withBytesMax(128 * 1024).withTxnOperationsMax(KEYS));
     live = LiveMember.start(config, Disks.ofThisMachine());
-    for (int i = 0; i < KEYS; i += 100) {
+    for (int i = 0; i < KEYS; i += 50) {
       List<Request.Op> puts = new ArrayList<>();
-      for (int j = i; j < i + 100; j++) {
+      for (int j = i; j < i + 50; j++) {
         puts.add(Request.Put.of(Bytes.utf8(key(j)), Bytes.utf8(VALUE)));
       }
       Request.Txn txn = new Request.Txn(List.of(), puts, List.of());
@@ -121,6 +122,40 @@ class WatchLargeRevisionTest {
       expect(watches.get(i + 2), 100, 200, false);
       expect(watches.get(i + 3), 0, 0, false);
     }
+  }
+
+  /// A watcher that has read the first chunk of the deletion.
+  private Encoded beginDeletion(TestWatch watch) throws Exception {
+    deleteAll();
+    watch.create(on("a", "b").setStartRevision(before + 1).setPrevKv(true));
+    watch.created();
+    Encoded first = watch.nextChunk();
+    assertThat(watch.session.missingBytes()).isGreaterThan(10 * first.size());
+    return first;
+  }
+
+  @Test
+  void aCompactionInTheMiddleOfTheMessageTakesNothingFromIt() throws Exception {
+    TestWatch watch = new TestWatch(live);
+    Encoded first = beginDeletion(watch);
+    live.compact(live.put("z", ""), true);
+    assertThat(watch.complete(first).getEventsList())
+        .hasSize(KEYS)
+        .allMatch(event -> event.getPrevKv().getValue().size() == VALUE.length());
+  }
+
+  @Test
+  void otherResponsesOfTheStreamFollowTheMessage() throws Exception {
+    TestWatch watch = new TestWatch(live);
+    watch.create(on("y", "z"));
+    long other = watch.created().getWatchId();
+    Encoded first = beginDeletion(watch);
+    watch.session.cancel(other + 1);
+    live.put("y", "");
+    assertThat(watch.complete(first).getEventsCount()).isEqualTo(KEYS);
+    assertThat(List.of(watch.next(), watch.next()))
+        .anyMatch(WatchResponse::getCanceled)
+        .anyMatch(response -> response.getWatchId() == other && response.getEventsCount() == 1);
   }
 
   @Test

@@ -52,10 +52,14 @@ class WatchMemoryTest {
   private final class Stream {
     final WatchSession session = live.member.watches().open(() -> {});
     long next;
-    boolean partial;
-    String refusal = "";
+    int events;
 
     Stream(WatchCreateRequest.Builder request) {
+      this(request, true);
+    }
+
+    Stream(WatchCreateRequest.Builder request, boolean takesChunks) {
+      session.transport(null, takesChunks);
       next = request.getStartRevision();
       session.create(request.setKey(bytes("a")).setRangeEnd(bytes("b")).build());
     }
@@ -72,7 +76,8 @@ class WatchMemoryTest {
         assertThat(event.getKv().getModRevision()).isBetween(next - 1, next);
         next = event.getKv().getModRevision() + 1;
       }
-      refusal += response.getCancelReason();
+      events += response.getEventsCount();
+      assertThat(response.getCanceled()).isFalse();
       return true;
     }
   }
@@ -128,6 +133,7 @@ class WatchMemoryTest {
     LiveMember.awaitThat("history is read", () -> memory.usedBytes() > SLACK_BYTES);
     live.close();
     assertThat(memory.usedBytes()).isZero();
+    assertThat(memory.connectionBytes()).isZero();
     stream.take();
     stream.session.close();
     assertThat(memory.usedBytes()).isZero();
@@ -219,26 +225,49 @@ class WatchMemoryTest {
     assertThat(mostBytes).isLessThan(2 * SHARE_BYTES + SLACK_BYTES);
   }
 
-  @Test
-  void aRevisionWhosePreviousValuesAreTooMuchIsRefusedToWhoAsksForThem() throws Exception {
+  private void putDistinctKeys() throws Exception {
     for (int i = 0; i < PUTS; i++) {
       put("a" + i);
     }
-    Stream current = new Stream(from(PUTS + 2).setPrevKv(true));
-    while (!current.take()) {
-      Thread.onSpinWait(); // created
+  }
+
+  @Test
+  void aRevisionThatIsLargerThanTheShareArrivesWithinIt() throws Exception {
+    putDistinctKeys();
+    Stream synced = new Stream(from(PUTS + 2).setPrevKv(true));
+    LiveMember.awaitThat("it is created", synced::take);
+    long deletion = deleteAll();
+    long last = live.put("a", "");
+    List<Stream> streams = new ArrayList<>(List.of(synced));
+    for (int i = 0; i < 20; i++) {
+      streams.add(new Stream(from(deletion).setPrevKv(true).setFragment(i % 2 == 0)));
     }
-    long last = deleteAll();
-    Stream plain = new Stream(from(2));
-    Stream behind = new Stream(from(2).setPrevKv(true));
-    readAll(List.of(plain), last + 1);
-    readAll(List.of(behind), last);
-    for (Stream stream : List.of(current, behind)) {
-      while (stream.refusal.isEmpty()) {
-        stream.take();
-      }
-      assertThat(stream.refusal).isEqualTo("etcdserver: too many requests");
-      assertThat(stream.next).isEqualTo(last);
+    readAll(streams, last + 1);
+    assertThat(streams).allMatch(stream -> stream.events == PUTS + 1);
+    assertThat(mostBytes).isLessThan(SHARE_BYTES + SLACK_BYTES);
+    streams.forEach(stream -> stream.session.close());
+    LiveMember.awaitThat("all is released", () -> memory.usedBytes() == 0 && memory.connectionBytes() == 0);
+  }
+
+  @Test
+  void aTransportWithoutChunksGetsAStatusForARevisionThatMemoryCannotHold() throws Exception {
+    putDistinctKeys();
+    Stream stream = new Stream(from(deleteAll()).setPrevKv(true), false);
+    LiveMember.awaitThat("the stream is to end", () -> stream.session.status() != null);
+    assertThat(stream.session.status()).hasMessageContaining("trying to send message larger than max");
+  }
+
+  @Test
+  void watchersCountAsConnectionsAndNeedNothingOfAFullRequestBudget() throws Exception {
+    memory.force(BUDGET_BYTES);
+    TestWatch watch = new TestWatch(live);
+    for (int i = 0; i < 100; i++) {
+      watch.create(from(0).setKey(bytes("k" + i)));
+      assertThat(watch.created().getCanceled()).isFalse();
     }
+    assertThat(watch.session.poll()).isNull();
+    memory.give(BUDGET_BYTES);
+    assertThat(memory.usedBytes()).isZero();
+    assertThat(memory.connectionBytes()).isBetween(100 * 200L, 100 * 500L);
   }
 }

@@ -88,9 +88,6 @@ final class WatcherList {
   }
 
   private static Bytes rangeEnd(KeyRange keys) {
-    Bytes key = keys.start();
-    Bytes end = Objects.requireNonNullElse(keys.end(), NO_END);
-    boolean isSingle = end.size() == key.size() + 1 && end.at(key.size()) == 0 && end.startsWith(key);
-    return isSingle ? Bytes.EMPTY : end;
+    return keys.isSingle() ? Bytes.EMPTY : Objects.requireNonNullElse(keys.end(), NO_END);
   }
 }

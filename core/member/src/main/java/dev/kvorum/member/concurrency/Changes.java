@@ -41,6 +41,7 @@ final class Changes {
             .setKey(UnsafeByteOperations.unsafeWrap(key.array()))
             .setRangeEnd(UnsafeByteOperations.unsafeWrap(rangeEnd.array()))
             .setStartRevision(revision + 1)
+            .setFragment(true) // so that no revision is too large
             .build(),
         caller.login());
   }

@@ -31,9 +31,8 @@ final class CatchUpOrder {
   }
 
   /// @param ready not empty; those that were served longest ago come first
-  /// @param isRetry whether the last pass has found no room for a response, which must not be passed over
-  List<Watcher> choose(List<Watcher> ready, long revision, boolean isRetry) {
-    wasTurn = !wasTurn && !isRetry && fairness.isEnabled();
+  List<Watcher> choose(List<Watcher> ready, long revision) {
+    wasTurn = !wasTurn && fairness.isEnabled();
     if (!wasTurn) {
       return first(ready.stream());
     }
@@ -41,7 +40,7 @@ final class CatchUpOrder {
     ready.forEach(watcher -> byConnection.computeIfAbsent(clientOf(watcher), id -> new ArrayList<>()).add(watcher));
     List<Watcher> own = first(nextTurn(byConnection, revision).stream());
     long from = lowestCursor(own);
-    Stream<Watcher> near = ready.stream().filter(one -> one.cursor >= from && one.cursor < from + revisionsPerPass);
+    Stream<Watcher> near = ready.stream().filter(one -> one.cursor() >= from && one.cursor() < from + revisionsPerPass);
     return first(Stream.concat(own.stream(), near).distinct());
   }
 
@@ -63,12 +62,12 @@ final class CatchUpOrder {
   }
 
   private static ClientId clientOf(Watcher watcher) {
-    ClientId stream = watcher.session.client();
-    return watcher.login.user().isEmpty() ? stream : new ClientId(watcher.login.user(), stream.connection());
+    ClientId stream = watcher.session.client;
+    return watcher.user.isEmpty() ? stream : new ClientId(watcher.user, stream.connection());
   }
 
-  private static long lowestCursor(List<Watcher> watchers) {
-    return watchers.stream().mapToLong(watcher -> watcher.cursor).min().orElseThrow();
+  static long lowestCursor(List<Watcher> watchers) {
+    return watchers.stream().mapToLong(Watcher::cursor).min().orElseThrow();
   }
 
   private static List<Watcher> first(Stream<Watcher> watchers) {

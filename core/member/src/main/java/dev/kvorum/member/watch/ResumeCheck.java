@@ -1,9 +1,11 @@
 package dev.kvorum.member.watch;
 
+import dev.kvorum.env.Bytes;
 import dev.kvorum.env.CorruptionException;
-import dev.kvorum.state.keys.Event;
 import dev.kvorum.state.keys.KvView;
-import java.util.Objects;
+import dev.kvorum.state.keys.Revision;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Decides whether a client can resume the watchers of a stream elsewhere, so that its application misses no event and
 /// gets none in addition. It lives for one task of the watch loop.
@@ -33,25 +35,30 @@ final class ResumeCheck {
         : client == ResumingClient.EXACT && from <= view.compactRevision();
   }
 
+  /// Whether `watcher` needs a progress notification to resume, even if its application has not asked for one.
+  boolean isSavedByProgress(Watcher watcher) {
+    return watcher.isAt(hubRevision) && !resumesUnnoticed(watcher);
+  }
+
   /// An exact client always leaves. If its next revision is compacted, its watch ends on this member, too.
   boolean allows(WatchSession session) {
     if (client == ResumingClient.JETCD && !isShapedLikeJetcd(session)) {
       return false;
     }
-    return client == ResumingClient.EXACT
-        || session.watchers.values().stream().filter(Objects::nonNull).allMatch(this::resumesUnnoticed);
+    return client == ResumingClient.EXACT || session.active().stream().allMatch(this::resumesUnnoticed);
   }
 
   /// jetcd has the headers of any program on grpc-java. It opens a stream for each watch, and asks for neither an ID
   /// nor fragments.
   private static boolean isShapedLikeJetcd(WatchSession session) {
-    Watcher only = session.watchers.get(0L);
-    return session.nextId == 1 && session.watchers.size() == 1 && only != null && !only.fragment;
+    List<Watcher> active = session.active();
+    boolean hasOne = session.nextId == 1 && session.watchers.size() == 1 && active.size() == 1;
+    return hasOne && active.getFirst().id == 0 && !active.getFirst().fragment;
   }
 
   private boolean resumesUnnoticed(Watcher watcher) {
     long from = client.resumeRevision(watcher);
-    long undelivered = watcher.current ? Math.max(watcher.cursor, hubRevision + 1) : watcher.cursor;
+    long undelivered = Math.max(watcher.cursor(), watcher.state == Watcher.State.SYNCED ? hubRevision + 1 : 0);
     if (from < view.compactRevision() || from > undelivered || from <= watcher.eventRevision) {
       return false;
     }
@@ -60,28 +67,13 @@ final class ResumeCheck {
   }
 
   private boolean hasEvent(Watcher watcher, long revision) {
-    EventSearch search = new EventSearch(watcher);
+    List<Bytes> keys = new ArrayList<>();
     try {
-      view.forEachChange(revision, search);
+      view.forEachChange(
+          new Revision(revision, 0), revision, change -> keys.add(change.key()) && keys.size() <= CHANGES_READ_MAX);
     } catch (CorruptionException e) {
       return true; // the stream stays, until the report of the damage ends it
     }
-    return search.isFound;
-  }
-
-  private static final class EventSearch implements KvView.ChangeVisitor {
-    private final Watcher watcher;
-    private int changes;
-    private boolean isFound;
-
-    EventSearch(Watcher watcher) {
-      this.watcher = watcher;
-    }
-
-    @Override
-    public boolean visit(Event event) {
-      isFound = ++changes > CHANGES_READ_MAX || watcher.covers(event.key().array());
-      return !isFound;
-    }
+    return keys.size() > CHANGES_READ_MAX || keys.stream().anyMatch(watcher.filter.keys()::contains);
   }
 }

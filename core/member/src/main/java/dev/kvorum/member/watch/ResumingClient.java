@@ -18,6 +18,12 @@ public enum ResumingClient {
   /// progress notification. The application gets every progress notification. Source: `WatchImpl` of 0.7.7 and 0.8.7.
   JETCD;
 
+  /// Go's client takes a response with `canceled` for the answer to its own cancel request, and closes the watch's
+  /// channel without an error. Source: `run` in `watch.go`.
+  boolean hidesCancelReason() {
+    return this == GO || this == GO_BEFORE_3_6;
+  }
+
   /// The start revision with which the client creates `watcher` again, once it has read all responses.
   long resumeRevision(Watcher watcher) {
     long start = watcher.startRevision;

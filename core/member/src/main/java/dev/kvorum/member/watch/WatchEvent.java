@@ -6,52 +6,29 @@ import dev.kvorum.api.mvccpb.Event.EventType;
 import dev.kvorum.state.keys.Event;
 import org.jspecify.annotations.Nullable;
 
-/// One change on its way to watchers. Of a small one, each of its two forms is encoded at most once; a large one is
-/// never copied: all responses refer to the stored record. Owned by the watch loop.
+/// One change on its way to watchers. Responses refer to its stored records, unless these are short. Immutable.
 final class WatchEvent {
-  /// From here on records are referred to.
-  private static final int LARGE_BYTES = 4 * 1024;
+  private static final int TYPE = dev.kvorum.api.mvccpb.Event.TYPE_FIELD_NUMBER;
+  private static final int KV = dev.kvorum.api.mvccpb.Event.KV_FIELD_NUMBER;
+  private static final int PREV_KV = dev.kvorum.api.mvccpb.Event.PREV_KV_FIELD_NUMBER;
 
   private final Event event;
   private final byte @Nullable [] previous;
   private final int plainSize;
   private final int size;
-  private byte @Nullable [] plain;
-  private byte @Nullable [] withPrevious;
 
-  /// @param previous the stored key as it was before; null when there was none, or it is forgotten, or nobody asks
+  /// @param previous the record before the change; null if there was none, if it is compacted, or if no watcher asks
   WatchEvent(Event event, byte @Nullable [] previous) {
     this.event = event;
     this.previous = previous;
-    this.plainSize = fieldSize(null);
-    this.size = previous == null ? plainSize : fieldSize(previous);
-  }
-
-  Event event() {
-    return event;
+    int plain = ProtoWriter.numberSize(TYPE, typeNumber()) + ProtoWriter.bytesAlwaysSize(KV, event.kv().length);
+    int whole = previous == null ? plain : Math.addExact(plain, ProtoWriter.bytesAlwaysSize(PREV_KV, previous.length));
+    this.plainSize = ProtoWriter.bytesAlwaysSize(WatchResponse.EVENTS_FIELD_NUMBER, plain);
+    this.size = ProtoWriter.bytesAlwaysSize(WatchResponse.EVENTS_FIELD_NUMBER, whole);
   }
 
   long revision() {
     return event.main();
-  }
-
-  boolean isDelete() {
-    return event.type() == Event.Type.DELETE;
-  }
-
-  /// Bytes of the records it holds.
-  long heldBytes() {
-    return recordBytes(previous);
-  }
-
-  private long recordBytes(byte @Nullable [] prev) {
-    return (long) event.kv().length + (prev == null ? 0 : prev.length);
-  }
-
-  /// The part of [#size] that [#writeTo] copies.
-  int copiedSize(boolean prevKv) {
-    long records = recordBytes(previousFor(prevKv));
-    return (int) (size(prevKv) - (records < LARGE_BYTES ? 0 : records));
   }
 
   /// Bytes of the response field that [#writeTo] writes.
@@ -59,66 +36,27 @@ final class WatchEvent {
     return prevKv ? size : plainSize;
   }
 
-  private int fieldSize(byte @Nullable [] prev) {
-    return ProtoWriter.bytesAlwaysSize(WatchResponse.EVENTS_FIELD_NUMBER, eventSize(prev));
+  /// The part of [#size] that [#writeTo] copies.
+  int copiedSize(boolean prevKv) {
+    return size(prevKv) - splicedSize(event.kv()) - (prevKv ? splicedSize(previous) : 0);
   }
 
-  private int eventSize(byte @Nullable [] prev) {
-    int size =
-        ProtoWriter.numberSize(dev.kvorum.api.mvccpb.Event.TYPE_FIELD_NUMBER, typeNumber())
-            + ProtoWriter.bytesAlwaysSize(dev.kvorum.api.mvccpb.Event.KV_FIELD_NUMBER, event.kv().length);
-    return prev == null
-        ? size
-        : Math.addExact(
-            size, ProtoWriter.bytesAlwaysSize(dev.kvorum.api.mvccpb.Event.PREV_KV_FIELD_NUMBER, prev.length));
+  private static int splicedSize(byte @Nullable [] record) {
+    return record == null || record.length < ProtoWriter.SPLICE_BYTES_MIN ? 0 : record.length;
   }
 
   /// Writes it as one of the `events` of a response.
   void writeTo(ProtoWriter out, boolean prevKv) {
-    byte[] prev = previousFor(prevKv);
-    if (recordBytes(prev) < LARGE_BYTES) {
-      byte[] encoded = encoded(prev);
-      out.bytesAlways(WatchResponse.EVENTS_FIELD_NUMBER, encoded, 0, encoded.length);
-    } else {
-      int mark = out.open(WatchResponse.EVENTS_FIELD_NUMBER);
-      writeFields(out, prev);
-      out.close(mark);
+    int mark = out.open(WatchResponse.EVENTS_FIELD_NUMBER);
+    out.number(TYPE, typeNumber());
+    out.splice(KV, event.kv());
+    if (prevKv && previous != null) {
+      out.splice(PREV_KV, previous);
     }
-  }
-
-  private byte @Nullable [] previousFor(boolean prevKv) {
-    return prevKv ? previous : null;
-  }
-
-  private byte[] encoded(byte @Nullable [] prev) {
-    byte[] known = prev == null ? plain : withPrevious;
-    if (known != null) {
-      return known;
-    }
-    ProtoWriter out = ProtoWriter.measured(eventSize(prev));
-    out.number(dev.kvorum.api.mvccpb.Event.TYPE_FIELD_NUMBER, typeNumber());
-    out.bytesAlways(dev.kvorum.api.mvccpb.Event.KV_FIELD_NUMBER, event.kv(), 0, event.kv().length);
-    if (prev != null) {
-      out.bytesAlways(dev.kvorum.api.mvccpb.Event.PREV_KV_FIELD_NUMBER, prev, 0, prev.length);
-    }
-    byte[] encoded = out.toByteArray();
-    if (prev == null) {
-      plain = encoded;
-    } else {
-      withPrevious = encoded;
-    }
-    return encoded;
-  }
-
-  private void writeFields(ProtoWriter out, byte @Nullable [] prev) {
-    out.number(dev.kvorum.api.mvccpb.Event.TYPE_FIELD_NUMBER, typeNumber());
-    out.splice(dev.kvorum.api.mvccpb.Event.KV_FIELD_NUMBER, event.kv());
-    if (prev != null) {
-      out.splice(dev.kvorum.api.mvccpb.Event.PREV_KV_FIELD_NUMBER, prev);
-    }
+    out.close(mark);
   }
 
   private int typeNumber() {
-    return isDelete() ? EventType.DELETE_VALUE : EventType.PUT_VALUE;
+    return event.type() == Event.Type.DELETE ? EventType.DELETE_VALUE : EventType.PUT_VALUE;
   }
 }

@@ -4,27 +4,23 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.member.request.Headers;
-import dev.kvorum.member.request.MemoryBudget;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Encodes watch responses. Watchers of one key mostly get the same events, so the encoded run of the last batch is
 /// kept and spliced into the next watcher's response as it is. Owned by the watch loop.
 final class WatchResponses {
-  private static final int FRAGMENT_FLAG_BYTES = 2;
-
   /// The gRPC clients of Java, Python and Rust refuse a message above 4 MiB by default.
   private static final int MERGED_BYTES_MAX = 1 << 20;
   private static final int FIRST_BUFFER_BYTES_MAX = 1 << 20;
-  private static final Encoded NOTHING = Encoded.wrap(new byte[0]);
+
+  /// A [ProtoWriter] grows if it lacks room for the longest possible tag and length.
+  private static final int SLACK_BYTES = 16;
 
   private final Headers headers;
   private final int fragmentBytesMax;
   private List<WatchEvent> lastEvents = List.of();
   private boolean lastPrevKv;
-  private Encoded lastRun = NOTHING;
+  private Encoded lastRun = Encoded.EMPTY;
 
   /// @param fragmentBytesMax above this a response of a fragmenting watcher is cut
   WatchResponses(Headers headers, int fragmentBytesMax) {
@@ -33,176 +29,101 @@ final class WatchResponses {
   }
 
   Encoded created(long id, long revision) {
-    ProtoWriter out = begin(revision, id);
-    out.flag(WatchResponse.CREATED_FIELD_NUMBER, true);
-    return out.finish();
+    return encode(about(id, revision).setCreated(true));
   }
 
   /// The answer to a create that is refused; the stream goes on.
   Encoded refused(long revision, String reason) {
-    ProtoWriter out = begin(revision, -1);
-    out.flag(WatchResponse.CREATED_FIELD_NUMBER, true);
-    out.flag(WatchResponse.CANCELED_FIELD_NUMBER, true);
-    out.text(WatchResponse.CANCEL_REASON_FIELD_NUMBER, reason);
-    return out.finish();
+    return encode(about(-1, revision).setCreated(true).setCanceled(true).setCancelReason(reason));
   }
 
-  /// The last response of a cancelled watcher, with the reason.
-  Encoded withdrawn(long id, long revision, String reason) {
-    ProtoWriter out = begin(revision, id);
-    out.flag(WatchResponse.CANCELED_FIELD_NUMBER, true);
-    out.text(WatchResponse.CANCEL_REASON_FIELD_NUMBER, reason);
-    return out.finish();
-  }
-
-  Encoded cancelled(long id, long revision) {
-    ProtoWriter out = begin(revision, id);
-    out.flag(WatchResponse.CANCELED_FIELD_NUMBER, true);
-    return out.finish();
-  }
-
-  /// Cancels a watcher whose next revision does not fit into memory.
-  Encoded tooLarge(long id, long revision) {
-    ProtoWriter out = begin(revision, id);
-    out.flag(WatchResponse.CANCELED_FIELD_NUMBER, true);
-    out.text(WatchResponse.CANCEL_REASON_FIELD_NUMBER, MemoryBudget.refusal().text());
-    return out.finish();
+  /// @param reason empty if the client has asked for it
+  Encoded cancelled(long id, long revision, String reason) {
+    return encode(about(id, revision).setCanceled(true).setCancelReason(reason));
   }
 
   /// Cancels a watcher whose next revision has been compacted.
   Encoded compacted(long id, long compactRevision) {
-    ProtoWriter out = begin(0, id);
-    out.flag(WatchResponse.CANCELED_FIELD_NUMBER, true);
-    out.number(WatchResponse.COMPACT_REVISION_FIELD_NUMBER, compactRevision);
-    return out.finish();
+    return encode(about(id, 0).setCanceled(true).setCompactRevision(compactRevision));
   }
 
   /// All events up to `revision` have been sent to watcher `id` (-1: to all of the stream).
   Encoded progress(long id, long revision) {
-    return begin(revision, id).finish();
+    return encode(about(id, revision));
   }
 
-  /// The end of the response that starts with `events[from]`: as many whole revisions as fit into
-  /// [#MERGED_BYTES_MAX], and at least one.
-  static int endOfResponse(List<WatchEvent> events, int from, boolean prevKv) {
+  private WatchResponse.Builder about(long id, long revision) {
+    return WatchResponse.newBuilder().setHeader(headers.at(revision)).setWatchId(id);
+  }
+
+  private static Encoded encode(WatchResponse.Builder response) {
+    return Encoded.wrap(response.build().toByteArray());
+  }
+
+  /// Queues whole revisions. They share a response up to [#MERGED_BYTES_MAX].
+  ///
+  /// @param headerRevision of each response; 0 for the revision of the response's last event
+  void send(Watcher watcher, List<WatchEvent> events, long headerRevision) {
+    for (int from = 0, to; from < events.size(); from = to) {
+      to = cut(events, from, watcher.filter.prevKv(), MERGED_BYTES_MAX, false);
+      sendResponse(watcher, events.subList(from, to), Math.max(headerRevision, events.get(to - 1).revision()));
+    }
+  }
+
+  /// A large response is cut where etcd cuts it, if the watcher has asked for fragments.
+  private void sendResponse(Watcher watcher, List<WatchEvent> events, long revision) {
+    boolean prevKv = watcher.filter.prevKv();
+    long bytesMax =
+        watcher.fragment ? fragmentBytesMax - 1 - events(watcher.id, revision, Encoded.EMPTY, true).size() : 0;
+    for (int from = 0, to; from < events.size(); from = to) {
+      to = watcher.fragment ? cut(events, from, prevKv, bytesMax, true) : events.size();
+      Encoded response = events(watcher.id, revision, run(events.subList(from, to), prevKv), to < events.size());
+      watcher.session.outbox.queue(response, 0, watcher.id, events.get(from).revision());
+    }
+  }
+
+  /// The end of the longest run from `from` on that fits into `bytesMax`, or else of the shortest run.
+  private static int cut(List<WatchEvent> events, int from, boolean prevKv, long bytesMax, boolean splitsRevisions) {
     long bytes = 0;
-    int whole = from;
+    int end = from;
     for (int i = from; i < events.size(); i++) {
-      if (i > from && events.get(i).revision() != events.get(i - 1).revision()) {
-        whole = i;
+      if (i > from && (splitsRevisions || events.get(i).revision() != events.get(i - 1).revision())) {
+        end = i;
       }
       bytes += events.get(i).size(prevKv);
-      if (bytes > MERGED_BYTES_MAX && whole > from) {
-        return whole;
+      if (bytes > bytesMax && end > from) {
+        return end;
       }
     }
     return events.size();
   }
 
-  /// One response, or several parts of one when the watcher asked for fragments and they are large.
-  void events(Watcher watcher, long revision, List<WatchEvent> events, Consumer<Encoded> out) {
-    Encoded run = run(events, watcher.prevKv);
-    int headBytes = watcher.fragment ? begin(revision, watcher.id).size() : 0;
-    if (!watcher.fragment || events.size() < 2 || headBytes + run.size() < fragmentBytesMax) {
-      out.accept(response(watcher.id, revision, run, false));
-      return;
-    }
-    List<WatchEvent> part = new ArrayList<>();
-    int emptyBytes = headBytes + FRAGMENT_FLAG_BYTES;
-    int bytes = emptyBytes;
-    for (WatchEvent event : events) {
-      int length = event.size(watcher.prevKv);
-      if (!part.isEmpty() && bytes + length >= fragmentBytesMax) {
-        out.accept(response(watcher.id, revision, encode(part, watcher.prevKv), true));
-        part.clear();
-        bytes = emptyBytes;
-      }
-      part.add(event);
-      bytes += length;
-    }
-    out.accept(response(watcher.id, revision, encode(part, watcher.prevKv), false));
-  }
-
-  /// The same for encoded events. A piece holds whole events and is never split.
-  void events(Watcher watcher, long revision, Iterable<Encoded> pieces, Consumer<Encoded> out) {
-    List<Encoded> part = new ArrayList<>();
-    long bytes = 0;
-    for (Encoded piece : pieces) {
-      if (watcher.fragment && !part.isEmpty() && bytes + piece.size() >= fragmentBytesMax) {
-        out.accept(response(watcher.id, revision, part, true));
-        part.clear();
-        bytes = 0;
-      }
-      part.add(piece);
-      bytes += piece.size();
-    }
-    out.accept(response(watcher.id, revision, part, false));
-  }
-
-  private Encoded response(long id, long revision, Encoded run, boolean fragment) {
-    return response(id, revision, List.of(run), fragment);
-  }
-
-  private Encoded response(long id, long revision, List<Encoded> pieces, boolean fragment) {
-    ProtoWriter out = begin(revision, id);
-    out.flag(WatchResponse.FRAGMENT_FIELD_NUMBER, fragment);
-    pieces.forEach(out::append);
-    return out.finish();
-  }
-
-  private ProtoWriter begin(long revision, long id) {
+  /// @param run encoded `events` fields, tags included
+  Encoded events(long id, long revision, Encoded run, boolean fragment) {
     ProtoWriter out = new ProtoWriter(64);
     headers.write(out, WatchResponse.HEADER_FIELD_NUMBER, revision);
     out.number(WatchResponse.WATCH_ID_FIELD_NUMBER, id);
-    return out;
+    out.flag(WatchResponse.FRAGMENT_FIELD_NUMBER, fragment);
+    out.append(run);
+    return out.finish();
   }
 
   /// The encoded `events` fields, tags included.
   private Encoded run(List<WatchEvent> events, boolean prevKv) {
-    if (prevKv != lastPrevKv || !same(events, lastEvents)) {
-      lastRun = encode(events, prevKv);
+    if (prevKv != lastPrevKv || !events.equals(lastEvents)) {
+      long copiedBytes = SLACK_BYTES + events.stream().mapToLong(event -> event.copiedSize(prevKv)).sum();
+      ProtoWriter out = new ProtoWriter((int) Math.min(copiedBytes, FIRST_BUFFER_BYTES_MAX));
+      events.forEach(event -> event.writeTo(out, prevKv));
+      lastRun = out.finish();
       lastEvents = List.copyOf(events);
       lastPrevKv = prevKv;
     }
     return lastRun;
   }
 
-  private static boolean same(List<WatchEvent> a, List<WatchEvent> b) {
-    if (a.size() != b.size()) {
-      return false;
-    }
-    for (int i = 0; i < a.size(); i++) {
-      if (a.get(i) != b.get(i)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private static Encoded encode(List<WatchEvent> events, boolean prevKv) {
-    long size = 0;
-    for (WatchEvent event : events) {
-      size += event.copiedSize(prevKv);
-    }
-    ProtoWriter out = new ProtoWriter((int) Math.min(size, FIRST_BUFFER_BYTES_MAX));
-    for (WatchEvent event : events) {
-      event.writeTo(out, prevKv);
-    }
-    return out.finish();
-  }
-
   /// Forgets the last run, so that its events can be collected.
   void endBatch() {
     lastEvents = List.of();
-    lastRun = NOTHING;
-  }
-
-  /// For a null-safe end of range.
-  static byte @Nullable [] endOf(byte[] key, byte[] rangeEnd) {
-    if (rangeEnd.length == 0) {
-      byte[] next = java.util.Arrays.copyOf(key, key.length + 1);
-      return next;
-    }
-    return rangeEnd.length == 1 && rangeEnd[0] == 0 ? IntervalTree.UNBOUNDED : rangeEnd;
+    lastRun = Encoded.EMPTY;
   }
 }

@@ -1,80 +1,45 @@
 package dev.kvorum.member.watch;
 
 import dev.kvorum.api.Encoded;
-import dev.kvorum.api.EncodedFields;
+import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
-import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.env.Cancellable;
 import dev.kvorum.member.request.ClientId;
 import dev.kvorum.member.request.Login;
-import dev.kvorum.member.request.MemoryShares;
-import java.util.Map;
+import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One watch stream: its watchers, and the bounded outbox that the transport drains.
+/// One watch stream, as its transport sees it.
 ///
-/// The transport calls [#create], [#cancel], [#progress] and [#close] on any thread. When the outlet signals responses,
-/// it takes them with [#poll] at the client's pace. Everything else belongs to the watch loop.
+/// The transport may call the public methods on any thread. When the outlet signals responses, it takes them with
+/// [#poll] at the client's pace. The fields without a modifier belong to the watch loop.
 public final class WatchSession {
-  private static final long OUTBOX_BYTES_MAX = 8L << 20;
-
-  /// One outbox takes at most this fraction of the shared memory, or one response.
-  private static final int OUTBOX_PARTS = 8;
-
-  /// A response of this size always fits into an empty outbox, so that other streams' large responses cannot delay it.
-  static final long SMALL_BYTES = 4 * 1024;
-
-  /// Memory is released in units of this size, because all streams share the counter.
-  private static final long LUMP_BYTES = 16 * 1024;
-
   /// The transport stops reading above this many unhandled requests and unsent responses. A client that never reads
   /// cannot fill the memory.
   private static final int UNANSWERED_MAX = 256;
 
   private final WatchHub hub;
-  private final WatchBudget room;
-  private final int responsesMax;
-  private final Runnable outlet;
-  private final BooleanSupplier dropsResponses;
-  private final ConcurrentLinkedQueue<Queued> outbox = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger queued = new AtomicInteger();
-  private final AtomicLong queuedBytes = new AtomicLong();
-  /// Polled, and not given back yet.
-  private final AtomicLong polledBytes = new AtomicLong();
   private final AtomicInteger requests = new AtomicInteger();
-  /// Set when a watcher waits for room in the outbox. The thread that makes room clears it and notifies the hub.
-  private volatile boolean starved;
-  private volatile ClientId client = ClientId.MEMBER;
+  volatile ClientId client = ClientId.MEMBER;
+  volatile @Nullable ResumingClient resumer;
+  volatile boolean takesChunks;
+  volatile @Nullable EtcdException status;
 
-  /// Owned by the watch loop. A compacted watcher stays as null: its id is taken until it is cancelled.
-  final NavigableMap<Long, @Nullable Watcher> watchers = new TreeMap<>();
-  MemoryShares.@Nullable Share memoryShare;
+  final Outbox outbox;
+  final NavigableMap<Long, Watcher> watchers = new TreeMap<>();
   long nextId;
-  boolean closed;
-  /// See [#prepareResume].
-  boolean isLeaving;
   /// Null until a watcher has asked for progress notifications.
   @Nullable Cancellable nextProgress;
 
-  /// @param firstRevision of the events; 0 for a response without events
-  private record Queued(Encoded response, long watchId, long firstRevision) {}
-
-  /// @param responsesMax in the outbox, beyond which no more events are put there
-  /// @param outlet called from the watch loop when there is something to [#poll]; must not block
-  WatchSession(WatchHub hub, WatchBudget room, int responsesMax, Runnable outlet, BooleanSupplier dropsResponses) {
+  WatchSession(WatchHub hub, Outbox outbox) {
     this.hub = hub;
-    this.room = room;
-    this.responsesMax = responsesMax;
-    this.outlet = outlet;
-    this.dropsResponses = dropsResponses;
+    this.outbox = outbox;
   }
 
   /// Sets the stream's client, before its first request.
@@ -82,17 +47,21 @@ public final class WatchSession {
     client = id;
   }
 
-  ClientId client() {
-    return client;
+  /// Describes the stream, before its first request.
+  ///
+  /// @param library null if the client's library is unknown
+  /// @param chunks whether the transport can send one message in chunks: see [#missingBytes]
+  public void transport(@Nullable ResumingClient library, boolean chunks) {
+    resumer = library;
+    takesChunks = chunks;
   }
 
   /// Creates a watcher. The response comes through the outbox.
   ///
-  /// @param login the watcher is cancelled when this user loses read permission for its keys
+  /// @param login the watcher ends when this user loses read permission for its keys
   /// @param forbidden called if the user lacks that permission now; must not block
   public void create(WatchCreateRequest request, Login login, Consumer<EtcdException> forbidden) {
-    requests.incrementAndGet();
-    hub.create(this, request, login, forbidden);
+    ask(() -> hub.requests.create(this, request, login, forbidden));
   }
 
   public void create(WatchCreateRequest request, Login login) {
@@ -106,151 +75,72 @@ public final class WatchSession {
 
   /// Refuses a create request.
   public void refuse(EtcdException why) {
-    requests.incrementAndGet();
-    hub.refuse(this, why);
+    ask(() -> hub.requests.refuse(this, Objects.requireNonNullElse(why.error(), EtcdError.PERMISSION_DENIED)));
   }
 
   /// An unknown id is ignored, as etcd does.
   public void cancel(long id) {
-    requests.incrementAndGet();
-    hub.cancel(this, id);
+    ask(() -> hub.requests.cancel(this, id));
   }
 
   /// Asks for one progress response for the whole stream.
   public void progress() {
-    requests.incrementAndGet();
-    hub.progress(this);
+    ask(() -> hub.progress.reportForStream(this));
   }
 
-  /// Prepares the end of the stream, if `client` can resume all its watchers unnoticed. The session then queues no more
-  /// responses, and the transport must send the queued ones before it ends the stream. Otherwise the stream goes on.
-  ///
-  /// @param then runs on the watch loop, only if the stream is to end
-  public void prepareResume(ResumingClient client, Runnable then) {
-    hub.prepareResume(this, client, then);
+  private void ask(Runnable request) {
+    requests.incrementAndGet();
+    hub.answer(this, request, requests::decrementAndGet);
   }
 
   /// Whether the transport may read another request. After false, check again after the outlet's signal or a [#poll].
   public boolean takesRequests() {
-    return requests.get() + queued.get() < UNANSWERED_MAX;
+    return requests.get() + outbox.size() < UNANSWERED_MAX && !awaitsPieces();
   }
 
-  /// The hub has dealt with a request, answered or not.
-  void handled() {
-    requests.decrementAndGet();
+  /// Prepares the end of the stream, if `library` can resume all its watchers unnoticed. The session then queues no
+  /// more responses, and the transport must send the queued ones before it ends the stream.
+  ///
+  /// @param then runs on the watch loop, only if the stream is to end
+  public void prepareResume(ResumingClient library, Runnable then) {
+    hub.execute(() -> hub.endings.prepareResume(this, library, then));
+  }
+
+  /// Sets the [#status], after the responses to all earlier requests.
+  public void end(EtcdException why) {
+    hub.execute(() -> hub.endings.endStream(this, why));
+  }
+
+  /// The status with which the transport must end the stream after the last response; null while the stream goes on.
+  public @Nullable EtcdException status() {
+    return status;
   }
 
   /// Closes the stream and removes its watchers. A second call does nothing.
   public void close() {
-    hub.close(this);
+    hub.execute(() -> hub.close(this));
   }
 
-  /// The next response, or null when there is none now.
+  /// The next response or chunk, or null when there is none now.
   ///
   /// Call it only when the client has accepted the previous responses, including after the last one, because the call
   /// releases their memory. Do not call it after [#close].
   public @Nullable Encoded poll() {
-    Queued head = outbox.poll();
-    Encoded next = head == null ? null : head.response();
-    if (next == null || polledBytes.get() >= LUMP_BYTES) {
-      room.give(polledBytes.getAndSet(0));
-    }
-    if (next != null) {
-      int left = queued.decrementAndGet();
-      queuedBytes.addAndGet(-next.size());
-      polledBytes.addAndGet(next.size());
-      if (starved && left <= responsesMax / 2) {
-        starved = false;
-        hub.drained();
-      }
-    }
-    return next;
+    return outbox.poll();
   }
 
-  /// Queues a response without checking the limit: a control response, or a batch that has already found room.
-  void send(Encoded response) {
-    send(response, 0, 0);
+  /// The bytes that the last polled message still lacks. The next polls return them, in chunks of whole fields.
+  public int missingBytes() {
+    return outbox.missingBytes;
   }
 
-  void send(Encoded response, long watchId, long firstRevision) {
-    if (closed || isLeaving || dropsResponses.getAsBoolean()) {
-      return;
-    }
-    room.take(response.size());
-    queued.incrementAndGet();
-    queuedBytes.addAndGet(response.size());
-    outbox.add(new Queued(response, watchId, firstRevision));
+  /// Whether more pieces of a response are to be read. Until then, the session holds a view of the store.
+  public boolean awaitsPieces() {
+    return outbox.large != null;
   }
 
-  /// The revision of the oldest event in the outbox, by watch ID.
-  Map<Long, Long> oldestQueuedRevisions() {
-    Map<Long, Long> oldest = new TreeMap<>();
-    for (Queued each : outbox) {
-      if (each.firstRevision() != 0) {
-        oldest.putIfAbsent(each.watchId(), each.firstRevision());
-      }
-    }
-    return oldest;
-  }
-
-  /// Whether the outbox is empty. If not, the hub is notified when a response has been taken.
-  boolean isEmptyOrAwaits() {
-    if (queued.get() > 0) {
-      starved = true;
-    }
-    return queued.get() == 0;
-  }
-
-  int queuedResponses() {
-    return queued.get();
-  }
-
-  long queuedBytes() {
-    return queuedBytes.get();
-  }
-
-  /// In the outbox. Any thread.
-  long pendingEvents() {
-    return outbox.stream()
-        .mapToLong(one -> EncodedFields.count(one.response(), WatchResponse.EVENTS_FIELD_NUMBER))
-        .sum();
-  }
-
-  /// Discards the responses that remain in the outbox.
-  void forget() {
-    long bytes = polledBytes.getAndSet(0);
-    for (Queued left = outbox.poll(); left != null; left = outbox.poll()) {
-      bytes += left.response().size();
-    }
-    room.give(bytes);
-  }
-
-  void flush() {
-    outlet.run();
-  }
-
-  /// Whether this outbox accepts another batch, provided that the shared memory has room. An empty outbox always does.
-  boolean hasRoom() {
-    if (isBelow(responsesMax)) {
-      return true;
-    }
-    starved = true;
-    // the transport may have drained it between the test and the flag
-    return isBelow(responsesMax / 2 + 1);
-  }
-
-  private boolean isBelow(int responses) {
-    int waiting = queued.get();
-    return waiting == 0
-        || waiting < responses
-            && queuedBytes.get() < Math.min(OUTBOX_BYTES_MAX, room.shareBytes() / OUTBOX_PARTS);
-  }
-
-  /// The largest response that can be queued now. It only grows until the watch loop queues one.
-  long fitting() {
-    if (!hasRoom()) {
-      return 0;
-    }
-    return Math.max(room.fitting(), queued.get() == 0 ? SMALL_BYTES : 0);
+  /// A copy of the watchers that have not ended.
+  List<Watcher> active() {
+    return watchers.values().stream().filter(watcher -> watcher.state != Watcher.State.IDLE).toList();
   }
 }

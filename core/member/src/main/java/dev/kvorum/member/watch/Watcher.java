@@ -1,93 +1,84 @@
 package dev.kvorum.member.watch;
 
-import dev.kvorum.env.Bytes;
-import dev.kvorum.member.request.Login;
-import dev.kvorum.state.keys.KeyRange;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
+import dev.kvorum.env.Invariant;
 
-/// A cursor with a filter. Owned by the watch loop.
-///
-/// Everything it asks for below `cursor` has been put into its session's outbox. It is *current* (synced) while it is
-/// in the hub's tree and gets live events, and *behind* (unsynced) while [CatchUp] feeds it from history.
+/// A cursor with a filter. All events below the cursor have been given to the outbox of its session. Owned by the
+/// watch loop.
 final class Watcher {
+  /// The heap that a watcher takes without its keys, with its entries in the session and in the tree.
+  private static final long BYTES = 320;
+
+  enum State {
+    /// It gets the events of each batch.
+    SYNCED,
+    /// [CatchUp] reads the history for it.
+    BEHIND,
+    /// It gets no events. If the member has ended it, its ID stays taken until the client cancels it.
+    IDLE
+  }
+
   final long id;
   final WatchSession session;
   /// The user that created the watcher, and must keep read permission for its keys.
-  final Login login;
-  final byte[] begin;
-  final byte @Nullable [] end;
-  final boolean noPut;
-  final boolean noDelete;
-  final boolean prevKv;
+  final String user;
+  final WatchFilter filter;
   final boolean fragment;
   final boolean progressNotify;
   /// The requested start revision; 0 for the current one.
   final long startRevision;
-  /// The lowest revision not yet delivered.
-  long cursor;
   /// The revisions of the confirmation, the last event and the last progress notification; 0 for none. A
   /// [ResumingClient] derives its position from them.
-  long createdRevision;
+  final long createdRevision;
   long eventRevision;
   long progressRevision;
 
-  /// The cursor at which the next response was found too large for a small pass of [CatchUp].
-  long largeAtCursor = -1;
-
-  boolean current;
-  boolean cancelled;
-  /// Whether a response went out since the last progress tick.
+  /// Only [Watchers] changes it.
+  State state = State.IDLE;
+  /// Whether events went out since the last periodic progress notification.
   boolean heardFrom;
-  /// Events matched in the batch being handled.
-  final List<WatchEvent> matched = new ArrayList<>();
+  private long cursor;
 
-  /// @param end exclusive; null for no end
-  Watcher(
-      long id,
-      WatchSession session,
-      Login login,
-      byte[] begin,
-      byte @Nullable [] end,
-      boolean noPut,
-      boolean noDelete,
-      boolean prevKv,
-      boolean fragment,
-      boolean progressNotify,
-      long startRevision,
-      long cursor) {
+  /// @param now the revision of the store
+  Watcher(long id, WatchSession session, String user, WatchFilter filter, WatchCreateRequest request, long now) {
     this.id = id;
     this.session = session;
-    this.login = login;
-    this.begin = begin;
-    this.end = end;
-    this.noPut = noPut;
-    this.noDelete = noDelete;
-    this.prevKv = prevKv;
-    this.fragment = fragment;
-    this.progressNotify = progressNotify;
-    this.startRevision = startRevision;
-    this.cursor = cursor;
+    this.user = user;
+    this.filter = filter;
+    this.fragment = request.getFragment();
+    this.progressNotify = request.getProgressNotify();
+    this.startRevision = request.getStartRevision();
+    this.createdRevision = now;
+    this.cursor = startRevision == 0 ? now + 1 : startRevision;
+  }
+
+  /// The heap that it takes.
+  long bytes() {
+    byte[] end = filter.end();
+    return BYTES + filter.begin().length + (end == null ? 0 : end.length);
+  }
+
+  /// The lowest revision that has not been delivered. It moves only with its own events while the watcher is synced.
+  long cursor() {
+    return cursor;
+  }
+
+  void moveTo(long next) {
+    Invariant.check(next >= cursor, "the cursor of a watcher only rises");
+    cursor = next;
+  }
+
+  /// The outbox has got its events of the revisions `first` to `last`.
+  void delivered(long first, long last) {
+    Invariant.check(state != State.IDLE, "a watcher gets no events after its end");
+    Invariant.check(first >= cursor && first > progressRevision, "an event is neither repeated nor overtaken");
+    moveTo(last + 1);
+    eventRevision = last;
+    heardFrom = true;
   }
 
   /// Whether a progress notification for `revision` may be sent. As in etcd, not before its start revision.
   boolean isAt(long revision) {
-    return current && cursor <= revision + 1 && startRevision <= revision;
-  }
-
-  KeyRange keys() {
-    Bytes first = Bytes.wrap(begin);
-    return end == null ? KeyRange.from(first) : KeyRange.range(first, Bytes.wrap(end));
-  }
-
-  boolean covers(byte[] key) {
-    return Arrays.compareUnsigned(begin, key) <= 0 && (end == null || Arrays.compareUnsigned(key, end) < 0);
-  }
-
-  /// Whether an event in its range is one it wants: not delivered yet, not filtered out.
-  boolean wants(WatchEvent event) {
-    return event.revision() >= cursor && !(event.isDelete() ? noDelete : noPut);
+    return state == State.SYNCED && cursor <= revision + 1 && startRevision <= revision;
   }
 }

@@ -21,7 +21,7 @@ public final class WatcherScan {
           .thenComparing(Entry::client)
           .thenComparingLong(Entry::id);
 
-  private final WatchHub hub;
+  private final Watchers watchers;
   private final Loop loop;
   private final Iterator<WatchSession> sessions;
   private final Bytes prefix;
@@ -42,8 +42,8 @@ public final class WatcherScan {
 
   /// @param sessions must tolerate streams that open and close between two slices
   WatcherScan(
-      WatchHub hub, Loop loop, Iterator<WatchSession> sessions, Bytes prefix, int limit, Consumer<Result> then) {
-    this.hub = hub;
+      Watchers watchers, Loop loop, Iterator<WatchSession> sessions, Bytes prefix, int limit, Consumer<Result> then) {
+    this.watchers = watchers;
     this.loop = loop;
     this.sessions = sessions;
     this.prefix = prefix;
@@ -68,7 +68,7 @@ public final class WatcherScan {
 
   private void scan(WatchSession session, long firstId) {
     unfinished = null;
-    Map<Long, Long> queued = session.oldestQueuedRevisions();
+    Map<Long, Long> queued = session.outbox.oldestRevisions();
     for (var each : session.watchers.tailMap(firstId, true).entrySet()) {
       if (steps++ >= STEPS_PER_SLICE) {
         unfinished = session;
@@ -76,13 +76,14 @@ public final class WatcherScan {
         return;
       }
       Watcher watcher = each.getValue();
-      if (watcher != null && Bytes.wrap(watcher.begin).startsWith(prefix)) {
+      if (watcher.state != Watcher.State.IDLE && watcher.filter.keys().start().startsWith(prefix)) {
         // The cursor of a synced watcher moves only with its own events.
-        long unsent = queued.getOrDefault(each.getKey(), watcher.current ? Long.MAX_VALUE : watcher.cursor);
-        add(watcher, Math.max(0, hub.revision() + 1 - unsent));
+        boolean isSynced = watcher.state == Watcher.State.SYNCED;
+        long unsent = queued.getOrDefault(each.getKey(), isSynced ? Long.MAX_VALUE : watcher.cursor());
+        add(watcher, Math.max(0, watchers.revision() + 1 - unsent));
       }
     }
-    steps += 1 + session.queuedResponses();
+    steps += 1 + session.outbox.size();
   }
 
   private void add(Watcher watcher, long lag) {
@@ -91,8 +92,7 @@ public final class WatcherScan {
     WatchSession session = watcher.session;
     Entry entry =
         new Entry(
-            watcher.id, watcher.keys(), session.client().connection(), watcher.login.user(), lag,
-            session.queuedBytes());
+            watcher.id, watcher.filter.keys(), session.client.connection(), watcher.user, lag, session.outbox.bytes());
     if (kept.size() < limit) {
       kept.add(entry);
     } else if (ORDER.compare(entry, kept.element()) < 0) {

@@ -1,4 +1,4 @@
-/// Watches: one shared log of events, each encoded once; a watcher is a cursor with a filter.
+/// Watches: a watcher is a cursor with a filter on the history of the store.
 ///
 /// Start at [WatchHub]. Its promises are etcd's: ordered, unique, reliable, atomic, resumable, bookmarkable.
 @NullMarked

@@ -5,6 +5,4 @@ import java.util.List;
 /// A stretch of history in order of revision. Revisions are whole: all events of one, or none.
 ///
 /// @param nextRevision where to go on: the first revision not looked at
-/// @param nextIsLarge whether that one has more than was allowed for one: it is to be read change by change
-///     ([KvView#forEachChange])
-public record EventBatch(List<Event> events, long nextRevision, boolean nextIsLarge) {}
+public record EventBatch(List<Event> events, long nextRevision) {}

@@ -174,48 +174,31 @@ record KvState(
   }
 
   /// Events of the revisions `from` to `to` (both included) of the keys that `wanted` accepts.
-  EventBatch events(
-      long from, long to, int rowsMax, long bytesMax, RevisionLimit each, @Nullable Predicate<Bytes> wanted)
-      throws CorruptionException {
+  EventBatch events(long from, long to, int rowsMax, @Nullable Predicate<Bytes> wanted) throws CorruptionException {
     requireHistory(from);
     long last = Math.min(to, currentRevision);
     List<Event> events = new ArrayList<>();
     RevisionReader rows = new RevisionReader(this, from);
-    int seen = 0;
-    long bytes = 0;
     long revision = -1;
-    int firstEvent = 0;
-    int seenBefore = 0;
-    long bytesBefore = 0;
-    while (rows.next() && rows.main() <= last) {
-      if (rows.main() != revision) {
-        if (seen >= rowsMax || bytes >= bytesMax) {
-          return new EventBatch(events, rows.main(), false);
-        }
-        revision = rows.main();
-        firstEvent = events.size();
-        seenBefore = seen;
-        bytesBefore = bytes;
+    for (int seen = 0; rows.next() && rows.main() <= last; seen++) {
+      if (rows.main() != revision && seen >= rowsMax) {
+        return new EventBatch(events, rows.main());
       }
-      seen++;
-      bytes += rows.record().length;
-      if (seen - seenBefore > each.changesMax() || bytes - bytesBefore > each.bytesMax()) {
-        events.subList(firstEvent, events.size()).clear();
-        return new EventBatch(events, revision, true);
-      }
+      revision = rows.main();
       Event event = Event.of(rows.record(), rows.main(), rows.sub(), rows.isTombstone());
       if (wanted == null || wanted.test(event.key())) {
         events.add(event);
       }
     }
-    return new EventBatch(events, Math.max(from, last + 1), false);
+    return new EventBatch(events, Math.max(from, last + 1));
   }
 
-  void forEachChange(long revision, KvView.ChangeVisitor visitor) throws CorruptionException {
-    requireHistory(revision);
-    RevisionReader rows = new RevisionReader(this, revision);
-    boolean more = revision <= currentRevision;
-    while (more && rows.next() && rows.main() == revision) {
+  void forEachChange(Revision from, long to, KvView.ChangeVisitor visitor) throws CorruptionException {
+    requireHistory(from.main());
+    long last = Math.min(to, currentRevision);
+    RevisionReader rows = new RevisionReader(this, from.main(), from.sub());
+    boolean more = true;
+    while (more && rows.next() && rows.main() <= last) {
       more = visitor.visit(Event.of(rows.record(), rows.main(), rows.sub(), rows.isTombstone()));
     }
   }

@@ -158,28 +158,21 @@ public final class KvView implements AutoCloseable {
   /// @throws dev.kvorum.api.EtcdException `COMPACTED` when `from` is below the compacted revision
   public EventBatch events(long from, long to, int rowsMax, @Nullable Predicate<Bytes> wanted)
       throws CorruptionException {
-    return state.events(from, to, rowsMax, Long.MAX_VALUE, RevisionLimit.NONE, wanted);
+    return state.events(from, to, rowsMax, wanted);
   }
 
-  /// The same for all keys. It also stops at the end of the revision that reaches `bytesMax` bytes of records, and
-  /// before a revision that exceeds `each`.
-  public EventBatch events(long from, long to, int rowsMax, long bytesMax, RevisionLimit each)
-      throws CorruptionException {
-    return state.events(from, to, rowsMax, bytesMax, each, null);
-  }
-
-  /// Receives the changes of a revision.
+  /// Receives changes one by one.
   @FunctionalInterface
   public interface ChangeVisitor {
     /// @return whether to go on
     boolean visit(Event event) throws CorruptionException;
   }
 
-  /// Visits the changes of one revision in order, without keeping them in memory.
+  /// Visits the changes from `from` to the end of the revision `to` in order, without keeping them in memory.
   ///
-  /// @throws dev.kvorum.api.EtcdException `COMPACTED` when it is below the compacted revision
-  public void forEachChange(long revision, ChangeVisitor visitor) throws CorruptionException {
-    state.forEachChange(revision, visitor);
+  /// @throws dev.kvorum.api.EtcdException `COMPACTED` when `from` is below the compacted revision
+  public void forEachChange(Revision from, long to, ChangeVisitor visitor) throws CorruptionException {
+    state.forEachChange(from, to, visitor);
   }
 
   /// What the key held before `event`; null when it did not exist, or when that was compacted away.

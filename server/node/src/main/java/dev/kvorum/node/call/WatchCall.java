@@ -1,8 +1,11 @@
 package dev.kvorum.node.call;
 
 import dev.kvorum.api.Encoded;
+import dev.kvorum.api.EtcdException;
 import dev.kvorum.api.GrpcCode;
+import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
+import dev.kvorum.env.Cancellable;
 import dev.kvorum.member.rpc.Rpc;
 import dev.kvorum.member.watch.ResumingClient;
 import dev.kvorum.member.watch.WatchSession;
@@ -20,8 +23,8 @@ import org.slf4j.LoggerFactory;
 /// One watch stream. It passes requests to its [WatchSession], and sends the session's responses as fast as the client
 /// reads them.
 ///
-/// A client loses its connection if it stops reading while other watchers wait for the memory that it holds. Clients
-/// treat that as "unavailable": they reconnect and resume their watches.
+/// A client that stops reading loses its connection if other watchers wait for the memory that it holds, or if its
+/// response keeps a view of the store open. Clients treat that as "unavailable", and resume their watches.
 final class WatchCall extends ServedCall<WatchRequest> {
   private static final Logger LOG = LoggerFactory.getLogger(WatchCall.class);
 
@@ -30,16 +33,35 @@ final class WatchCall extends ServedCall<WatchRequest> {
 
   private static final int CHUNK_BYTES = 256 * 1024;
 
+  private static final InputStream NOTHING = InputStream.nullInputStream();
+
   private static final long PREPARE_RESUME_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /// A create request that finds no memory looks again at this interval, so many times.
+  private static final long CREATE_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private static final int CREATE_RETRIES = 20;
+
+  /// So many create requests of a stream may use a reserve.
+  private static final int EARLY_CREATES = 100;
+
+  /// A larger create request does not wait, because nothing is charged for it meanwhile.
+  private static final int WAITING_BYTES_MAX = 1024;
+
+  /// Clients resume their watches after this code. A refused create request would end its watch for good.
+  private static final EtcdException NO_MEMORY =
+      EtcdException.of(GrpcCode.UNAVAILABLE, "etcdserver: this member has no memory for another watcher");
 
   private final Rpc.Watch watch;
   private final StallTimer stalls;
   private final AtomicBoolean drainQueued = new AtomicBoolean();
   /// Null if the call was rejected at its start.
   private @Nullable WatchSession session;
-  /// The unsent part of the response that is being sent in chunks.
-  private InputStream unsent = InputStream.nullInputStream();
+  /// The unsent part of the last response or chunk that the session has given.
+  private InputStream unsent = NOTHING;
   private int unsentBytes;
+  private long creates;
+  private @Nullable Cancellable createRetry;
   /// Whether a request has been asked for and has not been handled yet.
   private boolean reading;
   /// Ends the stream of a client that is sent away.
@@ -58,6 +80,7 @@ final class WatchCall extends ServedCall<WatchRequest> {
       call.sendHeaders();
       session = watch.open(this::queueDrain);
       session.client(caller.client());
+      session.transport(SendAway.recognize(call), call.acceptsByteChunks());
       readIfRoom();
     }
   }
@@ -70,7 +93,7 @@ final class WatchCall extends ServedCall<WatchRequest> {
     switch (request.getRequestUnionCase()) {
       case CREATE_REQUEST -> {
         observer.parsed(request.getCreateRequest());
-        watch.create(watches, request.getCreateRequest(), caller, () -> call.loop().dispatch(this::requestHandled));
+        create(watches, request.getCreateRequest(), message.length <= WAITING_BYTES_MAX ? CREATE_RETRIES : 0);
       }
       case CANCEL_REQUEST -> {
         watches.cancel(request.getCancelRequest().getWatchId());
@@ -81,6 +104,18 @@ final class WatchCall extends ServedCall<WatchRequest> {
         requestHandled();
       }
       case REQUESTUNION_NOT_SET -> requestHandled(); // etcd ignores unknown requests
+    }
+  }
+
+  /// While the request waits, the stream's watchers go on, and its later requests are not read.
+  private void create(WatchSession watches, WatchCreateRequest request, int retries) {
+    if (watch.hub().hasRoomForWatcher(creates < EARLY_CREATES)) {
+      creates++;
+      watch.create(watches, request, caller, () -> call.loop().dispatch(this::requestHandled));
+    } else if (retries > 0) {
+      createRetry = call.loop().schedule(CREATE_RETRY_NANOS, () -> create(watches, request, retries - 1));
+    } else {
+      watches.end(NO_MEMORY);
     }
   }
 
@@ -123,12 +158,18 @@ final class WatchCall extends ServedCall<WatchRequest> {
         sendChunk();
         continue;
       }
-      Encoded response = session.poll();
-      if (response == null) {
-        whenDrained.run();
+      // The session sets these after it has queued its last response, so they are read before the poll.
+      EtcdException status = session.status();
+      boolean awaitsPieces = session.awaitsPieces();
+      boolean isInMessage = session.missingBytes() > 0;
+      Encoded next = session.poll();
+      if (next == null) {
+        if (!awaitsPieces) {
+          drained(status);
+        }
         break;
       }
-      send(response);
+      send(next, isInMessage, session.missingBytes());
     }
     if (!call.isReady()) {
       stalls.start();
@@ -136,36 +177,45 @@ final class WatchCall extends ServedCall<WatchRequest> {
     readIfRoom();
   }
 
-  private void send(Encoded response) {
-    if (response.size() <= WHOLE_BYTES_MAX || !call.acceptsByteChunks()) {
-      call.send(response);
-    } else {
-      unsent = response.stream();
-      unsentBytes = response.size();
-      call.startMessage(unsentBytes);
+  private void drained(@Nullable EtcdException status) {
+    whenDrained.run();
+    if (status != null) {
+      end(status.code(), status.text());
     }
-    observer.sent(response.size());
+  }
+
+  private void send(Encoded next, boolean isInMessage, int missingBytes) {
+    if (!isInMessage) {
+      observer.sent(next.size() + missingBytes);
+      if (missingBytes == 0 && (next.size() <= WHOLE_BYTES_MAX || !call.acceptsByteChunks())) {
+        call.send(next);
+        return;
+      }
+      call.startMessage(next.size() + missingBytes);
+    }
+    unsent = next.stream();
+    unsentBytes = next.size();
   }
 
   private void sendChunk() {
     byte[] chunk;
     try {
-      chunk = unsent.readNBytes(CHUNK_BYTES);
+      chunk = unsent.readNBytes(Math.min(unsentBytes, CHUNK_BYTES));
     } catch (IOException e) {
       throw new UncheckedIOException("the response is in memory", e);
     }
     unsentBytes -= chunk.length;
     if (unsentBytes == 0) {
-      unsent = InputStream.nullInputStream();
+      unsent = NOTHING;
     }
     call.sendChunk(Encoded.wrap(chunk));
   }
 
   private void stalled() {
-    if (!hasEnded() && watch.hub().isShortOfMemory()) {
+    if (session != null && !hasEnded() && (session.awaitsPieces() || watch.hub().isShortOfMemory())) {
       LOG.atWarn()
           .addKeyValue("waited", Duration.ofNanos(services.stallNanos()))
-          .log("closed the connection of a watcher that does not read, while others wait for the memory it holds");
+          .log("closed the connection of a watcher that does not read, and holds memory or pages that others need");
       call.closeConnection();
     }
   }
@@ -184,10 +234,15 @@ final class WatchCall extends ServedCall<WatchRequest> {
     Objects.requireNonNull(session).prepareResume(client, () -> call.loop().execute(whenPrepared));
   }
 
-  /// A status in the middle of a message would look like a broken stream.
+  /// A status in the middle of a message resets the stream, after which Go's client does not resume its watches. So the
+  /// message is completed if its rest is in memory. Otherwise the connection is closed.
   @Override
   void ending(GrpcCode code) {
     closeSession();
+    if (session != null && session.missingBytes() > 0) {
+      call.closeConnection();
+      return;
+    }
     while (unsentBytes > 0) {
       sendChunk();
     }
@@ -200,6 +255,9 @@ final class WatchCall extends ServedCall<WatchRequest> {
   }
 
   private void closeSession() {
+    if (createRetry != null) {
+      createRetry.cancel();
+    }
     if (session != null) {
       session.close();
     }

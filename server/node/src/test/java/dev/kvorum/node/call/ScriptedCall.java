@@ -9,12 +9,13 @@ import dev.kvorum.member.SteppedClock;
 import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.MemoryBudget;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,13 +25,13 @@ final class ScriptedCall implements Call, CallLoop {
 
   final Map<String, String> headers = new HashMap<>();
   /// What the client has seen, such as `message 3` and `close OK`.
-  final List<String> events = new ArrayList<>();
+  final List<String> events = new CopyOnWriteArrayList<>();
   String method = "test.Service/Method";
   boolean ready = true;
   /// False to play a thread other than the call's loop.
   boolean onLoop = true;
 
-  private final Queue<Runnable> tasks = new ArrayDeque<>();
+  private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final List<Runnable> timers = new ArrayList<>();
   private final CallAccount account = new CallAccount(new MemoryBudget(1 << 20), 0);
 

@@ -14,6 +14,7 @@ import dev.kvorum.sim.cluster.Cluster;
 import dev.kvorum.sim.cluster.Node;
 import dev.kvorum.sim.world.Scheduler;
 import dev.kvorum.sim.world.SimHost;
+import java.io.ByteArrayOutputStream;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,8 @@ public final class WatchClient {
     final Node node;
     final SimHost host;
     @Nullable WatchSession session;
+    /// The chunks of the message that is arriving.
+    final ByteArrayOutputStream chunks = new ByteArrayOutputStream();
     boolean pumping;
     boolean broken;
     long lastArrivalNanos;
@@ -155,6 +158,7 @@ public final class WatchClient {
           }
           WatchSession session = member.watches().open(() -> Caller.front(host, () -> pump(open)));
           session.client(caller.client());
+          session.transport(null, true);
           open.session = session;
           member.damage().whenFound(finding -> open.broken = true); // as the transport does
           session.create(request.build(), cluster.login());
@@ -176,7 +180,12 @@ public final class WatchClient {
       }
       long arrival = Math.max(open.lastArrivalNanos + 1, scheduler.now() + caller.delay());
       open.lastArrivalNanos = arrival;
-      scheduler.after(arrival - scheduler.now(), () -> receive(open, bytes));
+      open.chunks.writeBytes(bytes);
+      if (session.missingBytes() == 0) {
+        byte[] message = open.chunks.toByteArray();
+        open.chunks.reset();
+        scheduler.after(arrival - scheduler.now(), () -> receive(open, message));
+      }
       if (slow && !cluster.isHealing()) {
         // a long pause fills the outbox, so that the watcher falls behind
         scheduler.sleep(random.nextLong(random.nextInt(10) == 0 ? 3_000_000_000L : 100_000_000));

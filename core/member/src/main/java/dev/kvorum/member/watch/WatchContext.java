@@ -1,0 +1,24 @@
+package dev.kvorum.member.watch;
+
+import dev.kvorum.env.Clock;
+import dev.kvorum.env.Failpoints;
+import dev.kvorum.env.Loop;
+import dev.kvorum.member.config.BatchSizes;
+import dev.kvorum.member.metrics.WatchMetrics;
+import dev.kvorum.state.keys.KvView;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/// What the parts of a [WatchHub] share.
+///
+/// @param views retains and returns the newest published view; the caller closes it
+record WatchContext(
+    Loop loop,
+    Executor workers,
+    Clock clock,
+    Failpoints failpoints,
+    Supplier<KvView> views,
+    WatchResponses responses,
+    WatchBudget room,
+    WatchMetrics metrics,
+    BatchSizes batches) {}
