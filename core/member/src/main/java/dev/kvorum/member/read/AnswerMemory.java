@@ -7,7 +7,6 @@ import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.Lifetime;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.MemoryPlan.Part;
-import dev.kvorum.member.request.MemoryShares;
 import dev.kvorum.member.request.Resource;
 import dev.kvorum.member.request.WaitingTask;
 import java.util.function.Consumer;
@@ -27,12 +26,10 @@ public final class AnswerMemory {
   private static final int QUIET_PARTS = 16;
 
   private final MemoryBudget memory;
-  private final MemoryShares shares;
   private final FairSlots slots;
 
   public AnswerMemory(MemoryBudget memory, Fairness fairness, int waitingMax) {
     this.memory = memory;
-    this.shares = fairness.memory();
     this.slots = new FairSlots(fairness, Resource.MEMORY, () -> memory.share(Part.REQUESTS) / WAITED_PARTS, waitingMax);
   }
 
@@ -48,7 +45,7 @@ public final class AnswerMemory {
     if (bytes <= Math.max(SMALL_BYTES, reserved + reserved / 8)) {
       return true;
     }
-    if (hasRoom(caller, bytes - reserved)) {
+    if (hasRoom(lifetime, bytes - reserved)) {
       lifetime.chargeAnswer(bytes, () -> {});
       return true;
     }
@@ -57,10 +54,10 @@ public final class AnswerMemory {
     return false;
   }
 
-  private boolean hasRoom(Caller caller, long bytes) {
+  private boolean hasRoom(Lifetime lifetime, long bytes) {
     long limit = memory.limitBytes();
     long used = memory.usedBytes() + bytes;
-    return used <= limit / 4 || used <= limit / 8 * 5 && shares.isQuiet(caller.client(), limit / QUIET_PARTS - bytes);
+    return used <= limit / 4 || used <= limit / 8 * 5 && lifetime.isQuiet(limit / QUIET_PARTS - bytes);
   }
 
   private void await(Caller caller, long bytes, WaitingTask read) {

@@ -152,6 +152,12 @@ public final class Lifetime {
     }
   }
 
+  /// Whether the call's connection is known to hold at most `bytesMax`.
+  public boolean isQuiet(long bytesMax) {
+    MemoryShares.Share own = share;
+    return own != null && own.isQuiet(bytesMax);
+  }
+
   public long answerBytes() {
     Answer now = answer.get();
     return now == null ? 0 : now.bytes();

@@ -29,11 +29,6 @@ public final class MemoryShares {
     return new Share(client);
   }
 
-  /// Whether the connection is known to hold at most `bytesMax`.
-  public boolean isQuiet(ClientId client, long bytesMax) {
-    return isEnabled && holdings.ofConnection(client) <= bytesMax;
-  }
-
   private boolean isRecording() {
     return isEnabled && budget.usedBytes() > budget.limitBytes() / UNRECORDED_PARTS;
   }
@@ -77,6 +72,11 @@ public final class MemoryShares {
         holdings.add(client, bytes);
         recordedBytes.addAndGet(bytes);
       }
+    }
+
+    /// Whether the connection is known to hold at most `bytesMax`.
+    boolean isQuiet(long bytesMax) {
+      return isEnabled && holdings.ofConnection(client) <= bytesMax;
     }
 
     /// Whether the holder was refused something because its client had its share.

@@ -7,6 +7,7 @@ import dev.kvorum.member.SteppedClock;
 import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.Lifetime;
+import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.MemoryPlan;
 import java.util.ArrayDeque;
@@ -35,7 +36,7 @@ class AnswerMemoryTest {
     Caller caller = new Caller(null, null, remote, Runnable::run).with(new Lifetime(memory, 1));
     assertThat(caller.lifetime().limitBy(fairness.memory().open(caller.client()))).isTrue();
     assertThat(caller.lifetime().tryCharge(CALL, false)).isTrue();
-    return caller;
+    return caller.as(new Login("user of " + remote, 0)); // memory is shared before the login
   }
 
   private void read(Caller caller, LongSupplier bytes) {

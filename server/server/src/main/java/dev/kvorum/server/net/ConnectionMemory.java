@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.nio.AbstractNioChannel;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +59,10 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
   public static BooleanSupplier shortage(Channel connection) {
     ConnectionMemory memory = connection.pipeline().get(ConnectionMemory.class);
     return memory == null ? () -> false : memory.loop::isShortOfBuffers;
+  }
+
+  boolean hasOwnAddress() {
+    return remote instanceof InetSocketAddress;
   }
 
   String address() {

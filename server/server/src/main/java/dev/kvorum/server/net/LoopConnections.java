@@ -110,12 +110,17 @@ final class LoopConnections {
       List.copyOf(open).forEach(ConnectionMemory::tryWrite);
       List<Holding> stalled = observe();
       stalled.removeIf(holding -> holding.stalledNanos() < STALL_NANOS || holding.waitingBytes() < STALLED_BYTES_MIN);
-      stalled.removeIf(holding -> !isRefusing && !memory.hasWaitersBesides(holding.connection().address()));
+      stalled.removeIf(holding -> !isRefusing && !delaysOthers(holding.connection()));
       close(stalled, Holding::waitingBytes, memory.limitBytes() / 4 / loops, false);
     } else if (isShortOfBuffers()) {
       observe();
     }
     scheduleCheck();
+  }
+
+  /// The connections to a Unix socket have the same address, so their reads cannot be told apart.
+  private boolean delaysOthers(ConnectionMemory connection) {
+    return !connection.hasOwnAddress() || memory.hasWaitersBesides(connection.address());
   }
 
   private List<Holding> observe() {

@@ -2,13 +2,23 @@ package dev.kvorum.server.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kvorum.env.RealWorld;
+import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.FairSlots;
+import dev.kvorum.member.request.Fairness;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.MemoryPlan.Part;
+import dev.kvorum.member.request.Resource;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -18,10 +28,19 @@ class LoopConnectionsTest {
   private final long limit = memory.share(Part.CONNECTION_BUFFERS);
   private final EmbeddedChannel clock = new EmbeddedChannel();
   private LoopConnections loop;
+  private int lastPort;
 
   private final class Client implements MemoryHolder {
-    final EmbeddedChannel channel = new EmbeddedChannel();
+    final InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), ++lastPort);
+    final EmbeddedChannel channel =
+        new EmbeddedChannel() {
+          @Override
+          protected SocketAddress remoteAddress0() {
+            return address;
+          }
+        };
     long bytes;
+    private long unreadBytes;
 
     Client(long heldBytes) {
       ConnectionMemory measured = new ConnectionMemory(channel, loop);
@@ -31,6 +50,15 @@ class LoopConnectionsTest {
       channel.closeFuture().addListener(closed -> loop.remove(measured));
       bytes = heldBytes;
       send(1);
+    }
+
+    void leaveUnread(long count) {
+      unreadBytes = count;
+    }
+
+    @Override
+    public long waitingBytes() {
+      return unreadBytes;
     }
 
     void send(long count) {
@@ -80,23 +108,32 @@ class LoopConnectionsTest {
   }
 
   @Test
+  void aClientThatPausesIsClosedForTheReadsOfOthersAndNotForItsOwn() {
+    Client paused = new Client(0);
+    paused.leaveUnread(1 << 20);
+    Fairness fairness = new Fairness(true, RealWorld.create(1).clock(), memory);
+    FairSlots slots = new FairSlots(fairness, Resource.MEMORY, () -> 0, 10);
+    Consumer<String> readOf =
+        remote -> memory.await(slots, new Caller(null, null, remote, Runnable::run), 1, 1, _ -> {}, _ -> {});
+    Runnable pause = () -> IntStream.range(0, 20).forEach(_ -> check());
+
+    readOf.accept(RemoteAddress.text(paused.address));
+    readOf.accept(RemoteAddress.text(paused.address));
+    pause.run();
+    assertThat(memory.hasWaiters()).isTrue();
+    assertThat(open(paused)).containsExactly(true);
+
+    readOf.accept("other:1");
+    pause.run();
+    assertThat(open(paused)).containsExactly(false);
+  }
+
+  @Test
   void aShortageOfTheBudgetClosesNoMoreThanFreesAQuarterOfIt() {
     List<Client> clients = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
       Client client = new Client(0);
-      ConnectionMemory.add(
-          client.channel,
-          new MemoryHolder() {
-            @Override
-            public long bufferedBytes() {
-              return 0;
-            }
-
-            @Override
-            public long waitingBytes() {
-              return 1 << 20;
-            }
-          });
+      client.leaveUnread(1 << 20);
       clients.add(client);
     }
     memory.countWaiter(1);

@@ -7,6 +7,7 @@ import dev.kvorum.api.etcdserverpb.LeaseKeepAliveRequest;
 import dev.kvorum.api.etcdserverpb.LeaseKeepAliveResponse;
 import dev.kvorum.member.Member;
 import dev.kvorum.member.lease.RenewalStream;
+import dev.kvorum.member.request.Lifetime;
 import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.rpc.DamageGuard;
@@ -49,7 +50,8 @@ public final class KeepAliveStream {
     this.host = Objects.requireNonNull(node.host());
     this.scheduler = host.scheduler();
     this.handler = new DamageGuard(member.damage()).unary(member.leases()::keepAlive);
-    this.caller = new dev.kvorum.member.request.Caller(null, null, client, this::execute).as(Login.MEMBER);
+    var from = new dev.kvorum.member.request.Caller(null, null, client, this::execute);
+    this.caller = from.with(new Lifetime(null, 1)).as(Login.MEMBER);
     this.renewals = new RenewalStream<>(new Transport(), this::execute, node.clock()::nanos, member.memory());
     this.receiver = receiver;
     this.end = new Promise<>(scheduler);
@@ -78,12 +80,17 @@ public final class KeepAliveStream {
     halfClosed = true;
     execute(this::deliver);
     end.await(timeoutNanos);
-    execute(renewals::close);
+    execute(this::close);
   }
 
   /// Null unless the member has ended the stream with an error.
   public @Nullable EtcdException refusal() {
     return refusal;
+  }
+
+  private void close() {
+    renewals.close();
+    caller.lifetime().end();
   }
 
   private void deliver() {
@@ -136,7 +143,7 @@ public final class KeepAliveStream {
     @Override
     public void end(@Nullable EtcdException why) {
       refusal = why;
-      renewals.close();
+      close();
       end.keep(true);
     }
   }
