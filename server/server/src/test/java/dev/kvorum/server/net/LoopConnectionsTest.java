@@ -58,7 +58,7 @@ class LoopConnectionsTest {
 
     @Override
     public long waitingBytes() {
-      return unreadBytes;
+      return bytes + unreadBytes;
     }
 
     void send(long count) {
