@@ -48,7 +48,7 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- a build without tests makes no jar of the member's tests -->
+      <!-- a build without tests makes no jars of the member's and the server's tests -->
       <id>with-tests</id>
       <activation>
         <property>
@@ -59,6 +59,19 @@
         <dependency>
           <groupId>dev.kvorum</groupId>
           <artifactId>member</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.kvorum</groupId>
+          <artifactId>server</artifactId>
           <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>

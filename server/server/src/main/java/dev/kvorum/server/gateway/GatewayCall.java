@@ -193,9 +193,11 @@ final class GatewayCall implements Call, GatewayRequests.Receiver, Sender.Reques
     reject(why);
   }
 
-  /// Fails the call, as its method would.
+  /// Fails the call, as its method would. The method learns of it now, because the exchange can last much longer: the
+  /// client may neither read nor end its request.
   private void reject(EtcdException why) {
     close(why.code(), why.text());
+    loop.execute(this::closeListener);
   }
 
   /// Refuses a request that would not have reached its method in etcd. Such an error is never a line of a stream.
@@ -228,6 +230,10 @@ final class GatewayCall implements Call, GatewayRequests.Receiver, Sender.Reques
     if (permit != null) {
       permit.close();
     }
+    closeListener();
+  }
+
+  private void closeListener() {
     CallListener last = listener;
     listener = null;
     if (last != null) {

@@ -43,6 +43,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
   private @Nullable Exchange current;
   /// The answer to [#current] has left.
   private boolean answered;
+  /// When the request of [#current] was complete.
+  private long wholeNanos;
   private @Nullable HttpRequest next;
   /// The last answer has left, so further requests are ignored.
   private boolean closing;
@@ -176,9 +178,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
       }
     } else if (answered) {
       awaitRequest();
-    } else if (next == null) {
-      watch.accept(Reading.AHEAD);
-      input.ask();
+    } else {
+      wholeNanos = channel.eventLoop().ticker().nanoTime();
+      if (next == null) {
+        watch.accept(Reading.AHEAD);
+        input.ask();
+      }
     }
   }
 
@@ -235,6 +240,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements ReadA
     if (event == ChannelInputShutdownEvent.INSTANCE) {
       forAnswer.begin();
       input.inputEnded();
+      long waitedNanos = channel.eventLoop().ticker().nanoTime() - wholeNanos;
+      if (current != null && current.body().isWhole() && waitedNanos >= HALF_CLOSED_NANOS) {
+        abandon();
+      }
     } else if (event == Reading.HEAD && !forHead.isWaiting()) {
       forHead.begin();
     }

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -39,17 +40,24 @@ public final class JsonClient implements AutoCloseable {
     return Route.byPath().values().stream().map(Route::method).collect(Collectors.toSet());
   }
 
-  /// The first line of the answer, whatever comes behind it.
-  public String firstLine(String method, Message request, @Nullable String token) throws Exception {
-    String path =
-        Route.byPath().entrySet().stream()
-            .filter(route -> route.getValue().method().equals(method))
-            .map(Map.Entry::getKey)
-            .findFirst()
-            .orElseThrow();
+  /// @return null if the gateway does not offer the method
+  public static @Nullable String pathOf(String method) {
+    return Route.byPath().entrySet().stream()
+        .filter(route -> route.getValue().method().equals(method))
+        .map(Map.Entry::getKey)
+        .findFirst()
+        .orElse(null);
+  }
+
+  public static String jsonOf(Message request) {
     ByteBuf json = Unpooled.buffer();
     JsonAnswer.write(Encoded.wrap(request.toByteArray()), request.getDescriptorForType(), json);
-    HttpRequest.Builder post = post(path, json.toString(StandardCharsets.UTF_8));
+    return json.toString(StandardCharsets.UTF_8);
+  }
+
+  /// The first line of the answer, whatever comes behind it.
+  public String firstLine(String method, Message request, @Nullable String token) throws Exception {
+    HttpRequest.Builder post = post(Objects.requireNonNull(pathOf(method)), jsonOf(request));
     if (token != null) {
       post.header("Authorization", token);
     }

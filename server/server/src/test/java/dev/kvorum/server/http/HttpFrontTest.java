@@ -223,6 +223,16 @@ class HttpFrontTest {
     assertThat(isOver).isTrue();
   }
 
+  @Test
+  void aRequestThatHasWaitedLongIsAbandonedAsSoonAsItsClientCloses() {
+    handler = exchange -> {};
+    send("GET /lock HTTP/1.1\r\nHost: a\r\n\r\n");
+    assertThat(isOpenAfter(Duration.ofSeconds(1))).isTrue();
+    connection.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+
+    assertThat(connection.isOpen()).isFalse();
+  }
+
   // ---- In pieces ----
 
   /// Takes a body piece by piece, when the test says so.
