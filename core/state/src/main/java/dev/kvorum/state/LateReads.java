@@ -13,12 +13,12 @@ import java.util.Map;
 /// The long reads of one write request, which only its response needs. Each keeps a view of its point of the
 /// transaction, so that it can run on another thread while the apply loop goes on.
 ///
-/// The apply loop adds the reads. Then one thread calls [#complete] or [#close].
+/// The apply loop adds the reads. Then one thread calls [#complete] or [#close], or gives them to a [ChunkedResponse].
 public final class LateReads implements AutoCloseable {
   private final List<Read> reads = new ArrayList<>(0);
 
   /// @param placeholder stands in the response until the read has run
-  private record Read(Response.Op placeholder, KvView view, KeyRange keys, RangeOptions options) {}
+  record Read(Response.Op placeholder, KvView view, KeyRange keys, RangeOptions options) {}
 
   LateReads() {}
 
@@ -26,6 +26,10 @@ public final class LateReads implements AutoCloseable {
   /// @param view is closed by this object
   void add(Response.Op placeholder, KvView view, KeyRange keys, RangeOptions options) {
     reads.add(new Read(placeholder, view, keys, options));
+  }
+
+  List<Read> reads() {
+    return reads;
   }
 
   boolean isEmpty() {
@@ -45,7 +49,7 @@ public final class LateReads implements AutoCloseable {
     }
   }
 
-  private static Response.Op filled(Response.Op op, Map<Response.Op, RangeResult> results) {
+  static Response.Op filled(Response.Op op, Map<Response.Op, RangeResult> results) {
     if (op instanceof Response.Txn txn) {
       List<Response.Op> ops = txn.responses().stream().map(nested -> filled(nested, results)).toList();
       return new Response.Txn(txn.revision(), txn.succeeded(), ops);

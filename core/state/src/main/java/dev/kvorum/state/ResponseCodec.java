@@ -25,6 +25,21 @@ public final class ResponseCodec {
   public static Encoded encode(Response response, Responder responder) {
     ProtoWriter out = new ProtoWriter(SMALL_BYTES);
     header(out, responder, response.revision());
+    body(out, response);
+    return out.finish();
+  }
+
+  /// The buffer size for a response with these records, without those that are spliced in by reference.
+  public static int capacity(byte[][] kvs) {
+    long size = 64;
+    for (byte[] kv : kvs) {
+      size += 8 + (kv.length < ProtoWriter.SPLICE_BYTES_MIN ? kv.length : 0);
+    }
+    return (int) Math.min(size, 64 << 20);
+  }
+
+  /// What follows the header.
+  static void body(ProtoWriter out, Response response) {
     switch (response) {
       case Response.Range range -> body(out, range);
       case Response.Put put -> body(out, put);
@@ -48,7 +63,6 @@ public final class ResponseCodec {
       case Response.LeaseCheckpoint ignored -> {}
       case Response.Done ignored -> {}
     }
-    return out.finish();
   }
 
   /// Writes the `ResponseHeader`, which has the same field number in every response.
@@ -87,7 +101,7 @@ public final class ResponseCodec {
     }
   }
 
-  private static void op(ProtoWriter out, Response.Op op) {
+  static void op(ProtoWriter out, Response.Op op) {
     switch (op) {
       case Response.Range range -> {
         int mark = out.open(Pb.ResponseOp.RESPONSE_RANGE);
@@ -117,7 +131,7 @@ public final class ResponseCodec {
     }
   }
 
-  private static void nestedHeader(ProtoWriter out, long revision) {
+  static void nestedHeader(ProtoWriter out, long revision) {
     int mark = out.open(Pb.RangeResponse.HEADER);
     out.number(Pb.ResponseHeader.REVISION, revision);
     out.close(mark);

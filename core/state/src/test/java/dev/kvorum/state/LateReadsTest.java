@@ -6,13 +6,17 @@ import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.state.ApplyOutcome.Result;
+import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.request.Request;
 import dev.kvorum.testing.SeededTest;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +36,54 @@ class LateReadsTest {
     return response == null
         ? String.valueOf(outcome.refusal())
         : Bytes.wrap(ResponseCodec.encode(response, RESPONDER).toByteArray()).toString();
+  }
+
+  private static String inChunks(Result.Incomplete begun, @Nullable Supplier<KvView> newest, Random random)
+      throws IOException {
+    try (ChunkedResponse response = new ChunkedResponse(begun, RESPONDER, newest)) {
+      boolean isMeasuring = true;
+      while (isMeasuring) {
+        isMeasuring = response.measure();
+      }
+      ByteArrayOutputStream all = new ByteArrayOutputStream();
+      while (response.hasNext()) {
+        all.write(response.next(1 + random.nextInt(200)).toByteArray());
+      }
+      assertThat(all.size()).isEqualTo(response.size());
+      return Bytes.wrap(all.toByteArray()).toString();
+    }
+  }
+
+  @SeededTest
+  void aReadInChunksHasTheBytesOfTheWholeResponseWhileWritesGoOn(long seed) throws IOException {
+    Random random = new Random(seed);
+    RandomRequests requests = new RandomRequests(random, 25);
+    int compared = 0;
+    try (StateRig rig = new StateRig(directory.resolve("db"))) {
+      for (int i = 0; i < 1_500; i++) {
+        rig.apply(random.nextInt(20) == 0 ? requests.delete() : requests.put());
+        rig.state.keys().publish();
+        Request.Range range = requests.range();
+        Request.Txn txn = new Request.Txn(List.of(requests.compare()), List.of(range, requests.range()), List.of());
+        Response whole;
+        Result.Incomplete begun;
+        try (KvView view = rig.state.view()) {
+          whole = i % 2 == 0 ? KvReader.range(view, range) : KvReader.txn(view, txn, use -> {});
+          begun = i % 2 == 0 ? KvReader.beginRange(view, range) : KvReader.beginTxn(view, txn, use -> {});
+        } catch (EtcdException futureRevision) {
+          continue;
+        }
+        rig.apply(requests.put());
+        rig.state.keys().publish();
+
+        assertThat(inChunks(begun, rig.state::view, random))
+            .as("%s", txn)
+            .isEqualTo(Bytes.wrap(ResponseCodec.encode(whole, RESPONDER).toByteArray()).toString());
+        compared++;
+      }
+    }
+    assertThat(compared).isGreaterThan(1_000);
+    new StateRig(directory.resolve("db")).close(); // an open view would keep the file locked
   }
 
   @SeededTest
@@ -59,7 +111,12 @@ class LateReadsTest {
       assertThat(outcomes).filteredOn(outcome -> outcome.result() instanceof Result.Incomplete).isNotEmpty();
 
       for (int i = 0; i < outcomes.size(); i++) {
-        assertThat(text(outcomes.get(i).completed())).as("entry %d", i + 1).isEqualTo(expected.get(i));
+        ApplyOutcome outcome = outcomes.get(i);
+        String actual =
+            outcome.result() instanceof Result.Incomplete begun && random.nextBoolean()
+                ? inChunks(begun, null, random)
+                : text(outcome.completed());
+        assertThat(actual).as("entry %d", i + 1).isEqualTo(expected.get(i));
       }
     }
     new StateRig(directory.resolve("late")).close(); // an open view would keep the file locked

@@ -16,11 +16,13 @@ import dev.kvorum.api.etcdserverpb.RangeRequest.SortTarget;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.api.etcdserverpb.RequestOp;
 import dev.kvorum.api.etcdserverpb.TxnRequest;
+import dev.kvorum.api.etcdserverpb.TxnResponse;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchGrpc;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
 import dev.kvorum.api.mvccpb.Event;
+import dev.kvorum.api.mvccpb.KeyValue;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.member.request.MemoryBudget;
 import io.grpc.CallOptions;
@@ -226,22 +228,28 @@ class MemoryCeilingTest {
   }
 
   @Test
-  void whatMustBeHeldWholeIsRefusedWhenThereIsNoRoomForIt() {
+  void responsesAboveTheBudgetAreSentInChunksUnlessTheyAreSortedByValue() {
     KVGrpc.KVBlockingStub kv = kv();
     for (int i = KEYS; i < 2 * KEYS; i++) {
       write(kv, i);
     }
+    List<KeyValue> stored = kv.range(everything().build()).getKvsList();
+    refused(() -> kv.range(everything().setSortTarget(SortTarget.VALUE).build()));
+
     RangeRequest sorted = everything().setSortTarget(SortTarget.MOD).setSortOrder(SortOrder.DESCEND).build();
-    refused(() -> kv.range(sorted));
+    assertThat(kv.range(sorted).getKvsList().equals(stored.reversed())).isTrue();
     RequestOp all = RequestOp.newBuilder().setRequestRange(everything()).build();
-    refused(() -> kv.txn(TxnRequest.newBuilder().addSuccess(all).build()));
-    RequestOp put = RequestOp.newBuilder().setRequestPut(put(0)).build();
-    refused(() -> kv.txn(TxnRequest.newBuilder().addSuccess(put).addSuccess(all).build()));
-    refused(
-        () -> kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).setPrevKv(true).build()));
-    assertThat(kv.range(everything().setCountOnly(true).build()).getCount()).isEqualTo(2 * KEYS);
+    TxnResponse read = kv.txn(TxnRequest.newBuilder().addSuccess(all).build());
+    assertThat(read.getResponses(0).getResponseRange().getKvsList().equals(stored)).isTrue();
+    RequestOp put = RequestOp.newBuilder().setRequestPut(put(2 * KEYS)).build();
+    TxnResponse written = kv.txn(TxnRequest.newBuilder().addSuccess(all).addSuccess(put).build());
+    assertThat(written.getResponses(0).getResponseRange().getKvsList().equals(stored)).isTrue();
     assertThat(kv.range(everything().setSortTarget(SortTarget.MOD).setLimit(3).setKeysOnly(true).build()).getKvsCount())
         .isEqualTo(3);
+    DeleteRangeRequest delete =
+        DeleteRangeRequest.newBuilder().setKey(ZERO).setRangeEnd(key(2 * KEYS)).setPrevKv(true).build();
+    assertThat(kv.deleteRange(delete).getPrevKvsList().equals(stored)).isTrue();
+    assertThat(kv.range(everything().setCountOnly(true).build()).getCount()).isOne();
   }
 
   @Test

@@ -1,24 +1,37 @@
 package dev.kvorum.member.kv;
 
 import dev.kvorum.api.EtcdException;
+import dev.kvorum.member.read.LargeReads;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KeyScan;
+import dev.kvorum.state.keys.KvTxn;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.keys.RangeOptions;
+import dev.kvorum.state.keys.RecordScan;
 import dev.kvorum.state.request.Compare;
 import dev.kvorum.state.request.Request;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 
-/// What answers that come whole will take, told beforehand: the memory budget is asked before anything is read.
-final class AnswerSize {
+/// The memory that a response will take, so that it can be charged before anything is read.
+///
+/// @param heldKeysMax a range with more keys is sent in chunks if it can be, and so is not held
+record AnswerSize(KvView view, long heldKeysMax) {
   private static final int MEASURE_KEYS = 16_384;
 
   /// What a key value takes while it is fetched, sorted and encoded, beside its record.
   private static final long KEY_OVERHEAD_BYTES = 160;
 
-  private AnswerSize() {}
+  static long whole(KvView view, Request request) throws IOException {
+    return new AnswerSize(view, Long.MAX_VALUE).of(request);
+  }
+
+  /// A write reads its short ranges on the apply loop.
+  static long inChunks(KvView view, Request request) throws IOException {
+    boolean writes = request instanceof Request.DeleteRange || request instanceof Request.Txn txn && !txn.readOnly();
+    return new AnswerSize(view, writes ? KvTxn.SHORT_RANGE_ENTRIES_MAX : 1).of(request) + LargeReads.SLOT_BYTES;
+  }
 
   /// Whether a request that changes something may be answered with key values at all.
   static boolean mayBeLarge(Request request) {
@@ -77,56 +90,47 @@ final class AnswerSize {
     return range.isSingle() ? 1 : view.count(range, 0);
   }
 
-  /// The size of the answer to a txn or a deletion; of a txn's two branches the larger.
-  static long of(KvView view, Request request) throws IOException {
+  /// Of a transaction's two branches, the larger counts.
+  private long of(Request request) throws IOException {
     return switch (request) {
-      case Request.DeleteRange delete -> delete.prevKv() ? whole(view, delete.keys(), RangeOptions.LATEST) : 0;
-      case Request.Txn txn -> Math.max(of(view, txn.success()), of(view, txn.failure()));
+      case Request.Range range -> range.countOnly() ? 0 : ofRange(range.keys(), range.options());
+      case Request.Put put -> put.prevKv() ? ofRange(KeyRange.single(put.key()), RangeOptions.LATEST) : 0;
+      case Request.DeleteRange delete -> delete.prevKv() ? ofRange(delete.keys(), RangeOptions.LATEST) : 0;
+      case Request.Txn txn -> Math.max(of(txn.success()), of(txn.failure()));
       default -> 0;
     };
   }
 
-  private static long of(KvView view, List<Request.Op> ops) throws IOException {
+  private long of(List<Request.Op> ops) throws IOException {
     long sum = 0;
     for (Request.Op op : ops) {
-      sum +=
-          switch (op) {
-            case Request.Range range -> range.countOnly() ? 0 : ofNested(view, range);
-            case Request.Put put ->
-                put.prevKv() ? whole(view, KeyRange.single(put.key()), RangeOptions.LATEST) : 0;
-            case Request.DeleteRange delete -> of(view, delete);
-            case Request.Txn txn -> of(view, txn);
-            case Request.Unset ignored -> 0;
-          };
+      sum += op instanceof Request request ? of(request) : 0;
     }
     return sum;
   }
 
-  private static long ofNested(KvView view, Request.Range range) throws IOException {
+  private long ofRange(KeyRange range, RangeOptions options) throws IOException {
     try {
-      return ofWhole(view, range);
+      long keys =
+          heldKeysMax < Long.MAX_VALUE && RecordScan.suits(options) ? view.count(range, options.revision()) : 0;
+      if (keys > heldKeysMax) {
+        return KeyScan.suits(options) ? 0 : keys * KEY_OVERHEAD_BYTES;
+      }
+      return ofWhole(range, options);
     } catch (EtcdException refused) {
-      return 0; // whoever runs it says so, in the words for its place
+      return 0; // the read itself reports the revision that it cannot have
     }
   }
 
   /// What a range takes while it is read, filtered and sorted whole. A limit counts only where it is obeyed before
   /// the records are read.
-  ///
-  /// @throws EtcdException `COMPACTED` or `FUTURE_REV`
-  static long ofWhole(KvView view, Request.Range request) throws IOException {
-    RangeOptions options = request.options();
-    int[] lengths = view.rankedLengths(request.keys(), options);
+  private long ofWhole(KeyRange range, RangeOptions options) throws IOException {
+    int[] lengths = view.rankedLengths(range, options);
     if (lengths != null) {
       return Arrays.stream(lengths).mapToLong(length -> length + KEY_OVERHEAD_BYTES).sum();
     }
-    return KeyScan.suits(options)
-        ? whole(view, request.keys(), options)
-        : whole(view, request.keys(), RangeOptions.LATEST.at(options.revision()));
-  }
-
-  private static long whole(KvView view, KeyRange range, RangeOptions options) throws IOException {
-    KeyScan scan = new KeyScan(view, range, options);
+    RangeOptions inKeyOrder = KeyScan.suits(options) ? options : RangeOptions.LATEST.at(options.revision());
+    KeyScan scan = new KeyScan(view, range, inKeyOrder);
     boolean more = true;
     while (more) {
       more = scan.measure(view, MEASURE_KEYS);

@@ -1,6 +1,8 @@
 package dev.kvorum.member.kv;
 
 import dev.kvorum.api.Encoded;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
 import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.read.FairWorkers;
@@ -9,8 +11,10 @@ import dev.kvorum.member.request.Headers;
 import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.write.Proposals;
 import dev.kvorum.state.ApplyOutcome;
+import dev.kvorum.state.ChunkedResponse;
 import dev.kvorum.state.request.Request;
 import java.io.IOException;
+import java.util.function.Consumer;
 
 /// Proposes a put, a deletion or a transaction, and answers it. Any thread.
 record KeyWrites(Proposals proposals, Admission admission, ViewReader reader, FairWorkers workers, Headers headers) {
@@ -23,7 +27,12 @@ record KeyWrites(Proposals proposals, Admission admission, ViewReader reader, Fa
       // the permission may have been granted in the meantime, which only the apply can tell
       proposeNow(request, caller, reply);
     } else {
-      reader.chargeAnswerThen(request, caller, reply, view -> proposeNow(request, caller, reply));
+      reader.chargeAnswerThen(
+          request,
+          caller,
+          reply,
+          view -> proposeNow(request, caller, reply),
+          view -> proposals.propose(caller, request, outcome -> answerInChunks(outcome, caller, reply), reply));
     }
   }
 
@@ -48,6 +57,24 @@ record KeyWrites(Proposals proposals, Admission admission, ViewReader reader, Fa
             completeAndAnswer(outcome, reply); // `too many requests` would say that nothing was written
           }
         });
+  }
+
+  /// A failure must not look like a refusal, because the write has taken effect.
+  private void answerInChunks(ApplyOutcome outcome, Caller caller, Reply<Encoded> reply) {
+    if (!(outcome.result() instanceof ApplyOutcome.Result.Incomplete begun)) {
+      headers.answer(outcome, reply);
+      return;
+    }
+    Consumer<EtcdException> failed =
+        why -> {
+          if (caller.hasEnded()) {
+            headers.answer(outcome.withoutLateReads(), reply); // for the audit log
+          } else {
+            reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "etcdserver: applied, but not sent: " + why.text()));
+          }
+        };
+    ChunkedResponse response = new ChunkedResponse(begun, headers.responder(), null);
+    new LargeAnswer(response, workers.forSteps(caller), reply, failed, () -> {}).start();
   }
 
   private void completeAndAnswer(ApplyOutcome outcome, Reply<Encoded> reply) {

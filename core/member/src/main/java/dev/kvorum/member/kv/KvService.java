@@ -24,9 +24,7 @@ import dev.kvorum.member.request.StreamReply;
 import dev.kvorum.member.request.WaitingTask;
 import dev.kvorum.member.storage.CompactionJob;
 import dev.kvorum.member.write.Proposals;
-import dev.kvorum.state.KvReader;
 import dev.kvorum.state.RequestChecks;
-import dev.kvorum.state.ResponseCodec;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.request.Request;
 import java.util.function.Consumer;
@@ -165,18 +163,10 @@ public final class KvService {
     }
     Reply<Encoded> timed = timed("ReadonlyTxn", request, reply);
     if (request.serializable()) {
-      serveTxn(request, caller, timed);
+      ranges.serve(request, caller, timed);
     } else {
-      awaitReadIndex(caller, () -> serveTxn(request, caller, timed), timed::refuse);
+      awaitReadIndex(caller, () -> ranges.serve(request, caller, timed), timed::refuse);
     }
-  }
-
-  private void serveTxn(Request.Txn request, Caller caller, Reply<Encoded> reply) {
-    reader.chargeAnswerThen(
-        request,
-        caller,
-        reply,
-        view -> reply.complete(ResponseCodec.encode(KvReader.txn(view, request, times::used), headers.responder())));
   }
 
   public void compact(CompactionRequest request, Caller caller, Reply<Encoded> reply) {
@@ -198,8 +188,8 @@ public final class KvService {
     long begun = times.now();
     return new Reply<>() {
       @Override
-      public boolean takesPieces() {
-        return reply.takesPieces();
+      public boolean takesPieces(boolean areNested) {
+        return reply.takesPieces(areNested);
       }
 
       @Override

@@ -7,8 +7,13 @@ import dev.kvorum.member.read.AnswerMemory;
 import dev.kvorum.member.read.FairWorkers;
 import dev.kvorum.member.read.LargeReads;
 import dev.kvorum.member.request.Caller;
+import dev.kvorum.member.request.FairSlots;
 import dev.kvorum.member.request.Headers;
 import dev.kvorum.member.request.Reply;
+import dev.kvorum.state.ApplyOutcome.Result.Incomplete;
+import dev.kvorum.state.ChunkedResponse;
+import dev.kvorum.state.KvReader;
+import dev.kvorum.state.ResponseCodec;
 import dev.kvorum.state.keys.KeyScan;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.request.Request;
@@ -16,7 +21,7 @@ import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Serves a Range from the newest view. A response that is too large for memory is sent in chunks ([LargeRange]). Any
+/// Serves a Range, or a transaction that only reads, from the newest view. A response that is too large for memory is sent in chunks ([LargeAnswer]). Any
 /// other needs room in the [AnswerMemory]. Any thread.
 record RangeReads(
     ViewReader reader, FairWorkers workers, AnswerMemory answers, LargeReads largeReads, Headers headers,
@@ -34,26 +39,30 @@ record RangeReads(
     }
     long keys = reader.keysAtMost(view, request);
     if (reader.isShort(view, request, keys)) {
-      reader.here(view, reply, seen -> read(seen, request, keys, caller, reply));
+      reader.here(view, reply, seen -> read(seen, request, caller, reply));
     } else if (keys <= KEYS_WHOLE_MAX || !inPieces(request, reply)) {
-      reader.onWorker(view, keys, caller, reply, seen -> read(seen, request, keys, caller, reply));
+      reader.onWorker(view, keys, caller, reply, seen -> read(seen, request, caller, reply));
     } else {
       view.close();
       readInPieces(request, keys, caller, reply);
     }
   }
 
-  private void read(KvView view, Request.Range request, long keys, Caller caller, Reply<Encoded> reply)
-      throws IOException {
+  private void read(KvView view, Request.Range request, Caller caller, Reply<Encoded> reply) throws IOException {
     Encoded answer = encodeIfSmall(view, request);
     if (answer != null) {
-      if (tryCharge(answer.size(), request, caller, reply)) {
+      if (answers.tryCharge(caller, answer.size(), () -> serve(request, caller, reply), reply::refuse)) {
         reply.complete(answer);
       }
     } else if (inPieces(request, reply)) {
       readInPieces(request, KEYS_WHOLE_MAX, caller, reply);
     } else {
-      reader.onWorker(view.retain(), keys, caller, reply, seen -> readWhole(seen, request, caller, reply));
+      reader.chargeAnswerThen(
+          request,
+          caller,
+          reply,
+          seen -> reply.complete(Objects.requireNonNull(RangeResponses.encode(seen, request, headers, Long.MAX_VALUE))),
+          seen -> send(KvReader.beginRange(seen, request), request, caller, reply, () -> {}));
     }
   }
 
@@ -70,24 +79,37 @@ record RangeReads(
   }
 
   private static boolean inPieces(Request.Range request, Reply<Encoded> reply) {
-    return reply.takesPieces() && KeyScan.suits(request.options());
+    return reply.takesPieces(false) && KeyScan.suits(request.options());
   }
 
   private void readInPieces(Request.Range request, long keys, Caller caller, Reply<Encoded> reply) {
     caller.lifetime().refundAnswer(); // the response may have grown during a wait
-    LargeRange range = new LargeRange(request, () -> reader.judged(request, caller), headers, workers, caller, reply);
-    largeReads.submit(caller, keys * ViewReader.KEY_NANOS, range, reply::refuse);
+    FairSlots.Job read =
+        freeSlot -> {
+          KvView view = reader.newest(request, caller, reply);
+          if (view == null) {
+            freeSlot.run();
+            return;
+          }
+          try (view) {
+            send(KvReader.beginRange(view, request), request, caller, reply, freeSlot);
+          }
+        };
+    largeReads.submit(caller, keys * ViewReader.KEY_NANOS, read, reply::refuse);
   }
 
-  /// Reads a large range that cannot be streamed, because the caller needs it whole or sorted. The range is measured
-  /// first, and read only if it fits the memory budget. Runs on a worker.
-  private void readWhole(KvView view, Request.Range request, Caller caller, Reply<Encoded> reply) throws IOException {
-    if (tryCharge(AnswerSize.ofWhole(view, request), request, caller, reply)) {
-      reply.complete(Objects.requireNonNull(RangeResponses.encode(view, request, headers, Long.MAX_VALUE)));
-    }
+  /// Serves a transaction that only reads.
+  void serve(Request.Txn request, Caller caller, Reply<Encoded> reply) {
+    reader.chargeAnswerThen(
+        request,
+        caller,
+        reply,
+        view -> reply.complete(ResponseCodec.encode(KvReader.txn(view, request, times::used), headers.responder())),
+        view -> send(KvReader.beginTxn(view, request, times::used), request, caller, reply, () -> {}));
   }
 
-  private boolean tryCharge(long answerBytes, Request.Range request, Caller caller, Reply<Encoded> reply) {
-    return answers.tryCharge(caller, answerBytes, () -> serve(request, caller, reply), reply::refuse);
+  private void send(Incomplete begun, Request request, Caller caller, Reply<Encoded> reply, Runnable ended) {
+    ChunkedResponse response = new ChunkedResponse(begun, headers.responder(), () -> reader.judged(request, caller));
+    new LargeAnswer(response, workers.forSteps(caller), reply, reply::refuse, ended).start();
   }
 }

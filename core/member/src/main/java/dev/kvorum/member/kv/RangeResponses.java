@@ -4,6 +4,7 @@ import dev.kvorum.api.Encoded;
 import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.etcdserverpb.RangeResponse;
 import dev.kvorum.member.request.Headers;
+import dev.kvorum.state.ResponseCodec;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.keys.RangeResult;
 import dev.kvorum.state.request.Request;
@@ -22,7 +23,7 @@ final class RangeResponses {
     if (result == null) {
       return null;
     }
-    ProtoWriter out = new ProtoWriter(capacity(result.kvs()));
+    ProtoWriter out = new ProtoWriter(ResponseCodec.capacity(result.kvs()));
     headers.write(out, RangeResponse.HEADER_FIELD_NUMBER, result.revision());
     write(out, result);
     return out.finish();
@@ -35,14 +36,5 @@ final class RangeResponses {
     }
     out.flag(RangeResponse.MORE_FIELD_NUMBER, result.more());
     out.number(RangeResponse.COUNT_FIELD_NUMBER, result.count());
-  }
-
-  /// The buffer size for the response, without the values that are spliced in by reference.
-  static int capacity(byte[][] kvs) {
-    long size = 64;
-    for (byte[] kv : kvs) {
-      size += 8 + (kv.length < ProtoWriter.SPLICE_BYTES_MIN ? kv.length : 0);
-    }
-    return (int) Math.min(size, 64 << 20);
   }
 }

@@ -14,6 +14,7 @@ import dev.kvorum.member.config.MemberConfig;
 import dev.kvorum.member.request.Headers;
 import dev.kvorum.member.request.PacedAnswer;
 import dev.kvorum.member.request.StreamReply;
+import dev.kvorum.state.ResponseCodec;
 import dev.kvorum.state.keys.KeyRange;
 import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.keys.RangeOptions;
@@ -150,7 +151,7 @@ final class RangeStreamer {
   }
 
   private Encoded encode(RangeResult result, boolean last) {
-    ProtoWriter out = new ProtoWriter(RangeResponses.capacity(result.kvs()) + 16);
+    ProtoWriter out = new ProtoWriter(ResponseCodec.capacity(result.kvs()) + 16);
     int mark = out.open(RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER);
     if (last) {
       headers.write(out, RangeResponse.HEADER_FIELD_NUMBER, result.revision());

@@ -75,17 +75,22 @@ record ViewReader(
     return keys <= inlineKeys && ResidencyCheck.isAll(view, request);
   }
 
-  /// Charges the estimated size of the response to a transaction or a deletion, and then runs `read` on the same view.
-  void chargeAnswerThen(Request request, Caller caller, Reply<Encoded> reply, Read read) {
+  /// Measures and charges a response, and then runs one of the two reads on the same view.
+  ///
+  /// @param chunked for a response that would take too much of the memory, and that can be sent in chunks
+  void chargeAnswerThen(Request request, Caller caller, Reply<Encoded> reply, Read whole, Read chunked) {
     KvView view = newest(request, caller, reply);
     if (view == null) {
       return;
     }
     Read charged =
         seen -> {
-          Runnable again = () -> chargeAnswerThen(request, caller, reply, read);
-          if (answers.tryCharge(caller, AnswerSize.of(seen, request), again, reply::refuse)) {
-            read.run(seen);
+          long bytes = AnswerSize.whole(seen, request);
+          boolean mayChunk = answers.isLarge(caller, bytes) && reply.takesPieces(request instanceof Request.Txn);
+          long inChunks = mayChunk ? AnswerSize.inChunks(seen, request) : bytes;
+          Runnable again = () -> chargeAnswerThen(request, caller, reply, whole, chunked);
+          if (answers.tryCharge(caller, Math.min(bytes, inChunks), again, reply::refuse)) {
+            (inChunks < bytes ? chunked : whole).run(seen);
           }
         };
     long keys = AnswerSize.keysAtMost(view, request);

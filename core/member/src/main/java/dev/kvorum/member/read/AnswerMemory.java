@@ -54,6 +54,11 @@ public final class AnswerMemory {
     return false;
   }
 
+  /// Whether such a response would keep all other waiting reads from their memory.
+  public boolean isLarge(Caller caller, long answerBytes) {
+    return caller.lifetime().costOfAnswer(answerBytes) > memory.share(Part.REQUESTS) / WAITED_PARTS;
+  }
+
   private boolean hasRoom(Lifetime lifetime, long bytes) {
     long limit = memory.limitBytes();
     long used = memory.usedBytes() + bytes;

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /// chunk and the unsent output. Any thread.
 public final class LargeReads {
   /// One chunk as records, the same chunk encoded, and up to two chunks in the network's buffers.
-  static final long SLOT_BYTES = 4L << 20;
+  public static final long SLOT_BYTES = 4L << 20;
 
   /// Without the reserve of the gate, which makes it 2 to 15. So one slow client does not hold up all others.
   private static final int SLOTS_MAX = 12;

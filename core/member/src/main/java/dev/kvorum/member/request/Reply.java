@@ -53,7 +53,9 @@ public interface Reply<T> {
   }
 
   /// Whether an answer may come in pieces; else it is made whole, whatever memory that takes.
-  default boolean takesPieces() {
+  ///
+  /// @param areNested whether a piece may end inside a field of the message
+  default boolean takesPieces(boolean areNested) {
     return false;
   }
 

@@ -21,8 +21,8 @@ record AuditedReply(AuditListener audit, AuditListener.Asked asked, Reply<Encode
   }
 
   @Override
-  public boolean takesPieces() {
-    return reply.takesPieces();
+  public boolean takesPieces(boolean areNested) {
+    return reply.takesPieces(areNested);
   }
 
   @Override

@@ -84,8 +84,8 @@ public record DamageGuard(Damage damage) {
     }
 
     @Override
-    public boolean takesPieces() {
-      return reply.takesPieces();
+    public boolean takesPieces(boolean areNested) {
+      return reply.takesPieces(areNested);
     }
 
     @Override

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// One thread's at a time.
-public final class KeyScan {
+public final class KeyScan implements RecordScan {
   /// A piece may be this much larger than asked for before it is read again with fewer keys.
   private static final int EXCESS_MAX = 2;
 
@@ -51,14 +51,12 @@ public final class KeyScan {
     this.from = range.startArray();
   }
 
+  @Override
   public boolean isKnownTo(KvView view) {
     return view.compactRevision() <= revision && view.currentRevision() >= revision;
   }
 
-  /// Looks at the next keys and adds up what their records take.
-  ///
-  /// @param keysMax how many to look at
-  /// @return whether there are more to look at
+  @Override
   public boolean measure(KvView view, int keysMax) throws CorruptionException {
     Invariant.check(!measured, "a scan is measured twice");
     KvState state = view.state();
@@ -108,7 +106,7 @@ public final class KeyScan {
     records += lengths.length;
   }
 
-  /// What the records take as fields of a message, each with a tag of one byte and its length. Once measured.
+  @Override
   public long bytes() {
     return bytes;
   }
@@ -118,17 +116,17 @@ public final class KeyScan {
     return records;
   }
 
-  /// Keys in the interval, whatever limit and filters leave of them. Once measured.
+  @Override
   public long count() {
     return count;
   }
 
-  /// Whether the limit cuts something off. Once measured.
+  @Override
   public boolean more() {
     return more;
   }
 
-  /// The next records, of about `pieceBytes` together; none at the end.
+  @Override
   public byte[][] next(KvView view, int pieceBytes) throws CorruptionException {
     Invariant.check(measured && isKnownTo(view), "a scan reads what it has measured, where it is known");
     if (given == records) {

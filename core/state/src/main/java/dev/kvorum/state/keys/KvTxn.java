@@ -28,7 +28,7 @@ public final class KvTxn {
   /// To find a lease's deletions in the index, so many keys at most may be passed for each.
   private static final int KEYS_PASSED_MAX = 16;
   /// A range that passes more entries of the index is not [short][#isShort].
-  private static final int SHORT_RANGE_ENTRIES_MAX = 128;
+  public static final int SHORT_RANGE_ENTRIES_MAX = 128;
 
   private final KvStore store;
   private final long beginRevision;

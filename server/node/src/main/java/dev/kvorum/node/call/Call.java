@@ -6,8 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /// One RPC, as a transport offers it to a [CallHandler]. Messages are encoded protobuf, without gRPC's framing.
 ///
-/// Only [#loop], [#account] and [#isReady] may be called outside the call's loop. The transport does not call the
-/// [CallListener] from within [CallHandler#start], and never reports `onClosed` from within a method of this interface.
+/// Only [#loop], [#account], [#acceptsByteChunks] and [#isReady] may be called outside the call's loop. The transport
+/// does not call the [CallListener] from within [CallHandler#start], and never reports `onClosed` from within a method
+/// of this interface.
 public interface Call extends RequestHeaders {
   /// `package.Service/Method`, without a leading slash.
   String method();

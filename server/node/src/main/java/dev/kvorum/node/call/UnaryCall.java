@@ -48,8 +48,8 @@ final class UnaryCall<Q> extends SingleRequestCall<Q> implements Reply<Encoded> 
   }
 
   @Override
-  public boolean takesPieces() {
-    return true;
+  public boolean takesPieces(boolean areNested) {
+    return !areNested || call.acceptsByteChunks();
   }
 
   @Override

@@ -9,7 +9,7 @@ import dev.kvorum.member.request.StreamReply;
 /// The reply of a client that reads nothing until its lifetime ends.
 record UnreadReply(Lifetime lifetime) implements Reply<Encoded>, StreamReply<Encoded> {
   @Override
-  public boolean takesPieces() {
+  public boolean takesPieces(boolean areNested) {
     return true;
   }
 

@@ -1,0 +1,104 @@
+package dev.kvorum.member.kv;
+
+import dev.kvorum.api.Encoded;
+import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
+import dev.kvorum.member.apply.DiskFailure;
+import dev.kvorum.member.request.PacedAnswer;
+import dev.kvorum.member.request.Reply;
+import dev.kvorum.member.request.StreamReply;
+import dev.kvorum.state.ChunkedResponse;
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Sends a [ChunkedResponse] on the workers, at the pace of the client.
+final class LargeAnswer {
+  /// The size of one chunk, and of the transport's buffers.
+  private static final int CHUNK_BYTES = 1 << 20;
+
+  /// The maximum message size of Go's gRPC, less the framing.
+  private static final int MESSAGE_BYTES_MAX = Integer.MAX_VALUE - 16;
+
+  private final ChunkedResponse response;
+  private final Reply<Encoded> reply;
+  private final Consumer<EtcdException> failedEarly;
+  private final Runnable ended;
+  private final PacedAnswer pace;
+  private @Nullable StreamReply<Encoded> stream;
+
+  /// @param failedEarly gets a failure before the first chunk
+  /// @param ended runs last, in any case
+  LargeAnswer(
+      ChunkedResponse response, PacedAnswer.Workers workers, Reply<Encoded> reply, Consumer<EtcdException> failedEarly,
+      Runnable ended) {
+    this.response = response;
+    this.reply = reply;
+    this.failedEarly = failedEarly;
+    this.ended = ended;
+    this.pace = new PacedAnswer(workers, this::step, this::isDue, this::fail);
+  }
+
+  void start() {
+    pace.proceed();
+  }
+
+  private void step() {
+    try {
+      if (stream == null) {
+        measure();
+      } else if (stream.isCancelled()) {
+        end();
+      } else if (stream.isReady()) {
+        deliver(stream);
+      }
+    } catch (EtcdException refusal) {
+      fail(refusal);
+    } catch (IOException e) {
+      fail(DiskFailure.refusal(e));
+    }
+  }
+
+  private boolean isDue() {
+    StreamReply<Encoded> out = stream;
+    return out == null || out.isReady() || out.isCancelled();
+  }
+
+  private void measure() throws IOException {
+    if (response.measure()) {
+      return;
+    }
+    if (response.size() > MESSAGE_BYTES_MAX) {
+      throw EtcdException.of(
+          GrpcCode.RESOURCE_EXHAUSTED,
+          "grpc: trying to send message larger than max (" + response.size() + " vs. " + Integer.MAX_VALUE + ")");
+    }
+    StreamReply<Encoded> begun = reply.inPieces((int) response.size());
+    stream = begun;
+    begun.onReady(pace::proceed);
+  }
+
+  private void deliver(StreamReply<Encoded> out) throws IOException {
+    out.next(response.next(CHUNK_BYTES));
+    if (!response.hasNext()) {
+      out.complete();
+      end();
+    }
+  }
+
+  private void fail(EtcdException why) {
+    StreamReply<Encoded> out = stream;
+    if (out == null) {
+      failedEarly.accept(why);
+    } else {
+      out.refuse(why);
+    }
+    end();
+  }
+
+  private void end() {
+    pace.end();
+    response.close();
+    ended.run();
+  }
+}
