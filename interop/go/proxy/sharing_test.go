@@ -101,6 +101,34 @@ func TestProgressIsToldToEachWatch(t *testing.T) {
 	}
 }
 
+func TestAWatchThatLosesItsPermissionShowsTheReason(t *testing.T) {
+	proxy := harness.StartSubject(t).StartProxy(t, "grpc-proxy")
+	ctx, setup := patiently(t), proxy.Client(t)
+	users := []string{"root", "app"}
+	for _, name := range users {
+		must(setup.UserAdd(ctx, name, name))
+		must(setup.RoleAdd(ctx, name))
+		must(setup.UserGrantRole(ctx, name, name))
+	}
+	must(setup.RoleGrantPermission(ctx, "app", "key", "", clientv3.PermissionType(clientv3.PermRead)))
+	must(setup.AuthEnable(ctx))
+	clients := map[string]*clientv3.Client{}
+	for _, name := range users {
+		clients[name] = must(clientv3.New(clientv3.Config{Endpoints: setup.Endpoints(), Username: name, Password: name}))
+		defer clients[name].Close()
+	}
+	watch := clients["app"].Watch(ctx, "key", clientv3.WithCreatedNotify())
+	if first := <-watch; !first.Created {
+		t.Fatalf("no watch: %v", first.Err())
+	}
+
+	must(clients["root"].UserRevokeRole(ctx, "app", "app"))
+
+	if last := <-watch; !strings.Contains(fmt.Sprint(last.Err()), "permission denied") {
+		t.Errorf("the watch ends with %v", last.Err())
+	}
+}
+
 func TestCallsAreLoggedWithoutWhatTheyCarry(t *testing.T) {
 	proxy := harness.StartSubject(t).StartProxy(t, "grpc-proxy", "--debug", "--experimental-enable-grpc-logging", "--enable-pprof")
 	must(proxy.Client(t).UserAdd(patiently(t), "ann", "secret"))

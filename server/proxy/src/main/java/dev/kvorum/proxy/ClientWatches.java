@@ -6,6 +6,8 @@ import dev.kvorum.api.etcdserverpb.ResponseHeader;
 import dev.kvorum.api.etcdserverpb.WatchCreateRequest;
 import dev.kvorum.api.etcdserverpb.WatchRequest;
 import dev.kvorum.api.etcdserverpb.WatchResponse;
+import dev.kvorum.member.watch.ResumingClient;
+import dev.kvorum.node.call.SendAway;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -39,6 +41,11 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
 
   Metadata headers() {
     return headers;
+  }
+
+  boolean isOfGoClient() {
+    ResumingClient known = SendAway.recognize(RequestMetadata.asHeaders(headers));
+    return known == ResumingClient.GO || known == ResumingClient.GO_BEFORE_3_6;
   }
 
   /// Any thread.

@@ -1,6 +1,7 @@
 package dev.kvorum.proxy;
 
 import dev.kvorum.api.etcdserverpb.WatchResponse;
+import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /// One watch as its client sees it. Owned by the loop of [JoinedWatches].
@@ -42,7 +43,12 @@ final class Follower {
   void tell(WatchResponse response) {
     boolean isNews = !response.getCreated() || !created || response.getCanceled();
     created |= response.getCreated();
-    if (isNews) {
+    boolean isWithdrawn = !response.getCreated() && !response.getCancelReason().isEmpty();
+    if (isWithdrawn && stream.isOfGoClient()) {
+      // Go drops the reason of this response. It shows that of the refusal, when it has created the watch again.
+      watch = null;
+      stream.fail(Status.UNAVAILABLE.withDescription(response.getCancelReason()));
+    } else if (isNews) {
       boolean refused = response.getCreated() && response.getCanceled();
       stream.send(refused ? response : response.toBuilder().setWatchId(id).build());
     }

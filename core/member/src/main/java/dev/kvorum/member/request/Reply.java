@@ -29,12 +29,30 @@ public interface Reply<T> {
 
   /// Runs `first` before `reply` gets its answer or refusal.
   static <A> Reply<A> after(Runnable first, Reply<A> reply) {
-    Executor inOrder =
-        task -> {
-          first.run();
-          task.run();
-        };
-    return on(inOrder, reply::complete, reply::refuse);
+    return new Reply<>() {
+      @Override
+      public void complete(A answer) {
+        first.run();
+        reply.complete(answer);
+      }
+
+      @Override
+      public void refuse(EtcdException why) {
+        first.run();
+        reply.refuse(why);
+      }
+
+      @Override
+      public boolean takesPieces(boolean areNested) {
+        return reply.takesPieces(areNested);
+      }
+
+      @Override
+      public StreamReply<A> inPieces(int sizeBytes) {
+        first.run();
+        return reply.inPieces(sizeBytes);
+      }
+    };
   }
 
   /// Hands the answer or the refusal over to `loop`.

@@ -162,7 +162,7 @@ class KvTxnTest {
     rig.put("a", "1");
     KvView held = rig.store.view();
     rig.close();
-    assertThatThrownBy(() -> rig.store.view()).isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> rig.store.view()).isInstanceOf(EtcdException.class).hasMessageContaining("stopped");
     assertThat(held.get(utf8("a"), 0)).isNotNull();
     held.release();
     assertThatThrownBy(held::release).isInstanceOf(InvariantViolation.class);

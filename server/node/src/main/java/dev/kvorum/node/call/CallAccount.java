@@ -18,11 +18,11 @@ public final class CallAccount {
   /// The fixed charge: stream, headers, a small request and a small response.
   public static final long CALL_BYTES = 2_560;
 
-  /// What a stream takes more, with a request of up to [#STREAM_MESSAGE_BYTES].
-  private static final long STREAM_BYTES = 1_536;
-
   private static final long SMALL_MESSAGE_BYTES = 256;
+
+  /// A stream handles its requests one at a time, and must not end for a short one while the budget is full.
   private static final long STREAM_MESSAGE_BYTES = 1024;
+
   private static final long LARGE_MESSAGE_BYTES = 16 * 1024;
   private static final int REQUEST_COPIES = 2;
 
@@ -63,7 +63,7 @@ public final class CallAccount {
   /// Moves the fixed charge of a new call out of the budget: see [MemoryBudget#tryOpenStream].
   void countAsStream(ClientId client) {
     lifetime.refund(lifetime.chargedBytes());
-    exhausted = !budget.tryOpenStream(client, fixedBytes + STREAM_BYTES);
+    exhausted = !budget.tryOpenStream(client, fixedBytes);
     streamClient = exhausted ? null : client;
   }
 
@@ -171,7 +171,7 @@ public final class CallAccount {
       share.endWait();
     }
     if (streamClient != null) {
-      budget.closeStream(streamClient, fixedBytes + STREAM_BYTES);
+      budget.closeStream(streamClient, fixedBytes);
     }
     lifetime.release();
   }

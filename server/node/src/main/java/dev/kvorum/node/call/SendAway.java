@@ -37,7 +37,7 @@ public enum SendAway {
   }
 
   /// HTTP/2 proxies pass these headers on, and the end of the stream back. The JSON gateway has no such headers.
-  static @Nullable ResumingClient recognize(RequestHeaders headers) {
+  public static @Nullable ResumingClient recognize(RequestHeaders headers) {
     String promise = headers.metadata(RESUMES_HEADER);
     if (promise != null) {
       return promise.equals("true") ? ResumingClient.EXACT : null;
