@@ -21,8 +21,8 @@ import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Serves a Range, or a transaction that only reads, from the newest view. A response that is too large for memory is sent in chunks ([LargeAnswer]). Any
-/// other needs room in the [AnswerMemory]. Any thread.
+/// Serves a Range, or a transaction that only reads, from the newest view. A response that is too large for memory is
+/// sent in chunks ([LargeAnswer]). Any other needs room in the [AnswerMemory]. Any thread.
 record RangeReads(
     ViewReader reader, FairWorkers workers, AnswerMemory answers, LargeReads largeReads, Headers headers,
     RequestTimes times) {
