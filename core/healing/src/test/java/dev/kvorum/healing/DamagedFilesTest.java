@@ -23,6 +23,7 @@ import dev.kvorum.member.request.Caller;
 import dev.kvorum.member.rpc.DamageGuard;
 import dev.kvorum.member.rpc.Rpc;
 import dev.kvorum.member.watch.WatchSession;
+import dev.kvorum.member.watch.WatcherScan;
 import dev.kvorum.state.request.Request;
 import dev.kvorum.testing.SeededTest;
 import dev.kvorum.testing.Tier;
@@ -39,7 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -214,17 +215,17 @@ class DamagedFilesTest {
     fill();
     try (LiveMember live = start(0)) {
       changeAmount(config(0).dbFile());
-      CountDownLatch flushed = new CountDownLatch(1);
-      Runnable outlet =
-          () -> {
-            if (live.member.damage().isFound()) {
-              flushed.countDown();
-            }
-          };
-      WatchSession session = live.member.watches().openForClient(outlet);
+      WatchSession session = live.member.watches().openForClient(() -> {});
       session.create(WatchCreateRequest.newBuilder().setKey(LiveMember.bytes("account")).setStartRevision(1).build());
 
-      assertThat(flushed.await(LiveMember.DEADLINE_SECONDS, TimeUnit.SECONDS)).isTrue();
+      LiveMember.awaitThat("the damage is found", live.member.damage()::isFound);
+      LiveMember.awaitThat(
+          "the watcher has passed the revision",
+          () -> {
+            CompletableFuture<WatcherScan.Result> watchers = new CompletableFuture<>();
+            live.member.watches().list(Bytes.EMPTY, 1, watchers::complete);
+            return watchers.join().total() == 1 && watchers.join().lagging() == 0;
+          });
       for (Encoded response = session.poll(); response != null; response = session.poll()) {
         assertThat(WatchResponse.parseFrom(response.toByteArray()).getEventsList()).isEmpty();
       }

@@ -2,6 +2,8 @@ package dev.kvorum.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.server.gateway.JsonClient;
 import java.net.InetSocketAddress;
@@ -83,6 +85,28 @@ class GatewayTest {
       assertThat(upTo(watch, "}\n"))
           .endsWith(",\"events\":[{\"type\":\"DELETE\",\"kv\":{\"key\":\"Zm9v\",\"mod_revision\":\"3\"}}]}}\n");
     }
+  }
+
+  @Test
+  void aRevisionThatIsReadInPiecesIsOneMessage() throws Exception {
+    int keys = 100;
+    for (int i = 0; i < keys; i++) {
+      TestServer.put(server.member(), Bytes.utf8("f" + i), Bytes.utf8("x".repeat(100_000)));
+    }
+    Messages messages = new Messages();
+    WebSocket socket = client.connect("/v3/watch", messages);
+    String prefix = "\"key\":\"Zg==\",\"range_end\":\"Zw==\"";
+    assertThat(client.ask("/v3/kv/deleterange", "{" + prefix + "}").statusCode()).isEqualTo(200);
+    client.ask("/v3/kv/put", FOO_BAR);
+
+    String create = "{\"create_request\":{" + prefix + ",\"prev_kv\":true,\"start_revision\":" + (keys + 2) + "}}";
+    socket.sendText(create, true).get(20, TimeUnit.SECONDS);
+
+    assertThat(messages.next()).endsWith(",\"created\":true}}");
+    JsonObject deletion = JsonParser.parseString(messages.next()).getAsJsonObject().getAsJsonObject("result");
+    assertThat(deletion.getAsJsonArray("events").size()).isEqualTo(keys);
+    assertThat(messages.next()).startsWith("{\"result\":{").contains("\"value\":\"YmFy\"");
+    socket.sendClose(WebSocket.NORMAL_CLOSURE, "").get(20, TimeUnit.SECONDS);
   }
 
   /// The next renewal is due when the lease has run half its time: the connection waits for it.

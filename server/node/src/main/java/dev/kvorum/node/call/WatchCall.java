@@ -80,7 +80,7 @@ final class WatchCall extends ServedCall<WatchRequest> {
       call.sendHeaders();
       session = watch.open(this::queueDrain);
       session.client(caller.client());
-      session.transport(SendAway.recognize(call), call.acceptsByteChunks());
+      session.transport(SendAway.recognize(call), true);
       readIfRoom();
     }
   }
@@ -200,7 +200,7 @@ final class WatchCall extends ServedCall<WatchRequest> {
   private void sendChunk() {
     byte[] chunk;
     try {
-      chunk = unsent.readNBytes(Math.min(unsentBytes, CHUNK_BYTES));
+      chunk = unsent.readNBytes(call.acceptsByteChunks() ? Math.min(unsentBytes, CHUNK_BYTES) : unsentBytes);
     } catch (IOException e) {
       throw new UncheckedIOException("the response is in memory", e);
     }

@@ -36,8 +36,10 @@ final class GatewayAnswers {
   private volatile @Nullable HttpStream stream;
   /// The single answer, until the call is known to have succeeded.
   private @Nullable ByteBuf whole;
-  /// The single answer, when it comes in parts.
+  /// The response that is coming in parts, and the protobuf bytes that it lacks.
   private @Nullable JsonAnswer parts;
+
+  private int missingBytes;
 
   /// @param type of the answers
   /// @param onReady runs when the client has caught up
@@ -61,13 +63,24 @@ final class GatewayAnswers {
     }
   }
 
-  /// Adds what comes next of the single answer.
+  void startParts(int size) {
+    missingBytes = size;
+  }
+
+  /// Adds the next whole fields of the started response.
   void addPart(Encoded fields) {
+    ByteBuf json = bufferFor(fields);
     if (parts == null) {
       parts = new JsonAnswer(type);
+      ByteBufUtil.writeAscii(json, isStream ? "{\"result\":" : "");
     }
-    ByteBuf json = bufferFor(fields);
     parts.write(fields, json);
+    missingBytes -= fields.size();
+    if (isStream && missingBytes == 0) {
+      parts.end(json);
+      ByteBufUtil.writeAscii(json, "}\n");
+      parts = null;
+    }
     send(json);
   }
 

@@ -295,7 +295,9 @@ final class GatewayCall implements Call, GatewayRequests.Receiver, Sender.Reques
   }
 
   @Override
-  public void startMessage(int size) {}
+  public void startMessage(int size) {
+    answers.startParts(size);
+  }
 
   @Override
   public void sendChunk(Encoded fields) {
