@@ -1,5 +1,7 @@
 package dev.kvorum.member.apply;
 
+import dev.kvorum.api.EtcdError;
+import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Failpoint;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.Invariant;
@@ -30,6 +32,7 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Applies committed entries in order to the state machine, which it owns.
@@ -53,6 +56,10 @@ public final class ApplyLoop {
   private boolean overflown;
   private final Queue<Done> done = new ArrayDeque<>();
   private final Queue<Done> reconfigured = new ArrayDeque<>();
+
+  /// The waiter of the entry that is being applied.
+  private @Nullable Waiter applying;
+
   private final List<Message> responses = new ArrayList<>();
   /// Whose entries this turn has applied; null when none.
   private @Nullable Source source;
@@ -140,6 +147,10 @@ public final class ApplyLoop {
 
   private void failed(Throwable failure, Halt halt) {
     done.forEach(unanswered -> unanswered.outcome().discard()); // their views would keep the db open
+    Stream.concat(done.stream(), reconfigured.stream()).forEach(unanswered -> unanswered.waiter().lost());
+    if (applying != null) {
+      applying.lost();
+    }
     blocked.close();
     halt.because("apply loop", failure);
   }
@@ -185,7 +196,10 @@ public final class ApplyLoop {
 
   /// Runs a client's task on this loop, unless its request has ended by then. It stays charged meanwhile. Any thread.
   public void runFor(Caller caller, Runnable task, Reply<?> reply) {
-    new WaitingTask(caller.on(loop), task, reply::refuse).run();
+    WaitingTask waiting = new WaitingTask(caller.on(Runnable::run), task, reply::refuse);
+    if (!loop.offer(waiting::run)) {
+      waiting.refuse(EtcdException.of(EtcdError.STOPPED));
+    }
   }
 
   /// Entries that raft says are committed. From the raft loop.
@@ -305,6 +319,7 @@ public final class ApplyLoop {
       case CONF_CHANGE_V2 ->
           throw new UnappliableException("it is a joint configuration change, which etcd never makes");
     }
+    applying = null;
     index = entry.index();
     turnBytes += entry.data().size();
     term = entry.term();
@@ -313,6 +328,7 @@ public final class ApplyLoop {
   private void applyRequest(Entry entry, CommitTime time) throws IOException {
     Proposal proposal = RequestCodec.decode(entry.data().array());
     Waiter waiter = waiters.apply(proposal.header().id());
+    applying = waiter;
     if (waiter != null) {
       waiter.committed(time);
     }
@@ -336,6 +352,7 @@ public final class ApplyLoop {
     ConfChange.V1 change = ConfChangeCodec.decodeV1(entry.data());
     MembershipChange membership = Memberships.ofRaft(change);
     Waiter waiter = waiters.apply(change.id());
+    applying = waiter;
     ApplyOutcome outcome =
         machine.applier().applyMembershipChange(entry.index(), entry.term(), membership);
     if (outcome.result() != ApplyOutcome.Result.Skipped.REPLAYED) {

@@ -9,4 +9,7 @@ public interface Waiter {
 
   /// The entry was applied here; the outcome may be a refusal of its own.
   void applied(ApplyOutcome outcome);
+
+  /// Called instead of [#applied] if the apply loop fails.
+  void lost();
 }

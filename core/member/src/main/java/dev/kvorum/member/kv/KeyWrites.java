@@ -14,12 +14,14 @@ import dev.kvorum.state.ApplyOutcome;
 import dev.kvorum.state.ChunkedResponse;
 import dev.kvorum.state.request.Request;
 import java.io.IOException;
-import java.util.function.Consumer;
 
 /// Proposes a put, a deletion or a transaction, and answers it. Any thread.
 record KeyWrites(Proposals proposals, Admission admission, ViewReader reader, FairWorkers workers, Headers headers) {
   /// For the estimate of the long reads in a response.
   private static final long LATE_READ_NANOS = 2_000 * ViewReader.KEY_NANOS;
+
+  private static final EtcdException RESPONSE_FAILED =
+      EtcdException.of(GrpcCode.UNAVAILABLE, "etcdserver: the write is applied, but its response has failed");
 
   /// A write that returns key values is charged before it is proposed, because it cannot be refused afterwards.
   void propose(Request request, Caller caller, Reply<Encoded> reply) {
@@ -65,16 +67,12 @@ record KeyWrites(Proposals proposals, Admission admission, ViewReader reader, Fa
       headers.answer(outcome, reply);
       return;
     }
-    Consumer<EtcdException> failed =
-        why -> {
-          if (caller.hasEnded()) {
-            headers.answer(outcome.withoutLateReads(), reply); // for the audit log
-          } else {
-            reply.refuse(EtcdException.of(GrpcCode.UNAVAILABLE, "etcdserver: applied, but not sent: " + why.text()));
-          }
-        };
+    if (caller.hasEnded()) {
+      headers.answer(outcome.withoutLateReads(), reply); // for the audit log
+      return;
+    }
     ChunkedResponse response = new ChunkedResponse(begun, headers.responder(), null);
-    new LargeAnswer(response, workers.forSteps(caller), reply, failed, () -> {}).start();
+    new LargeAnswer(response, workers.forSteps(caller), reply, why -> RESPONSE_FAILED, () -> {}).start();
   }
 
   private void completeAndAnswer(ApplyOutcome outcome, Reply<Encoded> reply) {

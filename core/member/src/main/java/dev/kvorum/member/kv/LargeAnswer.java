@@ -9,7 +9,7 @@ import dev.kvorum.member.request.Reply;
 import dev.kvorum.member.request.StreamReply;
 import dev.kvorum.state.ChunkedResponse;
 import java.io.IOException;
-import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Sends a [ChunkedResponse] on the workers, at the pace of the client.
@@ -22,19 +22,19 @@ final class LargeAnswer {
 
   private final ChunkedResponse response;
   private final Reply<Encoded> reply;
-  private final Consumer<EtcdException> failedEarly;
+  private final UnaryOperator<EtcdException> statusOf;
   private final Runnable ended;
   private final PacedAnswer pace;
   private @Nullable StreamReply<Encoded> stream;
 
-  /// @param failedEarly gets a failure before the first chunk
+  /// @param statusOf gives the client's error for a failure
   /// @param ended runs last, in any case
   LargeAnswer(
-      ChunkedResponse response, PacedAnswer.Workers workers, Reply<Encoded> reply, Consumer<EtcdException> failedEarly,
-      Runnable ended) {
+      ChunkedResponse response, PacedAnswer.Workers workers, Reply<Encoded> reply,
+      UnaryOperator<EtcdException> statusOf, Runnable ended) {
     this.response = response;
     this.reply = reply;
-    this.failedEarly = failedEarly;
+    this.statusOf = statusOf;
     this.ended = ended;
     this.pace = new PacedAnswer(workers, this::step, this::isDue, this::fail);
   }
@@ -89,9 +89,9 @@ final class LargeAnswer {
   private void fail(EtcdException why) {
     StreamReply<Encoded> out = stream;
     if (out == null) {
-      failedEarly.accept(why);
+      reply.refuse(statusOf.apply(why));
     } else {
-      out.refuse(why);
+      out.refuse(statusOf.apply(why));
     }
     end();
   }

@@ -19,6 +19,7 @@ import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.request.Request;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Serves a Range, or a transaction that only reads, from the newest view. A response that is too large for memory is
@@ -110,6 +111,6 @@ record RangeReads(
 
   private void send(Incomplete begun, Request request, Caller caller, Reply<Encoded> reply, Runnable ended) {
     ChunkedResponse response = new ChunkedResponse(begun, headers.responder(), () -> reader.judged(request, caller));
-    new LargeAnswer(response, workers.forSteps(caller), reply, reply::refuse, ended).start();
+    new LargeAnswer(response, workers.forSteps(caller), reply, UnaryOperator.identity(), ended).start();
   }
 }

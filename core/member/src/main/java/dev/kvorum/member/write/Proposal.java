@@ -1,5 +1,6 @@
 package dev.kvorum.member.write;
 
+import dev.kvorum.api.EtcdError;
 import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Invariant;
@@ -84,6 +85,12 @@ final class Proposal extends Ticket implements Waiter {
   public void applied(ApplyOutcome outcome) {
     pipeline.ended(this);
     reply.complete(outcome);
+    release();
+  }
+
+  @Override
+  public void lost() {
+    reply.refuse(EtcdException.of(EtcdError.STOPPED));
     release();
   }
 

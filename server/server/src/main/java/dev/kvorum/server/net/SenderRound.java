@@ -51,6 +51,7 @@ final class SenderRound {
   void add(Sender.Lane lane) {
     if (lane.nextBytes() > 0) {
       turns.add(lane);
+      startTimer(); // no other request may be left to end its wait
     } else {
       turns.remove(lane);
     }

@@ -14,11 +14,12 @@ class SenderTest {
   private static final int LARGE_BYTES = 60_000;
 
   private final EmbeddedChannel channel = new EmbeddedChannel();
+  private final MemoryBudget memory = new MemoryBudget(1 << 20);
   private final List<String> resumed = new ArrayList<>();
 
   SenderTest() {
     channel.freezeTime();
-    new ClientMemory(new MemoryBudget(1 << 20)).add(channel);
+    new ClientMemory(memory).add(channel);
   }
 
   private Sender newSender() {
@@ -74,6 +75,23 @@ class SenderTest {
 
     nextPeriod();
     assertThat(resumed).containsExactly("other");
+  }
+
+  @Test
+  void aRequestThatFitsAfterMemoryWasFreedElsewhereDoesNotBlockTheRound() {
+    Sender sender = newSender();
+    memory.force(300_000);
+    ask(sender, "slow", 40_000);
+    assertThat(ask(sender, "next", 40_000).isWaiting()).isTrue();
+    nextPeriod();
+    nextPeriod();
+    memory.give(300_000);
+
+    ask(sender, "last", 40_000);
+    ask(newSender(), "other", 40_000);
+    nextPeriod();
+
+    assertThat(resumed).containsExactly("next", "other");
   }
 
   @Test
