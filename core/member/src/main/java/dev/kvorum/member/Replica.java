@@ -530,6 +530,7 @@ final class Replica {
       }
     } finally {
       if (applied && written) {
+        leaseKeeper.close();
         jobs.end();
         machine.close();
       }

@@ -16,7 +16,6 @@ final class TestWatch {
 
   TestWatch(LiveMember live) {
     session = live.member.watches().open(signal::release);
-    session.transport(null, true);
   }
 
   void create(WatchCreateRequest.Builder request) {

@@ -55,11 +55,6 @@ class WatchMemoryTest {
     int events;
 
     Stream(WatchCreateRequest.Builder request) {
-      this(request, true);
-    }
-
-    Stream(WatchCreateRequest.Builder request, boolean takesChunks) {
-      session.transport(null, takesChunks);
       next = request.getStartRevision();
       session.create(request.setKey(bytes("a")).setRangeEnd(bytes("b")).build());
     }
@@ -247,14 +242,6 @@ class WatchMemoryTest {
     assertThat(mostBytes).isLessThan(SHARE_BYTES + SLACK_BYTES);
     streams.forEach(stream -> stream.session.close());
     LiveMember.awaitThat("all is released", () -> memory.usedBytes() == 0 && memory.connectionBytes() == 0);
-  }
-
-  @Test
-  void aTransportWithoutChunksGetsAStatusForARevisionThatMemoryCannotHold() throws Exception {
-    putDistinctKeys();
-    Stream stream = new Stream(from(deleteAll()).setPrevKv(true), false);
-    LiveMember.awaitThat("the stream is to end", () -> stream.session.status() != null);
-    assertThat(stream.session.status()).hasMessageContaining("trying to send message larger than max");
   }
 
   @Test

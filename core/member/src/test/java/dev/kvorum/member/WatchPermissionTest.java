@@ -55,7 +55,7 @@ class WatchPermissionTest {
 
   private TestWatch watchBoth(ResumingClient library) throws Exception {
     TestWatch watch = new TestWatch(live);
-    watch.session.transport(library, true);
+    watch.session.library(library);
     create(watch, "lost");
     create(watch, "kept");
     return watch;

@@ -43,9 +43,9 @@ final class ClientWatches extends ServerCall.Listener<byte[]> {
     return headers;
   }
 
-  boolean isOfGoClient() {
+  boolean hidesCancelReason() {
     ResumingClient known = SendAway.recognize(RequestMetadata.asHeaders(headers));
-    return known == ResumingClient.GO || known == ResumingClient.GO_BEFORE_3_6;
+    return known != null && known.hidesCancelReason();
   }
 
   /// Any thread.

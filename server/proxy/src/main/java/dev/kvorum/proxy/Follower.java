@@ -44,7 +44,7 @@ final class Follower {
     boolean isNews = !response.getCreated() || !created || response.getCanceled();
     created |= response.getCreated();
     boolean isWithdrawn = !response.getCreated() && !response.getCancelReason().isEmpty();
-    if (isWithdrawn && stream.isOfGoClient()) {
+    if (isWithdrawn && stream.hidesCancelReason()) {
       // Go drops the reason of this response. It shows that of the refusal, when it has created the watch again.
       watch = null;
       stream.fail(Status.UNAVAILABLE.withDescription(response.getCancelReason()));

@@ -85,7 +85,16 @@ public final class Admission {
     // without a leader the member cannot catch up, and a stray token must not block a request that needs none
     if (access != Access.ANYBODY && isOpen() && showsNewerToken(caller) && hasLeader.getAsBoolean()) {
       Runnable decide = () -> decide(access, caller, in, refuse);
-      news.await(caller, decide, why -> decide.run());
+      news.await(
+          caller,
+          decide,
+          why -> {
+            if (caller.hasEnded()) {
+              refuse.accept(caller, why);
+            } else {
+              decide.run();
+            }
+          });
     } else {
       decide(access, caller, in, refuse);
     }

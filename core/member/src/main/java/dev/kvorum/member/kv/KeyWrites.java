@@ -1,8 +1,6 @@
 package dev.kvorum.member.kv;
 
 import dev.kvorum.api.Encoded;
-import dev.kvorum.api.EtcdException;
-import dev.kvorum.api.GrpcCode;
 import dev.kvorum.member.access.Admission;
 import dev.kvorum.member.host.Damage;
 import dev.kvorum.member.read.FairWorkers;
@@ -19,9 +17,6 @@ import java.io.IOException;
 record KeyWrites(Proposals proposals, Admission admission, ViewReader reader, FairWorkers workers, Headers headers) {
   /// For the estimate of the long reads in a response.
   private static final long LATE_READ_NANOS = 2_000 * ViewReader.KEY_NANOS;
-
-  private static final EtcdException RESPONSE_FAILED =
-      EtcdException.of(GrpcCode.UNAVAILABLE, "etcdserver: the write is applied, but its response has failed");
 
   /// A write that returns key values is charged before it is proposed, because it cannot be refused afterwards.
   void propose(Request request, Caller caller, Reply<Encoded> reply) {
@@ -67,12 +62,8 @@ record KeyWrites(Proposals proposals, Admission admission, ViewReader reader, Fa
       headers.answer(outcome, reply);
       return;
     }
-    if (caller.hasEnded()) {
-      headers.answer(outcome.withoutLateReads(), reply); // for the audit log
-      return;
-    }
     ChunkedResponse response = new ChunkedResponse(begun, headers.responder(), null);
-    new LargeAnswer(response, workers.forSteps(caller), reply, why -> RESPONSE_FAILED, () -> {}).start();
+    new LargeAnswer(response, workers.forSteps(caller), reply, why -> Reply.APPLIED, () -> {}).start();
   }
 
   private void completeAndAnswer(ApplyOutcome outcome, Reply<Encoded> reply) {

@@ -292,6 +292,11 @@ public final class LeaseKeeper {
     demote();
   }
 
+  /// After the apply loop has stopped.
+  public void close() {
+    early.close();
+  }
+
   boolean isRetired() {
     return retired;
   }

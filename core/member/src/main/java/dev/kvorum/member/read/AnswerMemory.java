@@ -35,7 +35,7 @@ public final class AnswerMemory {
 
   /// Charges the response, unless its request has to wait.
   ///
-  /// @param again reads once more after the wait, at the caller's home, and calls this method again
+  /// @param again runs after the wait, at the caller's home, with `answerBytes` charged
   /// @return false if `again` or `refuse` will run
   public boolean tryCharge(Caller caller, long answerBytes, Runnable again, Consumer<EtcdException> refuse) {
     Lifetime lifetime = caller.lifetime();
@@ -66,7 +66,7 @@ public final class AnswerMemory {
   }
 
   private void await(Caller caller, long bytes, WaitingTask read) {
-    if (bytes > memory.limitBytes() / 4 * 3) {
+    if (bytes > memory.answerBytesMax()) {
       memory.countRefusal();
       read.refuse(MemoryBudget.refusal());
     } else { // a byte takes about a nanosecond to send

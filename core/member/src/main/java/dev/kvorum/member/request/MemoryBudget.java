@@ -68,7 +68,11 @@ public final class MemoryBudget {
 
   /// For answers.
   public boolean tryTakeForAnswer(long bytes) {
-    return tryTake(bytes, limitBytes() / 4 * ANSWER_SHARE_QUARTERS);
+    return tryTake(bytes, answerBytesMax());
+  }
+
+  public long answerBytesMax() {
+    return limitBytes() / 4 * ANSWER_SHARE_QUARTERS;
   }
 
   private boolean tryTake(long bytes, long ceiling) {
@@ -115,7 +119,7 @@ public final class MemoryBudget {
 
   /// Whether answers find room at all.
   public boolean hasRoomForAnswers() {
-    return used.get() < limitBytes() / 4 * ANSWER_SHARE_QUARTERS;
+    return used.get() < answerBytesMax();
   }
 
   /// Counts work that waits for memory which clients hold.

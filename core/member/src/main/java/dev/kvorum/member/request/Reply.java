@@ -3,6 +3,7 @@ package dev.kvorum.member.request;
 import com.google.protobuf.MessageLite;
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
+import dev.kvorum.api.GrpcCode;
 import dev.kvorum.env.Invariant;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -13,6 +14,10 @@ import java.util.function.Function;
 /// An answer too large to be held is given in pieces instead, if whoever waits [#takesPieces]: then [#inPieces] takes the
 /// place of the two.
 public interface Reply<T> {
+  /// Ends a write that has taken effect, if its response cannot be sent.
+  EtcdException APPLIED =
+      EtcdException.of(GrpcCode.UNAVAILABLE, "etcdserver: the write is applied, but its response has failed");
+
   void complete(T answer);
 
   void refuse(EtcdException why);

@@ -16,7 +16,11 @@ record AuditedReply(AuditListener audit, AuditListener.Asked asked, Reply<Encode
 
   @Override
   public void refuse(EtcdException why) {
-    audit.refused(asked, why);
+    if (why.equals(APPLIED)) {
+      audit.granted(asked, null);
+    } else {
+      audit.refused(asked, why);
+    }
     reply.refuse(why);
   }
 

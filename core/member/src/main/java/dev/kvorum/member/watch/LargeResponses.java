@@ -36,15 +36,13 @@ final class LargeResponses {
   /// Reserves the next place in the outbox for the revision at the watcher's cursor, and moves the cursor behind it.
   void start(Watcher watcher, EventWindow.Part part, KvView view) {
     WatchSession session = watcher.session;
-    boolean takesPieces = watcher.fragment || session.takesChunks;
-    long bytesMax = takesPieces ? MESSAGE_BYTES_MAX : Math.min(MESSAGE_BYTES_MAX, 2 * context.room().shareBytes());
-    if (!watcher.fragment && part.bytes > bytesMax) {
-      String text = "grpc: trying to send message larger than max (" + part.bytes + " vs. " + bytesMax + ")";
+    if (!watcher.fragment && part.bytes > MESSAGE_BYTES_MAX) {
+      String text = "grpc: trying to send message larger than max (" + part.bytes + " vs. " + MESSAGE_BYTES_MAX + ")";
       endings.endStream(session, EtcdException.of(GrpcCode.RESOURCE_EXHAUSTED, text));
       return;
     }
     context.failpoints().reach(Failpoint.BEFORE_SEND_WATCH_RESPONSE);
-    long pieceBytes = takesPieces ? context.batches().changesHeld() * PIECE_BYTES_PER_CHANGE : part.bytes;
+    long pieceBytes = context.batches().changesHeld() * PIECE_BYTES_PER_CHANGE;
     LargeResponse response = new LargeResponse(watcher, part, view, pieceBytes);
     Invariant.check(session.outbox.large == null, "a stream has one large response at a time");
     session.outbox.large = response;

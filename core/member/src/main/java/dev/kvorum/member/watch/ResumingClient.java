@@ -20,7 +20,7 @@ public enum ResumingClient {
 
   /// Go's client takes a response with `canceled` for the answer to its own cancel request, and closes the watch's
   /// channel without an error. Source: `run` in `watch.go`.
-  boolean hidesCancelReason() {
+  public boolean hidesCancelReason() {
     return this == GO || this == GO_BEFORE_3_6;
   }
 

@@ -28,7 +28,6 @@ public final class WatchSession {
   private final AtomicInteger requests = new AtomicInteger();
   volatile ClientId client = ClientId.MEMBER;
   volatile @Nullable ResumingClient resumer;
-  volatile boolean takesChunks;
   volatile @Nullable EtcdException status;
 
   final Outbox outbox;
@@ -47,13 +46,9 @@ public final class WatchSession {
     client = id;
   }
 
-  /// Describes the stream, before its first request.
-  ///
-  /// @param library null if the client's library is unknown
-  /// @param chunks whether the transport can send one message in chunks: see [#missingBytes]
-  public void transport(@Nullable ResumingClient library, boolean chunks) {
+  /// Sets the client's library, before the first request. Null if it is unknown.
+  public void library(@Nullable ResumingClient library) {
     resumer = library;
-    takesChunks = chunks;
   }
 
   /// Creates a watcher. The response comes through the outbox.

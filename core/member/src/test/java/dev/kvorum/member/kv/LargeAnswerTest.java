@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kvorum.api.Encoded;
 import dev.kvorum.api.EtcdException;
-import dev.kvorum.api.GrpcCode;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Disks;
 import dev.kvorum.member.LiveMember;
@@ -25,8 +24,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LargeAnswerTest {
-  private static final EtcdException MAPPED = EtcdException.of(GrpcCode.UNAVAILABLE, "mapped");
-
   private final List<EtcdException> errors = new ArrayList<>();
   private int steps;
   private int ends;
@@ -82,11 +79,11 @@ class LargeAnswerTest {
       try (KvView view = live.member.view()) {
         var begun = KvReader.beginRange(view, Request.Range.of(Bytes.utf8("a"), Bytes.utf8("z")));
         ChunkedResponse response = new ChunkedResponse(begun, new ResponseCodec.Responder(1, 2, 3), null);
-        new LargeAnswer(response, workers, new Client(), why -> MAPPED, () -> ends++).start();
+        new LargeAnswer(response, workers, new Client(), why -> Reply.APPLIED, () -> ends++).start();
       }
     }
 
-    assertThat(errors).containsExactly(MAPPED);
+    assertThat(errors).containsExactly(Reply.APPLIED);
     assertThat(ends).isOne();
   }
 }

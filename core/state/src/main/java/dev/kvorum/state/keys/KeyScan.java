@@ -52,8 +52,8 @@ public final class KeyScan implements RecordScan {
   }
 
   @Override
-  public boolean isKnownTo(KvView view) {
-    return view.compactRevision() <= revision && view.currentRevision() >= revision;
+  public long revision() {
+    return revision;
   }
 
   @Override

@@ -33,8 +33,8 @@ final class RankedScan implements RecordScan {
   }
 
   @Override
-  public boolean isKnownTo(KvView view) {
-    return view.compactRevision() <= revision && view.currentRevision() >= revision;
+  public long revision() {
+    return revision;
   }
 
   /// Sorting needs all keys, so it takes one step.

@@ -15,8 +15,13 @@ public sealed interface RecordScan permits KeyScan, RankedScan {
     return KeyScan.suits(options) ? new KeyScan(view, range, options) : new RankedScan(view, range, options);
   }
 
+  /// The revision that is read.
+  long revision();
+
   /// Whether `view` still has the revision, and so gives the same records as the first view.
-  boolean isKnownTo(KvView view);
+  default boolean isKnownTo(KvView view) {
+    return view.compactRevision() <= revision() && view.currentRevision() >= revision();
+  }
 
   /// Looks at the next keys, and adds up what their records take.
   ///

@@ -80,7 +80,7 @@ final class WatchCall extends ServedCall<WatchRequest> {
       call.sendHeaders();
       session = watch.open(this::queueDrain);
       session.client(caller.client());
-      session.transport(SendAway.recognize(call), true);
+      session.library(SendAway.recognize(call));
       readIfRoom();
     }
   }

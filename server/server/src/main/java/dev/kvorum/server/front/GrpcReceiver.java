@@ -24,7 +24,7 @@ final class GrpcReceiver implements StreamListener, Sender.Request {
   private @Nullable CallListener listener;
 
   private boolean hasReceivedMessage;
-  /// Null unless the request is too large for the fixed charge of its call.
+  /// Null unless the request needs one.
   private Sender.@Nullable Permit permit;
 
   private boolean isHeldBack;

@@ -45,7 +45,7 @@ final class GatewayCall implements Call, GatewayRequests.Receiver, Sender.Reques
   /// Null before the call has started and after it is closed.
   private @Nullable CallListener listener;
   private @Nullable ScheduledFuture<?> deadline;
-  /// Null unless the request has come in several pieces, and is too large for the fixed charge of its call.
+  /// Null unless the request has come in several pieces, and needs one.
   private Sender.@Nullable Permit permit;
   /// Counts the wait for the permit. The account has no share before the call has started.
   private MemoryShares.@Nullable Share wait;

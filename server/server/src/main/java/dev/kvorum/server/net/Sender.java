@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// A request may wait for as long as those before it are still being sent. But if one of those has been in the member
 /// until its timeout, as without a quorum, the others are refused instead of timing out one after the other.
 public final class Sender {
-  /// The fixed charge of a call covers a request of this size, so it never waits.
+  /// A request of this size needs no permit. It takes less than the fixed charge of its call.
   public static final int FREE_BYTES_MAX = 1024;
 
   public static final int SMALL_BYTES_MAX = 32 * 1024;

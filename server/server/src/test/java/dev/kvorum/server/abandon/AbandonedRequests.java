@@ -12,19 +12,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Abandons the RPCs of each [WaitingPlace] while they wait there, and finds no object, key or charge left. A subclass
 /// supplies the transports of its module.
 public abstract class AbandonedRequests {
   private static final Pattern CALL_OBJECTS =
-      Pattern.compile("(\\d+) +\\d+ +dev\\.kvorum\\.\\S+\\.(Unary|ServerStream|KeepAlive|Grpc|Gateway|Local)Call\\s");
+      Pattern.compile("(\\d+) +\\d+ +dev\\.kvorum\\.\\S+\\.(Unary|ServerStream|KeepAlive|Watch|Grpc|Gateway|Local)Call\\s");
 
   private static final Pattern STARTED_CALLS = Pattern.compile("grpc_server_started_total\\S+ (\\d+)");
   private static final Pattern ENDED_CALLS = Pattern.compile("grpc_server_handled_total\\S+ (\\d+)");
@@ -55,15 +57,20 @@ public abstract class AbandonedRequests {
     cluster.stop();
   }
 
-  @ParameterizedTest
-  @EnumSource
-  final void aClientThatHasGoneLeavesNothingBehind(WaitingPlace place) throws Exception {
+  static Stream<Arguments> table() {
+    return Stream.of(WaitingPlace.values()).flatMap(place -> place.groups().map(rpcs -> Arguments.of(place, rpcs)));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("table")
+  final void aClientThatHasGoneLeavesNothingBehind(WaitingPlace place, List<IntFunction<Transport.Rpc>> rpcs)
+      throws Exception {
     MemoryBudget memory = cluster.follower().memory();
     place.prepare(cluster);
     TwoMembers.Load before = cluster.load();
     Transports transports = open();
     try {
-      int waiting = sendAndLeave(place, transports, before);
+      int waiting = sendAndLeave(place, rpcs, transports, before);
 
       if (place.isAtTheLeader()) {
         await("all calls have ended", () -> metric(ENDED_CALLS) >= Math.max(waiting, metric(STARTED_CALLS)));
@@ -84,7 +91,7 @@ public abstract class AbandonedRequests {
       await("the keys of the locks are deleted", () -> cluster.keys(WaitingPlace.LOCK) == holders);
       boolean haveEffect = place == WaitingPlace.IN_RAFT;
       assertThat(cluster.keys(WaitingPlace.WRITTEN))
-          .isBetween(haveEffect ? waiting : 0L, haveEffect ? sent : 0L);
+          .isBetween(haveEffect ? 2L * transports.leaving().size() : 0L, haveEffect ? sent : 0L);
     } finally {
       transports.resources().close();
     }
@@ -95,21 +102,24 @@ public abstract class AbandonedRequests {
   }
 
   /// @return the number of requests that are known to have waited
-  private int sendAndLeave(WaitingPlace place, Transports transports, TwoMembers.Load before) throws Exception {
-    List<Transport.Client> clients = send(place, transports.leaving());
+  private int sendAndLeave(
+      WaitingPlace place, List<IntFunction<Transport.Rpc>> rpcs, Transports transports, TwoMembers.Load before)
+      throws Exception {
+    List<Transport.Client> clients = send(rpcs, transports.leaving());
     int waiting = clients.size();
     await(waiting + " requests wait", () -> waitingAt(place, before) >= waiting);
-    clients.addAll(send(place, transports.expiring()));
+    clients.addAll(send(rpcs, transports.expiring()));
     for (Transport.Client client : clients) {
       client.leave();
     }
     return waiting;
   }
 
-  private List<Transport.Client> send(WaitingPlace place, List<Transport> transports) throws Exception {
+  private List<Transport.Client> send(List<IntFunction<Transport.Rpc>> rpcs, List<Transport> transports)
+      throws Exception {
     List<Transport.Client> clients = new ArrayList<>();
     for (Transport transport : transports) {
-      for (IntFunction<Transport.Rpc> rpc : place.rpcs()) {
+      for (IntFunction<Transport.Rpc> rpc : rpcs) {
         Transport.Client client = transport.send(rpc.apply(++sent));
         if (client != null) {
           clients.add(client);

@@ -131,7 +131,8 @@ public final class RawClients implements AutoCloseable {
     headers(
         socket, 1, "POST", path, "content-type", type, "authorization", rpc.token(), "grpc-timeout",
         hasDeadline ? TIMEOUT : null);
-    frame(socket, Http2FrameTypes.DATA, rpc.isStreamOfRequests() ? 0 : END_STREAM, 1, body);
+    boolean staysOpen = rpc.isStreamOfRequests() && type.endsWith("grpc"); // as JSON, the body is complete
+    frame(socket, Http2FrameTypes.DATA, staysOpen ? 0 : END_STREAM, 1, body);
     return socket;
   }
 

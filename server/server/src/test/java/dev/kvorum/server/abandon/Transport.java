@@ -12,7 +12,7 @@ public interface Transport {
   /// @param method such as `etcdserverpb.KV/Put`
   record Rpc(String method, Message request, @Nullable String token) {
     public boolean isStreamOfRequests() {
-      return method.endsWith("KeepAlive");
+      return method.endsWith("KeepAlive") || method.endsWith("Watch");
     }
   }
 

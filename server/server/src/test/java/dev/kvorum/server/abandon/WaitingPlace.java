@@ -1,27 +1,21 @@
 package dev.kvorum.server.abandon;
 
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
-import dev.kvorum.api.etcdserverpb.AuthRoleAddRequest;
-import dev.kvorum.api.etcdserverpb.AuthUserAddRequest;
-import dev.kvorum.api.etcdserverpb.AuthUserChangePasswordRequest;
-import dev.kvorum.api.etcdserverpb.AuthenticateRequest;
-import dev.kvorum.api.etcdserverpb.CompactionRequest;
-import dev.kvorum.api.etcdserverpb.DefragmentRequest;
-import dev.kvorum.api.etcdserverpb.DeleteRangeRequest;
+import com.google.protobuf.TextFormat;
 import dev.kvorum.api.etcdserverpb.LeaseGrantRequest;
-import dev.kvorum.api.etcdserverpb.LeaseKeepAliveRequest;
-import dev.kvorum.api.etcdserverpb.LeaseRevokeRequest;
-import dev.kvorum.api.etcdserverpb.LeaseTimeToLiveRequest;
-import dev.kvorum.api.etcdserverpb.MemberListRequest;
 import dev.kvorum.api.etcdserverpb.MoveLeaderRequest;
 import dev.kvorum.api.etcdserverpb.PutRequest;
 import dev.kvorum.api.etcdserverpb.RangeRequest;
 import dev.kvorum.api.etcdserverpb.RequestOp;
+import dev.kvorum.api.etcdserverpb.RpcProto;
 import dev.kvorum.api.etcdserverpb.TxnRequest;
-import dev.kvorum.api.v3electionpb.CampaignRequest;
-import dev.kvorum.api.v3electionpb.LeaderRequest;
-import dev.kvorum.api.v3lockpb.LockRequest;
+import dev.kvorum.api.v3electionpb.V3ElectionProto;
+import dev.kvorum.api.v3lockpb.V3LockProto;
 import dev.kvorum.env.Bytes;
 import dev.kvorum.member.quota.PrefixQuota;
 import dev.kvorum.member.request.Caller;
@@ -32,7 +26,10 @@ import dev.kvorum.state.request.AuthRequest;
 import dev.kvorum.state.request.Request;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -63,7 +60,20 @@ enum WaitingPlace {
 
   private static final int LEASES = 32;
 
-  /// Makes the requests of [#rpcs] wait.
+  /// The calls of so many RPCs, on all transports, fit into the window of proposals.
+  private static final int GROUP_IN_RAFT = 6;
+
+  /// The proxy would join equal requests of these methods.
+  private static final Map<String, String> STREAM_REQUESTS =
+      Map.of("etcdserverpb.Watch/Watch", "create_request { key: '%d' }", "etcdserverpb.Lease/LeaseKeepAlive", "ID: %d");
+
+  private static final Map<String, MethodDescriptor> METHODS =
+      Stream.of(RpcProto.getDescriptor(), V3LockProto.getDescriptor(), V3ElectionProto.getDescriptor())
+          .flatMap(file -> file.getServices().stream())
+          .flatMap(service -> service.getMethods().stream())
+          .collect(Collectors.toMap(one -> one.getService().getFullName() + "/" + one.getName(), one -> one));
+
+  /// Makes the requests of [#groups] wait.
   void prepare(TwoMembers cluster) throws Exception {
     switch (this) {
       case TOKEN_CATCH_UP, IN_RAFT, READ_INDEX -> cluster.leaderLoops.stall("raft");
@@ -116,52 +126,44 @@ enum WaitingPlace {
     }
   }
 
-  /// Each gets a different number from 1 on.
-  List<IntFunction<Rpc>> rpcs() {
+  /// The RPCs in groups that can wait here at the same time. Each call gets a different number from 1 on.
+  Stream<List<IntFunction<Rpc>>> groups() {
+    return this == IN_RAFT
+        ? Stream.iterate(0, from -> from < otherWrites().size(), from -> from + GROUP_IN_RAFT)
+            .map(from -> with(rpcs(), otherWrites().stream().skip(from).limit(GROUP_IN_RAFT).toList()))
+        : Stream.of(rpcs());
+  }
+
+  private List<IntFunction<Rpc>> rpcs() {
     List<IntFunction<Rpc>> puts = List.of(n -> rpc("KV/Put", put(n)), n -> rpc("KV/Txn", txn(put(n))));
     return switch (this) {
-      case TOKEN_CATCH_UP ->
-          Stream.concat(puts.stream(), reads(true).stream()).map(WaitingPlace::withNewerToken).toList();
+      case TOKEN_CATCH_UP -> with(puts, withLogin()).stream().map(WaitingPlace::withNewerToken).toList();
       case QUOTA_CHECK, IN_RAFT -> puts;
-      case NO_LEADER, FULL_WINDOW ->
-          with(
-              puts,
-              List.of(
-                  n -> rpc("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(text("a")).build()),
-                  n -> rpc("KV/Compact", CompactionRequest.newBuilder().setRevision(1).build()),
-                  n -> rpc("Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setTTL(600).build()),
-                  n -> rpc("Lease/LeaseRevoke", LeaseRevokeRequest.newBuilder().setID(n).build()),
-                  n -> rpc("Auth/RoleAdd", AuthRoleAddRequest.newBuilder().setName("role").build())));
+      case NO_LEADER, FULL_WINDOW -> with(puts, otherWrites());
       case READ_INDEX, APPLY ->
           with(
               reads(false),
               List.of(
-                  n -> rpc("Cluster/MemberList", MemberListRequest.newBuilder().setLinearizable(true).build()),
-                  n -> rpc("Auth/Authenticate", AuthenticateRequest.newBuilder().setName("a").build()),
-                  n -> rpc("v3electionpb.Election/Leader", LeaderRequest.newBuilder().setName(text("a")).build())));
+                  call("Cluster/MemberList", "linearizable: true"),
+                  call("Auth/AuthStatus", ""),
+                  call("Auth/Authenticate", "name: 'a'"),
+                  call("Maintenance/Downgrade", "version: '3.6'"),
+                  call("v3electionpb.Election/Leader", "name: 'a'"),
+                  call("v3electionpb.Election/Observe", "name: 'a'")));
       case MEMORY, WORKERS -> reads(true);
       case LARGE_READS -> reads(true).subList(0, 1);
       case PASSWORDS ->
           List.of(
-              n -> rpc("Auth/UserAdd", AuthUserAddRequest.newBuilder().setName("a").setPassword("b").build()),
-              n -> {
-                var change = AuthUserChangePasswordRequest.newBuilder().setName("a").setPassword("b");
-                return rpc("Auth/UserChangePassword", change.build());
-              });
+              call("Auth/UserAdd", "name: 'a' password: 'b'"),
+              call("Auth/UserChangePassword", "name: 'a' password: 'b'"));
       case LEASE_CALL_TO_THE_LEADER ->
-          List.of(
-              n -> rpc("Lease/LeaseKeepAlive", LeaseKeepAliveRequest.newBuilder().setID(n).build()),
-              n -> rpc("Lease/LeaseTimeToLive", LeaseTimeToLiveRequest.newBuilder().setID(n).build()));
+          List.of(call("Lease/LeaseKeepAlive", "ID: %d"), call("Lease/LeaseTimeToLive", "ID: %d"));
       case LOCK_IN_RAFT, LOCK_QUEUE ->
           List.of(
-              n -> rpc("v3lockpb.Lock/Lock", LockRequest.newBuilder().setName(text("lock")).setLease(n).build()),
-              n -> {
-                var campaign = CampaignRequest.newBuilder().setName(text("lock")).setLease(n);
-                return rpc("v3electionpb.Election/Campaign", campaign.build());
-              });
-      case PHYSICAL_COMPACTION ->
-          List.of(n -> rpc("KV/Compact", CompactionRequest.newBuilder().setRevision(n).setPhysical(true).build()));
-      case DEFRAGMENTATION -> List.of(n -> rpc("Maintenance/Defragment", DefragmentRequest.getDefaultInstance()));
+              call("v3lockpb.Lock/Lock", "name: 'lock' lease: %d"),
+              call("v3electionpb.Election/Campaign", "name: 'lock' lease: %d"));
+      case PHYSICAL_COMPACTION -> List.of(call("KV/Compact", "revision: %d physical: true"));
+      case DEFRAGMENTATION -> List.of(call("Maintenance/Defragment", ""));
     };
   }
 
@@ -176,6 +178,55 @@ enum WaitingPlace {
     return all;
   }
 
+  /// Every method of etcd's API that needs a login.
+  private static List<IntFunction<Rpc>> withLogin() {
+    return METHODS.keySet().stream()
+        .filter(method -> !method.endsWith("/Authenticate") && !method.endsWith("/AuthStatus"))
+        .map(method -> call(method, STREAM_REQUESTS.getOrDefault(method, "")))
+        .toList();
+  }
+
+  /// The methods that go through the log without an earlier wait, apart from the puts and the locks.
+  private static List<IntFunction<Rpc>> otherWrites() {
+    String leader = "leader { name: 'a' key: 'a/1' rev: 1 }";
+    return List.of(
+        call("KV/DeleteRange", "key: 'a'"),
+        call("KV/Compact", "revision: 1"),
+        call("Lease/LeaseGrant", "TTL: 600"),
+        call("Lease/LeaseRevoke", "ID: %d"),
+        call("Maintenance/Alarm", ""),
+        call("Auth/AuthEnable", ""),
+        call("Auth/AuthDisable", ""),
+        call("Auth/UserAdd", "name: 'a' options { no_password: true }"),
+        call("Auth/UserDelete", "name: 'a'"),
+        call("Auth/UserGet", "name: 'a'"),
+        call("Auth/UserList", ""),
+        call("Auth/UserGrantRole", "user: 'a' role: 'a'"),
+        call("Auth/UserRevokeRole", "name: 'a' role: 'a'"),
+        call("Auth/RoleAdd", "name: 'a'"),
+        call("Auth/RoleDelete", "role: 'a'"),
+        call("Auth/RoleGet", "role: 'a'"),
+        call("Auth/RoleList", ""),
+        call("Auth/RoleGrantPermission", "name: 'a' perm { key: 'a' }"),
+        call("Auth/RoleRevokePermission", "role: 'a' key: 'a'"),
+        call("v3lockpb.Lock/Unlock", "key: 'a'"),
+        call("v3electionpb.Election/Proclaim", leader),
+        call("v3electionpb.Election/Resign", leader));
+  }
+
+  /// @param fields the request in protobuf's text format, with `%d` for the number of the call
+  private static IntFunction<Rpc> call(String method, String fields) {
+    return n -> {
+      var request = DynamicMessage.newBuilder(Objects.requireNonNull(METHODS.get(fullName(method))).getInputType());
+      assertThatNoException().isThrownBy(() -> TextFormat.merge(fields.replace("%d", "" + n), request));
+      return rpc(method, request.build());
+    };
+  }
+
+  private static String fullName(String method) {
+    return method.contains(".") ? method : "etcdserverpb." + method;
+  }
+
   private static List<IntFunction<Rpc>> reads(boolean isSerializable) {
     RangeRequest range =
         RangeRequest.newBuilder().setKey(text("r")).setRangeEnd(text("s")).setSerializable(isSerializable).build();
@@ -188,7 +239,7 @@ enum WaitingPlace {
   }
 
   private static Rpc rpc(String method, Message request) {
-    return new Rpc(method.contains(".") ? method : "etcdserverpb." + method, request, null);
+    return new Rpc(fullName(method), request, null);
   }
 
   private static PutRequest put(int number) {

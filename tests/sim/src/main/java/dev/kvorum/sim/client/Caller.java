@@ -111,7 +111,8 @@ final class Caller {
       if (isClosed) {
         return;
       }
-      Lifetime lifetime = new Lifetime(member.memory(), weight * 16 - 15);
+      // A response is far smaller than the fixed charge of a call, so it needs a larger factor.
+      Lifetime lifetime = new Lifetime(member.memory(), weight == 1 ? 1 : weight * 16);
       endLifetime = () -> cluster.admissionJudge().end(node, member, host, lifetime);
       MemoryShares.Share share = member.fairness().memory().open(client());
       if (lifetime.limitBy(share) && lifetime.tryCharge(CALL_BYTES * weight, false)) {

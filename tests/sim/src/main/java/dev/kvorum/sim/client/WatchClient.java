@@ -158,7 +158,6 @@ public final class WatchClient {
           }
           WatchSession session = member.watches().open(() -> Caller.front(host, () -> pump(open)));
           session.client(caller.client());
-          session.transport(null, true);
           open.session = session;
           member.damage().whenFound(finding -> open.broken = true); // as the transport does
           session.create(request.build(), cluster.login());
