@@ -3,6 +3,7 @@ package dev.kvorum.server.http2;
 import dev.kvorum.server.net.ConnectionMemory;
 import dev.kvorum.server.net.Drainable;
 import dev.kvorum.server.net.MemoryHolder;
+import dev.kvorum.server.net.ReadSize;
 import dev.kvorum.server.net.Sender;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -32,6 +33,10 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
   /// The next batch is encoded only when the socket has taken nearly all of the previous one. Until then, the data
   /// waits in its streams, without a copy.
   private static final WriteBufferWaterMark UNSENT_BYTES = new WriteBufferWaterMark(2 * 1024, 4 * 1024);
+
+  /// A read that opens so many streams ends the connection's turn. Otherwise one turn could start 20,000 small calls,
+  /// which fill the memory budget before any is answered, while the other connections wait.
+  private static final int BURST_STREAMS = 64;
 
   private final Channel channel;
   private final Http2Options options;
@@ -106,7 +111,7 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
   public void handlerAdded(ChannelHandlerContext context) {
     channel.config().setWriteBufferWaterMark(UNSENT_BYTES);
     ConnectionMemory.add(channel, this);
-    flusher.frames.settings(options.streamsMax(), streams.receiveWindowBytes());
+    flusher.frames.settings(streams.announcedMax(), streams.receiveWindowBytes());
     flusher.frames.windowUpdate(0, FrameDispatcher.windowBytes(options.memory()) - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     keepAlive.onInput();
   }
@@ -114,7 +119,11 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
     flusher.holdUntilRun();
+    int lastId = streams.lastId();
     super.channelRead(context, bytes);
+    if ((streams.lastId() - lastId) / 2 >= BURST_STREAMS) {
+      ReadSize.endTurn(channel);
+    }
   }
 
   @Override

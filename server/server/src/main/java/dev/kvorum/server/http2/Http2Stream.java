@@ -17,6 +17,7 @@ public final class Http2Stream {
   private final StreamTable table;
   private final Flusher flusher;
   private StreamListener listener = StreamListener.NONE;
+  private boolean isLong;
   private boolean closed;
   private boolean resetByClient;
   private boolean eventsDeferred;
@@ -120,6 +121,10 @@ public final class Http2Stream {
 
   void open(StreamHandler handler, HeaderFields headers) {
     listener = handler.open(this, headers);
+    if (!closed && !listener.isShort()) {
+      isLong = true;
+      table.countLongStream(1);
+    }
     if (input.hasEnded() && !closed) {
       inputEnded();
     }
@@ -161,6 +166,9 @@ public final class Http2Stream {
       input.close();
       output.close();
       deferEvents();
+      if (isLong) {
+        table.countLongStream(-1);
+      }
       table.remove(this);
     }
   }

@@ -14,6 +14,7 @@ public final class ReadSize extends AdaptiveRecvByteBufAllocator {
   private static final int READS_IN_A_ROW = 16;
 
   private boolean isSmall;
+  private boolean isTurnOver;
 
   private ReadSize() {}
 
@@ -29,6 +30,13 @@ public final class ReadSize extends AdaptiveRecvByteBufAllocator {
     }
   }
 
+  /// Makes the current read the last one before the loop serves its other connections and its tasks.
+  public static void endTurn(Channel connection) {
+    if (connection.config().getRecvByteBufAllocator() instanceof ReadSize size) {
+      size.isTurnOver = true;
+    }
+  }
+
   @Override
   @SuppressWarnings("deprecation") // Netty's sockets still ask for this type
   public Handle newHandle() {
@@ -36,6 +44,13 @@ public final class ReadSize extends AdaptiveRecvByteBufAllocator {
       @Override
       public ByteBuf allocate(ByteBufAllocator allocator) {
         return allocator.ioBuffer(isSmall ? Math.min(guess(), SMALL_BYTES) : guess());
+      }
+
+      @Override
+      public boolean continueReading() {
+        boolean goesOn = !isTurnOver && super.continueReading();
+        isTurnOver = false;
+        return goesOn;
       }
     };
   }
