@@ -24,6 +24,12 @@ final class ProposalWindow {
   /// A shorter aim would gain a quiet client little, and the small batches would cost throughput.
   private static final long AIM_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(5);
 
+  /// The aim is at least this part of what a proposal has waited for the window beyond [#LONG_WAIT_NANOS]. On busy
+  /// processors, most commits take many times the base time, and the smallest window would let writes time out.
+  private static final int LONG_WAIT_PARTS = 8;
+
+  private static final long LONG_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   /// The base time is the minimum of this period and the one before.
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -46,7 +52,8 @@ final class ProposalWindow {
   /// One applied proposal.
   ///
   /// @param passedCost of all entries that this member applied while the proposal was in Raft
-  record Sample(long cost, long proposedNanos, CommitTime committed, long appliedNanos, long passedCost) {}
+  record Sample(
+      long cost, long begunNanos, long proposedNanos, CommitTime committed, long appliedNanos, long passedCost) {}
 
   ProposalWindow(long sizeMin, long nowNanos) {
     this.sizeMin = sizeMin;
@@ -71,7 +78,9 @@ final class ProposalWindow {
       return;
     }
     measureWal(sample, members);
-    double aimNanos = Math.max(AIM_NANOS_MIN, GAIN * Math.max(walNanos, Math.min(baseNanos, previousBaseNanos)));
+    long overdueNanos = sample.proposedNanos() - sample.begunNanos() - LONG_WAIT_NANOS;
+    long aimNanosMin = Math.max(AIM_NANOS_MIN, overdueNanos / LONG_WAIT_PARTS);
+    double aimNanos = Math.max(aimNanosMin, GAIN * Math.max(walNanos, Math.min(baseNanos, previousBaseNanos)));
     double factor = aimNanos / Math.max(1, sample.appliedNanos() - sample.proposedNanos());
     long wanted = Math.max((long) (size * factor), sample.passedCost() / members / 2);
     size = Math.clamp(Math.clamp(wanted, size / GAIN, wasFull ? size * GAIN : size), sizeMin, SIZE_MAX);

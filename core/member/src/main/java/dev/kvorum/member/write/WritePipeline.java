@@ -182,7 +182,9 @@ public final class WritePipeline implements RaftLoop.Writes {
       CommitTime committed = proposal.committed;
       if (proposal.isInside() && committed != null && !proposal.isCostly) {
         long passedCost = backlog.appliedCost() - proposal.appliedCostWhenSent;
-        window.measure(new Sample(proposal.cost(), proposal.proposedNanos, committed, now, passedCost), voters);
+        window.measure(
+            new Sample(proposal.cost(), proposal.begunNanos, proposal.proposedNanos, committed, now, passedCost),
+            voters);
       }
       if (committed != null) {
         movingSinceNanos = now - movedNanos < config.raft().electionNanos() ? movingSinceNanos : now;

@@ -21,6 +21,7 @@ class ProposalWindowTest {
   private static final long NANOS_PER_COST = 13;
 
   private long now;
+  private long waitedNanos;
   private long latencyNanos;
   private double utilization;
 
@@ -28,8 +29,10 @@ class ProposalWindowTest {
     return Stream.generate(() -> new ProposalWindow(SIZE_MIN, 0)).limit(count).toList();
   }
 
-  private static Sample sample(long proposedNanos, long appliedNanos, long walNanos, long passedCost) {
-    return new Sample(COST, proposedNanos, new CommitTime(appliedNanos, walNanos), appliedNanos, passedCost);
+  private Sample sample(long proposedNanos, long appliedNanos, long walNanos, long passedCost) {
+    return new Sample(
+        COST, proposedNanos - waitedNanos, proposedNanos, new CommitTime(appliedNanos, walNanos), appliedNanos,
+        passedCost);
   }
 
   private void run(List<ProposalWindow> members, long delayNanos, int rounds) {
@@ -117,6 +120,21 @@ class ProposalWindowTest {
     }
 
     assertThat(window.size()).isGreaterThan(16 * SIZE_MIN);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {500, 2_500})
+  void onBusyProcessorsTheWindowGrowsBeforeWritesTimeOut(int waitedMillis) {
+    waitedNanos = waitedMillis * MILLI;
+    ProposalWindow window = new ProposalWindow(SIZE_MIN, 0);
+    for (int round = 0; round < 20; round++) {
+      long nanos = round % 4 == 0 ? MILLI : 60 * MILLI;
+      window.full();
+      window.measure(sample(now, now + nanos, MILLI, window.size()), 3);
+      now += nanos;
+    }
+
+    assertThat(window.size()).isEqualTo(waitedMillis < 1_000 ? SIZE_MIN : ProposalWindow.SIZE_MAX);
   }
 
   @Test
