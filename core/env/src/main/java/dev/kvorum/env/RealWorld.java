@@ -4,6 +4,8 @@ import java.util.random.RandomGenerator;
 
 /// The world as it is: system time, the machine's disk, one thread a loop, entropy from the system.
 public final class RealWorld {
+  public static final Clock CLOCK = new SystemClock();
+
   private RealWorld() {}
 
   /// @param workerCount threads of [Loops#workers]
@@ -15,7 +17,7 @@ public final class RealWorld {
   ///
   /// @param failpoints set by tests
   public static World create(Disk disk, Loops loops, Failpoints failpoints) {
-    return new World(new SystemClock(), disk, loops, RandomGenerator.getDefault(), failpoints);
+    return new World(CLOCK, disk, loops, RandomGenerator.getDefault(), failpoints);
   }
 
   private static final class SystemClock implements Clock {

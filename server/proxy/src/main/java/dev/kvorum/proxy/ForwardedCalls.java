@@ -1,11 +1,17 @@
 package dev.kvorum.proxy;
 
+import dev.kvorum.env.RealWorld;
 import dev.kvorum.member.metrics.EtcdMetrics;
+import dev.kvorum.member.request.ClientId;
+import dev.kvorum.member.request.Fairness;
+import dev.kvorum.member.request.Login;
 import dev.kvorum.member.request.MemoryBudget;
+import dev.kvorum.member.request.MemoryShares;
 import dev.kvorum.node.call.CallListener;
 import dev.kvorum.node.call.RpcMetrics;
 import dev.kvorum.server.config.ProxyConfig;
 import dev.kvorum.server.front.GrpcCall;
+import dev.kvorum.server.net.Sender;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
@@ -20,6 +26,7 @@ import java.util.function.UnaryOperator;
 /// Routes every method, including unknown ones, which the members may serve. The proxy handles only a few itself.
 final class ForwardedCalls {
   private final Members members;
+  private final MemoryShares shares;
   private final Map<String, Rewriting> rewritten;
   private final Map<String, UnaryOperator<byte[]>> ordered;
   private final CountedCalls counted;
@@ -29,6 +36,7 @@ final class ForwardedCalls {
   /// @param home the loop that owns the shared watches and leases
   ForwardedCalls(Members members, ProxyConfig config, EtcdMetrics metrics, MemoryBudget memory, EventExecutor home) {
     this.members = members;
+    this.shares = new Fairness(true, RealWorld.CLOCK, memory).memory();
     this.hasNamespace = !config.namespace().isEmpty();
     this.rewritten = config.namespace().isEmpty() ? Map.of() : new Namespace(config.namespace()).methods();
     this.ordered = config.ordersReads() ? OrderedReads.METHODS : Map.of();
@@ -48,6 +56,9 @@ final class ForwardedCalls {
   }
 
   CallListener start(GrpcCall call) {
+    if (Sender.needsPermit(call.method(), Long.MAX_VALUE)) { // with a share, flow control holds a burst back
+      call.account().limitBy(shares.open(ClientId.of(Login.NOBODY, call.certificateName(), call.remoteAddress())));
+    }
     ServerCallHandler<byte[], byte[]> handler =
         hasNamespace && call.method().startsWith("inspectpb.")
             ? ForwardedCalls::refuseInspection

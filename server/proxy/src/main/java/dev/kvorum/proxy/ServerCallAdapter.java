@@ -14,6 +14,8 @@ import io.grpc.Status;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Presents a call of the server's front as grpc-java's [ServerCall], which the proxy's handlers use.
 ///
@@ -23,6 +25,8 @@ final class ServerCallAdapter extends ServerCall<byte[], byte[]> implements Call
   /// Absent if the client has set no deadline.
   static final Attributes.Key<Deadline> DEADLINE = Attributes.Key.create("deadline");
 
+  private static final Logger LOG = LoggerFactory.getLogger(ServerCallAdapter.class);
+  private static final String NO_MEMORY = "the proxy has no memory for the member's response";
   private static final int QUEUED_BYTES_MAX = 64 * 1024;
 
   private final GrpcCall call;
@@ -78,7 +82,8 @@ final class ServerCallAdapter extends ServerCall<byte[], byte[]> implements Call
   }
 
   @Override
-  public void close(Status status, Metadata trailers) {
+  public void close(Status given, Metadata trailers) {
+    Status status = explained(given);
     GrpcCode code = Objects.requireNonNullElse(GrpcCode.ofNumber(status.getCode().value()), GrpcCode.UNKNOWN);
     call.loop()
         .execute(
@@ -86,6 +91,17 @@ final class ServerCallAdapter extends ServerCall<byte[], byte[]> implements Call
               closedByHandler = true;
               call.close(code, Objects.requireNonNullElse(status.getDescription(), ""));
             });
+  }
+
+  /// grpc-java reports a lack of buffers as `UNKNOWN`, without a text.
+  static Status explained(Status status) {
+    for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
+      if (cause instanceof OutOfMemoryError) {
+        LOG.atWarn().addKeyValue("error", cause.getMessage()).log(NO_MEMORY);
+        return Status.RESOURCE_EXHAUSTED.withDescription(NO_MEMORY);
+      }
+    }
+    return status;
   }
 
   @Override

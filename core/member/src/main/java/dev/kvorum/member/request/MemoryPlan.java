@@ -217,11 +217,6 @@ public final class MemoryPlan {
     return Math.clamp(connectionBytesMax() / 2 / HANDSHAKE_BYTES, 1, HANDSHAKES_MAX);
   }
 
-  /// The small calls that one connection should have in flight. They take about a third of the budget.
-  public int shortCallsMax() {
-    return Math.clamp(bytes(Part.REQUESTS) / (8 * KIB), 1_000, 1 << 28);
-  }
-
   /// The receive window with which an HTTP/2 stream starts.
   public int streamWindowBytes() {
     return Math.clamp(bytes(Part.REQUESTS) / 256, (int) (64 * KIB), (int) MIB);

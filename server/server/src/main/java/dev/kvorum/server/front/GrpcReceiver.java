@@ -112,12 +112,6 @@ final class GrpcReceiver implements StreamListener, Sender.Request {
     fail(MemoryBudget.refusal());
   }
 
-  @Override
-  public boolean isShort() {
-    String method = call.method();
-    return method.startsWith("etcdserverpb.") && !method.endsWith("/Watch") && !method.endsWith("/LeaseKeepAlive");
-  }
-
   /// A call holds its only request until the client has ended the stream.
   @Override
   public long unfinishedBytes() {

@@ -18,12 +18,14 @@ final class GrpcRequests implements StreamHandler {
   private final Function<GrpcCall, CallListener> calls;
   private final MemoryBudget memory;
   private final Sender sender;
+  private final DeferredCalls deferred;
   private final int messageBytesMax;
 
   GrpcRequests(
       Http2Connection connection, Function<GrpcCall, CallListener> calls, MemoryBudget memory, int messageBytesMax) {
     this.client = GrpcClient.of(connection.channel());
     this.sender = connection.sender();
+    this.deferred = new DeferredCalls(memory);
     this.calls = calls;
     this.memory = memory;
     this.messageBytesMax = messageBytesMax;
@@ -68,6 +70,12 @@ final class GrpcRequests implements StreamHandler {
       return reject(stream, 200, GrpcCode.UNIMPLEMENTED, text);
     }
     stream.cancelAfter(timeoutNanos);
+    return deferred.takes(stream, headers)
+        ? deferred.add(stream, headers, () -> start(stream, headers, timeoutNanos, gzip))
+        : start(stream, headers, timeoutNanos, gzip);
+  }
+
+  private StreamListener start(Http2Stream stream, HeaderFields headers, long timeoutNanos, boolean gzip) {
     CallAccount account = new CallAccount(memory, headers.sizeBytes());
     GrpcCall call = new GrpcCall(client, stream, headers, timeoutNanos, account);
     GrpcReceiver receiver = new GrpcReceiver(call, new MessageReader(account, messageBytesMax, gzip), sender);

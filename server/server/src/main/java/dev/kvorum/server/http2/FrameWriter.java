@@ -114,9 +114,9 @@ final class FrameWriter {
     putSetting(Http2CodecUtil.SETTINGS_MAX_HEADER_LIST_SIZE, Http2Options.HEADER_BYTES_MAX);
   }
 
-  void setting(char name, int value) {
+  void streamWindow(int bytes) {
     startFrame(Http2FrameTypes.SETTINGS, 0, 0, Http2CodecUtil.SETTING_ENTRY_LENGTH);
-    putSetting(name, value);
+    putSetting(Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE, bytes);
   }
 
   void settingsAck() {

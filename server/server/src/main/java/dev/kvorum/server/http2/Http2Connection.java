@@ -34,9 +34,9 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
   /// waits in its streams, without a copy.
   private static final WriteBufferWaterMark UNSENT_BYTES = new WriteBufferWaterMark(2 * 1024, 4 * 1024);
 
-  /// A read that opens so many streams ends the connection's turn. Otherwise one turn could start 20,000 small calls,
+  /// A read of so many frames ends the connection's turn. Otherwise one turn could start 20,000 small calls,
   /// which fill the memory budget before any is answered, while the other connections wait.
-  private static final int BURST_STREAMS = 64;
+  private static final int BURST_FRAMES = 256;
 
   private final Channel channel;
   private final Http2Options options;
@@ -52,6 +52,7 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
   /// Of the header block that Netty's reader collects until its last frame.
   private long unfinishedHeaderBytes;
 
+  private int framesOfRead;
   private boolean sawFirstFrame;
   private boolean failed;
 
@@ -111,7 +112,7 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
   public void handlerAdded(ChannelHandlerContext context) {
     channel.config().setWriteBufferWaterMark(UNSENT_BYTES);
     ConnectionMemory.add(channel, this);
-    flusher.frames.settings(streams.announcedMax(), streams.receiveWindowBytes());
+    flusher.frames.settings(options.streamsMax(), streams.receiveWindowBytes());
     flusher.frames.windowUpdate(0, FrameDispatcher.windowBytes(options.memory()) - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     keepAlive.onInput();
   }
@@ -119,9 +120,9 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
     flusher.holdUntilRun();
-    int lastId = streams.lastId();
+    framesOfRead = 0;
     super.channelRead(context, bytes);
-    if ((streams.lastId() - lastId) / 2 >= BURST_STREAMS) {
+    if (framesOfRead >= BURST_FRAMES) {
       ReadSize.endTurn(channel);
     }
   }
@@ -159,6 +160,7 @@ public final class Http2Connection extends ByteToMessageDecoder implements Drain
       boolean isLast = (in.getByte(in.readerIndex() + FRAME_FLAGS_OFFSET) & Http2Flags.END_HEADERS) != 0;
       unfinishedHeaderBytes = isLast ? 0 : unfinishedHeaderBytes + payloadBytes;
     }
+    framesOfRead++;
     try {
       reader.readFrame(context, in.readSlice(bytes), dispatcher);
     } catch (Http2Exception.StreamException e) {

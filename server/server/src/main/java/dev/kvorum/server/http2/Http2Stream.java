@@ -17,7 +17,6 @@ public final class Http2Stream {
   private final StreamTable table;
   private final Flusher flusher;
   private StreamListener listener = StreamListener.NONE;
-  private boolean isLong;
   private boolean closed;
   private boolean resetByClient;
   private boolean eventsDeferred;
@@ -74,6 +73,11 @@ public final class Http2Stream {
     return output.isComplete();
   }
 
+  /// The open streams of this stream's connection.
+  public int openStreams() {
+    return table.size();
+  }
+
   public boolean isClosed() {
     return closed;
   }
@@ -121,10 +125,6 @@ public final class Http2Stream {
 
   void open(StreamHandler handler, HeaderFields headers) {
     listener = handler.open(this, headers);
-    if (!closed && !listener.isShort()) {
-      isLong = true;
-      table.countLongStream(1);
-    }
     if (input.hasEnded() && !closed) {
       inputEnded();
     }
@@ -166,9 +166,6 @@ public final class Http2Stream {
       input.close();
       output.close();
       deferEvents();
-      if (isLong) {
-        table.countLongStream(-1);
-      }
       table.remove(this);
     }
   }

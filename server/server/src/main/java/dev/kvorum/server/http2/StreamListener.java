@@ -29,11 +29,6 @@ public interface StreamListener {
   /// The request is complete, and the listener has read all of it.
   void onEndOfData();
 
-  /// Whether the stream ends by itself, without waiting for other streams or for the client to want it.
-  default boolean isShort() {
-    return false;
-  }
-
   /// What the listener holds for a request that the client has not sent completely.
   default long unfinishedBytes() {
     return 0;

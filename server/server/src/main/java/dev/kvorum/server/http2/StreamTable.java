@@ -22,9 +22,6 @@ final class StreamTable {
   private final Flusher flusher;
   private final int openMax;
   private final int receiveWindowBytesMax;
-  private final int shortStreamsMax;
-  private int longStreams;
-  private int announcedMax;
   private int receiveWindowBytes;
   private int sendWindowBytes = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
   private boolean isNarrow;
@@ -41,28 +38,15 @@ final class StreamTable {
     this.receiveWindowBytesMax = options.memory().plan().streamWindowBytesMax();
     this.receiveBudget = new Allowance(options.memory(), options.memory()::tryTake, receiveWindowBytes);
     this.openMax = options.streamsMax();
-    this.shortStreamsMax = options.memory().plan().shortCallsMax();
-    this.announcedMax = Math.min(openMax, shortStreamsMax);
-  }
-
-  /// The number of streams that the client is told to keep to. Its further calls wait there, where they take no memory
-  /// of the member. Only the limit of the options is enforced.
-  int announcedMax() {
-    return announcedMax;
-  }
-
-  /// The announced number grows with the streams that may stay open, so that these never leave a client without one.
-  void countLongStream(int change) {
-    longStreams += change;
-    if (announcedMax < openMax && announcedMax - longStreams < shortStreamsMax / 4 * 3) {
-      announcedMax = Math.min(openMax, longStreams + shortStreamsMax);
-      announce(Http2CodecUtil.SETTINGS_MAX_CONCURRENT_STREAMS, announcedMax);
-    }
   }
 
   /// The highest ID that the client has used.
   int lastId() {
     return lastId;
+  }
+
+  int size() {
+    return open.size();
   }
 
   boolean isEmpty() {
@@ -97,12 +81,8 @@ final class StreamTable {
   }
 
   private void announceReceiveWindow() {
-    announce(Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE, receiveWindowBytes());
-  }
-
-  private void announce(char setting, int value) {
     unacknowledgedSettings++;
-    flusher.frames.setting(setting, value);
+    flusher.frames.streamWindow(receiveWindowBytes());
   }
 
   /// Enlarges the receive window of all streams, so that a request of this size takes one round trip.

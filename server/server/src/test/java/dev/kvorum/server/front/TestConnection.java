@@ -61,9 +61,6 @@ final class TestConnection implements AutoCloseable {
   private final Map<Integer, ByteArrayOutputStream> data = new HashMap<>();
   private final List<String> frames = new ArrayList<>();
 
-  /// The last `SETTINGS_MAX_CONCURRENT_STREAMS` that has been read.
-  long announcedStreams;
-
   TestConnection() {
     this(LIMITS, true);
   }
@@ -242,9 +239,6 @@ final class TestConnection implements AutoCloseable {
 
     @Override
     public void onSettingsRead(ChannelHandlerContext context, Http2Settings settings) {
-      if (settings.maxConcurrentStreams() != null) {
-        announcedStreams = settings.maxConcurrentStreams();
-      }
       frames.add("SETTINGS window=" + settings.initialWindowSize());
     }
 
