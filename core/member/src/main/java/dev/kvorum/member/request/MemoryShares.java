@@ -39,6 +39,9 @@ public final class MemoryShares {
     private final AtomicLong recordedBytes = new AtomicLong();
     private volatile boolean isExceeded;
 
+    /// The requests that still wait may fill the share. They must not keep this one from finishing.
+    private volatile boolean hasWaited;
+
     // Owned by the holder's loop.
     private boolean isWaiting;
     private long waitingSinceNanos;
@@ -56,7 +59,8 @@ public final class MemoryShares {
       long ofConnection = holdings.ofConnection(client);
       long free = Math.max(0, budget.limitBytes() - budget.usedBytes());
       // Without this holder's own bytes, so that one request can be as large as the budget allows.
-      if (ofConnection + bytes > FIRST_CALL_BYTES
+      if (!hasWaited
+          && ofConnection + bytes > FIRST_CALL_BYTES
           && !Holdings.isWithinShare(holdings.ofClient(client) - own, ofConnection - own, free)) {
         budget.countShortage();
         delays.refused(Resource.MEMORY);
@@ -107,6 +111,7 @@ public final class MemoryShares {
       }
       long nanos = clock.nanos() - waitingSinceNanos;
       isWaiting = false;
+      hasWaited = true;
       delays.waited(Resource.MEMORY, nanos);
       return nanos;
     }

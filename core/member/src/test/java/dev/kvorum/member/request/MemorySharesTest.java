@@ -45,6 +45,19 @@ class MemorySharesTest {
   }
 
   @Test
+  void aRequestThatHasHadToWaitIsNotRefusedForThoseBehindIt() {
+    MemoryShares.Share first = shares.open(new ClientId("noisy", "1"));
+    first.beginWait();
+    fill("noisy", "1");
+    budget.force(CALL);
+    assertThat(first.tryAdd(CALL)).isFalse();
+
+    first.endWait();
+
+    assertThat(first.tryAdd(CALL)).isTrue();
+  }
+
+  @Test
   void closedCallsCountNoLonger() {
     long first = fill("noisy", "1");
     open.forEach(share -> share.remove(CALL));

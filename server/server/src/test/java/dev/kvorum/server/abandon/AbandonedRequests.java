@@ -26,7 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// supplies the transports of its module.
 public abstract class AbandonedRequests {
   private static final Pattern CALL_OBJECTS =
-      Pattern.compile("(\\d+) +\\d+ +dev\\.kvorum\\.\\S+\\.(Unary|ServerStream|KeepAlive|Watch|Grpc|Gateway|Local)Call\\s");
+      Pattern.compile(
+          "(\\d+) +\\d+ +dev\\.kvorum\\.\\S+\\.(Unary|ServerStream|KeepAlive|Watch|Grpc|Gateway|Local)Call\\s");
 
   private static final Pattern STARTED_CALLS = Pattern.compile("grpc_server_started_total\\S+ (\\d+)");
   private static final Pattern ENDED_CALLS = Pattern.compile("grpc_server_handled_total\\S+ (\\d+)");
