@@ -56,7 +56,7 @@ final class ForwardedCalls {
   }
 
   CallListener start(GrpcCall call) {
-    if (Sender.needsPermit(call.method(), Long.MAX_VALUE)) { // with a share, flow control holds a burst back
+    if (Sender.mayHoldBack(call.method())) { // with a share, flow control holds a burst back
       call.account().limitBy(shares.open(ClientId.of(Login.NOBODY, call.certificateName(), call.remoteAddress())));
     }
     ServerCallHandler<byte[], byte[]> handler =

@@ -109,15 +109,22 @@ class ProposalWindowTest {
     assertThat(window.size()).isEqualTo(SIZE_MIN);
   }
 
+  /// Every fourth commit takes a millisecond, and the others take `slowNanos`.
+  private ProposalWindow afterRarelyFastCommits(int rounds, long slowNanos, long slowWalNanos) {
+    ProposalWindow window = new ProposalWindow(SIZE_MIN, 0);
+    for (int round = 0; round < rounds; round++) {
+      boolean isFast = round % 4 == 0;
+      long nanos = isFast ? MILLI : slowNanos;
+      window.full();
+      window.measure(sample(now, now + nanos, isFast ? MILLI : slowWalNanos, window.size()), 3);
+      now += nanos;
+    }
+    return window;
+  }
+
   @Test
   void aDiskWhoseSyncsAreOnlyRarelyFastGetsLargeBatches() {
-    ProposalWindow window = new ProposalWindow(SIZE_MIN, 0);
-    for (int round = 0; round < 100; round++) {
-      long syncNanos = round % 4 == 0 ? MILLI : 30 * MILLI;
-      window.full();
-      window.measure(sample(now, now + syncNanos, syncNanos, window.size()), 3);
-      now += syncNanos;
-    }
+    ProposalWindow window = afterRarelyFastCommits(100, 30 * MILLI, 30 * MILLI);
 
     assertThat(window.size()).isGreaterThan(16 * SIZE_MIN);
   }
@@ -126,13 +133,7 @@ class ProposalWindowTest {
   @ValueSource(ints = {500, 2_500})
   void onBusyProcessorsTheWindowGrowsBeforeWritesTimeOut(int waitedMillis) {
     waitedNanos = waitedMillis * MILLI;
-    ProposalWindow window = new ProposalWindow(SIZE_MIN, 0);
-    for (int round = 0; round < 20; round++) {
-      long nanos = round % 4 == 0 ? MILLI : 60 * MILLI;
-      window.full();
-      window.measure(sample(now, now + nanos, MILLI, window.size()), 3);
-      now += nanos;
-    }
+    ProposalWindow window = afterRarelyFastCommits(20, 60 * MILLI, MILLI);
 
     assertThat(window.size()).isEqualTo(waitedMillis < 1_000 ? SIZE_MIN : ProposalWindow.SIZE_MAX);
   }

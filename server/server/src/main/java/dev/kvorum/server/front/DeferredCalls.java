@@ -26,9 +26,6 @@ final class DeferredCalls {
   /// One small call may run for so many bytes of the budget.
   static final int BUDGET_BYTES_PER_CALL = 16 * 1024;
 
-  /// A flag and the length.
-  private static final int PREFIX_BYTES = 5;
-
   private final MemoryBudget memory;
   private final SequencedSet<Deferred> waiting = new LinkedHashSet<>();
   private int running;
@@ -40,7 +37,7 @@ final class DeferredCalls {
   /// Deferred calls do not count for the share of their client, so they leave half of the budget.
   boolean takes(Http2Stream stream, HeaderFields headers) {
     return stream.openStreams() > STREAMS_MIN
-        && headers.path().startsWith("/etcdserverpb.KV/")
+        && Sender.mayHoldBack(headers.path().substring(1))
         && memory.usedBytes() + headers.sizeBytes() < memory.limitBytes() / 2;
   }
 
@@ -85,7 +82,8 @@ final class DeferredCalls {
     @Override
     public void onData(ByteBuf data) {
       boolean isSmall =
-          data.readableBytes() >= PREFIX_BYTES && data.getUnsignedInt(data.readerIndex() + 1) <= Sender.FREE_BYTES_MAX;
+          data.readableBytes() >= MessageReader.PREFIX_BYTES
+              && data.getUnsignedInt(data.readerIndex() + 1) <= Sender.FREE_BYTES_MAX;
       if (started == null && !hasTurn && isSmall) {
         waiting.add(this);
         resumeWaiting();

@@ -49,10 +49,14 @@ public final class Sender {
     this.narrowWindows = narrowWindows;
   }
 
-  /// Whether a request of this method and size needs a permit. Only the calls of the KV service do, because others can
+  /// Whether the requests of this method may be held back. Only those of the KV service may, because other calls can
   /// stay open for as long as their client wants.
+  public static boolean mayHoldBack(String method) {
+    return method.startsWith("etcdserverpb.KV/");
+  }
+
   public static boolean needsPermit(String method, long bytes) {
-    return bytes > FREE_BYTES_MAX && method.startsWith("etcdserverpb.KV/");
+    return bytes > FREE_BYTES_MAX && mayHoldBack(method);
   }
 
   /// Asks for room for a request that has begun to arrive.
