@@ -20,7 +20,10 @@ const (
 	// waitTimeout is long enough for a first start of bin/etcd, which builds.
 	waitTimeout    = 5 * time.Minute
 	healthInterval = 20 * time.Millisecond
+	keyPrefix      = "/steady/"
 )
+
+func key(n int) string { return fmt.Sprintf("%s%09d", keyPrefix, n) }
 
 // cluster is the members as a client sees them.
 type cluster struct {
@@ -42,7 +45,7 @@ func (c cluster) putter(keys int, value string) (func() error, error) {
 	return func() error {
 		ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 		defer cancel()
-		_, err := client.Put(ctx, fmt.Sprintf("/steady/%09d", rand.IntN(keys)), value)
+		_, err := client.Put(ctx, key(rand.IntN(keys)), value)
 		return err
 	}, err
 }
@@ -59,8 +62,8 @@ func (c cluster) awaitHealthy(urls []string) error {
 			return fmt.Errorf("%s is not a member", url)
 		}
 		go func() {
-			err := checkHealth(ctx, client, url)
-			for ; err != nil && ctx.Err() == nil; err = checkHealth(ctx, client, url) {
+			err := get(ctx, client, url+"/health")
+			for ; err != nil && ctx.Err() == nil; err = get(ctx, client, url+"/health") {
 				time.Sleep(healthInterval)
 			}
 			outcomes <- err
@@ -69,8 +72,9 @@ func (c cluster) awaitHealthy(urls []string) error {
 	return <-outcomes
 }
 
-func checkHealth(ctx context.Context, client *http.Client, url string) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url+"/health", nil)
+// get fails unless the status is 200.
+func get(ctx context.Context, client *http.Client, url string) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return err
 	}

@@ -1,4 +1,4 @@
-// Steady is the client side of `bench/run steady` and `bench/run crowd`. It
+// Steady is the client side of `bench/run steady`, `crowd` and `cold-tls`. It
 // uses etcd's Go client, so the servers receive the frames that users send.
 //
 //	steady [-rate N] [-keys N] [-value-size N] [-certificates DIR] URL...
@@ -12,6 +12,9 @@
 //	stop            stops the puts, and waits for their responses
 //	result NAME     after stop: puts, failed puts, p50, p99 and maximum in ms, and the first error
 //	crowd N         connects N clients at once: lost streams, ms until all are served, and the first error
+//	fill            puts a value to every key
+//	handshakes N    gets /version on N new connections, one after another
+//	list            after fill: reads all keys in one response
 //
 // A command that fails ends the program with status 1.
 package main
@@ -91,6 +94,16 @@ func (s *session) run(command, argument string) (string, error) {
 			return "", err
 		}
 		return crowd(s.cluster, clients)
+	case command == "fill":
+		return "", s.cluster.fill(s.keys, s.value)
+	case command == "handshakes":
+		count, err := strconv.Atoi(argument)
+		if err != nil {
+			return "", err
+		}
+		return "", s.cluster.handshakes(count)
+	case command == "list":
+		return "", s.cluster.list(s.keys * len(s.value))
 	case command == "phase" && s.load == nil:
 		put, err := s.cluster.putter(s.keys, s.value)
 		if err != nil {

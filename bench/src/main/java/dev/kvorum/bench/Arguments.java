@@ -54,6 +54,19 @@ final class Arguments {
     return text.isEmpty() ? otherwise : parseNumber(option, text, min, max);
   }
 
+  /// A number that may have a fraction.
+  double decimal(String option, double otherwise, double min, double max) {
+    String text = text(option, "");
+    if (text.isEmpty()) {
+      return otherwise;
+    }
+    double number = text.matches("\\d*\\.?\\d+") ? Double.parseDouble(text) : Double.NaN;
+    if (number >= min && number <= max) {
+      return number;
+    }
+    throw new IllegalArgumentException(option + " takes a number from " + min + " to " + max + ", not " + text);
+  }
+
   /// A list with commas between its numbers.
   List<Integer> numbers(String option, String otherwise, int min, int max) {
     return Stream.of(text(option, otherwise).split(",", -1)).map(text -> parseNumber(option, text, min, max)).toList();

@@ -2,7 +2,6 @@ package dev.kvorum.bench;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -16,8 +15,6 @@ public final class Main {
   private static final long BURST_NANOS = 2_000_000_000L;
   /// How long a server may settle after its keys were written: longer than etcd's commit interval.
   private static final long SETTLE_MILLIS = 500;
-  /// Longer than the quiet time after which Kvorum begins its own warm-up.
-  private static final Duration IDLE_WINDOW = Duration.ofSeconds(5);
 
   private final Options options;
   private final Load load;
@@ -41,6 +38,7 @@ public final class Main {
           switch (words.length == 0 ? "" : words[0]) {
             case Million.COMMAND -> new Million(Million.Options.parse(root, words)).run();
             case Cold.COMMAND -> new Cold(Cold.Options.parse(root, words)).run();
+            case ColdTls.COMMAND -> ColdTls.run(root, words);
             case Steady.COMMAND, Steady.CROWD_COMMAND -> new Steady(root, Steady.Options.parse(root, words)).run();
             case Neighbours.COMMAND -> new Neighbours(root, Neighbours.Options.parse(root, words)).run();
             case Kubernetes.COMMAND -> Kubernetes.run(Kubernetes.Options.parse(root, words));
@@ -113,9 +111,6 @@ public final class Main {
         }
       }
       System.out.printf("  %-5s ready after %.2f s%n", label, server.readySeconds());
-      if (options.ours() != null && options.other() != null) {
-        server.awaitIdle(IDLE_WINDOW); // or its warm-up takes the processors during the other server's turn
-      }
       return server;
     } catch (IOException e) {
       trouble(label, e);

@@ -38,7 +38,7 @@ record Options(
   static final String USAGE =
       """
       usage: bench/run ROW[,ROW...]|steady|crowd|neighbours|cold|million|kubernetes|kubernetes-large [options]
-             bench/run pauses|restart|healing|backup|failover|replica|etcdctl [options]
+             bench/run cold-tls|pauses|restart|healing|backup|failover|replica|etcdctl [options]
              bench/run page --against PATH
 
       rows: put, txn, range, watch, lease-keepalive; all
@@ -58,10 +58,11 @@ record Options(
 
         --members LIST     sizes of the clusters (default 1,3)
         --transport LIST   of plain,tls (default both)
-        --rate LIST        puts per second (default 100,1000,5000)
+        --rate LIST        puts per second (default 20,200,1000)
+        --cpus X           a CPU quota for each member, such as 0.25 (default none; needs root)
         --parts LIST       of idle,cold,warm,rolling (default all); cold is always measured
-        --idle N           seconds before the memory of an idle cluster is read (default 5)
-        --warmup N         seconds between the cold second and the warm phase (default 24)
+        --idle N           seconds without load (default 20)
+        --warmup N         seconds of puts before the warm phase (default 25)
         --seconds N        of the warm phase (default 8)
         --pause N          seconds after each restarted member is healthy (default 4)
         --rounds N         runs per cluster, in turns (default 1)
@@ -72,7 +73,11 @@ record Options(
 
         --clients N        clients that connect (default 100)
         --rounds N         runs per server, in turns (default 3)
-        --members LIST, --rate LIST, --value-size N, --keys N    as for steady (default 1 member, rate 5000)
+        --members LIST, --rate LIST, --cpus X, --value-size N, --keys N    as for steady (default 1 member, rate 5000)
+
+      cold-tls: the first 100 TLS handshakes and the first list of 50 MB after a restart (needs Go)
+
+        --rounds N         runs per server, in turns (default 3)
 
       neighbours: a quiet client beside a noisy one; fails at a failed request, a lost lease or no progress (needs Go)
 

@@ -44,6 +44,7 @@ final class ServerProcess implements Server {
   private final Protection protection;
   private Path binary;
   private @Nullable Ceiling ceiling;
+  private @Nullable ControlGroup cpuGroup;
   private Endpoint endpoint;
   private boolean hasUsers;
   private boolean isLarge;
@@ -129,6 +130,12 @@ final class ServerProcess implements Server {
     limit.environment().forEach(node::setVariable);
   }
 
+  /// From the next start on: a CPU quota, as a container has. [#close] removes its cgroup. Not together with
+  /// [#limitMemory], because version 2 of cgroups keeps a process in only one group.
+  void limitCpu(double cpus) throws IOException {
+    cpuGroup = ControlGroup.create("cpu", label + "-" + port(), ControlGroup.cpuQuota(cpus, ControlGroup.IS_VERSION_2));
+  }
+
   /// From the next start on, for a server that is ours.
   void addJvmOption(String option) {
     jvmOptions += " " + option;
@@ -200,6 +207,9 @@ final class ServerProcess implements Server {
   /// Starts it and does not wait.
   void launch() {
     List<String> command = new ArrayList<>(ceiling == null ? List.of() : ceiling.commandPrefix());
+    if (cpuGroup != null) {
+      command.addAll(cpuGroup.commandPrefix());
+    }
     command.add(binary.toString());
     node.exchange(new Program(label, command));
     launchedNanos = System.nanoTime();
@@ -375,6 +385,9 @@ final class ServerProcess implements Server {
     node.close();
     if (ceiling != null) {
       ceiling.close(); // here, so that an interrupted benchmark removes it, too
+    }
+    if (cpuGroup != null) {
+      cpuGroup.close();
     }
     if (!Files.exists(directory)) {
       return;

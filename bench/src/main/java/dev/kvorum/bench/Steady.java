@@ -22,13 +22,15 @@ final class Steady {
   /// The command line, checked.
   ///
   /// @param crowdClients clients that connect at once; 0 for `steady`
-  /// @param idleSeconds before the memory of an idle cluster is read; 0 omits this part
-  /// @param warmupSeconds between the cold phase and the warm phase
+  /// @param cpus the CPU quota of each member; 0 for none
+  /// @param idleSeconds length of the part without load; 0 omits it
+  /// @param warmupSeconds of puts before the warm phase, including the cold phase
   /// @param warmSeconds length of the warm phase; 0 omits it
   /// @param pauseSeconds after each restarted member is healthy; 0 omits the rolling restart
   record Options(
       List<Setup> setups,
       int crowdClients,
+      double cpus,
       int idleSeconds,
       int warmupSeconds,
       int warmSeconds,
@@ -46,8 +48,9 @@ final class Steady {
           new Options(
               setups(arguments, isCrowd),
               isCrowd ? arguments.number("--clients", 100, 1, 10_000) : 0,
-              parts.contains("idle") ? arguments.number("--idle", 5, 1, 600) : 0,
-              needsWarmup ? arguments.number("--warmup", 24, 0, 600) : 0,
+              arguments.decimal("--cpus", 0, 0.01, 1_000),
+              parts.contains("idle") ? arguments.number("--idle", 20, 1, 600) : 0,
+              needsWarmup ? arguments.number("--warmup", 25, 1, 600) : 0,
               parts.contains("warm") ? arguments.number("--seconds", 8, 1, 600) : 0,
               parts.contains("rolling") ? arguments.number("--pause", 4, 1, 600) : 0,
               arguments.number("--keys", 10_000, 1, 10_000_000),
@@ -61,7 +64,7 @@ final class Steady {
     private static List<Setup> setups(Arguments arguments, boolean isCrowd) {
       List<Integer> sizes = arguments.numbers("--members", isCrowd ? "1" : "1,3", 1, 9);
       List<String> transports = isCrowd ? List.of("tls") : arguments.choices("--transport", "plain,tls");
-      List<Integer> rates = arguments.numbers("--rate", isCrowd ? "5000" : "100,1000,5000", 1, 100_000);
+      List<Integer> rates = arguments.numbers("--rate", isCrowd ? "5000" : "20,200,1000", 1, 100_000);
       List<Setup> setups = new ArrayList<>();
       for (int members : sizes) {
         for (String transport : transports) {
@@ -91,7 +94,7 @@ final class Steady {
     }
     int status = 0;
     for (Setup setup : options.setups()) {
-      System.out.printf("%n### %s%n", setup.name());
+      System.out.printf("%n### %s%s%n", setup.name(), options.cpus() > 0 ? ", quota of " + options.cpus() : "");
       ClusterRounds.Round round = (cluster, figures) -> new SteadyRound(options, setup, cluster, figures).run(program);
       status |= new ClusterRounds(options.sides(), setup.members(), round).run(options.rounds());
     }

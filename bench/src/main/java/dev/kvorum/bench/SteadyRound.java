@@ -14,8 +14,13 @@ final class SteadyRound {
   private static final Duration COLD = Duration.ofSeconds(1);
 
   /// @param cores CPU seconds per second, of all members together
-  /// @param residentBytes of the largest member at the end of the phase
-  private record Phase(String name, double seconds, double cores, long residentBytes) {}
+  /// @param memory at the end of the phase
+  private record Phase(String name, double seconds, double cores, Memory memory) {}
+
+  /// The largest values among the members.
+  ///
+  /// @param privateBytes resident, without mapped files
+  private record Memory(long residentBytes, long privateBytes) {}
 
   @FunctionalInterface
   private interface Work {
@@ -39,6 +44,11 @@ final class SteadyRound {
 
   /// @param program the result of [GoClient#build]
   void run(Path program) throws IOException, InterruptedException {
+    if (options.cpus() > 0) {
+      for (ServerProcess member : cluster.members()) {
+        member.limitCpu(options.cpus());
+      }
+    }
     List<String> commandLine = new ArrayList<>();
     commandLine.add(program.toString());
     commandLine.add("-rate=" + setup.rate());
@@ -84,15 +94,21 @@ final class SteadyRound {
   private void measureIdle(GoClient client) throws IOException, InterruptedException {
     start(client);
     awaitAllHealthy(client);
-    Thread.sleep(Duration.ofSeconds(options.idleSeconds()));
+    Duration half = Duration.ofSeconds(options.idleSeconds()).dividedBy(2);
+    for (String name : List.of("first", "second")) {
+      double cpuBefore = cpuSeconds();
+      Thread.sleep(half);
+      double millicores = (cpuSeconds() - cpuBefore) * 1e6 / half.toMillis();
+      figures.add("idle: CPU in the " + name + " half", "millicores", millicores);
+    }
     figures.add("idle: CPU since the start", "s", cpuSeconds());
-    figures.add("idle: resident", "MB", largestResidentBytes() / 1e6);
+    report("idle: ", memory());
     cluster.members().forEach(ServerProcess::stop);
   }
 
   private void measureSteady(GoClient client) throws IOException, InterruptedException {
     measure(client, "cold", () -> Thread.sleep(COLD));
-    Thread.sleep(Duration.ofSeconds(options.warmupSeconds()));
+    Thread.sleep(Duration.ofSeconds(Math.max(1, options.warmupSeconds())).minus(COLD));
     awaitAllHealthy(client);
     if (options.warmSeconds() > 0) {
       measure(client, "warm", () -> Thread.sleep(Duration.ofSeconds(options.warmSeconds())));
@@ -129,19 +145,21 @@ final class SteadyRound {
     work.run();
     client.beginPhase("after " + name);
     double seconds = (System.nanoTime() - begun) / 1e9;
-    phases.add(new Phase(name, seconds, (cpuSeconds() - cpuBefore) / seconds, largestResidentBytes()));
+    phases.add(new Phase(name, seconds, (cpuSeconds() - cpuBefore) / seconds, memory()));
   }
 
   private double cpuSeconds() throws IOException {
     return stoppedCpuSeconds + cluster.cpuSeconds();
   }
 
-  private long largestResidentBytes() throws IOException {
-    long largest = 0;
+  private Memory memory() throws IOException {
+    long residentBytes = 0;
+    long privateBytes = 0;
     for (ServerProcess member : cluster.members()) {
-      largest = Math.max(largest, member.residentBytes());
+      residentBytes = Math.max(residentBytes, member.residentBytes());
+      privateBytes = Math.max(privateBytes, member.anonymousBytes());
     }
-    return largest;
+    return new Memory(residentBytes, privateBytes);
   }
 
   private void report(Phase phase, GoClient.Puts puts) {
@@ -153,7 +171,12 @@ final class SteadyRound {
     figures.add(name + "failed", "puts", puts.failed());
     printError(puts.firstError());
     figures.add(name + "server CPU", "ms per put", phase.cores() * 1000 / setup.rate());
-    figures.add(name + "resident", "MB", phase.residentBytes() / 1e6);
+    report(name, phase.memory());
+  }
+
+  private void report(String prefix, Memory memory) {
+    figures.add(prefix + "resident", "MB", memory.residentBytes() / 1e6);
+    figures.add(prefix + "private", "MB", memory.privateBytes() / 1e6);
   }
 
   private static void printError(String error) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kvorum.bench.Steady.Setup;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,7 +29,25 @@ class SteadyTest {
         .containsExactly(0, 0, 0, 0);
     assertThat(parse("steady --parts rolling --pause 2"))
         .extracting("idleSeconds", "warmupSeconds", "warmSeconds", "pauseSeconds")
-        .containsExactly(0, 24, 0, 2);
+        .containsExactly(0, 25, 0, 2);
+    assertThat(parse("steady --parts warm --warmup 20 --seconds 15"))
+        .extracting("idleSeconds", "warmupSeconds", "warmSeconds", "pauseSeconds")
+        .containsExactly(0, 20, 15, 0);
+  }
+
+  @Test
+  void theDefaultIsEverydayRatesWithoutAQuota() {
+    Steady.Options options = parse("steady --members 3 --transport plain");
+    assertThat(options.setups()).extracting(Setup::rate).containsExactly(20, 200, 1000);
+    assertThat(options.cpus()).isZero();
+  }
+
+  @Test
+  void aQuotaIsAShareOfEach100Milliseconds() {
+    double cpus = parse("steady --cpus 0.25").cpus();
+    assertThat(ControlGroup.cpuQuota(cpus, true)).isEqualTo(Map.of("cpu.max", "25000 100000"));
+    assertThat(ControlGroup.cpuQuota(cpus, false))
+        .isEqualTo(Map.of("cpu.cfs_quota_us", "25000", "cpu.cfs_period_us", "100000"));
   }
 
   @Test
@@ -47,6 +66,8 @@ class SteadyTest {
         "steady --parts hot",
         "steady --parts cold --seconds 3",
         "steady --clients 5",
+        "steady --cpus 0",
+        "steady --cpus 250m",
         "crowd --parts warm"
       })
   void invalidOptionsAreRefused(String line) {
