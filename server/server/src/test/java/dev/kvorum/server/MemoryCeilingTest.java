@@ -260,9 +260,9 @@ class MemoryCeilingTest {
       puts.add(new UnfinishedPut(channel(), i)); // those of one connection would wait for each other
     }
     TestServer.await("the memory is full", () -> server.member().memory().refusals() > refusals);
+    puts.forEach(put -> put.call.halfClose()); // one that stayed unfinished would lose its connection as stalled
     int refused = 0;
     for (UnfinishedPut put : puts) {
-      put.call.halfClose();
       Status status = put.status.get(60, TimeUnit.SECONDS);
       if (!status.isOk()) {
         assertThat(status.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
