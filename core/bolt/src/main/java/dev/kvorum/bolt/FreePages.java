@@ -1,6 +1,6 @@
 package dev.kvorum.bolt;
 
-import dev.kvorum.env.Invariant;
+import dev.kvorum.env.InvariantViolation;
 
 /// The pages a write transaction may use. Gives low ones first, so that a transaction's pages lie near each other and
 /// files stay short.
@@ -32,7 +32,9 @@ final class FreePages {
 
   /// @return false when it was free already
   boolean add(long id) {
-    Invariant.check(id >= 2, () -> "page " + id + " is never free");
+    if (id < 2) {
+      throw new InvariantViolation("page " + id + " is never free");
+    }
     firstMaybe = Math.min(firstMaybe, id);
     if (!pages.add(id)) {
       return false;

@@ -13,6 +13,8 @@ public final class Invariant {
     }
   }
 
+  /// Not for the request path: without escape analysis, each call allocates a supplier that captures values.
+  ///
   /// @throws InvariantViolation with the supplied message when `condition` is false
   public static void check(boolean condition, Supplier<String> message) {
     if (!condition) {

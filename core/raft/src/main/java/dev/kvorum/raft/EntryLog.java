@@ -1,6 +1,7 @@
 package dev.kvorum.raft;
 
 import dev.kvorum.env.Invariant;
+import dev.kvorum.env.InvariantViolation;
 import java.util.List;
 
 /// The whole log as raft sees it: storage, with the unstable end laid over it, and how far it is committed and applied.
@@ -110,9 +111,10 @@ final class EntryLog {
     int known = countKnown(entries);
     if (known < entries.size()) {
       long conflict = entries.get(known).index();
-      Invariant.check(
-          conflict > committed,
-          () -> "entry " + conflict + " conflict with committed entry [committed(" + committed + ")]");
+      if (conflict <= committed) {
+        throw new InvariantViolation(
+            "entry " + conflict + " conflict with committed entry [committed(" + committed + ")]");
+      }
       append(known == 0 ? entries : Entries.frozen(entries.subList(known, entries.size())));
     }
     commitTo(Math.min(leaderCommit, prevIndex + entries.size()));
@@ -141,7 +143,9 @@ final class EntryLog {
 
   void append(List<Entry> entries) {
     long after = entries.get(0).index() - 1;
-    Invariant.check(after >= committed, () -> "after(" + after + ") is out of range [committed(" + committed + ")]");
+    if (after < committed) {
+      throw new InvariantViolation("after(" + after + ") is out of range [committed(" + committed + ")]");
+    }
     unstable.truncateAndAppend(entries);
   }
 
@@ -198,11 +202,11 @@ final class EntryLog {
 
   void commitTo(long index) {
     if (index > committed) {
-      Invariant.check(
-          index <= lastIndex(),
-          () ->
-              "tocommit(" + index + ") is out of range [lastIndex(" + lastIndex()
-                  + ")]. Was the raft log corrupted, truncated, or lost?");
+      if (index > lastIndex()) {
+        throw new InvariantViolation(
+            "tocommit(" + index + ") is out of range [lastIndex(" + lastIndex()
+                + ")]. Was the raft log corrupted, truncated, or lost?");
+      }
       committed = index;
     }
   }
@@ -247,9 +251,10 @@ final class EntryLog {
 
   /// Entries up to `index` were applied, of which `bytes` had been handed out.
   void appliedTo(long index, long bytes) {
-    Invariant.check(
-        index <= committed && index >= applied,
-        () -> "applied(" + index + ") is out of range [prevApplied(" + applied + "), committed(" + committed + ")]");
+    if (index > committed || index < applied) {
+      throw new InvariantViolation(
+          "applied(" + index + ") is out of range [prevApplied(" + applied + "), committed(" + committed + ")]");
+    }
     applied = index;
     applying = Math.max(applying, applied);
     applyingBytes = Math.max(0, applyingBytes - bytes);

@@ -2,6 +2,7 @@ package dev.kvorum.raft;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Invariant;
+import dev.kvorum.env.InvariantViolation;
 import java.util.List;
 
 /// A stable log kept in memory: what the write-ahead log made durable, as raft reads it back.
@@ -104,7 +105,9 @@ public final class MemoryLog implements LogStorage {
     }
     long from = entries.get(0).index();
     long end = lastIndex() + 1;
-    Invariant.check(from <= end, () -> "missing log entry [last: " + (end - 1) + ", append at: " + from + "]");
+    if (from > end) {
+      throw new InvariantViolation("missing log entry [last: " + (end - 1) + ", append at: " + from + "]");
+    }
     int skipped = (int) Math.min(n, Math.max(0, firstIndex() - from));
     if (skipped == n) {
       return;

@@ -1,6 +1,7 @@
 package dev.kvorum.state.backend;
 
 import dev.kvorum.env.Invariant;
+import dev.kvorum.env.InvariantViolation;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -169,9 +170,9 @@ public final class Memtable {
     /// The record of a revision this slice must have: `firstMain() <= main` and the revision exists.
     public byte[] find(long main, int sub) {
       int row = ceiling(main, sub);
-      Invariant.check(
-          row < rows && main(row) == main && sub(row) == sub,
-          () -> "revision " + main + "." + sub + " is not in the memtable it belongs to");
+      if (row >= rows || main(row) != main || sub(row) != sub) {
+        throw new InvariantViolation("revision " + main + "." + sub + " is not in the memtable it belongs to");
+      }
       return record(row);
     }
   }

@@ -2,6 +2,7 @@ package dev.kvorum.state.backend;
 
 import dev.kvorum.env.Bytes;
 import dev.kvorum.env.Invariant;
+import dev.kvorum.env.InvariantViolation;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +33,9 @@ public final class WriteBatch {
   /// The entry now being applied. Indexes never go down; 0 means that none was and is not written.
   public void applied(long index, long entryTerm) {
     Invariant.check(!taken, "a batch is written to after it was handed over");
-    Invariant.check(
-        index >= consistentIndex, () -> "consistent index falls from " + consistentIndex + " to " + index);
+    if (index < consistentIndex) {
+      throw new InvariantViolation("consistent index falls from " + consistentIndex + " to " + index);
+    }
     consistentIndex = index;
     term = entryTerm;
   }

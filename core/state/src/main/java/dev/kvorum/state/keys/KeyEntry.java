@@ -1,6 +1,7 @@
 package dev.kvorum.state.keys;
 
 import dev.kvorum.env.Invariant;
+import dev.kvorum.env.InvariantViolation;
 import org.jspecify.annotations.Nullable;
 
 /// All the index knows of one user key: its newest revision, and behind it the older ones not yet compacted away.
@@ -97,9 +98,9 @@ record KeyEntry(
   }
 
   private RevisionLog pushed(long newMain, int newSub) {
-    Invariant.check(
-        Revision.compare(newMain, newSub, main, sub) > 0,
-        () -> "revision " + newMain + "." + newSub + " is not above " + main + "." + sub);
+    if (Revision.compare(newMain, newSub, main, sub) <= 0) {
+      throw new InvariantViolation("revision " + newMain + "." + newSub + " is not above " + main + "." + sub);
+    }
     RevisionLog older = log == null ? new RevisionLog(created, Math.abs(version), 1) : log;
     return older.append(last, main, sub, !isLive(), valueBytes);
   }
