@@ -162,7 +162,7 @@ public final class ProtoWriter {
   }
 
   public void splice(int field, byte[] array, int offset, int length) {
-    if (length < SPLICE_BYTES_MIN) {
+    if (length < SPLICE_BYTES_MIN || measuredBytes != UNMEASURED) { // a measured buffer has the room anyway
       bytesAlways(field, array, offset, length);
       return;
     }

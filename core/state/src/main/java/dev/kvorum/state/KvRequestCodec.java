@@ -112,6 +112,15 @@ final class KvRequestCodec {
     return new Request.Put(key, value, lease, prevKv, ignoreValue, ignoreLease);
   }
 
+  static int sizeOf(Request.Put put) {
+    return ProtoWriter.bytesSize(Pb.PutRequest.KEY, put.key().size())
+        + ProtoWriter.bytesSize(Pb.PutRequest.VALUE, put.value().size())
+        + ProtoWriter.numberSize(Pb.PutRequest.LEASE, put.lease())
+        + ProtoWriter.flagSize(Pb.PutRequest.PREV_KV, put.prevKv())
+        + ProtoWriter.flagSize(Pb.PutRequest.IGNORE_VALUE, put.ignoreValue())
+        + ProtoWriter.flagSize(Pb.PutRequest.IGNORE_LEASE, put.ignoreLease());
+  }
+
   static void write(ProtoWriter out, Request.Put put) {
     out.bytes(Pb.PutRequest.KEY, put.key().array());
     if (!put.value().isEmpty()) {

@@ -10,6 +10,7 @@ import dev.kvorum.api.ProtoWriter;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.api.etcdserverpb.InternalRaftRequest;
 import dev.kvorum.state.request.Request;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /// Log entries' data: etcd's `InternalRaftRequest`, both ways. What it writes, etcd applies, and the reverse.
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Source: etcd `api/etcdserverpb/raft_internal.proto`.
 public final class RequestCodec {
-  /// What the tags and lengths of a put and its header take at most.
-  private static final int PUT_OVERHEAD_BYTES = 96;
+  /// What the tags and lengths of a range or a deletion and its header usually take.
+  private static final int OVERHEAD_BYTES = 96;
 
   private RequestCodec() {}
 
@@ -32,22 +33,24 @@ public final class RequestCodec {
   public static byte[] encode(RequestHeader header, Request request) {
     return switch (request) {
       case Request.Put put -> {
-        int copiedBytes = put.key().size() + Math.min(put.value().size(), ProtoWriter.SPLICE_BYTES_MIN);
-        ProtoWriter out = new ProtoWriter(copiedBytes + PUT_OVERHEAD_BYTES);
-        int mark = out.open(Pb.InternalRaftRequest.PUT);
+        int putBytes = KvRequestCodec.sizeOf(put);
+        ProtoWriter out =
+            ProtoWriter.measured(
+                ProtoWriter.bytesAlwaysSize(Pb.InternalRaftRequest.PUT, putBytes)
+                    + ProtoWriter.bytesAlwaysSize(Pb.InternalRaftRequest.HEADER, sizeOf(header)));
+        out.head(Pb.InternalRaftRequest.PUT, putBytes);
         KvRequestCodec.write(out, put);
-        out.close(mark);
         yield finish(out, header);
       }
       case Request.Range range -> {
-        ProtoWriter out = new ProtoWriter(range.key().size() + range.rangeEnd().size() + PUT_OVERHEAD_BYTES);
+        ProtoWriter out = new ProtoWriter(range.key().size() + range.rangeEnd().size() + OVERHEAD_BYTES);
         int mark = out.open(Pb.InternalRaftRequest.RANGE);
         KvRequestCodec.write(out, range);
         out.close(mark);
         yield finish(out, header);
       }
       case Request.DeleteRange delete -> {
-        ProtoWriter out = new ProtoWriter(delete.key().size() + delete.rangeEnd().size() + PUT_OVERHEAD_BYTES);
+        ProtoWriter out = new ProtoWriter(delete.key().size() + delete.rangeEnd().size() + OVERHEAD_BYTES);
         int mark = out.open(Pb.InternalRaftRequest.DELETE_RANGE);
         KvRequestCodec.write(out, delete);
         out.close(mark);
@@ -182,12 +185,18 @@ public final class RequestCodec {
     return legacyId == 0 ? header : new RequestHeader(legacyId, header.username(), header.authRevision());
   }
 
+  private static int sizeOf(RequestHeader header) {
+    int nameBytes = header.username().isEmpty() ? 0 : header.username().getBytes(StandardCharsets.UTF_8).length;
+    return ProtoWriter.numberSize(Pb.RequestHeader.ID, header.id())
+        + ProtoWriter.bytesSize(Pb.RequestHeader.USERNAME, nameBytes)
+        + ProtoWriter.numberSize(Pb.RequestHeader.AUTH_REVISION, header.authRevision());
+  }
+
   private static byte[] finish(ProtoWriter out, RequestHeader header) {
-    int mark = out.open(Pb.InternalRaftRequest.HEADER);
+    out.head(Pb.InternalRaftRequest.HEADER, sizeOf(header));
     out.number(Pb.RequestHeader.ID, header.id());
     out.text(Pb.RequestHeader.USERNAME, header.username());
     out.number(Pb.RequestHeader.AUTH_REVISION, header.authRevision());
-    out.close(mark);
     return out.toByteArray();
   }
 }

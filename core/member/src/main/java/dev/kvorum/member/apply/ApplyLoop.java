@@ -5,6 +5,7 @@ import dev.kvorum.api.EtcdException;
 import dev.kvorum.env.Failpoint;
 import dev.kvorum.env.Failpoints;
 import dev.kvorum.env.Invariant;
+import dev.kvorum.env.InvariantViolation;
 import dev.kvorum.env.Loop;
 import dev.kvorum.env.World;
 import dev.kvorum.member.request.Caller;
@@ -204,22 +205,26 @@ public final class ApplyLoop {
 
   /// Entries that raft says are committed. From the raft loop.
   public void apply(Message.StorageApply message, CommitTime time, Source from) {
-    Runnable task =
-        () -> {
-          if (installing == null) {
-            applyNow(message, time, from);
-          } else {
-            installing.add(() -> applyNow(message, time, from));
-          }
-        };
-    loop.execute(ShortApply.isSmall(message.entries()) ? new ShortApply(message.entries(), machine, task) : task);
+    loop.execute(
+        ShortApply.isSmall(message.entries())
+            ? new ShortApply(message.entries(), machine, decoded -> applyOrDefer(message, decoded, time, from))
+            : () -> applyOrDefer(message, List.of(), time, from));
   }
 
-  private void applyNow(Message.StorageApply message, CommitTime time, Source from) {
+  /// @param decoded the proposals of the first entries
+  private void applyOrDefer(Message.StorageApply message, List<Proposal> decoded, CommitTime time, Source from) {
+    if (installing != null) {
+      installing.add(() -> applyNow(message, decoded, time, from));
+    } else {
+      applyNow(message, decoded, time, from);
+    }
+  }
+
+  private void applyNow(Message.StorageApply message, List<Proposal> decoded, CommitTime time, Source from) {
     source = from;
     try {
-      for (Entry entry : message.entries()) {
-        apply(entry, time, from);
+      for (int i = 0; i < message.entries().size(); i++) {
+        apply(message.entries().get(i), i < decoded.size() ? decoded.get(i) : null, time, from);
       }
     } catch (UnappliableException e) {
       throw new IllegalStateException("entry " + (index + 1) + " cannot be applied: " + e.getMessage(), e);
@@ -297,11 +302,13 @@ public final class ApplyLoop {
     }
   }
 
-  private void apply(Entry entry, CommitTime time, Source from) throws IOException {
+  private void apply(Entry entry, @Nullable Proposal decoded, CommitTime time, Source from) throws IOException {
     if (entry.index() <= index) {
       return; // raft repeats what follows its snapshot after a restart
     }
-    Invariant.check(entry.index() == index + 1, () -> "entry " + entry.index() + " follows " + index);
+    if (entry.index() != index + 1) {
+      throw new InvariantViolation("entry " + entry.index() + " follows " + index);
+    }
     switch (entry.type()) {
       case NORMAL -> {
         failpoints.reach(Failpoint.BEFORE_APPLY_ONE_ENTRY_NORMAL);
@@ -309,7 +316,7 @@ public final class ApplyLoop {
           machine.applier().applyEmpty(entry.index(), entry.term());
           effects.appliedEmpty(entry);
         } else {
-          applyRequest(entry, time);
+          applyRequest(entry, decoded != null ? decoded : RequestCodec.decode(entry.data().array()), time);
         }
       }
       case CONF_CHANGE -> {
@@ -325,8 +332,7 @@ public final class ApplyLoop {
     term = entry.term();
   }
 
-  private void applyRequest(Entry entry, CommitTime time) throws IOException {
-    Proposal proposal = RequestCodec.decode(entry.data().array());
+  private void applyRequest(Entry entry, Proposal proposal, CommitTime time) throws IOException {
     Waiter waiter = waiters.apply(proposal.header().id());
     applying = waiter;
     if (waiter != null) {
@@ -368,7 +374,8 @@ public final class ApplyLoop {
   }
 
   private void finish(@Nullable Waiter waiter, ApplyOutcome outcome) {
-    for (Effect effect : outcome.effects()) {
+    for (int i = 0; i < outcome.effects().size(); i++) {
+      Effect effect = outcome.effects().get(i);
       if (effect instanceof Effect.RaiseNoSpace && waiter != null) {
         effects.raiseNoSpace(() -> waiter.applied(outcome)); // the client hears only once the alarm is raised
         return;

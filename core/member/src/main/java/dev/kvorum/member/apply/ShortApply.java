@@ -3,6 +3,7 @@ package dev.kvorum.member.apply;
 import dev.kvorum.env.ShortTask;
 import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.EntryType;
+import dev.kvorum.state.Proposal;
 import dev.kvorum.state.RequestCodec;
 import dev.kvorum.state.StateMachine;
 import dev.kvorum.state.keys.KeyRange;
@@ -10,7 +11,9 @@ import dev.kvorum.state.keys.KvView;
 import dev.kvorum.state.request.Compare;
 import dev.kvorum.state.request.Request;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// The task of applying a few small entries, which a thread that borrows the apply loop may run.
 ///
@@ -25,13 +28,16 @@ final class ShortApply implements ShortTask {
 
   private final List<Entry> entries;
   private final StateMachine machine;
-  private final Runnable apply;
+  private final Consumer<List<Proposal>> apply;
+  private final List<Proposal> decoded;
 
   /// @param entries for which [#isSmall] holds
-  ShortApply(List<Entry> entries, StateMachine machine, Runnable apply) {
+  /// @param apply gets the proposals of the first entries, as far as [#isShort] has decoded them
+  ShortApply(List<Entry> entries, StateMachine machine, Consumer<List<Proposal>> apply) {
     this.entries = entries;
     this.machine = machine;
     this.apply = apply;
+    this.decoded = new ArrayList<>(entries.size());
   }
 
   /// Whether the entries can be short, as far as their number and size tell. Any thread.
@@ -40,7 +46,8 @@ final class ShortApply implements ShortTask {
       return false;
     }
     long bytes = 0;
-    for (Entry entry : entries) {
+    for (int i = 0; i < entries.size(); i++) {
+      Entry entry = entries.get(i);
       if (entry.type() != EntryType.NORMAL || entry.data().isEmpty()) {
         return false;
       }
@@ -51,15 +58,18 @@ final class ShortApply implements ShortTask {
 
   @Override
   public void run() {
-    apply.run();
+    apply.accept(decoded);
   }
 
   /// The published view lacks only what this turn has written, and that is in memory.
   @Override
   public boolean isShort() {
     try (KvView view = machine.view()) {
-      for (Entry entry : entries) {
-        if (!isShort(RequestCodec.decode(entry.data().array()).request(), view)) {
+      for (int i = 0; i < entries.size(); i++) {
+        if (i == decoded.size()) {
+          decoded.add(RequestCodec.decode(entries.get(i).data().array()));
+        }
+        if (!isShort(decoded.get(i).request(), view)) {
           return false;
         }
       }
@@ -92,8 +102,8 @@ final class ShortApply implements ShortTask {
   }
 
   private boolean areShort(List<Request.Op> ops, KvView view) throws IOException {
-    for (Request.Op op : ops) {
-      if (!isShortOp(op, view)) {
+    for (int i = 0; i < ops.size(); i++) {
+      if (!isShortOp(ops.get(i), view)) {
         return false;
       }
     }

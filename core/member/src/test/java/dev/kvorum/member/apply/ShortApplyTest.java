@@ -87,7 +87,7 @@ class ShortApplyTest {
 
   /// The request follows a put, so that the decision cannot rest on the first entry.
   private static boolean isShort(StateMachine machine, Request request) {
-    return new ShortApply(List.of(entry(PUT), entry(request)), machine, () -> {}).isShort();
+    return new ShortApply(List.of(entry(PUT), entry(request)), machine, decoded -> {}).isShort();
   }
 
   /// The real disk, except that the test says whether mapped pages are in memory.
