@@ -71,8 +71,9 @@ final class Peers implements PeerService {
     if (message.to() != memberId() || isRemoved(message.from())) {
       return;
     }
-    for (Extension extension : replica.extensions) {
-      if (!extension.admits(message)) {
+    List<Extension> extensions = replica.extensions;
+    for (int i = 0; i < extensions.size(); i++) {
+      if (!extensions.get(i).admits(message)) {
         return;
       }
     }

@@ -421,8 +421,8 @@ final class Replica {
 
     private void tellApplied(Entry entry, Changes changes) {
       long revision = machine.keys().currentRevision();
-      for (Extension extension : extensions) {
-        extension.applied(entry, changes, revision);
+      for (int i = 0; i < extensions.size(); i++) {
+        extensions.get(i).applied(entry, changes, revision);
       }
     }
 

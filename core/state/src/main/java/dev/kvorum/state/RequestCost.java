@@ -46,8 +46,8 @@ public final class RequestCost {
 
   private static long ofOps(List<Op> ops) {
     long sum = 0;
-    for (Op op : ops) {
-      sum += switch (op) {
+    for (int i = 0; i < ops.size(); i++) {
+      sum += switch (ops.get(i)) {
         case Request.Put put -> ofPut(put);
         case Request.Txn txn -> ofTxn(txn);
         case Request.Range ignored -> 0;

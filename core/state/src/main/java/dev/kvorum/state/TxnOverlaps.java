@@ -27,7 +27,8 @@ final class TxnOverlaps {
 
   /// @return true when a key is changed twice
   static boolean find(List<Op> branch) {
-    return collect(branch) == null;
+    boolean mayOverlap = branch.size() > 1 || (!branch.isEmpty() && branch.getFirst() instanceof Request.Txn);
+    return mayOverlap && collect(branch) == null;
   }
 
   /// What a branch puts and deletes; null when it conflicts with itself.

@@ -206,8 +206,8 @@ public final class MessageCodec {
           + numberSize(Pb.Message.FROM, from) + numberSize(Pb.Message.TERM, term);
       size += hasLogTerm ? numberAlwaysSize(Pb.Message.LOG_TERM, logTerm) : 0;
       size += hasIndex ? numberAlwaysSize(Pb.Message.INDEX, index) : 0;
-      for (Entry entry : entries) {
-        size = Math.addExact(size, bytesAlwaysSize(Pb.Message.ENTRIES, RaftCodec.sizeOf(entry)));
+      for (int i = 0; i < entries.size(); i++) {
+        size = Math.addExact(size, bytesAlwaysSize(Pb.Message.ENTRIES, RaftCodec.sizeOf(entries.get(i))));
       }
       size += hasCommit ? numberAlwaysSize(Pb.Message.COMMIT, commit) : 0;
       size += hasSnapshot ? bytesAlwaysSize(Pb.Message.SNAPSHOT, RaftCodec.sizeOf(snapshot)) : 0;
@@ -228,7 +228,8 @@ public final class MessageCodec {
       if (hasIndex) {
         out.numberAlways(Pb.Message.INDEX, index);
       }
-      for (Entry entry : entries) {
+      for (int i = 0; i < entries.size(); i++) {
+        Entry entry = entries.get(i);
         out.head(Pb.Message.ENTRIES, RaftCodec.sizeOf(entry));
         RaftCodec.put(entry, out);
       }

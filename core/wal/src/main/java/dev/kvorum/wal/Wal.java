@@ -137,8 +137,8 @@ public final class Wal implements AutoCloseable {
   public void append(HardState hardState, List<Entry> entries) throws IOException {
     requireUsable();
     try {
-      for (Entry entry : entries) {
-        appendEntry(entry);
+      for (int i = 0; i < entries.size(); i++) {
+        appendEntry(entries.get(i));
       }
       if (!hardState.isEmpty()) {
         appendState(hardState);

@@ -14,7 +14,19 @@ import dev.kvorum.raft.tracker.Progress;
 import java.util.function.Consumer;
 
 /// Answers [PeerMonitor#STATUS] for a running member. Any thread.
-public record StatusService(MemberView local, OwnOutline outline) {
+public final class StatusService {
+  private final MemberView local;
+  private final OwnOutline outline;
+
+  /// The fields that never change.
+  private final MemberStatus fixed;
+
+  public StatusService(MemberView local, OwnOutline outline) {
+    this.local = local;
+    this.outline = outline;
+    this.fixed = Statuses.of(local.config(), MemberStatus.Phase.RUNNING).build();
+  }
+
   public void start() {
     local.answer(PeerMonitor.STATUS, this::answer);
   }
@@ -72,7 +84,7 @@ public record StatusService(MemberView local, OwnOutline outline) {
 
   private MemberStatus.Builder status() {
     MemberStatus.Builder status =
-        Statuses.of(local.config(), MemberStatus.Phase.RUNNING)
+        fixed.toBuilder()
             .setClusterId(local.clusterId())
             .setMemberId(local.memberId())
             .setIsDamaged(local.needsReplacement())

@@ -44,8 +44,11 @@ final class ConfChangeFence {
     if (entries.isEmpty()) {
       return;
     }
-    open.tailSet(entries.getFirst().index()).clear(); // the new entries overwrite these
-    for (Entry entry : entries) {
+    if (!open.isEmpty()) {
+      open.tailSet(entries.getFirst().index()).clear(); // the new entries overwrite these
+    }
+    for (int i = 0; i < entries.size(); i++) {
+      Entry entry = entries.get(i);
       if (entry.type() != EntryType.NORMAL) {
         open.add(entry.index());
       }

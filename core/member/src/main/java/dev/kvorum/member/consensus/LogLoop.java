@@ -151,7 +151,7 @@ public final class LogLoop {
       throw new DiskFailure("sync the log", e);
     }
     List<Message.StorageAppend> done = unsynced;
-    unsynced = new ArrayList<>();
+    unsynced = new ArrayList<>(done.size());
     world.failpoints().reach(Failpoint.RAFT_AFTER_SAVE);
     releaseBehindReceived(done);
     persisted.accept(done);
@@ -208,7 +208,8 @@ public final class LogLoop {
   }
 
   private void releaseBehindReceived(List<Message.StorageAppend> done) {
-    for (Message.StorageAppend message : done) {
+    for (int i = 0; i < done.size(); i++) {
+      Message.StorageAppend message = done.get(i);
       if (!message.snapshot().isEmpty()) {
         startIndex = message.snapshot().index();
         try {

@@ -4,7 +4,9 @@ import dev.kvorum.api.healingpb.MemberStatus;
 import dev.kvorum.api.placementpb.Fitness;
 import dev.kvorum.member.peer.PeerState;
 import dev.kvorum.member.peer.PeerView;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 
 /// The evidence on whether clients are better off at another voter.
@@ -15,15 +17,28 @@ import java.util.List;
 record OtherVoters(long appliedIndex, boolean mayHaveLeader, boolean anyMakesNoReports) {
   /// @param voters of the cluster, which include this member unless it is a learner
   static OtherVoters of(PeerView view, Collection<Long> voters, long ownId) {
-    List<PeerState> others = voters.stream().filter(id -> id != ownId).map(view::of).toList();
-    List<PeerState> healthy = others.stream().filter(peer -> fitnessOf(peer) == Fitness.HEALTHY).toList();
-    List<Long> unobserved =
-        others.stream().filter(peer -> !peer.link().isUp() || makesNoReports(peer)).map(PeerState::id).toList();
-    return new OtherVoters(
-        healthy.stream().mapToLong(peer -> peer.report().getAppliedIndex()).max().orElse(0),
-        unobserved.size() > voters.size() / 2
-            || healthy.stream().anyMatch(peer -> leads(peer) || reachesAny(peer, unobserved)),
-        others.stream().anyMatch(OtherVoters::makesNoReports));
+    List<Long> unobserved = new ArrayList<>();
+    List<PeerState> healthy = new ArrayList<>();
+    boolean anyMakesNoReports = false;
+    for (long id : voters) {
+      if (id != ownId) {
+        PeerState peer = view.of(id);
+        anyMakesNoReports |= makesNoReports(peer);
+        if (!peer.link().isUp() || makesNoReports(peer)) {
+          unobserved.add(id);
+        }
+        if (fitnessOf(peer) == Fitness.HEALTHY) {
+          healthy.add(peer);
+        }
+      }
+    }
+    long appliedIndex = 0;
+    boolean mayHaveLeader = unobserved.size() > voters.size() / 2;
+    for (PeerState peer : healthy) {
+      appliedIndex = Math.max(appliedIndex, peer.report().getAppliedIndex());
+      mayHaveLeader |= leads(peer) || !Collections.disjoint(peer.report().getReachedIdsList(), unobserved);
+    }
+    return new OtherVoters(appliedIndex, mayHaveLeader, anyMakesNoReports);
   }
 
   private static Fitness fitnessOf(PeerState peer) {
@@ -37,9 +52,5 @@ record OtherVoters(long appliedIndex, boolean mayHaveLeader, boolean anyMakesNoR
   private static boolean leads(PeerState peer) {
     MemberStatus status = peer.status();
     return status != null && status.getIsLeader();
-  }
-
-  private static boolean reachesAny(PeerState peer, List<Long> ids) {
-    return peer.report().getReachedIdsList().stream().anyMatch(ids::contains);
   }
 }

@@ -28,7 +28,8 @@ final class OwnRemoval {
     if (!entries.isEmpty() && entries.getFirst().index() <= index) {
       index = NONE; // overwritten
     }
-    for (Entry entry : entries) {
+    for (int i = 0; i < entries.size(); i++) {
+      Entry entry = entries.get(i);
       if (entry.type() == EntryType.CONF_CHANGE && isOwnRemoval(entry)) {
         index = entry.index();
       }

@@ -337,7 +337,12 @@ public final class RaftLoop implements ApplyLoop.Source {
 
   @Override
   public void applied(List<Message> responses) {
-    loop.executeShort(() -> responses.forEach(node::step));
+    loop.executeShort(
+        () -> {
+          for (int i = 0; i < responses.size(); i++) {
+            node.step(responses.get(i));
+          }
+        });
   }
 
   /// Drops log entries up to `index` from memory: who needs them is sent the state instead, which has come to `applied`.
@@ -448,7 +453,8 @@ public final class RaftLoop implements ApplyLoop.Source {
 
   private void persisted(List<Message.StorageAppend> done) {
     fence.durable(done);
-    for (Message.StorageAppend append : done) {
+    for (int i = 0; i < done.size(); i++) {
+      Message.StorageAppend append = done.get(i);
       appends.durable(append.entries());
       if (!append.snapshot().isEmpty()) {
         world.failpoints().reach(Failpoint.RAFT_BEFORE_APPLY_SNAP);
@@ -470,7 +476,8 @@ public final class RaftLoop implements ApplyLoop.Source {
     if (!append.hardState().isEmpty()) {
       log.setHardState(append.hardState());
     }
-    for (Message response : append.responses()) {
+    for (int i = 0; i < append.responses().size(); i++) {
+      Message response = append.responses().get(i);
       if (response.to() == node.id()) {
         node.step(response);
       } else if (!repeatedAcks.isNeedless(response, append)) {
@@ -570,20 +577,20 @@ public final class RaftLoop implements ApplyLoop.Source {
   /// a Ready, and is never missing in one that begins a term.
   private void handle(Ready ready) {
     publish();
-    for (ReadState state : ready.readStates()) {
-      reads.confirmed(state);
+    for (int i = 0; i < ready.readStates().size(); i++) {
+      reads.confirmed(ready.readStates().get(i));
     }
     ownRemoval.logged(ready.entries());
     boolean decides = fence.closesWith(ready);
     List<Message> candidacy = new ArrayList<>();
-    for (Message message : ready.messages()) {
-      switch (message) {
+    for (int i = 0; i < ready.messages().size(); i++) {
+      switch (ready.messages().get(i)) {
         case Message.Vote vote -> candidacy.add(vote);
         case Message.StorageAppend append -> {
           save(append.before(candidacy), ready.mustSync(), decides);
-          candidacy = new ArrayList<>();
+          candidacy.clear();
         }
-        default -> pass(message);
+        case Message other -> pass(other);
       }
     }
     Invariant.check(candidacy.isEmpty(), "votes asked for in a term that goes to no log");

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// All time series of one name, distinguished by label values. A family without labels has one series.
 ///
@@ -21,7 +22,26 @@ public final class MetricFamily<M extends Metric> {
   private final Metric.Type type;
   private final List<String> labelNames;
   private final Supplier<M> maker;
-  private final ConcurrentHashMap<List<String>, M> series = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Key, M> series = new ConcurrentHashMap<>();
+
+  /// Label values. A list would allocate iterators for each look-up.
+  private static final class Key {
+    final String[] values;
+
+    Key(String[] values) {
+      this.values = values;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Key key && Arrays.equals(values, key.values);
+    }
+
+    @Override
+    public int hashCode() {
+      return Arrays.hashCode(values);
+    }
+  }
 
   MetricFamily(String name, String help, Metric.Type type, Supplier<M> maker, String... labelNames) {
     this.name = name;
@@ -50,12 +70,12 @@ public final class MetricFamily<M extends Metric> {
 
   /// The series with these label values, made on first use. In a full family it is one that no page shows.
   public M labels(String... values) {
-    M known = series.get(Arrays.asList(values));
+    M known = series.get(new Key(values));
     if (known != null) {
       return known;
     }
     Invariant.check(values.length == labelNames.size(), () -> name + " takes " + labelNames);
-    List<String> key = Arrays.asList(values.clone());
+    Key key = new Key(values.clone());
     return series.size() < SERIES_MAX ? series.computeIfAbsent(key, absent -> maker.get()) : maker.get();
   }
 
@@ -68,7 +88,7 @@ public final class MetricFamily<M extends Metric> {
   public void remove(String labelName, Set<String> values) {
     int index = labelNames.indexOf(labelName);
     if (index >= 0) {
-      series.keySet().removeIf(key -> values.contains(key.get(index)));
+      series.keySet().removeIf(key -> values.contains(key.values[index]));
     }
   }
 
@@ -78,6 +98,6 @@ public final class MetricFamily<M extends Metric> {
 
   /// Visits the series there are, with their label values in [#labelNames] order; the order of series is arbitrary.
   public void forEach(BiConsumer<List<String>, M> visitor) {
-    series.forEach(visitor);
+    series.forEach((key, metric) -> visitor.accept(Arrays.asList(key.values), metric));
   }
 }

@@ -151,7 +151,7 @@ public final class ReadIndex implements RaftLoop.Reads {
   @Override
   public void logAdvanced() {
     logStalled = false;
-    if (!isCommitLate) {
+    if (!isCommitLate && probes.size() > 0) {
       probes.drain(this::addReader);
     }
   }

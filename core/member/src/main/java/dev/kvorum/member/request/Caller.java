@@ -53,7 +53,7 @@ public record Caller(
   }
 
   public ClientId client() {
-    return login.equals(Login.MEMBER) && remote.equals(LOCAL.remote)
+    return remote.equals(LOCAL.remote) && login.equals(Login.MEMBER)
         ? ClientId.MEMBER
         : ClientId.of(login, certificateName, remote);
   }

@@ -101,6 +101,9 @@ public final class FairGate<T extends Ticket> {
 
   /// Lets waiting requests in, as long as there is room and the next one fits.
   public void admit(Predicate<T> fits, Consumer<T> entered) {
+    if (waiting.size() == 0) {
+      return;
+    }
     waiting.drain(
         next -> hasRoom() && fits.test(next),
         next -> {

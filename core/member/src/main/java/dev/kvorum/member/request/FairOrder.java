@@ -158,7 +158,12 @@ public final class FairOrder<T> {
   }
 
   private Flow<T> child(Flow<T> parent, String name) {
-    return parent.children.computeIfAbsent(name, absent -> new Flow<>(name, parent, ++flowsMade));
+    Flow<T> child = parent.children.get(name);
+    if (child == null) {
+      child = new Flow<>(name, parent, ++flowsMade);
+      parent.children.put(name, child);
+    }
+    return child;
   }
 
   private void resize(Flow<T> connection, int change) {

@@ -89,8 +89,10 @@ public final class MemoryShares {
     }
 
     public void remove(long bytes) {
-      long before = recordedBytes.getAndUpdate(now -> Math.max(0, now - bytes));
-      holdings.add(client, -Math.min(before, bytes));
+      if (recordedBytes.get() > 0) {
+        long before = recordedBytes.getAndUpdate(now -> Math.max(0, now - bytes));
+        holdings.add(client, -Math.min(before, bytes));
+      }
     }
 
     public boolean isEnforced() {

@@ -88,7 +88,10 @@ final class EventWindow {
     if (wanting.isEmpty()) {
       return true;
     }
-    boolean needsPrevious = wanting.stream().anyMatch(watcher -> watcher.filter.prevKv());
+    boolean needsPrevious = false;
+    for (Watcher watcher : wanting) {
+      needsPrevious |= watcher.filter.prevKv();
+    }
     WatchEvent event = new WatchEvent(change, needsPrevious ? view.previous(change) : null);
     heldBytes += EVENT_BYTES + event.size(true) + (long) REFERENCE_BYTES * wanting.size();
     for (Watcher watcher : wanting) {

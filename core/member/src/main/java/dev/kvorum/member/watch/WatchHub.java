@@ -141,7 +141,7 @@ public final class WatchHub {
     if (open.isEmpty()) {
       return;
     }
-    long bytes = events.stream().mapToLong(event -> event.kv().length).sum();
+    long bytes = recordBytes(events);
     if (publishedBytes.get() > 0 && publishedBytes.get() + bytes > context.room().shareBytes()) {
       jumped(upTo);
       return;
@@ -153,6 +153,14 @@ public final class WatchHub {
           watchers.feed(batch, upTo);
           publishedBytes.addAndGet(-bytes);
         });
+  }
+
+  private static long recordBytes(List<Event> events) {
+    long bytes = 0;
+    for (Event event : events) {
+      bytes += event.kv().length;
+    }
+    return bytes;
   }
 
   /// The store has reached `to`, and the events up to there are only in its history. The apply loop calls it after it

@@ -100,7 +100,7 @@ final class WatchResponses {
 
   /// @param run encoded `events` fields, tags included
   Encoded events(long id, long revision, Encoded run, boolean fragment) {
-    ProtoWriter out = new ProtoWriter(64);
+    ProtoWriter out = new ProtoWriter(64 + (run.size() < ProtoWriter.SPLICE_BYTES_MIN ? run.size() : 0));
     headers.write(out, WatchResponse.HEADER_FIELD_NUMBER, revision);
     out.number(WatchResponse.WATCH_ID_FIELD_NUMBER, id);
     out.flag(WatchResponse.FRAGMENT_FIELD_NUMBER, fragment);
@@ -111,9 +111,14 @@ final class WatchResponses {
   /// The encoded `events` fields, tags included.
   private Encoded run(List<WatchEvent> events, boolean prevKv) {
     if (prevKv != lastPrevKv || !events.equals(lastEvents)) {
-      long copiedBytes = SLACK_BYTES + events.stream().mapToLong(event -> event.copiedSize(prevKv)).sum();
+      long copiedBytes = SLACK_BYTES;
+      for (WatchEvent event : events) {
+        copiedBytes += event.copiedSize(prevKv);
+      }
       ProtoWriter out = new ProtoWriter((int) Math.min(copiedBytes, FIRST_BUFFER_BYTES_MAX));
-      events.forEach(event -> event.writeTo(out, prevKv));
+      for (WatchEvent event : events) {
+        event.writeTo(out, prevKv);
+      }
       lastRun = out.finish();
       lastEvents = List.copyOf(events);
       lastPrevKv = prevKv;

@@ -195,13 +195,18 @@ final class HeldProposals {
 
   /// A follower forwards them once more.
   void releaseForwarded() {
-    forwarded.drain(next -> fits(next.message), Held::step);
+    if (forwarded.size() > 0) {
+      forwarded.drain(next -> fits(next.message), Held::step);
+    }
   }
 
   /// Steps the next costly proposal if it is due. A member that no longer leads forwards all of them.
   void releaseCostly() {
     if (entered != null && !isPausing) {
       pauseIfApplied(entered);
+    }
+    if (costly.size() == 0) {
+      return;
     }
     costly.drain(
         next -> entered == null && node.takesProposals(),

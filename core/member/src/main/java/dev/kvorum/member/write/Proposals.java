@@ -90,16 +90,20 @@ public record Proposals(
     add(
         caller,
         new Proposal.Content(id, Bytes.wrap(data), null, leadership, cost),
-        Reply.of(
-            outcome -> {
-              times.answered(type, true, begun);
-              applied.accept(outcome);
-            },
-            why -> {
-              times.answered(type, false, begun);
-              times.failed(why);
-              refused.accept(why);
-            }));
+        new Reply<>() {
+          @Override
+          public void complete(ApplyOutcome outcome) {
+            times.answered(type, true, begun);
+            applied.accept(outcome);
+          }
+
+          @Override
+          public void refuse(EtcdException why) {
+            times.answered(type, false, begun);
+            times.failed(why);
+            refused.accept(why);
+          }
+        });
   }
 
   private static @Nullable EtcdError refusal(AuthView users, Request toNobody) {

@@ -30,7 +30,9 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +61,9 @@ public final class WritePipeline implements RaftLoop.Writes {
 
   /// Costly proposals enter one at a time, and outside the window, because they wait again on the leader.
   private final FairGate<Proposal> costlyGate;
+
+  private final Predicate<Proposal> fitsBacklog = this::fitsBacklog;
+  private final Consumer<Proposal> addToBatch = this::addToBatch;
 
   /// By request ID. The thread that removes a proposal gives it its outcome.
   private final Map<Long, Proposal> unanswered = new ConcurrentHashMap<>();
@@ -154,10 +159,11 @@ public final class WritePipeline implements RaftLoop.Writes {
     }
     boolean isOpen = isOpen();
     if (isOpen) {
-      ordinaryGate.admit(this::fitsBacklog, this::addToBatch);
-      costlyGate.admit(this::fitsBacklog, this::addToBatch);
+      ordinaryGate.admit(fitsBacklog, addToBatch);
+      costlyGate.admit(fitsBacklog, addToBatch);
     }
-    for (Proposal proposal : arrived) {
+    for (int i = 0; i < arrived.size(); i++) {
+      Proposal proposal = arrived.get(i);
       if (proposal.state == State.DONE) {
         continue; // it has timed out while this loop was stalled
       }
@@ -241,12 +247,16 @@ public final class WritePipeline implements RaftLoop.Writes {
       return;
     }
     List<Bytes> data = new ArrayList<>(batch.size());
-    batch.forEach(proposal -> data.add(proposal.content.data()));
+    for (int i = 0; i < batch.size(); i++) {
+      data.add(batch.get(i).content.data());
+    }
     long before = node.lastIndex();
     StepResult result = node.propose(data);
     backlog.count(before, batch.size(), batchBytes);
     long now = clock.nanos();
-    batch.forEach(proposal -> proposed(proposal, now, result));
+    for (int i = 0; i < batch.size(); i++) {
+      proposed(batch.get(i), now, result);
+    }
     batch.clear();
     batchBytes = 0;
   }
@@ -276,10 +286,11 @@ public final class WritePipeline implements RaftLoop.Writes {
     long now = clock.nanos();
     long electionNanos = config.raft().electionNanos();
     if (!node.isLeader() && node.applied() == node.committed()) {
-      // lost on the way to the leader
-      inRaft.stream()
-          .filter(one -> !one.isCostly && now - one.proposedNanos >= electionNanos)
-          .forEach(ordinaryGate::leave);
+      for (Proposal proposal : inRaft) {
+        if (!proposal.isCostly && now - proposal.proposedNanos >= electionNanos) {
+          ordinaryGate.leave(proposal); // lost on the way to the leader
+        }
+      }
     }
     for (Proposal proposal : unanswered.values()) {
       if (now - proposal.begunNanos >= config.requestTimeoutNanos()) {

@@ -19,7 +19,6 @@ import dev.kvorum.env.Invariant;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +53,7 @@ public final class Backend implements AutoCloseable {
   private final @Nullable ChecksumOptions checked;
 
   // Apply loop.
-  private final ArrayDeque<WriteBatch> underway = new ArrayDeque<>();
+  private final List<WriteBatch> underway = new ArrayList<>();
   private WriteBatch batch;
   private SharedRead read;
 
@@ -170,7 +169,7 @@ public final class Backend implements AutoCloseable {
   /// Installs what the backend loop committed, in the order it did.
   public void committed(BackendCommit commit) {
     if (commit.batch() != null) {
-      WriteBatch oldest = underway.poll();
+      WriteBatch oldest = underway.isEmpty() ? null : underway.removeFirst();
       Invariant.check(oldest == commit.batch(), "batches are committed out of order");
     }
     SharedRead old = read;
@@ -186,12 +185,13 @@ public final class Backend implements AutoCloseable {
   /// Changes of keys not in [#read], oldest first.
   public Memtable.Slice[] pending() {
     int count = 0;
-    for (WriteBatch taken : underway) {
-      count += taken.memtable().rows() == 0 ? 0 : 1;
+    for (int i = 0; i < underway.size(); i++) {
+      count += underway.get(i).memtable().rows() == 0 ? 0 : 1;
     }
     Memtable.Slice[] slices = new Memtable.Slice[count + (batch.memtable().rows() == 0 ? 0 : 1)];
     int at = 0;
-    for (WriteBatch taken : underway) {
+    for (int i = 0; i < underway.size(); i++) {
+      WriteBatch taken = underway.get(i);
       if (taken.memtable().rows() > 0) {
         slices[at++] = taken.memtable().slice();
       }
@@ -210,8 +210,8 @@ public final class Backend implements AutoCloseable {
   /// Bytes of keys and values held in memory until they are committed: what the owner bounds.
   public long pendingBytes() {
     long sum = batch.memtable().bytes();
-    for (WriteBatch taken : underway) {
-      sum += taken.memtable().bytes();
+    for (int i = 0; i < underway.size(); i++) {
+      sum += underway.get(i).memtable().bytes();
     }
     return sum;
   }

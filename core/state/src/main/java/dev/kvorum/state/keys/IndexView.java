@@ -85,9 +85,14 @@ final class IndexView {
   }
 
   Walk walk(KeyRange range) {
-    return range.isEmpty() || range.isSingle() && find(range.startArray()) == null
-        ? new Walk(null, range.startArray(), null)
-        : new Walk(root, range.startArray(), range.isSingle() ? successor(range.startArray()) : range.endArray());
+    if (range.isEmpty()) {
+      return new Walk(null, -1);
+    }
+    if (range.isSingle()) {
+      Leaf leaf = leafOf(range.startArray());
+      return new Walk(leaf, leaf == null ? -1 : leaf.search(range.startArray()));
+    }
+    return new Walk(root, range.startArray(), range.endArray());
   }
 
   /// The next key there can be.
@@ -104,10 +109,12 @@ final class IndexView {
   /// All entries of an interval in key order, deleted ones included. One thread's; it makes no objects on the way.
   static final class Walk implements KeyIndexLoader.Source {
     private static final int DEPTH_MAX = 16;
+    private static final Branch[] NO_BRANCHES = {};
+    private static final int[] NO_CHILDREN = {};
 
     private final byte @Nullable [] end;
-    private final Branch[] path = new Branch[DEPTH_MAX];
-    private final int[] at = new int[DEPTH_MAX];
+    private final Branch[] path;
+    private final int[] at;
     private int depth;
     private @Nullable Leaf leaf;
     private int slot = -1;
@@ -117,8 +124,20 @@ final class IndexView {
     private int foundSub;
     private int foundAt;
 
+    /// Over one row of a leaf, or over nothing if `row` is negative.
+    private Walk(@Nullable Leaf leaf, int row) {
+      this.end = null;
+      this.path = NO_BRANCHES;
+      this.at = NO_CHILDREN;
+      this.leaf = row < 0 ? null : leaf;
+      this.slot = row - 1;
+      this.stop = row + 1;
+    }
+
     private Walk(@Nullable Node root, byte[] start, byte @Nullable [] end) {
       this.end = end;
+      this.path = new Branch[DEPTH_MAX];
+      this.at = new int[DEPTH_MAX];
       Node node = root;
       while (node instanceof Branch branch) {
         path[depth] = branch;

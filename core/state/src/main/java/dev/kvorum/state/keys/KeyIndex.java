@@ -134,10 +134,9 @@ public final class KeyIndex {
 
   /// @param rightmost whether no key of the tree is above this subtree
   private Node edit(Node node, byte[] key, Change change, boolean rightmost) {
-    return switch (node) {
-      case Leaf leaf -> editLeaf(leaf, key, change, rightmost);
-      case Branch branch -> editBranch(branch, key, change, rightmost);
-    };
+    return node instanceof Branch branch
+        ? editBranch(branch, key, change, rightmost)
+        : editLeaf((Leaf) node, key, change, rightmost);
   }
 
   private Branch own(Branch branch) {

@@ -287,8 +287,8 @@ public final class KvTxn {
   public TxnResult end() {
     Invariant.check(!ended, "a transaction is ended twice");
     ended = true;
-    for (DeletedRange deleted : deletedRanges) {
-      deleted.ended(store.index().view());
+    for (int i = 0; i < deletedRanges.size(); i++) {
+      deletedRanges.get(i).ended(store.index().view());
     }
     store.ended(revision(), changes);
     Changes all =

@@ -39,11 +39,13 @@ public final class DirectOutput {
 
   /// Writes one chunk. Only directly after [#isReady] has returned true.
   ///
-  /// @param data not empty, because an empty chunk ends the stream
-  public void write(byte[] data) {
-    byte[] size = Integer.toHexString(data.length).getBytes(StandardCharsets.US_ASCII);
-    ByteBuffer chunk = ByteBuffer.allocate(size.length + data.length + 4);
-    chunk.put(size).put((byte) '\r').put((byte) '\n').put(data).put((byte) '\r').put((byte) '\n').flip();
+  /// @param data not empty, because an empty chunk ends the stream. This method releases it
+  public void write(ByteBuf data) {
+    int length = data.readableBytes();
+    byte[] size = Integer.toHexString(length).getBytes(StandardCharsets.US_ASCII);
+    ByteBuffer chunk = ByteBuffer.allocate(size.length + length + 4).put(size).put((byte) '\r').put((byte) '\n');
+    data.readBytes(chunk.array(), chunk.position(), length).release();
+    chunk.position(chunk.position() + length).put((byte) '\r').put((byte) '\n').flip();
     if (!writeWhole(chunk)) {
       rest = chunk;
       loop.execute(this::writeRest);

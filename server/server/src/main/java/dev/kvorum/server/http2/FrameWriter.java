@@ -41,6 +41,10 @@ final class FrameWriter {
   private final BooleanSupplier isMemoryShort;
   private byte[] batch = EMPTY;
   private int length;
+
+  /// A new array starts with the size of the last batch, so that a busy connection does not grow it step by step.
+  private int lastBatchBytes;
+
   private boolean tableSizeUpdateDue;
   private long responseFrames;
 
@@ -183,6 +187,7 @@ final class FrameWriter {
 
   private ByteBuf takeBatch() {
     ByteBuf buffer = channel.alloc().ioBuffer(length).writeBytes(batch, 0, length);
+    lastBatchBytes = length;
     length = 0;
     return buffer;
   }
@@ -199,7 +204,8 @@ final class FrameWriter {
     }
     int end = length + Http2CodecUtil.FRAME_HEADER_LENGTH + payloadBytes;
     if (end > batch.length) {
-      batch = Arrays.copyOf(batch, end + Math.min(end, BATCH_BYTES / 2));
+      int expected = Math.min(lastBatchBytes, dataBytesMax());
+      batch = Arrays.copyOf(batch, Math.max(expected, end + Math.min(end, BATCH_BYTES / 2)));
     }
     putInt(payloadBytes << Byte.SIZE | type);
     batch[length++] = (byte) flags;

@@ -110,8 +110,8 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
     long bytes = 0;
     if (channel.isOpen()) {
       bytes = unsentBytes();
-      for (MemoryHolder holder : holders) {
-        bytes += holder.bufferedBytes();
+      for (int i = 0; i < holders.size(); i++) {
+        bytes += holders.get(i).bufferedBytes();
       }
     }
     loop.addBuffered(bytes - bufferedBytes);

@@ -58,7 +58,8 @@ final class AppendStreamCodec {
       if (place.isBefore(append)) {
         out.expect(outgoing.sizeBytes() + (long) Long.BYTES * append.entries().size());
         out.room().writeByte(ENTRIES).writeLong(append.entries().size());
-        for (Entry entry : append.entries()) {
+        for (int i = 0; i < append.entries().size(); i++) {
+          Entry entry = append.entries().get(i);
           out.room().writeLong(RaftCodec.sizeOf(entry)).writeBytes(head, 0, RaftCodec.putHead(entry, head, 0));
           out.add(entry.data().array());
         }

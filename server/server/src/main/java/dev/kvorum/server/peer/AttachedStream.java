@@ -4,6 +4,7 @@ import dev.kvorum.member.metrics.Counter;
 import dev.kvorum.server.http.DirectOutput;
 import dev.kvorum.server.http.HttpStream;
 import dev.kvorum.server.net.EventLoops;
+import io.netty.buffer.ByteBuf;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -80,9 +81,9 @@ final class AttachedStream {
         return false;
       }
       encodeSome();
-      byte[] bytes = pieces.takeBytes();
-      if (bytes.length > 0) { // else the connection's loop was quicker
-        sentBytes.add(bytes.length);
+      ByteBuf bytes = pieces.take();
+      if (bytes.isReadable()) { // else the connection's loop was quicker, and there is no buffer to release
+        sentBytes.add(bytes.readableBytes());
         direct.write(bytes);
       }
     } catch (RejectedExecutionException stopped) {

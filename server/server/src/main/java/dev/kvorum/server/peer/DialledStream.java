@@ -3,6 +3,7 @@ package dev.kvorum.server.peer;
 import dev.kvorum.api.WireFormatException;
 import dev.kvorum.env.Cancellable;
 import dev.kvorum.member.metrics.Counter;
+import dev.kvorum.raft.Message;
 import dev.kvorum.server.config.GoUrl;
 import dev.kvorum.state.membership.MemberIds;
 import io.netty.buffer.ByteBuf;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +39,7 @@ final class DialledStream {
   private final UrlPicker urls;
   private final PeerStatus status;
   private final Counter receivedBytes;
+  private final Consumer<Message> receiver;
   /// The URLs that refused the connection, since the last result of any other kind.
   private final Set<GoUrl> deserted = new HashSet<>();
   private Cancellable call = () -> {};
@@ -50,6 +53,7 @@ final class DialledStream {
     this.client = client;
     this.urls = urls;
     this.status = status;
+    this.receiver = local::receive;
     this.receivedBytes = local.metrics().peerReceivedBytes.labels(MemberIds.toHex(remote));
   }
 
@@ -110,7 +114,7 @@ final class DialledStream {
       }
       try {
         receivedBytes.add(piece.readableBytes());
-        decoder.decode(piece, local::receive);
+        decoder.decode(piece, receiver);
         status.reached(); // even if another channel has failed
         next.run();
       } catch (WireFormatException e) {

@@ -5,7 +5,6 @@ import dev.kvorum.member.metrics.EtcdMetrics;
 import dev.kvorum.member.peer.PeerService;
 import dev.kvorum.member.request.MemoryBudget;
 import dev.kvorum.member.request.MemoryPlan.Part;
-import dev.kvorum.raft.Entry;
 import dev.kvorum.raft.Message;
 import dev.kvorum.state.membership.MemberIds;
 import dev.kvorum.state.schema.Version;
@@ -139,9 +138,8 @@ final class LocalEnd {
   }
 
   private static boolean isConsecutive(Message.Append append) {
-    long index = append.prevIndex();
-    for (Entry entry : append.entries()) {
-      if (entry.index() != ++index) {
+    for (int i = 0; i < append.entries().size(); i++) {
+      if (append.entries().get(i).index() != append.prevIndex() + 1 + i) {
         return false;
       }
     }

@@ -46,6 +46,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements HttpS
   /// Response chunks that arrived before the reader had room.
   private final Deque<HttpContent> ahead = new ArrayDeque<>();
 
+  private final Runnable readerReady = this::next;
+
   private Deadlines deadlines = new Deadlines(0, 0, 0);
   private @Nullable AnswerReader reader;
   private @Nullable Future<?> watch;
@@ -237,7 +239,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter implements HttpS
             ahead.addFirst(LastHttpContent.EMPTY_LAST_CONTENT);
           }
           readerBusy = true;
-          reader.piece(next.content(), this::next);
+          reader.piece(next.content(), readerReady);
         } else {
           next.release();
           if (last) {

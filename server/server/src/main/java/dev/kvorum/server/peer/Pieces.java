@@ -60,22 +60,12 @@ final class Pieces {
     }
   }
 
-  /// Copies what there is, and forgets it.
-  byte[] takeBytes() {
-    int size = 0;
-    for (ByteBuf piece : pieces) {
-      size += piece.readableBytes();
-    }
-    byte[] bytes = new byte[size];
-    int at = 0;
-    for (ByteBuf piece : pieces) {
-      int length = piece.readableBytes();
-      piece.readBytes(bytes, at, length).release();
-      at += length;
-    }
+  /// Hands over what there is as one buffer, and forgets it.
+  ByteBuf take() {
+    ByteBuf all = pieces.size() == 1 ? pieces.getFirst() : Unpooled.wrappedBuffer(pieces.toArray(ByteBuf[]::new));
     pieces.clear();
     gathering = null;
-    return bytes;
+    return all;
   }
 
   /// Hands over what there is, and forgets it.
